@@ -118,3 +118,14 @@ def _restored(
     error = kind.__new__(kind, *args)
     error.__dict__.update(state)
     return error
+
+
+def newer_format(what: str, file: str, version: object) -> ApplyError:
+    """Return the error for stored state whose format version this release does not know."""
+    return ApplyError(
+        "format-too-new",
+        f"{what} was written by a newer pkgupdate",
+        where=Location(file),
+        why=f"this release does not know format {version!r}",
+        hint="upgrade pkgupdate and run the command again; do not delete the file",
+    )

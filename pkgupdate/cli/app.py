@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-import os
 import sys
-from collections.abc import Callable, Iterable, Iterator
-from enum import EnumType
+from collections.abc import Callable, Iterator
 from functools import cache
 from importlib import import_module
-from pathlib import Path
 from typing import Annotated, Any
 
 import typer
@@ -18,6 +15,7 @@ from pkgupdate import __version__
 from pkgupdate.cli import console
 from pkgupdate.cli.exit_codes import Interrupted
 from pkgupdate.cli.registry import COMMANDS, GROUPS, SECTIONS
+from pkgupdate.cli.typer_shortcut import skip_validation
 
 _ABOUT = "Update forked Kubernetes configuration packages and keep your own changes."
 _CONTEXT = {"help_option_names": ["-h", "--help"]}
@@ -61,7 +59,7 @@ class _WithShared:
             self._has_shared = True
             for group in self.shared:
                 self.params.extend(_shared(group))
-        return [_read_lazily(parameter) for parameter in super().get_params(ctx)]  # type: ignore[misc]
+        return [skip_validation(parameter) for parameter in super().get_params(ctx)]  # type: ignore[misc]
 
 
 class Command(_WithShared, TyperCommand):
@@ -214,46 +212,3 @@ def _built(function: Callable[..., None], name: str) -> Any:
     app = typer.Typer(rich_markup_mode=None, add_completion=False, context_settings=_CONTEXT)
     app.command(name, cls=Command)(function)
     return typer.main.get_command(app)
-
-
-def _read_lazily(parameter: Any) -> Any:
-    """The parameter, which takes values that are as they should be already without reading them.
-
-    Typer reads every value by pydantic, even that of an option that was not given, and loading
-    pydantic takes longer than loading Typer.
-    """
-    has_pydantic = hasattr(parameter, "type_descriptor")  # since Typer 0.29
-    if not has_pydantic or "process_value" in vars(parameter):
-        return parameter
-    read = parameter.process_value
-    wanted = parameter.type_descriptor.annotation
-
-    def process_value(context: Any, value: Any) -> Any:
-        if value is None and not parameter.required:
-            value = () if parameter.multiple or parameter.nargs == -1 else None
-        elif value is None:
-            return read(context, value)  # raises: it is missing
-        elif wanted == list[str] and all(type(item) is str for item in value):
-            value = list(value)
-        elif isinstance(wanted, EnumType) and value in list(wanted):
-            value = wanted(value)
-        elif wanted is Path and _is_any_path(parameter, [value]):
-            value = Path(value)
-        elif wanted == list[Path] and _is_any_path(parameter, value):
-            value = [Path(item) for item in value]
-        elif type(value) is not wanted:
-            return read(context, value)
-        return parameter.callback(context, parameter, value) if parameter.callback else value
-
-    parameter.process_value = process_value
-    return parameter
-
-
-def _is_any_path(parameter: Any, values: Iterable[Any]) -> bool:
-    """Would Typer take these paths as they are? It refuses what is there and cannot be read."""
-    info = parameter.type_descriptor.parameter_info
-    is_checked = info.exists or info.resolve_path or not (info.file_okay and info.dir_okay)
-    return not is_checked and all(
-        isinstance(value, str | Path) and (os.access(value, os.R_OK) or not os.path.lexists(value))
-        for value in values
-    )

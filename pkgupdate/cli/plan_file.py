@@ -19,8 +19,8 @@ from typing import TYPE_CHECKING, Any, Final
 from pkgupdate.cli.plan_place import own_place
 from pkgupdate.cli.target import package_around
 from pkgupdate.cli.write_file import write_file
-from pkgupdate.document.stream import decode
-from pkgupdate.errors import DocumentError, Location, PackageError, UsageError
+from pkgupdate.document.encoding import decode_utf8
+from pkgupdate.errors import DocumentError, Location, PackageError, UsageError, newer_format
 from pkgupdate.journal.state import make_state_directory, place_in_repository
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.changes import FileChange
@@ -106,9 +106,12 @@ def read_plans(path: Path, root: Path | None) -> tuple[list[StoredPlan], bool]:
     `plan-unreadable`, `plan-outdated` if anything in a package changed.
     """
     try:
-        data = json.loads(path.read_text(encoding="utf-8"))
+        data = json.loads(path.read_bytes())
         is_list = data["kind"] == LIST
-        if data["apiVersion"] != API_VERSION or data["kind"] not in (KIND, LIST):
+        version = str(data["apiVersion"])
+        if version != API_VERSION and version.startswith("pkgupdate.dev/"):
+            raise newer_format("the plan", str(path), version)
+        if version != API_VERSION or data["kind"] not in (KIND, LIST):
             raise ValueError(f"it is not an {KIND} of {API_VERSION}")
         if is_list and root:
             raise UsageError(
@@ -128,8 +131,19 @@ def read_plans(path: Path, root: Path | None) -> tuple[list[StoredPlan], bool]:
         ) from e
 
 
+def _planned_folder(path: Path, data: dict[str, Any]) -> Path:
+    """Locate the package of a plan.
+
+    `folder` is relative to the plan file. In plans of the first release it is relative to the
+    working directory, which is tried if there is no package beside the plan.
+    """
+    places = [Path(os.path.relpath(path.parent.resolve() / data["folder"])), Path(data["folder"])]
+    packages = [place for place in dict.fromkeys(places) if (place / KPTFILE).is_file()]
+    return next(iter(packages), places[0])
+
+
 def _stored(path: Path, data: dict[str, Any], root: Path | None) -> StoredPlan:
-    folder = root or Path(os.path.relpath(path.parent.resolve() / data["folder"]))
+    folder = root or _planned_folder(path, data)
     files = [(str(f["path"]), f["before"], _state(f["after"])) for f in data["files"]]
     tree = DiskTree(folder)
     if not (folder / KPTFILE).is_file() or package_hash(folder, path) != data["packageHash"]:
@@ -177,7 +191,7 @@ def _after(change: FileChange) -> dict[str, str] | None:
     if state is None:
         return None
     data = {"kind": state.kind.value, "blob": blob_id(state.content)}
-    text = decode(state.content)
+    text = decode_utf8(state.content)
     if text is None:
         return data | {"base64": base64.b64encode(state.content).decode("ascii")}
     return data | {"text": text}

@@ -18,7 +18,7 @@ def read_text(name: str) -> str:
 
     Raises UsageError (`no-such-file`), DocumentError (`not-text`), PkgUpdateError (`too-large`).
     """
-    from pkgupdate.document.stream import decode
+    from pkgupdate.document.encoding import decode
     from pkgupdate.settings.config import load_config
 
     load_config()  # for the limits that the user has set
@@ -41,7 +41,7 @@ def read_files(path: Path) -> dict[str, str]:
 
     Ignored files are left out, and links, and what is no text. Raises UsageError (`no-such-file`).
     """
-    from pkgupdate.document.stream import decode
+    from pkgupdate.document.encoding import decode
     from pkgupdate.package.ignore import Ignore
     from pkgupdate.package.kinds import Route, route_of
     from pkgupdate.package.tree import DiskTree

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from pkgupdate.cli.write_file import write_file
-from pkgupdate.document.stream import decode
+from pkgupdate.document.encoding import decode
 from pkgupdate.errors import ApplyError, Location, PackageError, UsageError
 from pkgupdate.limits import read_limited
 from pkgupdate.merge.sides import Sides

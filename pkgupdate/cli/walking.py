@@ -36,6 +36,7 @@ from pkgupdate.planning.repositories import Repositories
 from pkgupdate.printable import printable
 from pkgupdate.report.display import count
 from pkgupdate.report.report import PackageReport
+from pkgupdate.upstream.refs import Resolved
 
 if TYPE_CHECKING:
     import typer
@@ -190,10 +191,12 @@ def _walk(
         kptfile = kptfile_of(root)
         # Of merged branches, what is left cannot be told from where the package is.
         since = (state.since if pace is Pace.ALL else "") or state.base or None
+        options = options._replace(resolved=Resolved(*state.resolved) if state.resolved else None)
         way = route(kptfile, since, state.target, pace, opened, options)
+        options = options._replace(resolved=way.target)
         if state.since:
             way = way.after(state.base or kptfile.require_lock().commit)
-        state = state._replace(since=state.since or way.start)
+        state = state._replace(since=state.since or way.start, resolved=way.target)
         walk = Walk(root, way, options, opened, _decider(settings, root), state)
         walk.most, walk.skips, walk.dry_run = most, skips, dry_run
         try:

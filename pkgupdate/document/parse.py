@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+import re
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any, Final
@@ -96,11 +97,11 @@ class _Builder:
         except UnicodeError as e:
             raise DocumentError("yaml-syntax", "the text is not valid Unicode", why=str(e)) from e
         except Exception as e:
-            raise _syntax_error(e) from e
+            raise _syntax_error(e, self.text) from e
         try:
             return self._loop(get, codes)
         except error as e:
-            raise _syntax_error(e) from e
+            raise _syntax_error(e, self.text) from e
 
     def _loop(self, get: Callable[[], Any], codes: dict[type, int]) -> Tree:
         anchors, tree, code_of = self.anchors, self.tree, codes.get
@@ -273,12 +274,36 @@ def _block_scalar_end(text: str, start: int, end: int, value: str) -> int:
 _OVER_LIMIT = "this YAML is over a limit that guards against hostile input"
 
 
-def _syntax_error(error: Exception) -> DocumentError:
+_FALSE_SPACE = r"[ -]*(?:[\w./-]+:(?=\xa0))?([\t\xa0])"
+_CHARACTER_NAMES = {"\t": "a tab", "\xa0": "a no-break space (U+00A0)"}
+
+
+def false_space(text: str, line: int) -> tuple[int, str] | None:
+    """Find a tab or no-break space where YAML needs a space, on a line or the two before it.
+
+    Parsers often fail a line later, with a message that does not mention the character.
+    """
+    lines = text.split("\n", line)[:line]
+    for number in range(len(lines), max(len(lines) - 3, 0), -1):
+        if found := re.match(_FALSE_SPACE, lines[number - 1]):
+            return number, f"the line has {_CHARACTER_NAMES[found[1]]} where YAML needs a space"
+    return None
+
+
+def _syntax_error(error: Exception, text: str) -> DocumentError:
     mark = getattr(error, "problem_mark", None)
     problem = getattr(error, "problem", None) or str(error).partition("\n")[0]
     problem = str(problem).replace(repr("\0"), "the end")  # where the pure parser sees a NUL
     context = getattr(error, "context", None)
     too_deep = "maximum nesting depth" in problem  # libyaml's own limit comes first at times
+    if mark is not None and not too_deep and (found := false_space(text, mark.line + 1)):
+        return DocumentError(
+            "yaml-syntax",
+            "this is not valid YAML",
+            where=Location(line=found[0]),
+            why=found[1],
+            hint="replace it with ordinary spaces",
+        )
     return DocumentError(
         "too-large" if too_deep else "yaml-syntax",
         _OVER_LIMIT if too_deep else "this is not valid YAML",

@@ -36,16 +36,6 @@ _NO_CONTENT_TO_END = regex(
 )
 
 
-def decode(data: bytes) -> str | None:
-    """The text of a UTF-8 file, None for a binary one (invalid UTF-8, or NUL bytes)."""
-    if b"\0" in data:
-        return None
-    try:
-        return data.decode("utf-8")
-    except UnicodeDecodeError:
-        return None
-
-
 def has_marker(text: str) -> bool:
     """Does the text (without byte order mark) begin with a ``---`` line?
 

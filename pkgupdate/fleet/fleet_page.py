@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pkgupdate.fleet.overview import rows_of, summary, who
 from pkgupdate.fleet.standing import standing_rows
 from pkgupdate.report.display import some
-from pkgupdate.report.markdown import escape, table
+from pkgupdate.report.markdown import escape, escape_html, table
 
 if TYPE_CHECKING:
     from pkgupdate.errors import PkgUpdateError
@@ -80,7 +80,7 @@ def _markdown(page: FleetPage) -> Iterator[str]:
             yield f"## {title}\n"
         for names, text, _ in blocks:
             fence = "`" * (3 + text.count("```"))
-            yield f"<details>\n<summary>{escape(names)}</summary>\n"
+            yield f"<details>\n<summary>{escape_html(names)}</summary>\n"
             yield f"{fence}text\n{text}\n{fence}\n\n</details>\n"
 
 

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.errors import Location, PolicyError
 from pkgupdate.limits import read_limited
-from pkgupdate.settings.field_reader import FieldReader
+from pkgupdate.settings.field_reader import FieldReader, settings_text
 from pkgupdate.upstream.address import check_ref, normal_directory
 from pkgupdate.upstream.remote import parse_remote
 
@@ -162,13 +162,13 @@ def read_fleet(path: Path) -> Fleet:
 
     try:
         with path.open("rb") as file:
-            text = read_limited(file, str(path)).decode()
-    except (OSError, UnicodeDecodeError) as error:
+            text = settings_text(read_limited(file, str(path)), str(path))
+    except (OSError, PolicyError) as error:
         raise PolicyError(
             "fleet-unreadable",
             "the inventory of the fleet cannot be read",
             where=Location(str(path)),
-            why=error if isinstance(error, OSError) else "it is not UTF-8 text",
+            why=error if isinstance(error, OSError) else error.why,
             hint="make one: pkgupdate fleet discover URL…, or name another one with --fleet",
         ) from error
     return _Reader(path, Document(text, name=str(path))).fleet()
@@ -234,7 +234,7 @@ class _Reader(FieldReader):
         path = self.path.parent / name
         if read_policy(path) is None:
             raise self.error("policy-shape", f"there is no file {path}", found["policy"])
-        return path.read_text(encoding="utf-8")
+        return settings_text(path.read_bytes(), str(path))
 
     def _select(self, found: Mapping[str, nodes.Node]) -> Selector:
         if "select" not in found:

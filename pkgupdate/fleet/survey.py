@@ -32,7 +32,7 @@ from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
 from pkgupdate.settings.config import load_config
-from pkgupdate.settings.policy_file import POLICY_FILE
+from pkgupdate.settings.policy_file import is_policy_file
 from pkgupdate.upstream.address import normal_directory
 from pkgupdate.upstream.downstream import Downstream
 
@@ -193,9 +193,7 @@ def _forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fork]:
     }
     places = dict(sorted(places.items()))
     policies = {
-        path.removesuffix(POLICY_FILE).rstrip("/"): entry.oid
-        for path, entry in files.items()
-        if path.rpartition("/")[2] == POLICY_FILE
+        path.rpartition("/")[0]: entry.oid for path, entry in files.items() if is_policy_file(path)
     }
     needed = {"", *policies} if "" in places else {*places, *policies}
     tops = (place for place in needed if needed.isdisjoint(around(place)))

@@ -38,7 +38,12 @@ from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.report.report import Changelog, PackageReport, Report, report_plan
 from pkgupdate.settings.config import load_config
-from pkgupdate.settings.policy_file import POLICY_FILE, SettingsFile, parse_policy
+from pkgupdate.settings.policy_file import (
+    SettingsFile,
+    is_policy_file,
+    parse_policy,
+    policy_among,
+)
 from pkgupdate.upstream.downstream import Downstream, Draft, FileEdit
 
 if TYPE_CHECKING:
@@ -97,7 +102,7 @@ def update_repository(batch: Batch) -> list[Outcome]:
         with open_member(batch.member, options) as repository:
             repository.ensure_all((batch.tip, f"/{order.fork.directory}") for order in batch.orders)
             files = repository.tree(batch.tip, "/")
-            policies = {path: e.oid for path, e in files.items() if path.endswith(POLICY_FILE)}
+            policies = {path: e.oid for path, e in files.items() if is_policy_file(path)}
             made = []
             for order in batch.orders:
                 with at_work_on(f"{batch.member.name} {order.fork.directory}"):
@@ -225,11 +230,9 @@ def _config(
     place = order.fork.directory
     found: list[SettingsFile] = []
     for folder in dict.fromkeys((place, *ancestors(place), "")):
-        path = path_in(folder, POLICY_FILE)
-        if path in policies:
-            text = repository.read_one(policies[path]).decode("utf-8", "replace")
+        if path := policy_among(policies, folder):
             below = place[len(folder) :].strip("/")
-            policy = parse_policy(text, path)
+            policy = parse_policy(repository.read_one(policies[path]), path)
             found.append(policy.inside(below) if below else policy)
     if order.policy:
         found.append(parse_policy(order.policy, "the policy of the group"))

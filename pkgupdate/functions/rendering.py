@@ -16,7 +16,8 @@ from posixpath import normpath
 from typing import Any, Final, TypeAlias
 
 from pkgupdate.document.document import Document
-from pkgupdate.document.stream import Stream, decode
+from pkgupdate.document.encoding import UTF_8, decode, encode, encoding_of, lenient_text
+from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Missing, to_plain
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import FromData, SetValue
@@ -226,7 +227,7 @@ class _Function:
             return {"kind": "ConfigMap", "data": self.entry.get("configMap", {})}
         if path not in self.tree.entries:
             raise function_config(self.name, f"there is no file {path}")
-        text = self.tree.read(path).decode("utf-8", "replace")
+        text = lenient_text(self.tree.read(path))
         documents = [part for part in Stream(text, name=path).parts if not part.is_empty]
         data = resource_data(documents[0].document.data, path) if documents else None
         if not isinstance(data, dict):
@@ -287,7 +288,7 @@ def _functions(tree: Tree) -> Iterator[_Function]:
         path = path_in(directory, KPTFILE)
         if path not in tree.entries:
             continue
-        data = Document(tree.read(path).decode("utf-8", "replace"), name=path).data
+        data = Document(lenient_text(tree.read(path)), name=path).data
         pipeline = data.get("pipeline") if isinstance(data, dict) else None
         mutators = pipeline.get("mutators") if isinstance(pipeline, dict) else None
         for entry in mutators if isinstance(mutators, list) else ():
@@ -356,6 +357,8 @@ def _in_layout(tree: Tree, path: str, new: bytes) -> bytes:
 
 def _state(tree: Tree, path: str, content: bytes) -> FileState:
     entry = tree.entries.get(path)
+    if entry and (encoding := encoding_of(tree.read(path))) != UTF_8 and (text := decode(content)):
+        content = encode(text, encoding)
     return FileState.whole(entry.kind if entry else FileKind.FILE, content)
 
 

@@ -12,7 +12,8 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from pkgupdate.document.stream import Part, Stream, decode
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError, UpstreamError
 from pkgupdate.git.findings import Code, Finding
@@ -253,7 +254,7 @@ def _packages_of(path: Path) -> Iterator[Path]:
             yield folder
             break
     if full.is_dir():
-        yield from folders_with(KPTFILE, full)
+        yield from folders_with((KPTFILE,), full)
 
 
 def _check(root: Path, start: Path) -> list[Finding]:

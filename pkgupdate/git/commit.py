@@ -11,6 +11,12 @@ from tempfile import NamedTemporaryFile
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import ApplyError, PackageError, PkgUpdateError
+from pkgupdate.git.host_markup import (
+    has_skip_marker,
+    inert_prose,
+    inert_subject,
+    without_active_values,
+)
 from pkgupdate.git.process import PATHS_FROM_STDIN, Git, top_level
 from pkgupdate.journal.journal import last_changes, last_contents, undo
 from pkgupdate.planning.policies import makes_policy
@@ -43,13 +49,6 @@ _UNDER_WAY = {
 _HOOKS = ("pre-commit", "prepare-commit-msg", "commit-msg")
 """What can keep `git commit` from committing."""
 _SHEBANG = regex(r"#![ \t]*(?P<env>\S*/env(?:[ \t]+(?:-|\w+=)\S*)*[ \t]+)?(?P<program>[^ \t\n]+)")
-_MENTION = regex(r"(?<!\w)@(?=\w)")
-_ISSUE = regex(r"#(?=\d)|\bGH-(?=\d)")
-_CLOSING = regex(
-    r"(?i)\b(?:clos(?:e[sd]?|ing)|fix(?:e[sd]|ing)?|resolv(?:e[sd]?|ing)|implement(?:s|ed|ing)?)"
-    r"(?::\s*|\s+)(?:issues?\s+)?(?:(?:[\w./-]*#|GH-)\d+(?:[\s,]+(?:and\s+)?)?)+"
-)
-"""By what a host closes issues: a verb, and their numbers after it."""
 _MOST = 200
 """So many commits are written out; the rest is a number."""
 _WIDTH = 80
@@ -260,7 +259,8 @@ def commit_message(reports: Sequence[Report], changelogs: Sequence[Changelog]) -
         for report, changelog in zip(reports, changelogs, strict=True)
         for package in report.packages
     ]
-    return _message([commit_title(reports), *dict.fromkeys(packages), *_told(reports)])
+    changes = map(inert_prose, dict.fromkeys(packages))
+    return _message([commit_title(reports), *changes, *_told(reports)])
 
 
 _STEP = "Upstream-Commit"
@@ -279,19 +279,17 @@ def step_message(report: Report, commit: Commit, ref: str) -> str:
         "Upstream-Ref": ref,
         "Upstream-Author": f"{commit.author} <{commit.email}>",
     }
-    lines = (f"{name}: {printable(value)}" for name, value in trailers.items())
-    subject = printable(commit.subject) or commit_title([report])
-    subject = _MENTION.sub("@ ", _CLOSING.sub(lambda found: _without_links(found[0]), subject))
-    return f"{subject}\n\n{_message([*_told([report]), chr(10).join(lines)])}"
+    lines = "\n".join(
+        f"{name}: {value}"
+        for name, value in trailers.items()
+        if printable(value) == value and not has_skip_marker(value)  # exact, or omitted
+    )
+    subject = inert_subject(printable(commit.subject)) or commit_title([report])
+    return _message([subject, *_told([report]), lines])
 
 
 def _message(blocks: Iterable[str]) -> str:
-    return _without_links("\n\n".join(filter(None, blocks)) + "\n")
-
-
-def _without_links(text: str) -> str:
-    """The text with nothing in it that a host takes for an issue or a person."""
-    return _MENTION.sub("@ ", _ISSUE.sub(r"\g<0> ", text))
+    return "\n\n".join(filter(None, blocks)) + "\n"
 
 
 def _told(reports: Sequence[Report]) -> Iterator[str]:
@@ -308,8 +306,8 @@ def _told(reports: Sequence[Report]) -> Iterator[str]:
     else:
         page, end = Page(_WIDTH), summary(reports[0])
         text = page.render(body(reports[0], page, elsewhere=_DIFF))
-    yield text.strip("\n")
-    yield end
+    yield without_active_values(text.strip("\n"))
+    yield without_active_values(end)
 
 
 def read_changelog(
@@ -330,7 +328,7 @@ def read_changelog(
 
 def commit_title(reports: Sequence[Report]) -> str:
     """What the updates are in one line, for a request as well; hosts find nothing to link in it."""
-    return _without_links(_title(reports))
+    return inert_prose(_title(reports))
 
 
 def _title(reports: Sequence[Report]) -> str:

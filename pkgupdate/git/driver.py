@@ -138,7 +138,7 @@ def merge_contents(
 
     winner: `ours` or `theirs` decides collisions instead. Raises NotStructural.
     """
-    from pkgupdate.document.stream import decode
+    from pkgupdate.document.encoding import decode, decoding_problem, encode, encoding_of
     from pkgupdate.git.markers import has_markers, take_side, write_markers
     from pkgupdate.git.two_ways import NotStructural, merge_file
 
@@ -146,18 +146,19 @@ def merge_contents(
     for content in contents:
         text = decode(content)
         if text is None:
-            raise NotStructural("it is not UTF-8 text")
+            raise NotStructural(decoding_problem(content)[1])
         if has_markers(text):
             raise NotStructural("it has conflict markers already")
         texts.append(text)
     merged = merge_file(Sides(*texts), path)
+    encoding = encoding_of(contents.local)
     if merged.is_clean or winner:
-        return (merged.upstream if winner == "theirs" else merged.local).encode(), merged
+        return encode(merged.upstream if winner == "theirs" else merged.local, encoding), merged
     marked, _ = write_markers(Sides(texts[0], merged.upstream, merged.local), form, merged.spans)
     for side, whole in (("ours", merged.local), ("theirs", merged.upstream)):
         if take_side(marked, side).rstrip("\r\n") != whole.rstrip("\r\n"):
             raise NotStructural("its collisions cannot be marked")
-    return marked.encode(), merged
+    return encode(marked, encoding), merged
 
 
 def _merge_structurally(arguments: Arguments, settings: Settings, contents: Sides[bytes]) -> int:

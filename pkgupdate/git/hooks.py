@@ -11,6 +11,7 @@ machine: Git's configuration does.
 from __future__ import annotations
 
 import os
+import re
 import shlex
 from dataclasses import dataclass
 from pathlib import Path
@@ -35,6 +36,8 @@ _SHELL = regex(r"#! ?\S*/(?:env (?:-\S+ )?)?(?:ba|da|a|k|mk|z)?sh(?: [^\n]*)?\n"
 _BEGIN = "# >>> pkgupdate-hook "
 _END = "# <<< pkgupdate-hook"
 _MADE = ", which made this file"
+# The 0.1 form has no end marker, and always moves an existing hook aside.
+_OLD_FORM = r"(?ms)^# pkgupdate-hook {name}:.*?^exec [^\n]* hook run {name}\n"
 # Where there is nothing to check, that is found without starting Python.
 _ONLY_IN_MERGES = f"""\
   merging=
@@ -131,13 +134,16 @@ def _read(path: Path) -> str:
 
 
 def _has_lines(text: str, name: str) -> bool:
-    return f"\n{_BEGIN}{name}:" in text
+    return f"\n{_BEGIN}{name}:" in text or bool(re.search(_OLD_FORM.format(name=name), text))
 
 
 def _without(text: str, name: str) -> str:
     """The text of a hook without our lines, empty if there was no hook."""
     if not _has_lines(text, name):
         return text
+    text = re.sub(_OLD_FORM.format(name=name), "", text)
+    if not _has_lines(text, name):
+        return "" if text == _SHEBANG else text
     before, _, rest = text.partition(f"{_BEGIN}{name}:")
     end, _, after = rest.partition(f"\n{_END}")[2].partition("\n")
     return "" if end == _MADE and before + after == _SHEBANG else before + after
@@ -168,6 +174,8 @@ def _put_in(path: Path, name: str) -> None:
         )
     others = _without(text, name)
     first = _SHELL.match(others)
+    if _exists(aside):
+        _link_under_own_name(aside, name)
     if first and os.access(path, os.X_OK):
         end = first.end()
         lines = _lines(name, made=_exists(aside))
@@ -175,11 +183,15 @@ def _put_in(path: Path, name: str) -> None:
         return
     if is_new:
         path.replace(aside)
-        link = path.with_name(_OWN_NAMES) / name
-        link.parent.mkdir(exist_ok=True)
-        link.unlink(missing_ok=True)
-        link.symlink_to(Path("..") / aside.name)
+        _link_under_own_name(aside, name)
     _write(path, _SHEBANG + _lines(name, made=True), 0o755)
+
+
+def _link_under_own_name(aside: Path, name: str) -> None:
+    link = aside.with_name(_OWN_NAMES) / name
+    link.parent.mkdir(exist_ok=True)
+    link.unlink(missing_ok=True)
+    link.symlink_to(Path("..") / aside.name)
 
 
 def _take_out(path: Path, name: str) -> None:
@@ -190,7 +202,7 @@ def _take_out(path: Path, name: str) -> None:
         aside.replace(path)
         link = path.with_name(_OWN_NAMES) / name
         link.unlink(missing_ok=True)
-        if not any(link.parent.iterdir()):
+        if link.parent.is_dir() and not any(link.parent.iterdir()):
             link.parent.rmdir()
     else:
         path.unlink()

@@ -15,7 +15,8 @@ from pathlib import Path
 from pkgupdate.document import nodes
 from pkgupdate.document.alignment import align
 from pkgupdate.document.document import Document
-from pkgupdate.document.stream import Stream, decode
+from pkgupdate.document.encoding import decode, encode_for
+from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue, key_text
 from pkgupdate.document.write.joined_check import check_pieces
 from pkgupdate.errors import DocumentError
@@ -281,7 +282,7 @@ def resolve_files(
                 _take_whole(git, root, file, choice)
             continue
         text = texts[file.path]
-        (root / file.path).write_bytes(text.encode())
+        (root / file.path).write_bytes(encode_for(root / file.path, text))
         is_sound = not has_markers(text) and _is_sound(file.path, text)
         (done if is_sound else broken).append(file.path)
     git.stage(done)

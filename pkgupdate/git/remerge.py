@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from pkgupdate.document.stream import decode
+from pkgupdate.document.encoding import decode, encode, encoding_of
 from pkgupdate.git.driver import merge_contents
 from pkgupdate.git.markers import MarkerForm, write_markers
 from pkgupdate.git.process import Git
@@ -103,7 +103,7 @@ def _marked(
     before = decode(base.read(path)) if path in base.entries else ""
     marked, _ = write_markers(Sides(before or "", texts[0], texts[1]), form)
     kind = ours.kind if ours else FileKind.FILE
-    return FileState.whole(kind, marked.encode())
+    return FileState.whole(kind, encode(marked, encoding_of(ours.content if ours else b"")))
 
 
 def _state(tree: Tree, path: str) -> FileState:

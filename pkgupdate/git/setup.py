@@ -86,6 +86,7 @@ def enable(scope: Scope, directory: Path | None = None, *, with_hooks: bool = Tr
     _change_attributes(attributes, add_block)
     line = driver_line(_program(), with_labels=_git_version(git) >= _LABELS_SINCE)
     _change_config(settings, lambda _: _settings(line, dict.fromkeys(made)))
+    _remove_inline_settings(git, config)
     _change_config(config, lambda text: add_include(text, _included(settings, scope)))
     return status(scope, directory)
 
@@ -117,6 +118,7 @@ def disable(scope: Scope, directory: Path | None = None) -> Status:
     made = _made(git, settings)
     if config.exists():
         _change_config(config, lambda text: remove_include(text, _included(settings, scope)))
+    _remove_inline_settings(git, config)
     settings.unlink(missing_ok=True)
     _change_attributes(_attributes_file(git, scope), remove_block)
     _uninstall_hooks(git, scope)
@@ -127,6 +129,21 @@ def disable(scope: Scope, directory: Path | None = None) -> Status:
             elif not path.read_bytes():
                 path.unlink()
     return status(scope, directory)
+
+
+def _remove_inline_settings(git: Git, config: Path) -> None:
+    """Remove the settings that 0.1 wrote directly into the Git config, without an include.
+
+    The driver's description distinguishes them from a driver that the user configured.
+    """
+    command = ("config", "--file", str(config.absolute()))
+    if not config.is_file() or git.run(*command, "merge.pkgupdate.name").text != _NAME:
+        return
+    keys = ["merge.pkgupdate.name", "merge.pkgupdate.driver", hooks.PROGRAM]
+    if git.run(*command, "mergetool.pkgupdate.cmd").text.endswith(_TOOL):
+        keys += ["mergetool.pkgupdate.cmd", "mergetool.pkgupdate.trustExitCode"]
+    for key in keys:
+        git.run(*command, "--unset-all", key)
 
 
 def status(scope: Scope, directory: Path | None = None) -> Status:

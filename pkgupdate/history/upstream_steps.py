@@ -78,9 +78,12 @@ class Route(NamedTuple):
         """
         options = options._replace(original=base or options.original)
         if step is self.steps[-1]:
-            return options
-        then = {self.target.commit: step.commit.commit} if step.is_branch else {}
-        return options._replace(ref=step.ref, in_place_of=then)
+            return options._replace(resolved=self.target)
+        if not step.is_branch:
+            return options._replace(ref=step.ref, resolved=None)
+        earlier = self.target._replace(commit=step.commit.commit)
+        then = {self.target.commit: earlier.commit}
+        return options._replace(ref=step.ref, resolved=earlier, in_place_of=then)
 
 
 def route(
@@ -102,7 +105,9 @@ def route(
     directory = normal_directory(follows.directory)
     upstream = repositories.open(follows.repo)
     wanted = check_ref(follows.ref if target is None else target)
-    resolved = upstream.resolve(wanted, directory, fetched=lock, prereleases=options.prereleases)
+    resolved = options.resolved or upstream.resolve(
+        wanted, directory, fetched=lock, prereleases=options.prereleases
+    )
     fetched: Fetched = lock
     if start is not None:
         fetched = upstream.resolve(check_ref(start), directory, prereleases=options.prereleases)
@@ -115,6 +120,7 @@ def route(
     refs = upstream.refs() if not options.offline or resolved.kind != "commit" else Refs({}, {}, {})
     if pace is Pace.TAGS:
         tags = list(_versions_between(upstream, refs, directory, fetched, resolved, options))
+        upstream.ensure_history(refs.tags[tag] for tag in tags)  # some may be on other branches
         commits = upstream.commits_named([refs.tags[tag] for tag in tags])
         names = dict(zip((commit.commit for commit in commits), tags, strict=True))
     else:

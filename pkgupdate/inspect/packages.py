@@ -54,7 +54,7 @@ def find_packages(paths: Sequence[Path]) -> list[Path]:
     """
     found: dict[Path, Path] = {}
     for path in paths:
-        inside = list(folders_with(KPTFILE, path)) if path.is_dir() else []
+        inside = list(folders_with((KPTFILE,), path)) if path.is_dir() else []
         if not inside and len(paths) == 1:
             check_package(path)
         for root in inside or [path]:
@@ -68,7 +68,7 @@ def packages_in(folder: Path) -> list[Path]:
     One whose Kptfile cannot be read is among them, so that whoever opens it hears of it.
     """
     found: list[Path] = []
-    for root in folders_with(KPTFILE, folder):
+    for root in folders_with((KPTFILE,), folder):
         if any(parent in found for parent in root.parents):
             continue
         try:

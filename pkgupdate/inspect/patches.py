@@ -7,7 +7,8 @@ from collections.abc import Iterable, Iterator, Set
 from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
-from pkgupdate.document.stream import Stream, decode
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Missing
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE

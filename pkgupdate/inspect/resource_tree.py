@@ -8,7 +8,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Final
 
-from pkgupdate.document.stream import Stream, decode
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError, PackageError
 from pkgupdate.inspect.packages import readable
 from pkgupdate.kptfile import KPTFILE

@@ -13,9 +13,10 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.document.alignment import align
 from pkgupdate.document.document import Document
+from pkgupdate.document.encoding import decode
 from pkgupdate.document.merge_comment import drop_merge_comment
 from pkgupdate.document.nodes import Mapping as MappingNode
-from pkgupdate.document.stream import Part, Stream, decode
+from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.write.edits import DeleteEntry, Edit
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE

@@ -16,7 +16,7 @@ from enum import StrEnum
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pkgupdate.errors import ApplyError
+from pkgupdate.errors import ApplyError, Location, newer_format
 from pkgupdate.journal.folder import ChangedError, Folder, Found, mode_for
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.tree import FileKind
@@ -212,8 +212,8 @@ def encode(record: Record) -> bytes:
     return json.dumps(head).encode() + b"\n" + b"".join(contents)
 
 
-def decode(data: bytes) -> Record:
-    """The record that `encode` wrote. Raises ApplyError `journal-broken`."""
+def decode(data: bytes, *, file: str = "the journal") -> Record:
+    """Parse a record. Raises ApplyError `journal-broken`, `format-too-new`."""
     line, _, contents = data.partition(b"\n")
 
     def side(stored: dict[str, Any] | None) -> Found | None:
@@ -228,6 +228,8 @@ def decode(data: bytes) -> Record:
 
     try:
         head = json.loads(line)
+        if head["format"] > _FORMAT:
+            raise newer_format("the journal", file, head["format"])
         if head["format"] != _FORMAT:
             raise ValueError(f"format {head['format']} is not known to this version")
         entries = tuple(
@@ -235,7 +237,7 @@ def decode(data: bytes) -> Record:
                 _checked(e["path"]),
                 side(e["before"]),
                 side(e["after"]),
-                tuple(filter(None, map(side, e["between"]))),
+                tuple(filter(None, map(side, e.get("between", ())))),  # optional in format 1
             )
             for e in head["entries"]
         )
@@ -244,8 +246,9 @@ def decode(data: bytes) -> Record:
         raise ApplyError(
             "journal-broken",
             "the journal of the last update cannot be read",
+            where=Location(file),
             why=str(e),
-            hint="compare the package with its last commit, then remove the journal by hand",
+            hint=f"compare the package with its last commit, then remove {file}",
         ) from e
 
 

@@ -23,6 +23,7 @@ from pathlib import Path
 from shlex import quote
 from typing import TYPE_CHECKING
 
+from pkgupdate.document.encoding import lenient_text
 from pkgupdate.errors import ApplyError, Location, PkgUpdateError
 from pkgupdate.journal import system_calls
 from pkgupdate.journal.change_record import (
@@ -50,7 +51,7 @@ from pkgupdate.journal.state import (
 )
 from pkgupdate.locks import open_file
 from pkgupdate.package.write_check import check_write
-from pkgupdate.settings.policy_file import POLICY_FILE
+from pkgupdate.settings.policy_file import POLICY_FILES
 
 if TYPE_CHECKING:
     from pkgupdate.merge.policy import Target
@@ -212,13 +213,12 @@ def protected_since(root: Path, *, whole_walk: bool = False) -> tuple[Target, ..
 
 
 def _protected_by(entry: Entry, root: Path) -> tuple[Target, ...]:
-    if entry.path != POLICY_FILE or not entry.after:
+    if entry.path not in POLICY_FILES or not entry.after:
         return ()
     from pkgupdate.settings.policy_edit import added_protections
 
     before, after = (
-        found.content.decode("utf-8", "replace") if found else ""
-        for found in (entry.before, entry.after)
+        lenient_text(found.content) if found else "" for found in (entry.before, entry.after)
     )
     return added_protections(before, after, root)
 
@@ -397,7 +397,7 @@ def _is_ours(found: Found | None, entry: Entry) -> bool:
 def _load(path: Path) -> Record | None:
     try:
         with open_file(path) as file:
-            return decode(file.read())
+            return decode(file.read(), file=str(path))
     except FileNotFoundError:
         return None
     except OSError as e:

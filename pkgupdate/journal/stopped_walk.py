@@ -11,11 +11,13 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
-from pkgupdate.errors import ApplyError
+from pkgupdate.errors import ApplyError, newer_format
 from pkgupdate.journal.state import locked, state_directory, state_error
 from pkgupdate.locks import open_file, replacing
 
 _NAME: Final = "stopped-walk"
+_FORMAT: Final = 2
+"""Format 1 has neither a `format` key nor `resolved`."""
 
 
 class StoppedWalk(NamedTuple):
@@ -30,6 +32,7 @@ class StoppedWalk(NamedTuple):
     made: the commits of its steps. left: so many steps.
     at: upstream's commit that comes next, and its subject.
     has_collided: does that one wait for a decision?
+    resolved: the commit, ref and kind of ref that `target` meant when the walk began.
     """
 
     target: str | None
@@ -45,6 +48,7 @@ class StoppedWalk(NamedTuple):
     at: str = ""
     subject: str = ""
     has_collided: bool = False
+    resolved: Sequence[Any] = ()
 
 
 def stopped_walk(root: Path) -> StoppedWalk | None:
@@ -57,7 +61,10 @@ def stopped_walk(root: Path) -> StoppedWalk | None:
     file = state_directory(root) / _NAME
     try:
         with open_file(file) as stored:
-            return StoppedWalk(**json.load(stored))
+            fields = dict(json.load(stored))
+        if (version := fields.pop("format", 1)) > _FORMAT:
+            raise newer_format("the stopped walk", str(file), version)
+        return StoppedWalk(**fields)
     except (FileNotFoundError, PermissionError):
         return None
     except OSError as error:
@@ -82,6 +89,6 @@ def keep_walk(root: Path, walk: StoppedWalk | None) -> None:
                 return
             with replacing(file) as new:
                 new.touch(0o600)
-                new.write_text(json.dumps(walk._asdict(), default=str))
+                new.write_text(json.dumps({"format": _FORMAT, **walk._asdict()}, default=str))
         except OSError as error:
             raise state_error(state, error) from error

@@ -21,11 +21,11 @@ from pathlib import Path as Folder
 from typing import Final, NamedTuple
 
 from pkgupdate.document.document import Document
+from pkgupdate.document.encoding import decode, decoding_problem
 from pkgupdate.document.nodes import Alias, Node, Scalar
 from pkgupdate.document.nodes import Mapping as MappingNode
 from pkgupdate.document.nodes import Sequence as ListNode
-from pkgupdate.document.parse import too_long
-from pkgupdate.document.stream import decode
+from pkgupdate.document.parse import false_space, too_long
 from pkgupdate.document.values import MaybeValue, Typed, Value
 from pkgupdate.errors import DocumentError, Location, PackageError
 from pkgupdate.kptfile import KPTFILE
@@ -234,7 +234,9 @@ class Kptfile:
         return node if node.entries else None
 
     def _broken(self, node: Node, why: str) -> PackageError:
-        return _broken(self.file, self.document.line_of(node.start), why)
+        line = self.document.line_of(node.start)
+        cause = false_space(self.document.text, self.document.line_of(node.end) + 1)
+        return _broken(self.file, *(cause or (line, why)))
 
 
 def kptfile_of(package: Folder) -> Kptfile:
@@ -254,7 +256,7 @@ def read_kptfile(content: bytes, file: str = KPTFILE) -> Kptfile:
         raise too_long(len(content), file)
     text = decode(content)
     if text is None:
-        raise _broken(file, 0, "it is not UTF-8 text")
+        raise _broken(file, *decoding_problem(content))
     try:
         return Kptfile(Document(text, name=file), file)
     except DocumentError as e:

@@ -6,7 +6,8 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
-from pkgupdate.document.stream import Stream, decode
+from pkgupdate.document.encoding import decode, lenient_text
+from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError, Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.krm.annotations import PATHS, SET, annotations_of
@@ -37,7 +38,7 @@ from pkgupdate.package.sources import below
 from pkgupdate.package.tree import Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.report.report import Report, make_report, report_plan, summary
-from pkgupdate.settings.policy_file import POLICY_FILE, parse_policy
+from pkgupdate.settings.policy_file import parse_policy, policy_among
 from pkgupdate.settings.table import near_match
 
 if TYPE_CHECKING:
@@ -156,8 +157,8 @@ class _Run:
         from pkgupdate.settings.config import load_config
 
         policies = []
-        if POLICY_FILE in self._local.files:
-            policies.append(parse_policy(self._local.read(POLICY_FILE).decode()))
+        if name := policy_among(self._local.files):
+            policies.append(parse_policy(self._local.read(name), name))
         config = load_config(None, self._config.settings, policies=policies)
         return replace(
             config,
@@ -216,7 +217,7 @@ class _Run:
         """All resources by file: those that the changes leave first, then those that came in."""
         for change in changes:
             if change.after is not None:
-                yield from _resources(change.path, change.after.content.decode())
+                yield from _resources(change.path, lenient_text(change.after.content))
         for path in self._local.files:
             yield from _resources(path, self._local.read(path).decode())
 

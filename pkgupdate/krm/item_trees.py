@@ -12,7 +12,8 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 
-from pkgupdate.document.stream import Part, Stream, decode
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError
 from pkgupdate.krm.item_package import ItemPackage

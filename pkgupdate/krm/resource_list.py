@@ -21,6 +21,7 @@ from pkgupdate.document.values import Typed, Value
 from pkgupdate.document.write.render import block_lines, dedented, flow_text, indented
 from pkgupdate.errors import DocumentError, Location
 from pkgupdate.regex import regex
+from pkgupdate.settings.field_reader import refuse_duplicate_keys
 
 API_VERSION: Final = "config.kubernetes.io/v1"
 KIND: Final = "ResourceList"
@@ -89,6 +90,7 @@ def read_resource_list(text: str) -> ResourceList:
             found.items = list(_items(document, node))
             continue
         if name == "functionConfig" and isinstance(value, dict):
+            refuse_duplicate_keys(Document(_text_of(document, node)), name)
             found.function_config = value
         found.others[name] = _text_of(document, node)
     return found

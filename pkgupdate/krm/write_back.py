@@ -12,6 +12,7 @@ from collections.abc import Collection, Hashable, Iterable, Mapping
 from dataclasses import dataclass
 
 from pkgupdate.document.document import Document
+from pkgupdate.document.encoding import lenient_text
 from pkgupdate.document.stream import Part
 from pkgupdate.krm.annotations import with_tracking
 from pkgupdate.krm.item_package import ItemPackage
@@ -57,7 +58,7 @@ def write_back(
         (path, index, text)
         for path, state in sorted(after.items())
         if state is not None
-        for index, text in enumerate(plain_documents(state.content.decode(), path))
+        for index, text in enumerate(plain_documents(lenient_text(state.content), path))
     ]
     gone = touched.union(left_out)
     texts: dict[int, str] = {n: item.listed for n, item in enumerate(items) if n not in gone}

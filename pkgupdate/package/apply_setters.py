@@ -13,7 +13,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
-from pkgupdate.document.stream import decode
+from pkgupdate.document.encoding import decode
 from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Value, key_text
 from pkgupdate.document.write.edits import Edit, FromData
 from pkgupdate.document.write.intent import apply_to_data

@@ -14,6 +14,7 @@ from typing import Final
 
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
+from pkgupdate.document.encoding import lenient_text
 from pkgupdate.document.entry_comments import CommentPlace, comment_span
 from pkgupdate.document.geometry import SpliceError
 from pkgupdate.document.nodes import Collection, is_block
@@ -72,7 +73,7 @@ def write_by_hand(
             if state is None:
                 continue
             check_write(path, state)
-            text = new = state.content.decode()
+            text = new = lenient_text(state.content)
             with suppress(DocumentError, SpliceError):
                 before = _slot_in(local.text(place.file) or "", place)
                 new = _with_text(text, place, choice, before)

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Literal
 
-from pkgupdate.document.stream import decode
+from pkgupdate.document.encoding import decode, lenient_text
 from pkgupdate.document.values import MISSING, NULL, MaybeValue
 from pkgupdate.merge.decisions import Decision, DecisionKey, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, judge
@@ -87,7 +87,7 @@ class _AsFetched:
         content = self._before.read(path)
         if not self.is_written_by_kpt(path):
             return content
-        return as_kpt_writes(content.decode()).encode()
+        return as_kpt_writes(lenient_text(content)).encode()
 
     def is_written_by_kpt(self, path: str) -> bool:
         """Has the later version of the file identifiers by kpt, and this one none?"""

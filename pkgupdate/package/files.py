@@ -5,11 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from pkgupdate.document.stream import Stream, decode
+from pkgupdate.document.encoding import decode, decoding_problem
+from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, Verdict, arrivals, judge
+from pkgupdate.merge.judge import Allowed, Case, Restriction, Verdict, arrivals, judge
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome, contested, decide
@@ -66,6 +67,16 @@ class FileMerger:
             assert before is not None
             return self._both_edited(file, before, outcome)
         return self._take(file, judge(outcome, self._policy, file.case))
+
+    def withhold(self, paths: Sides[str], note: str) -> FileMerge:
+        """Keep the local file, because a protection cannot be enforced within it."""
+        entries = Sides(*(s.entry(path) for s, path in zip(self._sources, paths, strict=True)))
+        file = _File(entries, paths, paths.local, "")
+        outcome = decide(*(entry or MISSING for entry in entries))
+        if outcome is None or outcome.kind in (Kind.KEPT, Kind.AGREED):
+            return self.merge(paths)
+        closed = Restriction(Allowed.NOTHING, Rule.PROTECTED)
+        return self._take(file, judge(outcome, self._policy, file.case, closed), note)
 
     def _is_as_fetched(self, file: _File) -> bool:
         """Did nothing but a fetch by kpt change the local file?"""
@@ -153,6 +164,9 @@ class FileMerger:
                 return self._lines(file, Sides(original, upstream, local), outcome, decisions)
             outcome = outcome._replace(rule=Rule.BINARY, winner="local")
             what = next(words for kind, words in _NO_LINES.items() if kind in kinds)
+            if what == "binary" and route_of(file.path) is not Route.PLAIN:
+                invalid = next(content for content in contents[::-1] if decode(content) is None)
+                what += f" ({decoding_problem(invalid)[1]})"
             note = (
                 f"the file is {what} and was changed on both sides; the local one stays"
                 f" (upstream's: git show {file.case.values.upstream}, or --on-conflict upstream)"
@@ -186,7 +200,7 @@ class FileMerger:
         )
         outcome = outcome._replace(rule=Rule.TEXT)
         if not merge.collisions:
-            is_changed = merge.text.encode() != local.content
+            is_changed = merge.text != texts.local
             outcome = outcome._replace(kind=Kind.APPLIED if is_changed else Kind.AGREED)
         whole = judge(outcome, policy, file.case)
         if whole.rule is not Rule.TEXT:

@@ -11,7 +11,8 @@ from contextlib import suppress
 from typing import Final
 
 from pkgupdate.document.document import Document
-from pkgupdate.document.stream import Stream, decode
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Decision, Place, Rule, Subject

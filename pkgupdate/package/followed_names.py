@@ -14,7 +14,8 @@ from itertools import chain
 from typing import Final
 
 from pkgupdate.document import nodes
-from pkgupdate.document.stream import Part, Stream, decode
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import MISSING, Missing
 from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, SetValue
 from pkgupdate.errors import DocumentError

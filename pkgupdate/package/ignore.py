@@ -15,6 +15,7 @@ import re
 from collections.abc import Iterable
 from typing import Final, NamedTuple
 
+from pkgupdate.document.encoding import lenient_text
 from pkgupdate.lines import bare_lines
 from pkgupdate.package.tree import FileKind, Tree
 
@@ -33,7 +34,7 @@ class Ignore:
                     self._add(path, tree.read(path))
 
     def _add(self, path: str, content: bytes) -> None:
-        lines = bare_lines(content.decode("utf-8", "replace"))
+        lines = bare_lines(lenient_text(content))
         directory = path.rpartition("/")[0]
         self._rules.setdefault(directory, []).append(Rules(lines))
 

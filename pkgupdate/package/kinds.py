@@ -6,7 +6,8 @@ from collections.abc import Iterable, Mapping
 from enum import Enum, auto
 from typing import NamedTuple, Self
 
-from pkgupdate.document.stream import Part, decode
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.encrypted import is_encrypted

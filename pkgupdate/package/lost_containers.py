@@ -13,7 +13,8 @@ from contextlib import suppress
 from itertools import chain
 from typing import Any, Final, NamedTuple, TypeAlias, TypeVar
 
-from pkgupdate.document.stream import Stream, decode
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Value, to_plain
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision, Place, Rule

@@ -10,7 +10,8 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Final, NamedTuple, TypeAlias
 
-from pkgupdate.document.stream import Stream, decode
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.item_references import FIELDS, Reference, items_in, references_in

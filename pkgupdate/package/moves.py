@@ -14,7 +14,7 @@ from functools import cached_property, partial
 from itertools import chain, islice
 from typing import Final, NamedTuple
 
-from pkgupdate.document.stream import decode
+from pkgupdate.document.encoding import decode
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, Verdict, judge, remark

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Set
 from functools import cache, partial
 from typing import Final, NamedTuple, Self
 
-from pkgupdate.document.stream import decode
+from pkgupdate.document.encoding import decode
 from pkgupdate.document.values import Missing
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
 from pkgupdate.merge.images import full_name, images_in, images_named, is_official

@@ -12,7 +12,8 @@ from contextlib import suppress
 from functools import partial
 from itertools import takewhile
 
-from pkgupdate.document.stream import Stream, decode
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision, Place, Rule

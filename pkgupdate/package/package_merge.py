@@ -21,6 +21,7 @@ from functools import cached_property
 from types import MappingProxyType
 from typing import TYPE_CHECKING
 
+from pkgupdate.document.encoding import decode, encode, encoding_of, lenient_text
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule
 from pkgupdate.merge.encrypted import is_encrypted
@@ -64,6 +65,7 @@ from pkgupdate.package.taken_whole import WholeFiles
 from pkgupdate.package.tree import FileKind, FileState, Tree
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.package.whole_subpackages import decide_subpackages
+from pkgupdate.package.write_check import check_write
 
 if TYPE_CHECKING:
     from pkgupdate.package.apply_setters import PackageSetters
@@ -186,6 +188,7 @@ class _PackageMerger:
         self._entries = entries
         self._as_text: dict[str, Reason] = {}
         self._as_text |= self._no_resources()
+        self._as_text |= self._unparsable_but_protected()
         self._blocked: set[str] = set()
         self._whole = WholeFiles(
             self._sources,
@@ -242,6 +245,34 @@ class _PackageMerger:
                     yield path, reason
                 elif max(map(len, sides)) > 1 and any(is_encrypted(part.text) for part in parts):
                     yield path, Reason("its documents are encrypted together")
+
+    def _protections(self, path: str) -> list[str]:
+        """List the protections that may apply to a part of a local YAML or JSON file."""
+        policy, local = self._policy, self._sources.local
+        if not (policy.protected or policy.rules) or path not in local.paths:
+            return []
+        if route_of(path) not in (Route.RESOURCES, Route.JSON):
+            return []
+        from pkgupdate.package.enforcement import protections_in
+
+        return list(protections_in(path, local.read(path), policy))
+
+    def _unparsable_but_protected(self) -> Iterator[tuple[str, Reason]]:
+        """Yield protected files that must not take a shortcut past the parser."""
+        for path in filter(self._protections, self._changed):
+            from pkgupdate.package.enforcement import why_no_fields
+
+            if why := why_no_fields(path, self._sources):
+                yield path, Reason(why)
+
+    def _withheld(self, paths: Sides[str]) -> FileMerge | None:
+        """Keep a local file that is merged by lines if it may hold a protected value."""
+        protections = self._protections(paths.local)
+        if not protections or self._route(paths.local) is not Route.PLAIN:
+            return None
+        why = self._as_text.get(paths.local, Reason("it is not read as YAML")).note
+        note = f"cannot enforce {', '.join(protections)} in this file: {why}"
+        return self._files.withhold(paths, note)
 
     def _edited_here(self) -> Iterable[str]:
         """The files with resources that only the local side changed: rules may take that back."""
@@ -314,7 +345,6 @@ class _PackageMerger:
         from pkgupdate.document.document import Document
         from pkgupdate.package.apply_setters import carry_over, moved_setters
         from pkgupdate.package.carry_out import carry_out
-        from pkgupdate.package.write_check import check_write
 
         moved = moved_setters(kptfile, self._sources, self._policy)
         if moved is None:
@@ -324,7 +354,7 @@ class _PackageMerger:
         if state is None:
             return
         check_write(moved.place.file, state)
-        document = Document(state.content.decode(), name=moved.place.file)
+        document = Document(lenient_text(state.content), name=moved.place.file)
         edits = carry_over(moved, document, self._policy)
         text, found = carry_out(Sides(None, None, document), edits)
         if edits:
@@ -382,6 +412,8 @@ class _PackageMerger:
 
             is_root = self._is_root and path == KPTFILE
             return merge_kptfile(path, self._sources, self._files, self._policy, is_root=is_root)
+        if withheld := self._withheld(Sides(path, path, path)):
+            return withheld
         reason = self._as_text.get(path)
         if reason and not reason.as_text and path in self._sources.local.paths:
             note = f"the merge cannot be written here: {reason.note}"
@@ -397,7 +429,8 @@ class _PackageMerger:
         is_followed = verdict.winner == "upstream"
         path = paths.upstream if is_followed else paths.local
         reason = self._as_text.get(paths.local)
-        merge = self._files.merge(paths, path=path, note=reason.note if reason else "")
+        note = reason.note if reason else ""
+        merge = self._withheld(paths) or self._files.merge(paths, path=path, note=note)
         if is_followed:
             results[paths.local] = None
         if verdict.kind is not Kind.KEPT:
@@ -405,7 +438,7 @@ class _PackageMerger:
             note = stays_here(paths.upstream) if is_apart else ""
             new_path = paths.upstream if is_followed else ""
             decisions.append(verdict.decision(new_path=new_path, note=note))
-        results[merge.path] = merge.state
+        results[path] = merge.state
         decisions += merge.decisions
 
     def _merge_resources(
@@ -554,11 +587,25 @@ class _PackageMerger:
         """What differs from the local files, deletions first."""
         changes = [
             FileChange(path, before, after)
-            for path, after in sorted(results.items())
+            for path, state in sorted(results.items())
+            for after in [state and self._encoded(path, state)]
             for before in [self._sources.local.state_before(path)]
             if before != after
         ]
         return sorted(changes, key=lambda change: change.after is not None)
+
+    def _encoded(self, path: str, state: FileState) -> FileState:
+        """Give a merged text file the local encoding; a file that is taken whole keeps its own."""
+        original, upstream, local = self._sources
+        before = local.state_before(path)
+        if before is None or encoding_of(before.content) == encoding_of(state.content):
+            return state
+        text = decode(state.content)
+        is_taken = original.entry(path) == local.entry(path) and state == upstream.state(path)
+        if is_taken or text is None or state.kind is FileKind.LINK:
+            return state
+        check_write(path, state)
+        return FileState.whole(state.kind, encode(text, encoding_of(before.content)))
 
     def _route(self, path: str) -> Route:
         """Which merger the file goes to: `RESOURCES` only if all versions are text files."""

@@ -13,7 +13,8 @@ from contextlib import suppress
 from re import Pattern
 from typing import Any, Final, NamedTuple, TypeAlias
 
-from pkgupdate.document.stream import Part, Stream, decode
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import to_plain
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision, Place, Rule

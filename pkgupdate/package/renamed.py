@@ -12,7 +12,8 @@ from dataclasses import replace
 from glob import escape
 from typing import TypeAlias
 
-from pkgupdate.document.stream import Stream, decode
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Stream
 from pkgupdate.merge.decisions import Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import UNRESTRICTED, Case, Verdict, judge, restriction_at
 from pkgupdate.merge.policy import Policy

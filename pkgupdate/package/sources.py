@@ -12,7 +12,8 @@ from itertools import chain, product
 from types import MappingProxyType
 
 from pkgupdate.document.document import BOM
-from pkgupdate.document.stream import Stream, cut_header, decode, has_marker, without_marker
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Stream, cut_header, has_marker, without_marker
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.lines import lines_of

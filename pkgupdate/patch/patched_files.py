@@ -27,7 +27,7 @@ from pkgupdate.patch.local import to_yaml
 from pkgupdate.patch.writeback import write_back
 from pkgupdate.schema import SchemaSet
 from pkgupdate.secrets import HIDDEN
-from pkgupdate.settings.policy_file import KIND, POLICY_FILE
+from pkgupdate.settings.policy_file import KIND, POLICY_FILE, policy_among
 
 PatchType: TypeAlias = Literal["strategic", "merge", "json"]
 
@@ -270,8 +270,8 @@ def _joined(
 def _file_name(resource: Map, taken: Mapping[str, str]) -> str:
     identity = resource_identity(resource)
     if KPTFILE in taken and resource.get("kind") == KIND:
-        if POLICY_FILE in taken:
-            raise _no_target(f"the policy in {POLICY_FILE} has another name")
+        if present := policy_among(taken):
+            raise _no_target(f"the policy in {present} has another name")
         return POLICY_FILE
     words = (identity.kind, identity.namespace, identity.name) if identity else ()
     name = "-".join(word.replace("/", "-") for word in words if word).lower()

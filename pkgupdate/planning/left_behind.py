@@ -61,7 +61,7 @@ def _former(
 
     Raises UpstreamError.
     """
-    from pkgupdate.document.stream import decode
+    from pkgupdate.document.encoding import decode
 
     directory = normal_directory(lock.directory)
     versions = upstream.versions(lock.commit, path_in(directory.strip("/"), path))

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from shlex import join
 from typing import TYPE_CHECKING, TypeAlias
 
 from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, LockSection, UpstreamSection, read_kptfile, source_of
 from pkgupdate.kptfile.rewrite import set_upstream
+from pkgupdate.merge.decisions import Rule, Then
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.links import keep_links_inside
 from pkgupdate.package.sources import ancestors, path_in
@@ -108,7 +110,8 @@ class Planner:
         wanted = check_ref(follows.ref if ref is None else ref)
         preload("merge")
         lock = self._fetched(kptfile, directory, upstream, upstream_directory)
-        resolved = upstream.fetch_ref(
+        pinned = None if directory else self._options.resolved
+        resolved = pinned or upstream.fetch_ref(
             wanted,
             upstream_directory,
             fetched=lock,
@@ -186,8 +189,22 @@ class Planner:
             merged = merge(taking_part, settings)
         self.workspace.take(directory, merged.changes)
         plan.decisions += merged.decisions
+        self._note_skipped(plan)
         self._lock(directory, self.kptfile(directory), following, resolved)
         return plan
+
+    def _note_skipped(self, plan: PackagePlan) -> None:
+        """Explain how to recover filtered changes: the lock moves past them."""
+        if plan.from_commit and any(
+            d.rule is Rule.SCOPE or (d.ruling and d.ruling.then is Then.SKIP)
+            for d in plan.decisions
+        ):
+            package = self._options.root / plan.directory if self._options.root else "PKG"
+            command = join(["pkgupdate", "update", str(package), "--original", plan.from_commit])
+            self.notes.append(
+                "later updates will not offer the skipped changes again; "
+                f"to apply them, run this without the filter: {printable(command)}"
+            )
 
     def _setters_around(self, directory: str) -> Setters:
         """What the functions of packages around this one fill in: before this update, and now."""

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from pkgupdate.errors import Location, PolicyError
+from pkgupdate.document.encoding import encode, encoding_of
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.origin import Origin
@@ -14,7 +14,15 @@ from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, state_in
 from pkgupdate.paths import Path as FieldPath
-from pkgupdate.settings.policy_file import POLICY_FILE, SCHEMA, parse_policy
+from pkgupdate.settings.field_reader import settings_text
+from pkgupdate.settings.policy_file import (
+    POLICY_FILES,
+    SCHEMA,
+    is_policy_file,
+    parse_policy,
+    policy_among,
+    policy_path,
+)
 
 
 def with_inner_protections(policy: Policy, tree: Tree) -> Policy:
@@ -24,11 +32,12 @@ def with_inner_protections(policy: Policy, tree: Tree) -> Policy:
     `read_policy_file` does.
     """
     found: list[Target] = []
-    for path in tree.entries:
-        directory = path.removesuffix("/" + POLICY_FILE)
-        if directory == path or f"{directory}/{KPTFILE}" not in tree.entries:
+    for path in filter(is_policy_file, tree.entries):
+        directory = path.rpartition("/")[0]
+        if f"{directory}/{KPTFILE}" not in tree.entries:
             continue
-        protected = parse_policy(_text(tree, path), path).protected
+        policy_among(tree.entries, directory)
+        protected = parse_policy(tree.read(path), path).protected
         found += [target._replace(directory=directory) for target in protected]
     return replace(policy, protected=(*policy.protected, *found)) if found else policy
 
@@ -42,17 +51,18 @@ def with_protections(
     from pkgupdate.settings.policy_edit import with_protection
 
     planned, before, now = _policy_after(root, changes)
-    text = now.content.decode("utf-8") if now else ""
+    name, content = policy_path(root).name, now.content if now else b""
+    text = settings_text(content, name)
     for target in dict.fromkeys(targets):
         text = with_protection(text, root, target)
-    after = FileState.whole(now.kind if now else FileKind.FILE, text.encode("utf-8"))
+    after = FileState.whole(now.kind if now else FileKind.FILE, encode(text, encoding_of(content)))
     others = [change for change in changes if change is not planned]
-    return [FileChange(POLICY_FILE, before, after), *others]
+    return [FileChange(name, before, after), *others]
 
 
 def makes_policy(changes: Iterable[FileChange]) -> bool:
     """Is a policy file among them that names the schema, and that was not there before?"""
-    made = (c.after for c in changes if c.path == POLICY_FILE and c.before is None)
+    made = (c.after for c in changes if c.path in POLICY_FILES and c.before is None)
     return any(after and SCHEMA.encode() in after.content for after in made)
 
 
@@ -62,7 +72,7 @@ def protections_after(root: Path, changes: Sequence[FileChange]) -> tuple[Target
     Raises as `read_policy_file` does.
     """
     _, _, now = _policy_after(root, changes)
-    return parse_policy(now.content.decode("utf-8")).protected if now else ()
+    return parse_policy(now.content).protected if now else ()
 
 
 def policy_in(policy: Policy, directory: str) -> Policy:
@@ -98,18 +108,7 @@ def _policy_after(
     root: Path, changes: Sequence[FileChange]
 ) -> tuple[FileChange | None, FileState | None, FileState | None]:
     """The planned change of the policy file, and the file before and after it."""
-    planned = next((change for change in changes if change.path == POLICY_FILE), None)
-    before = planned.before if planned else state_in(DiskTree(root), POLICY_FILE)
+    name = policy_path(root).name
+    planned = next((change for change in changes if change.path == name), None)
+    before = planned.before if planned else state_in(DiskTree(root), name)
     return planned, before, planned.after if planned else before
-
-
-def _text(tree: Tree, path: str) -> str:
-    try:
-        return tree.read(path).decode("utf-8")
-    except UnicodeDecodeError as e:
-        raise PolicyError(
-            "policy-unreadable",
-            "cannot read the settings file",
-            where=Location(path),
-            why="it is not UTF-8 text",
-        ) from e

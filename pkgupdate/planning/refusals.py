@@ -10,7 +10,7 @@ from pkgupdate.errors import Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.planning.checkout import IGNORED, Checkout
 from pkgupdate.printable import printable
-from pkgupdate.settings.policy_file import POLICY_FILE, SCHEMA
+from pkgupdate.settings.policy_file import POLICY_FILES, SCHEMA
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
@@ -90,7 +90,7 @@ def check_clean(checkout: Checkout, *, allow_dirty: bool) -> None:
             why=listed(unmerged),
             hint="decide them with `pkgupdate resolve`, and commit first",
         )
-    dirty = sorted(states.keys() - {POLICY_FILE, SCHEMA})
+    dirty = sorted(states.keys() - {*POLICY_FILES, SCHEMA})
     if dirty and not allow_dirty:
         raise PackageError(
             "package-dirty",

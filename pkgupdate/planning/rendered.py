@@ -8,8 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
+from pkgupdate.document.encoding import decode, lenient_text
 from pkgupdate.document.merge_comment import add_merge_comment, read_merge_comment
-from pkgupdate.document.stream import Stream, decode
+from pkgupdate.document.stream import Stream
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
@@ -62,7 +63,7 @@ def as_fetched(
 def _renamed(changes: Iterable[FileChange]) -> Iterator[tuple[Identity, Identity]]:
     for change in changes:
         if change.before and change.after:
-            texts = (state.content.decode("utf-8") for state in (change.before, change.after))
+            texts = (lenient_text(state.content) for state in (change.before, change.after))
             before, after = ([identity_of_part(p) for p in Stream(t).parts] for t in texts)
             for old, new in zip(before, after, strict=False):
                 if old and new and old != new:

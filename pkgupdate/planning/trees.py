@@ -8,6 +8,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
+from pkgupdate.document.encoding import encode, encoding_of, lenient_text
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.changes import FileChange
@@ -191,7 +192,8 @@ class Workspace:
             refuse_clashes(present, added)
 
     def rewrite(self, path: str, content: bytes) -> None:
-        """Give a file that is there another content."""
+        """Replace the text of an existing file, keeping its mode and encoding."""
+        content = encode(lenient_text(content), encoding_of(self.read(path)))
         self.plan(path, FileState.whole(self.entry(path).kind, content))
 
     def tree(self, directory: str) -> Tree:

@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Choices
     from pkgupdate.schema.entries import SchemaEntry
     from pkgupdate.settings.config import Config
+    from pkgupdate.upstream.refs import Resolved
 
 
 class UpdateOptions(NamedTuple):
@@ -36,6 +37,7 @@ class UpdateOptions(NamedTuple):
     render: run the functions of pipelines, too; None: do not.
     require_signed: only take commits with a signature that Git trusts.
     root: where the package is on disk, maybe inside of others that fill in values.
+    resolved: what `ref` means for the root package, if that was settled earlier.
     """
 
     ref: str | None = None
@@ -63,6 +65,7 @@ class UpdateOptions(NamedTuple):
     progress: Callable[[str], None] | None = None
     note: Callable[[str], None] | None = None
     root: Path | None = None
+    resolved: Resolved | None = None
 
     @classmethod
     def of(

@@ -29,7 +29,7 @@ from pkgupdate.package.tree import FileKind, FileState, Tree, fingerprint, state
 from pkgupdate.package.unchanged import is_file_unchanged
 from pkgupdate.planning.refusals import listed
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
-from pkgupdate.settings.policy_file import POLICY_FILE
+from pkgupdate.settings.policy_file import is_policy_file
 
 _LOST: Final = "the strategy puts upstream's version in place of the local change"
 
@@ -56,7 +56,7 @@ def fast_forward(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
 
 def force_delete_replace(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
     """Make every file upstream's, and delete all others; the root Kptfile and policies stay."""
-    policies = {path for path in sides.local.entries if path.rpartition("/")[2] == POLICY_FILE}
+    policies = {path for path in sides.local.entries if is_policy_file(path)}
     paths = {*sides.upstream.entries, *(sides.local.entries.keys() - policies)} - {KPTFILE}
     merge = _replace_but(_followers(sides), sides, paths, settings)
     merge.decisions += _kptfile_stays(sides)

@@ -13,6 +13,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import cached_property, partial
 from typing import Final, NamedTuple
 
+from pkgupdate.document.encoding import lenient_text
 from pkgupdate.document.values import MISSING, Missing, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import is_kptfile
@@ -477,7 +478,7 @@ def _carried(before: Resource, marks: Marks, after: Resource, number: int) -> Ma
 
 
 def _lines_of(content: bytes) -> list[str]:
-    return content.decode("utf-8", "replace").split("\n")
+    return lenient_text(content).split("\n")
 
 
 def _pairs(before: list[Resource], after: list[Resource]) -> Iterable[tuple[Resource, Resource]]:

@@ -6,7 +6,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
-from pkgupdate.document.stream import Part, Stream, decode
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import MISSING
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.policy import Policy

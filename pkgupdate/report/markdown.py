@@ -244,8 +244,7 @@ def _changelog(report: Report) -> Iterator[str]:
         if not commits:
             continue
         old, new = package.from_commit, package.to_commit
-        name = html.escape(printable(package.directory or package.name))
-        name = _LINKS.sub(r"\g<0>&#8203;", name)
+        name = escape_html(package.directory or package.name)
         span = f"{escape(package.from_ref)}…{escape(package.to_ref)}"
         yield "<details>"
         yield f"<summary>Upstream's changes to {name} ({count(len(commits), 'commit')})</summary>"
@@ -301,6 +300,11 @@ def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> Iterator[str]:
 def escape(text: str) -> str:
     """Text with nothing that Markdown, HTML, or a host's links and mentions would act on."""
     return _LINKS.sub(r"\g<0>&#8203;", _MARKUP.sub(r"\\\g<0>", printable(text)))
+
+
+def escape_html(text: str) -> str:
+    """Escape text for an HTML element such as `<summary>`, where Markdown escapes do not work."""
+    return _LINKS.sub(r"\g<0>&#8203;", html.escape(printable(text), quote=False))
 
 
 class Host(NamedTuple):

@@ -20,7 +20,7 @@ from pkgupdate.printable import clean, printable
 from pkgupdate.report.as_json import API_VERSION, error_data, report_data
 from pkgupdate.report.display import count, table_in
 from pkgupdate.report.fitting import Page
-from pkgupdate.report.markdown import code, escape, table
+from pkgupdate.report.markdown import code, escape, escape_html, table
 from pkgupdate.report.markdown import details as markdown_details
 from pkgupdate.report.report import (
     NAMES,
@@ -181,7 +181,7 @@ def render_markdown(packages: Sequence[PackageReport]) -> str:
             alike.setdefault(told, []).append(part)
     for told, parts in alike.items():
         has_collisions = parts[0].report and parts[0].report.counts[Kind.COLLISION]
-        names = ", ".join(escape(folder) for part in parts for folder in part.folders)
+        names = ", ".join(escape_html(folder) for part in parts for folder in part.folders)
         names += _REST * parts[0].is_rest
         start = "<details open>" if has_collisions else "<details>"
         blocks.append(f"{start}\n<summary>{names}</summary>\n\n{told}\n\n</details>")

@@ -5,6 +5,7 @@ Values of Secrets are masked, characters that a terminal would act on are writte
 
 from __future__ import annotations
 
+import os
 import re
 import zlib
 from base64 import b85encode
@@ -14,7 +15,7 @@ from itertools import chain
 from string import ascii_lowercase, ascii_uppercase
 from typing import TYPE_CHECKING, Final
 
-from pkgupdate.document.stream import decode
+from pkgupdate.document.encoding import decode, decode_utf8
 from pkgupdate.lines import lines_of
 from pkgupdate.package.tree import BLOB_ID_LENGTH, FileKind, FileState, blob_id
 from pkgupdate.printable import BLANKS, printable
@@ -79,16 +80,16 @@ def _painted(line: str, style: Style) -> str:
 
 
 def _file(change: FileChange, is_update: bool) -> Iterator[str]:
-    name = printable(change.path)
+    old_name, new_name = (_quoted(f"{side}/{change.path}") for side in "ab")
     before, after = change.before, change.after
-    yield f"diff --git a/{name} b/{name}\n"
+    yield f"diff --git {old_name} {new_name}\n"
     yield from _mode_lines(before, after)
     if (before.content if before else b"") == (after.content if after else b""):
         return
     mask = Mask()
     old, new = (_lines(state, mask) for state in (before, after))
-    old_name = f"a/{name}" if before else "/dev/null"
-    new_name = f"b/{name}" if after else "/dev/null"
+    old_name = old_name if before else "/dev/null"
+    new_name = new_name if after else "/dev/null"
     if old is None or new is None:
         # By the ids, Git finds the content if it has it: the local file may hold a secret.
         yield f"index {_id(before)}..{_id(after)}\n"
@@ -102,6 +103,17 @@ def _file(change: FileChange, is_update: bool) -> Iterator[str]:
     known = {line for content in contents for line in lines_of(content)}
     for line in _refusing(list(unified_diff(old, new, old_name, new_name)), known):
         yield line if line.endswith("\n") else line + "\n\\ No newline at end of file\n"
+
+
+def _quoted(path: str) -> str:
+    """Quote a path as Git does if it has special characters: C style, with octal bytes."""
+    if printable(path) == path and '"' not in path and "\\" not in path:
+        return path
+    escaped = (
+        chr(byte) if 0x20 <= byte < 0x7F and byte not in b'"\\' else f"\\{byte:03o}"
+        for byte in os.fsencode(path)
+    )
+    return f'"{"".join(escaped)}"'
 
 
 def _refusing(diff: list[str], known: Set[str]) -> Iterator[str]:
@@ -152,7 +164,7 @@ def _lines(state: FileState | None, mask: Mask) -> list[str] | None:
     """The masked lines; None for a binary file."""
     if state is None:
         return []
-    text = decode(state.content)
+    text = decode_utf8(state.content)
     return None if text is None else [_shown(line) for line in lines_of(mask.text(text))]
 
 

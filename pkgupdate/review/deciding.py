@@ -14,8 +14,8 @@ from dataclasses import replace
 from itertools import islice
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple, Protocol
 
+from pkgupdate.document.encoding import decode
 from pkgupdate.document.merge_comment import without_mark
-from pkgupdate.document.stream import decode
 from pkgupdate.document.values import MaybeValue
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, Kind

@@ -9,9 +9,10 @@ from textwrap import dedent
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.document import Document
+from pkgupdate.document.encoding import decode
 from pkgupdate.document.nodes import Mapping as Map
 from pkgupdate.document.nodes import Sequence as List
-from pkgupdate.document.stream import Part, Stream, decode
+from pkgupdate.document.stream import Part, Stream
 from pkgupdate.errors import DocumentError
 from pkgupdate.inspect.text_trees import with_marks_of
 from pkgupdate.kptfile import is_kptfile

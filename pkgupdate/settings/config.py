@@ -19,6 +19,7 @@ from pkgupdate.limits import LIMITS
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.settings.policy_file import (
     SettingsFile,
+    only_one,
     parse_target,
     read_policy_files,
     read_user_file,
@@ -136,7 +137,8 @@ def user_file(environment: Mapping[str, str] = os.environ) -> Path:
     """The user's settings file: PKGUPDATE_CONFIG, else `config.yaml` in the config folder."""
     if path := environment.get(USER_FILE_VARIABLE):
         return Path(path)
-    return user_folder("config") / "config.yaml"
+    names = [str(user_folder("config") / name) for name in ("config.yaml", "config.yml")]
+    return Path(only_one(names, os.path.exists) or names[0])
 
 
 def _resolve(

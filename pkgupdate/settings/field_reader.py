@@ -15,12 +15,41 @@ if TYPE_CHECKING:
     from pkgupdate.document.document import Document
 
 
+def settings_text(content: bytes, file: str) -> str:
+    """Decode a settings file. Raises PolicyError `policy-unreadable`."""
+    from pkgupdate.document.encoding import decode, decoding_problem
+
+    text = decode(content)
+    if text is None:
+        line, why = decoding_problem(content)
+        raise PolicyError(
+            "policy-unreadable",
+            "cannot read the settings file",
+            where=Location(file, line),
+            why=why,
+            hint="save the file as UTF-8",
+        )
+    return text
+
+
+def refuse_duplicate_keys(document: Document, file: str) -> None:
+    """Raise PolicyError `policy-shape` if a key is repeated: one of its values would be ignored."""
+    for key, line in document.duplicate_keys:
+        raise PolicyError(
+            "policy-shape",
+            f"the key {key!r} appears twice",
+            where=Location(file, line),
+            hint="combine the two entries into one",
+        )
+
+
 class FieldReader:
     """Reads nodes of one document. Every method may raise PolicyError."""
 
     def __init__(self, path: Path, document: Document) -> None:
         self.path = path
         self.document = document
+        refuse_duplicate_keys(document, str(path))
 
     def error(
         self,
@@ -32,7 +61,11 @@ class FieldReader:
         hint: str = "",
     ) -> PolicyError:
         """A complaint that names the place."""
-        return PolicyError(code, what, where=self.location(node, path), hint=hint)
+        from pkgupdate.document.parse import false_space
+
+        where = self.location(node, path)
+        line, why = false_space(self.document.text, where.line) or (where.line, "")
+        return PolicyError(code, what, where=where._replace(line=line), why=why, hint=hint)
 
     def location(self, node: nodes.Node | None, path: str = "") -> Location:
         """Where a node stands; the first line, if it is missing."""
@@ -55,7 +88,8 @@ class FieldReader:
                     f"{name} is not {article} {kind} of {api_version}",
                     node,
                     path=key,
-                    hint=f"write `{key}: {wanted}`",
+                    hint=f"write `{key}: {wanted}`"
+                    + (", or upgrade pkgupdate" if node and key == "apiVersion" else ""),
                 )
 
     def plain(self, node: nodes.Node) -> object:

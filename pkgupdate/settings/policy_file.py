@@ -7,7 +7,7 @@ never applied to a cluster. docs/policy.md describes every field.
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
@@ -15,7 +15,7 @@ from pkgupdate.errors import Location, PolicyError
 from pkgupdate.limits import read_limited
 from pkgupdate.merge.policy import Target
 from pkgupdate.paths import parse_pattern
-from pkgupdate.settings.field_reader import FieldReader
+from pkgupdate.settings.field_reader import FieldReader, settings_text
 from pkgupdate.settings.table import BY_KEY, Where, checked, near_match
 
 if TYPE_CHECKING:
@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from pkgupdate.schema.entries import SchemaEntry
 
 POLICY_FILE: Final = "pkgupdate.yaml"
+POLICY_FILES: Final = (POLICY_FILE, "pkgupdate.yml")
 API_VERSION: Final = "pkgupdate.dev/v1alpha1"
 KIND: Final = "UpdatePolicy"
 SCHEMA: Final = ".pkgupdate/UpdatePolicy.json"
@@ -61,12 +62,46 @@ class SettingsFile(NamedTuple):
         return self._replace(protected=protected, scope=scope, rules=rules)
 
 
+def only_one(paths: Sequence[str], exists: Callable[[str], bool]) -> str | None:
+    """Return the one name under which a settings file exists, if any.
+
+    Raises PolicyError `policy-unreadable` if it exists under several.
+    """
+    found = list(filter(exists, paths))
+    if len(found) > 1:
+        raise PolicyError(
+            "policy-unreadable",
+            "there is more than one settings file in this folder",
+            where=Location(found[0]),
+            why=f"{found[1]} exists too",
+            hint="combine them into one file",
+        )
+    return found[0] if found else None
+
+
+def policy_among(paths: Container[str], directory: str = "") -> str | None:
+    """Return the path of the policy file of a directory in a tree. Raises as `only_one`."""
+    prefix = f"{directory}/" if directory else ""
+    return only_one([prefix + name for name in POLICY_FILES], paths.__contains__)
+
+
+def policy_path(folder: Path) -> Path:
+    """Return where the policy file of a folder is, or would be created. Raises as `only_one`."""
+    found = only_one([str(folder / name) for name in POLICY_FILES], os.path.lexists)
+    return Path(found) if found else folder / POLICY_FILE
+
+
+def is_policy_file(path: str) -> bool:
+    """Return whether a path has the name of a policy file."""
+    return path.rpartition("/")[2] in POLICY_FILES
+
+
 def read_policy_file(package: Path) -> SettingsFile | None:
     """The policy file of the package in this folder, None if it has none.
 
     Raises PolicyError or DocumentError with file, line and near match.
     """
-    return read_policy(package / POLICY_FILE)
+    return read_policy(policy_path(package))
 
 
 def read_policy(path: Path) -> SettingsFile | None:
@@ -81,7 +116,7 @@ def read_policy_files(package: Path) -> list[SettingsFile]:
     """
     found = []
     for folder, below in folders_around(package):
-        if file := _read(folder / POLICY_FILE, "policy"):
+        if file := _read(policy_path(folder), "policy"):
             found.append(file.inside(below) if below else file)
     return found
 
@@ -92,13 +127,15 @@ def policy_files_at(path: Path) -> Iterator[Path]:
         yield path
         return
     for folder, below in folders_around(path):
-        if below and (folder / POLICY_FILE).exists():
-            yield folder / POLICY_FILE
-    yield from (folder / POLICY_FILE for folder in folders_with(POLICY_FILE, path))
+        if below and policy_path(folder).exists():
+            yield policy_path(folder)
+    for folder in folders_with(POLICY_FILES, path):
+        if folder.absolute().parts[-2:] != (".github", "workflows"):  # a workflow that runs us
+            yield policy_path(folder)
 
 
-def folders_with(file: str, top: Path) -> Iterator[Path]:
-    """The folders at and below `top` that hold a file of this name, without following links.
+def folders_with(names: tuple[str, ...], top: Path) -> Iterator[Path]:
+    """The folders at and below `top` that hold one of these files, without following links.
 
     In a repository only those of the same one: none of a submodule.
     """
@@ -109,7 +146,7 @@ def folders_with(file: str, top: Path) -> Iterator[Path]:
             directories.clear()
             continue
         directories[:] = sorted(name for name in directories if name != ".git")
-        if file in files:
+        if any(file in files for file in names):
             yield Path(name)
 
 
@@ -138,8 +175,9 @@ def read_user_file(path: Path) -> SettingsFile | None:
     return _read(path, "user")
 
 
-def parse_policy(text: str, name: str = POLICY_FILE) -> SettingsFile:
+def parse_policy(text: str | bytes, name: str = POLICY_FILE) -> SettingsFile:
     """The policy in the text of a policy file. Raises as `read_policy_file`."""
+    text = text if isinstance(text, str) else settings_text(text, name)
     return _parse(text, Path(name), "policy")
 
 
@@ -168,15 +206,15 @@ def _read(path: Path, where: Where) -> SettingsFile | None:
         )
     try:
         with path.open("rb") as file:
-            text = read_limited(file, str(path)).decode()
+            text = settings_text(read_limited(file, str(path)), str(path))
     except (FileNotFoundError, NotADirectoryError):
         return None
-    except (OSError, UnicodeDecodeError) as e:
+    except OSError as e:
         raise PolicyError(
             "policy-unreadable",
             "cannot read the settings file",
             where=Location(str(path)),
-            why=str(getattr(e, "strerror", None) or "it is not UTF-8 text"),
+            why=e,
         ) from e
     return _parse(text, path, where)
 
@@ -206,7 +244,7 @@ class _Reader(FieldReader):
         from pkgupdate.document.nodes import key_data
 
         if self.where == "policy":
-            self.check_header(root, POLICY_FILE, API_VERSION, KIND)
+            self.check_header(root, self.path.name, API_VERSION, KIND)
         values: dict[str, Any] = {}
         places: dict[str, tuple[Target, ...]] = {}
         schema: tuple[SchemaEntry, ...] = ()

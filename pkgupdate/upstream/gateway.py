@@ -557,10 +557,18 @@ def _gitpython() -> tuple[Any, type[Exception]]:
                     sys.modules[name] = module_from_spec(spec)  # the package, not executed
             from git.cmd import Git
             from git.exc import GitCommandNotFound
+        except (ImportError, AttributeError):  # GitPython's internal layout has changed
+            pass
+        else:
+            return Git, GitCommandNotFound
         finally:
             for name in [name for name in sys.modules if name.partition(".")[0] in bare]:
                 del sys.modules[name]
-    return Git, GitCommandNotFound
+        try:
+            import git
+        except ImportError as error:  # it looks for the program while it is imported
+            raise _git_missing() from error
+    return git.Git, git.GitCommandNotFound
 
 
 def _git_missing() -> UpstreamError:

@@ -166,6 +166,11 @@ def full_names(ref: str, directory: str) -> list[str]:
     return [*filter(is_name, tags), f"{BRANCHES}{ref}"]
 
 
+def is_other_ref(ref: str) -> bool:
+    """Return whether this is a full ref that is no branch or tag, such as `refs/pull/7/head`."""
+    return ref.startswith("refs/") and not ref.startswith((TAGS, BRANCHES)) and is_name(ref)
+
+
 def is_name(ref: str) -> bool:
     """Say whether Git allows a branch or tag of that name (`git help check-ref-format`)."""
     return not _NO_NAME.search(ref)

@@ -25,7 +25,9 @@ from pkgupdate.upstream.refs import (
     is_commit_id,
     is_moving,
     is_name,
+    is_other_ref,
     is_short_id,
+    parse_all_refs,
     parse_head,
     parse_refs,
     resolve_constraint,
@@ -75,6 +77,8 @@ class Upstream(CachedRepository):
             return self._default_branch()
         if is_commit_id(ref):
             return Resolved(ref, ref, "commit")
+        if is_other_ref(ref) and (commit := self._commit_of(ref)):
+            return Resolved(commit, ref, "branch")
         refs = self.refs() if not (self._offline and is_short_id(ref)) else NO_REFS
         if found := resolve_name(ref, directory, refs):
             return found
@@ -116,6 +120,8 @@ class Upstream(CachedRepository):
     def _is_fetched_by_name(self, ref: str, fetched: Fetched | None) -> bool:
         """Say whether one trip for the ref alone is better than one for the list of all refs."""
         if is_commit_id(ref) or is_short_id(ref) or is_constraint(ref) or not is_name(ref):
+            return False
+        if is_other_ref(ref):
             return False
         if self._offline:
             return self._cache.kept_listing() is None
@@ -323,6 +329,12 @@ class Upstream(CachedRepository):
         if tag_object:
             self._online(lambda: self._fetch_tag(tag))
         self._recovering(lambda: commits.verify(self.git, self._reader, full, tag, tag_object))
+
+    def _commit_of(self, ref: str) -> str:
+        """Ask the server for the commit of a full ref; empty if it has no such ref."""
+        peeled = f"{ref}^{{}}"
+        _, found = parse_all_refs(self._online(lambda: self._fetcher.all_refs([ref, peeled])))
+        return found.get(peeled) or found.get(ref, "")
 
     def _default_branch(self) -> Resolved:
         listing = self._online(self._fetcher.head)

@@ -138,7 +138,7 @@ def _carry_out(folder: Path, report: Report, commits: UpdateOptions | None) -> t
 
 def _brings_markers(change: FileChange) -> bool:
     """Does a text get conflict markers?"""
-    from pkgupdate.document.stream import decode
+    from pkgupdate.document.encoding import decode
     from pkgupdate.git.markers import has_markers
 
     had, has = (has_markers(decode(s.content) or "") if s else False for s in change[1:])

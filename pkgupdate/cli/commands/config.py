@@ -45,7 +45,7 @@ def show(
     from pkgupdate.paths import format_path
     from pkgupdate.report.as_json import API_VERSION
     from pkgupdate.settings.config import user_file
-    from pkgupdate.settings.policy_file import POLICY_FILE
+    from pkgupdate.settings.policy_file import policy_path
     from pkgupdate.settings.table import SETTINGS
 
     package = package_around(package)
@@ -80,7 +80,7 @@ def show(
     ]
     width = max(len(value) for _, value, _ in cells)
     lines = [f"{key:<{_KEY}} {value:<{width}} {source}" for key, value, source in cells]
-    files = [file.path for file in config.policies] or [package / POLICY_FILE]
+    files = [file.path for file in config.policies] or [policy_path(package)]
     for name, path in (*(("policy file", file) for file in files), ("user's file", user_file())):
         lines.append(f"{name:<{_KEY}} {path}" + ("" if path.exists() else " (there is none)"))
     console.result(console.fitted("\n".join(lines) + "\n"))

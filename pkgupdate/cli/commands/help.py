@@ -15,6 +15,9 @@ if TYPE_CHECKING:
     from rich.console import RenderableType
 
 _PAGES: Final = ("errors.md", "merge-rules.md")
+_FORMER_NAMES: Final = dict.fromkeys(
+    ("blob-too-large", "directory-too-large", "yaml-too-deep", "yaml-too-large"), "too-large"
+)
 _SECTION: Final = regex(r"^### `([a-z-]+)`\n(.*?)(?=^##+ |\Z)", re.MULTILINE | re.DOTALL)
 _BLOCK: Final = r'^```\w+(?: title="(\w+)")?\n(.*?)^```\n'
 _EXAMPLE: Final = regex(rf"(?:{_BLOCK})+", re.MULTILINE | re.DOTALL)
@@ -66,6 +69,7 @@ def explain(
 
     sections = _sections()
     name = name.removeprefix("error").strip("[]:")
+    name = _FORMER_NAMES.get(name, name)
     if name not in sections:
         hint = near_match(name, tuple(sections)) or "an error has its name in brackets: error[NAME]"
         raise UsageError("usage", f"no error and no rule is called {name!r}", hint=hint)

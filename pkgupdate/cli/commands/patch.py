@@ -192,8 +192,14 @@ def _write(file: Path, texts: dict[str, str | None]) -> None:
     from pkgupdate.package.tree import DiskTree, FileKind, FileState, state_in
 
     def patched(name: str, kind: FileKind) -> FileState | None:
+        from pkgupdate.document.encoding import encode_for
+
         text = texts[name]
-        return FileState.whole(kind, text.encode()) if text is not None else None
+        return (
+            FileState.whole(kind, encode_for(file / name if file.is_dir() else Path(name), text))
+            if text is not None
+            else None
+        )
 
     if not file.is_dir():
         for name in texts:

@@ -51,7 +51,7 @@ def protect(
     from pkgupdate.errors import UsageError
     from pkgupdate.review.answers import list_around
     from pkgupdate.settings.policy_edit import with_protection
-    from pkgupdate.settings.policy_file import POLICY_FILE, read_policy_file
+    from pkgupdate.settings.policy_file import policy_path, read_policy_file
 
     package = package_around(package)
     note_interruption(package)
@@ -92,7 +92,7 @@ def protect(
     if policy is None:
         store_schema(package)
     _write(package, with_protection(_text(package) if policy else "", package, target))
-    console.note(f"protected: {target} (in {package / POLICY_FILE})")
+    console.note(f"protected: {target} (in {policy_path(package)})")
     if is_wider:
         console.note("note: the whole text is protected; no part of it can be alone")
     if anyway and (unknown := places.unknown(target)):
@@ -111,7 +111,7 @@ def unprotect(
     from pkgupdate.cli.target import note_interruption, package_around
     from pkgupdate.errors import Location, PolicyError, UsageError
     from pkgupdate.settings.policy_edit import without_protection
-    from pkgupdate.settings.policy_file import POLICY_FILE, read_policy_file
+    from pkgupdate.settings.policy_file import policy_path, read_policy_file
 
     package = package_around(package)
     note_interruption(package)
@@ -135,7 +135,7 @@ def unprotect(
         raise PolicyError(
             "not-protected",
             f"there is no protection {str(target)!r}",
-            where=Location(str(package / POLICY_FILE)),
+            where=Location(str(policy_path(package))),
             hint=f"it is in {file}" if file else f"these are: {listing}",
         )
     text = without_protection(_text(package), package, protected, target)
@@ -155,9 +155,9 @@ def note_commit(package: Path, title: str) -> None:
     from pkgupdate.errors import PkgUpdateError
     from pkgupdate.git.process import Git
     from pkgupdate.planning.checkout import IGNORED, Checkout
-    from pkgupdate.settings.policy_file import POLICY_FILE, schema_place
+    from pkgupdate.settings.policy_file import policy_path, schema_place
 
-    policy = package / POLICY_FILE
+    policy = policy_path(package)
     with suppress(PkgUpdateError):
         files = [
             file
@@ -175,10 +175,10 @@ def note_commit(package: Path, title: str) -> None:
 
 def _protected_around(package: Path) -> Iterator[tuple[Target, Path]]:
     """What the policy files of the folders around the package protect in it."""
-    from pkgupdate.settings.policy_file import POLICY_FILE, read_policy_files
+    from pkgupdate.settings.policy_file import policy_path, read_policy_files
 
     for policy in read_policy_files(package):
-        if policy.path != package / POLICY_FILE:
+        if policy.path != policy_path(package):
             yield from ((target, policy.path) for target in policy.protected)
 
 
@@ -215,28 +215,31 @@ def _remove_schema(package: Path) -> None:
 
     from pkgupdate.errors import PkgUpdateError
     from pkgupdate.planning.checkout import Checkout
-    from pkgupdate.settings.policy_file import POLICY_FILE, folders_with, schema_place
+    from pkgupdate.settings.policy_file import POLICY_FILES, folders_with, schema_place
 
     place = schema_place(package)
     top = place.parent.parent
     with suppress(PkgUpdateError, OSError):
         is_new = Checkout(place.parent).states.get(place.name) == "??"
-        if is_new and not any(folders_with(POLICY_FILE, top)):
+        if is_new and not any(folders_with(POLICY_FILES, top)):
             place.unlink()
             place.parent.rmdir()
 
 
 def _text(package: Path) -> str:
-    from pkgupdate.settings.policy_file import POLICY_FILE
+    from pkgupdate.document.encoding import lenient_text
+    from pkgupdate.settings.policy_file import policy_path
 
-    return (package / POLICY_FILE).read_bytes().decode("utf-8")
+    return lenient_text(policy_path(package).read_bytes())
 
 
 def _write(package: Path, text: str) -> None:
     """Write the policy file; without a text there is none."""
     from pkgupdate.cli.write_file import write_file
+    from pkgupdate.document.encoding import encode_for
     from pkgupdate.package.tree import FileKind, FileState
-    from pkgupdate.settings.policy_file import POLICY_FILE
+    from pkgupdate.settings.policy_file import policy_path
 
-    state = FileState.whole(FileKind.FILE, text.encode("utf-8")) if text else None
-    write_file(package / POLICY_FILE, state)
+    path = policy_path(package)
+    state = FileState.whole(FileKind.FILE, encode_for(path, text)) if text else None
+    write_file(path, state)

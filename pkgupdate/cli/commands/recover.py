@@ -94,7 +94,7 @@ def _undo(package: Path, *, whole_walk: bool) -> None:
     from pkgupdate.planning.refusals import check_package
     from pkgupdate.printable import printable
     from pkgupdate.report.display import count
-    from pkgupdate.settings.policy_file import POLICY_FILE
+    from pkgupdate.settings.policy_file import POLICY_FILES
 
     try:
         protected = protected_since(package, whole_walk=whole_walk)
@@ -120,7 +120,7 @@ def _undo(package: Path, *, whole_walk: bool) -> None:
     command, places = git_from_here([package])
     if not (paths and command):
         return
-    paths = [".", *([f":(exclude){POLICY_FILE}"] if protected else [])]
+    paths = [".", *(f":(exclude){name}" for name in POLICY_FILES if protected)]
     differs = ("diff", "--quiet", "--no-ext-diff")
     is_changed, is_staged = (
         git.run(*differs, of, "--", *paths).status for of in ("HEAD", "--cached")

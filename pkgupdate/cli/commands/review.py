@@ -156,7 +156,7 @@ def _subject(stored: StoredPlan) -> tuple[Path, str]:
 
 def _choices_in(stored: StoredPlan) -> dict[DecisionKey, Choice]:
     """What was chosen when the plan was made."""
-    from pkgupdate.document.stream import decode
+    from pkgupdate.document.encoding import decode
     from pkgupdate.merge.decisions import FreeValue, Rule
     from pkgupdate.package.by_hand import written_at
     from pkgupdate.planning.policies import protections_after

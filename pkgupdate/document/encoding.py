@@ -1,0 +1,63 @@
+"""Decode and encode files: UTF-8, or UTF-16 with a byte order mark, as kubectl and kpt read."""
+
+from __future__ import annotations
+
+from codecs import BOM_UTF16_BE, BOM_UTF16_LE
+from pathlib import Path
+from typing import Final
+
+UTF_8: Final = "utf-8"
+_BY_MARK: Final = {BOM_UTF16_LE: "utf-16-le", BOM_UTF16_BE: "utf-16-be"}
+
+
+def encoding_of(data: bytes) -> str:
+    """Return the encoding that the first bytes of a file announce."""
+    return _BY_MARK.get(data[:2], UTF_8)
+
+
+def decode(data: bytes) -> str | None:
+    """Return the text of a file, or None if it has invalid bytes or NUL characters.
+
+    A UTF-8 byte order mark stays in the text. That of UTF-16 is part of the encoding.
+    """
+    try:
+        text = data.decode(_codec(data))
+    except UnicodeDecodeError:
+        return None
+    return None if "\0" in text else text
+
+
+def decode_utf8(data: bytes) -> str | None:
+    """Return the text only if `str.encode` gives the same bytes back."""
+    return decode(data) if encoding_of(data) == UTF_8 else None
+
+
+def lenient_text(data: bytes) -> str:
+    """Return the text of a file, with U+FFFD for each invalid byte."""
+    return data.decode(_codec(data), "replace")
+
+
+def encode(text: str, encoding: str) -> bytes:
+    """Return the bytes of a file in an encoding that `encoding_of` returned."""
+    return (text if encoding == UTF_8 else "\ufeff" + text.removeprefix("\ufeff")).encode(encoding)
+
+
+def encode_for(file: Path, text: str) -> bytes:
+    """Encode the new text of a file as the file is encoded now; UTF-8 if it does not exist."""
+    return encode(text, encoding_of(file.read_bytes()) if file.is_file() else UTF_8)
+
+
+def decoding_problem(data: bytes) -> tuple[int, str]:
+    """Return the line and a description of the first byte for which `decode` rejects a file."""
+    try:
+        before = data.decode(_codec(data)).partition("\0")[0]
+        problem = "a NUL character"
+    except UnicodeDecodeError as error:
+        before, byte = lenient_text(data[: error.start]), data[error.start]
+        problem = f"the byte 0x{byte:02X} ({chr(byte)!r} in Latin-1)"
+    line = before.count("\n") + 1
+    return line, f"it is not UTF-8 text: line {line} has {problem}"
+
+
+def _codec(data: bytes) -> str:
+    return "utf-16" if data[:2] in _BY_MARK else UTF_8

@@ -1,0 +1,44 @@
+"""Keep text in a commit message from acting on a Git host.
+
+Hosts link issues, notify users and skip CI because of what a message says. Upstream's prose is
+altered just enough to stop that. Values are never altered: an unsafe one is omitted.
+"""
+
+from __future__ import annotations
+
+from pkgupdate.regex import regex
+
+_MENTION = regex(r"(?<![\w\]])@(?=\w)")
+_ISSUE = regex(r"#(?=\d+\b)|\bGH-(?=\d)")
+_CLOSING = regex(
+    r"(?i)\b(?:clos(?:e[sd]?|ing)|fix(?:e[sd]|ing)?|resolv(?:e[sd]?|ing)|implement(?:s|ed|ing)?)"
+    r"(?::\s*|\s+)(?:issues?\s+)?(?:(?:[\w./-]*#|GH-)\d+(?:[\s,]+(?:and\s+)?)?)+"
+)
+# GitHub's five markers and its trailer. GitLab has two of the markers, also with `_` or `-`.
+_SKIP = regex(
+    r"(?i)\[(skip[ _-](?:ci|actions)|(?:ci|actions)[ _-]skip|no ci)\]|(skip-checks):\s*true"
+)
+_VALUE = regex(r"""(?:"[^"\n]*"|\[[^\[\]\n]*\]|\S)+""")
+_OMITTED = "(omitted)"
+
+
+def has_skip_marker(text: str) -> bool:
+    """Return whether the text would switch CI off."""
+    return _SKIP.search(text) is not None
+
+
+def inert_prose(text: str) -> str:
+    """Break up issue numbers, mentions and skip markers."""
+    return inert_subject(_ISSUE.sub(r"\g<0> ", text))
+
+
+def inert_subject(text: str) -> str:
+    """Break up mentions, skip markers and those issue numbers that would close an issue."""
+    text = _CLOSING.sub(lambda found: _ISSUE.sub(r"\g<0> ", found[0]), text)
+    return _SKIP.sub(r"(\1\2)", _MENTION.sub("@ ", text))
+
+
+def without_active_values(report: str) -> str:
+    """Omit each word or quoted value of a report that a host would act on."""
+    safe = _VALUE.sub(lambda v: v[0] if inert_prose(v[0]) == v[0] else _OMITTED, report)
+    return _SKIP.sub(_OMITTED, safe)
