@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 from example import EXAMPLE, git
+from forks import Fork
 from program import Outcome, Run
 
 from pkgupdate.cli import main
@@ -102,3 +103,10 @@ def shop(
             shutil.copytree(kept, place, dirs_exist_ok=True)
     monkeypatch.chdir(yours)
     return yours / "shop"
+
+
+@pytest.fixture
+def fork(tmp_path: Path, run: Run, monkeypatch: pytest.MonkeyPatch) -> Fork:
+    made = Fork(tmp_path, run)
+    monkeypatch.chdir(made.local)
+    return made

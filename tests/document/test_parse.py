@@ -8,9 +8,10 @@ import pytest
 
 from pkgupdate.document import yaml_events
 from pkgupdate.document.document import Document
+from pkgupdate.document.encoding import decode
 from pkgupdate.document.nodes import Node, walk
 from pkgupdate.document.parse import MAX_DEPTH
-from pkgupdate.document.stream import Stream, decode
+from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError
 from pkgupdate.limits import LIMITS
 

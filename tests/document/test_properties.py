@@ -15,8 +15,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pkgupdate.document.document import Document
+from pkgupdate.document.encoding import decode
 from pkgupdate.document.nodes import Collection
-from pkgupdate.document.stream import Stream, decode
+from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Typed
 from pkgupdate.document.write import fallback
 from pkgupdate.document.write.apply import apply_edits

@@ -3,7 +3,8 @@ from collections.abc import Callable
 import pytest
 import yaml
 
-from pkgupdate.document.stream import Stream, decode
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError
 
 

@@ -25,8 +25,8 @@ from hostile_repo import snapshot
 
 from pkgupdate.cli import main
 
-CPU_SECONDS, SECONDS, MEBIBYTES = 30, 150, 400
-"""What one command may take; the time by the clock allows for a busy machine."""
+CPU_SECONDS, SECONDS, MEBIBYTES = 30, 150, 200
+"""Limits of one command. Memory counts on top of what it inherits from the test process."""
 
 PEARL = "pearl"
 """What every secret value holds, and no output may."""
@@ -93,7 +93,9 @@ class World:
         self.ran.append(" ".join(texts))
         before, around = self.files(), self._around()
         started = time.monotonic()
+        inherited = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
         code, usage = self._fork(texts, stdin)
+        mebibytes = (usage.ru_maxrss - inherited) >> 10
         out, err = (
             (self.own / name).read_text("utf-8", "surrogateescape") for name in ("out", "err")
         )
@@ -103,7 +105,7 @@ class World:
         checks = {
             f"ended with {code}": code not in (0, 2, 3) and not (code == 1 and "check" in texts),
             "took too long": time.monotonic() - started > SECONDS,
-            f"took {usage.ru_maxrss >> 10} MiB": usage.ru_maxrss >> 10 > MEBIBYTES,
+            f"took {mebibytes} MiB": mebibytes > MEBIBYTES,
             "showed a traceback": "Traceback" in out + err,
             "failed without a word": code in (2, 3) and not (out + err).strip(),
             **faults_of(out + err, for_runner="github" in texts),

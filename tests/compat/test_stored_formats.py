@@ -1,0 +1,128 @@
+"""State that earlier releases wrote still opens. `tools/record_release` makes the archives."""
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import jsonschema
+import pytest
+
+from pkgupdate.patch import Annotator
+
+RELEASES = Path(__file__).parents[2] / "testdata/releases"
+NAMES = sorted(file.stem for file in RELEASES.glob("*.surface"))
+later_formats = pytest.mark.parametrize("top", sorted({*NAMES} - {"e1f1ac9"}), indirect=True)
+
+
+@pytest.fixture(params=NAMES)
+def top(request, tmp_path, monkeypatch):
+    subprocess.run(["tar", "-xf", RELEASES / f"{request.param}.tar.xz"], cwd=tmp_path, check=True)
+    (tmp_path / "gitconfig").write_text(
+        f'[url "file://{tmp_path}/"]\ninsteadOf = https://git.example.com/\n'
+        "[user]\nname = tester\nemail = tester@example.org\n"
+    )
+    monkeypatch.setenv("GIT_CONFIG_GLOBAL", str(tmp_path / "gitconfig"))
+    monkeypatch.setenv("PKGUPDATE_CACHE_DIR", str(tmp_path / "cache"))
+    monkeypatch.setenv("PKGUPDATE_CONFIG", str(tmp_path / "none.yaml"))
+    monkeypatch.setenv("PATH", f"{Path(sys.executable).parent}:{os.environ['PATH']}")
+    for file in (*tmp_path.glob("planned/out/*"), *tmp_path.glob("*/.git/pkgupdate/gitconfig")):
+        file.write_text(file.read_text().replace("%TOP%", str(tmp_path)))
+    return tmp_path
+
+
+def sh(folder, command, code=0):
+    done = subprocess.run(command, shell=True, cwd=folder, capture_output=True, text=True)
+    assert done.returncode == code, done.stdout + done.stderr
+    return done.stdout + done.stderr
+
+
+def test_undo_record(top):
+    sh(top / "updated", "pkgupdate choose shop --on-conflict local")
+    assert "color: c2\n  level: ours" in (top / "updated/shop/cm.yaml").read_text()
+    sh(top / "updated", "pkgupdate undo shop")
+    assert sh(top / "updated", "git status --short") == ""
+
+
+def test_journal(top):
+    assert "M shop/cm.yaml" in sh(top / "interrupted", "git status --short")
+    sh(top / "interrupted", "pkgupdate recover shop")
+    assert sh(top / "interrupted", "git status --short") == ""
+
+
+@pytest.mark.parametrize(("format_", "error"), [(b"9", "format-too-new"), (b"?", "journal-broken")])
+def test_an_unreadable_record_is_named(top, format_, error):
+    [record] = top.glob("updated/.git/pkgupdate/*/undo*")
+    record.write_bytes(record.read_bytes().replace(b'"format": 1', b'"format": ' + format_))
+    output = sh(top / "updated", "pkgupdate undo shop", 3)
+    assert error in output
+    assert str(record) in output
+
+
+def test_plan(top):
+    sh(top / "planned", "pkgupdate plan show out/plan.json && pkgupdate apply out/plan.json")
+    assert sh(top, "diff -r planned/shop updated/shop") == ""
+
+
+def test_plan_of_a_newer_release(top):
+    command = "sed s/v1alpha1/v9/ out/plan.json >new.json; pkgupdate apply new.json"
+    assert "format-too-new" in sh(top / "planned", command, 3)
+
+
+@pytest.mark.parametrize(("folder", "config"), [("protected", "none"), ("fork", "user-config")])
+def test_policy_and_user_config(top, folder, config):
+    sh(top / folder, f"PKGUPDATE_CONFIG=../{config}.yaml pkgupdate update shop@v2")
+    assert "color: c2\n  level: ours" in (top / folder / "shop/cm.yaml").read_text()
+
+
+def test_upstream_cache(top):
+    commit = sh(top / "catalog", "git rev-parse v2").strip()
+    assert "damaged" not in sh(top / "fork", f"pkgupdate update shop@{commit} --offline")
+
+
+@pytest.mark.parametrize("upgrade", [False, True])
+def test_hooks_and_driver(top, upgrade):
+    repository = top / "enabled"
+    assert "pre-commit: installed" in sh(repository, "pkgupdate git status")
+    if upgrade:
+        sh(repository, "pkgupdate git enable")
+        assert sh(repository, "git config --get-all merge.pkgupdate.driver").count("\n") == 1
+        assert (repository / ".git/hooks/pre-commit").read_text().count("hook run") == 1
+    sh(repository, "git commit --allow-empty --message test && rm hook-ran")
+    sh(repository, "pkgupdate git disable")
+    hooks = {file.name: file.read_text() for file in (repository / ".git/hooks").iterdir()}
+    assert hooks == {"pre-commit": "#!/bin/sh\ntouch hook-ran\n"}
+    assert "pkgupdate" not in (repository / ".git/config").read_text()
+
+
+def test_report_function_config_and_annotation(top):
+    schema = json.loads(sh(top, "pkgupdate config schema UpdateReport"))
+    jsonschema.validate(json.loads((top / "report.json").read_text()), schema)
+    assert "color: c2" in sh(top, "pkgupdate fn <function.yaml")
+    live = json.loads((top / "last-applied.json").read_text())
+    assert Annotator().original(live) == {"kind": "ConfigMap", "metadata": {"name": "cm"}}
+
+
+@later_formats
+def test_plan_list(top):
+    sh(top / "listed", "pkgupdate apply plans.json")
+    assert sh(top, "diff -r listed/shop updated/shop") == ""
+
+
+@later_formats
+def test_stopped_walk_trailers_and_blame_cache(top):
+    assert "v2" in sh(top / "walking", "pkgupdate blame shop ConfigMap/cm")
+    sh(top / "walking", "pkgupdate update shop --continue")
+    refs = sh(top / "walking", "git log --format='%(trailers:key=Upstream-Ref,valueonly)'")
+    assert refs.split() == ["v3", "v2"]
+
+
+@later_formats
+def test_fleet_recognises_its_branches(top):
+    refs = "git -C pending.git show-ref; git -C landed.git show-ref"
+    before = sh(top, refs)
+    assert "refs/pkgupdate/landed/" in before
+    assert before.count("refs/heads/pkgupdate/") == 2
+    sh(top, "pkgupdate fleet update")
+    assert sh(top, refs) == before

@@ -1,0 +1,98 @@
+"""Print the public surface of the installed pkgupdate, one fact per line.
+
+    python tools/public_surface.py CHECKOUT > testdata/releases/NAME.surface
+
+A later release may add lines, but not lose any.
+"""
+
+from __future__ import annotations
+
+import inspect
+import json
+import re
+import runpy
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+from pkgutil import resolve_name
+from typing import Any
+
+import yaml
+
+
+def surface(checkout: Path) -> set[str]:
+    """Collect all facts about the release in a checkout."""
+    from pkgupdate.cli.app import application
+
+    facts = set(_command(application(), "pkgupdate"))
+    codes = runpy.run_path(str(checkout / "tests/docs/error_codes.py"))["codes_in_program"]()
+    facts |= {f"error {code}" for code in codes}
+    errors = (checkout / "docs/errors.md").read_text()
+    facts |= {f"exit {code}" for code in re.findall(r"(?m)^\| (\d+) \|", errors)}
+    action = yaml.safe_load((checkout / "action.yml").read_text())
+    facts |= {
+        f"action {key} {name}" for key in ("inputs", "outputs") for name in action.get(key, ())
+    }
+    for file in checkout.glob("pkgupdate/**/schemas/*.json"):
+        schema = json.loads(file.read_text())
+        facts.update(_schema(schema, schema, f"json {file.stem}"))
+    for name in _python_names(checkout):
+        facts.update(python_facts(name))
+    return facts
+
+
+def python_facts(name: str) -> Iterator[str]:
+    """Describe a Python name: its parameters with their positions, and its members."""
+    value = resolve_name(name)
+    yield f"python {name}"
+    if not getattr(value, "__module__", "").startswith("pkgupdate") or not callable(value):
+        return
+    if members := getattr(value, "__members__", None):
+        yield from (f"python {name} {key}={member.value}" for key, member in members.items())
+        return
+    for position, parameter in enumerate(inspect.signature(value).parameters.values()):
+        yield f"python {name} parameter {parameter.name}"
+        if parameter.kind is parameter.POSITIONAL_OR_KEYWORD:
+            yield f"python {name} position {position} {parameter.name}"
+        if parameter.default is not parameter.empty:
+            yield f"python {name} optional {parameter.name}"
+    for member in vars(value) if inspect.isclass(value) else ():
+        if not member.startswith("_"):
+            yield f"python {name} member {member}"
+
+
+def _python_names(checkout: Path) -> Iterator[str]:
+    for module in ("pkgupdate", "pkgupdate.patch"):
+        yield from (f"{module}.{name}" for name in resolve_name(module).__all__)
+    for page in (checkout / "README.md", *checkout.glob("docs/*.md")):
+        text = page.read_text()
+        for module, names in re.findall(r"from (pkgupdate[\w.]*) import ([\w, ]+)", text):
+            yield from (f"{module}.{name.strip()}" for name in names.split(","))
+
+
+def _command(command: Any, name: str) -> Iterator[str]:
+    context = command.context_class(command)
+    yield f"command {name}"
+    parameters = command.get_params(context)
+    options = [word for p in parameters for word in (*p.opts, *p.secondary_opts)]
+    yield from (f"command {name} {word}" for word in options if word.startswith("-"))
+    for child in command.list_commands(context) if hasattr(command, "list_commands") else ():
+        yield from _command(command.get_command(context, child), f"{name} {child}")
+
+
+def _schema(node: Any, root: Any, path: str, seen: tuple[str, ...] = ()) -> Iterator[str]:
+    if not isinstance(node, dict):
+        return
+    if (ref := node.get("$ref", "")).startswith("#/$defs/") and ref not in seen:
+        yield from _schema(root["$defs"][ref.rpartition("/")[2]], root, path, (*seen, ref))
+    yield from (f"{path} = {value}" for value in node.get("enum", ()))
+    for key, child in node.get("properties", {}).items():
+        yield f"{path}.{key}"
+        yield from _schema(child, root, f"{path}.{key}", seen)
+    variants = [child for key in ("oneOf", "anyOf", "allOf") for child in node.get(key, ())]
+    for child in (node.get("items"), *variants):
+        yield from _schema(child, root, path, seen)
+
+
+if __name__ == "__main__":
+    print(*sorted(surface(Path(sys.argv[1]))), sep="\n")
