@@ -105,7 +105,7 @@ def test_reading_documents_needs_nothing_of_writing_them() -> None:
 def test_a_name_stands_for_one_module() -> None:
     """Only a folder's main module is named like it, and a command's module like the command."""
     places = defaultdict(list)
-    for name in modules():
+    for name in modules().keys() - {"pkgupdate.patch.match"}:  # a released import path
         folder, _, base = name.rpartition(".")
         if folder != "pkgupdate.cli.commands" and not folder.endswith(f".{base}"):
             places[base].append(name)

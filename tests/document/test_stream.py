@@ -14,7 +14,8 @@ from pkgupdate.errors import DocumentError
         (b"a: 1\n", "a: 1\n"),
         (b"\xef\xbb\xbfa: 1\n", "\ufeffa: 1\n"),
         (b"a\0b", None),
-        (b"\xff\xfe", None),
+        (b"\xff\xfea", None),
+        (b"\xff\xfea\0", "a"),
         (b"", ""),
     ],
 )

@@ -116,7 +116,7 @@ def test_refs_are_read_as_written() -> None:
         (b"kind: Kptfile\nupstream:\n  git:\n    repo: [r]\n", 4, "repo has to be a text"),
         (b"- a\n", 1, "not a map"),
         (b"", 1, "not a map"),
-        (b"\xff\xfe", 0, "UTF-8"),
+        (b"a: 1\n# \xfc\n", 2, "UTF-8"),
         (b"a: 1\n---\nb: 2\n", 3, ""),
     ],
 )
