@@ -54,3 +54,14 @@ def test_error_names_the_character_and_its_line(fork, line, cause):
     done = fork.run("config", "validate", "pkgupdate.yaml")
     assert cause in done.out + done.err
     assert "pkgupdate.yaml:5" in done.out + done.err
+
+
+CASES = sorted((Path(__file__).parents[2] / "testdata/cases/files").iterdir())
+
+
+@pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
+def test_case(case, run, tmp_path):
+    sides = (f"--{side}={case / side}" for side in ("original", "upstream", "local"))
+    assert run("merge", *sides, f"--output={tmp_path / 'out'}").code == 0
+    for file in (case / "expected").iterdir():
+        assert (tmp_path / "out" / file.name).read_bytes() == file.read_bytes()

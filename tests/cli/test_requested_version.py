@@ -39,6 +39,8 @@ def test_a_walk_by_tags_passes_a_release_branch(fork):
 
 @pytest.mark.parametrize("option", ["--scope=*:data.a", "--where=path == 'data.a'"])
 def test_skipped_changes_can_be_recovered(fork, option):
+    if option.startswith("--where"):
+        pytest.importorskip("cel_expr_python")
     fork.release({"cm.yaml": config_map(a="old", b="old")}, "v1")
     fork.release({"cm.yaml": config_map(a="new", b="new")}, "v2")
     fork.get("v1")

@@ -22,6 +22,8 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.settings import conditions
 from pkgupdate.settings.conditions import rule_of
 
+pytest.importorskip("cel_expr_python")
+
 HEADER = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nmetadata:\n  name: p\n"
 ASKED = Asked(
     Place("a/web.yaml", "apps/Deployment/shop/web", (("team", "blue"),)),

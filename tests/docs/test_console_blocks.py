@@ -21,6 +21,8 @@ def test_commands_print_what_the_page_shows(page: Path, tmp_path: Path) -> None:
     steps = steps_of(page.read_text())
     if any("kpt" in step.command.split() for step in steps) and not shutil.which("kpt"):
         pytest.skip("kpt is not installed")
+    if any(word in step.command for step in steps for word in ("--where", "when:")):
+        pytest.importorskip("cel_expr_python")
     for step, output in zip(steps, run(steps, tmp_path.resolve()), strict=True):
         if step.shown is not None and not fits(step.shown, output):
             assert output == step.shown, f"$ {step.command}"

@@ -241,6 +241,7 @@ def test_policy_file_of_the_package_counts(shop: Shop) -> None:
 def test_what_people_have_to_decide_is_an_error(
     policy: str, errors: set[str] | None, shop: Shop
 ) -> None:
+    pytest.importorskip("cel_expr_python")
     (shop.root / "pkgupdate.yaml").write_text(
         "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nmetadata:\n  name: policy\n"
         f"{policy}\n"
