@@ -13,7 +13,7 @@ from typing import Any
 
 import pkgupdate
 from pkgupdate.journal import journal
-from pkgupdate.package import layout
+from pkgupdate.package.assemble import layout
 
 spent = 0.0
 

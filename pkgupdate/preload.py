@@ -21,8 +21,8 @@ MODULES: Final[dict[Step, tuple[str, ...]]] = {
     # What every merge needs; loading more would keep a CPU from Git. The parts of the merge stand
     # before the whole: each is a chance to see that Git is done.
     "merge": (
-        "pkgupdate.package.finder",
-        "pkgupdate.package.files",
+        "pkgupdate.package.load.resource_index",
+        "pkgupdate.package.combine.files",
         "pkgupdate.document.write.apply",
         "pkgupdate.package.package_merge",
         "pkgupdate.journal.journal",

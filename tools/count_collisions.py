@@ -22,8 +22,9 @@ from unittest.mock import patch
 from try_histories import Files, History, package_directories
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.merge import pairing, policy
+from pkgupdate.merge import policy
 from pkgupdate.merge.decisions import Kind, Rule
+from pkgupdate.merge.match import lists as pairing
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import MemoryTree

@@ -33,9 +33,14 @@ COPIED = ("pkgupdate", "tests", "testdata", "docs", "tools", "README.md", "pypro
 OPTIONS = ("-x", "-q", "-p", "no:cacheprovider", "--hypothesis-seed=0")
 OPTIONS += ("-k", "not twice and not share_of_edits and not nobody_else")
 
-MERGE = "tests/merge/test_lists.py tests/merge/test_cases.py tests/merge/test_merge_rules_page.py"
+MERGE = (
+    "tests/merge/match/test_lists.py tests/merge/test_cases.py tests/merge/test_merge_rules_page.py"
+)
 JUDGE = "tests/merge/test_three_way.py tests/merge/test_judge.py tests/merge/test_policy.py"
-MATCH = "tests/package/test_match.py tests/package/test_resources.py tests/package/test_cases.py"
+MATCH = (
+    "tests/package/match/test_resources.py tests/package/combine/test_resources.py"
+    " tests/package/test_cases.py"
+)
 JOURNAL = "tests/update/test_journal.py"
 SPLICE = "tests/document/test_edits.py tests/document/test_properties.py tests/merge/test_cases.py"
 SERVERS = "tests/upstream/test_upstream_faults.py tests/upstream/test_upstream_settings.py"
@@ -58,7 +63,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("(is_deletion and found.rule)", "False"),
         ("if policy.protected and not is_leaf and", "if False and"),
     ),
-    ("merge/sequence.py", MERGE): (
+    ("merge/match/positional.py", MERGE): (
         ("_SIMILAR = 0.5", "_SIMILAR = 0.2"),
         ("_SIMILAR = 0.5", "_SIMILAR = 0.8"),
         ("_SIMILAR_ALONE = 0.25", "_SIMILAR_ALONE = 0.5"),
@@ -69,16 +74,16 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("counts.upstream[item] == counts.local[item] == 1", "True"),
         ("or not any(", "or True or any("),
     ),
-    ("merge/telling.py", MERGE): (
+    ("merge/match/inferred_keys.py", MERGE): (
         ("if field in _ABOUT and tells:", "if False:"),
         ("if len(one) + len(other) > 2:", "if False:"),
         ("one <= other or one >= other", "one <= other"),
     ),
-    ("merge/other_names.py", f"{MERGE} tests/merge/test_renamed_keys.py"): (
+    ("merge/match/same_item.py", f"{MERGE} tests/merge/match/test_renamed_keys.py"): (
         ("return {} if is_pair else rest", "return rest"),
         ("if any(name != _WITH_TAG for _, name in gone & came) or", "if"),
     ),
-    ("merge/pairing.py", MERGE): (
+    ("merge/match/lists.py", MERGE): (
         ("if tells_it(rest) else None", ""),
         ("len(gone[mark]) == len(new[mark]) == 1", "len(gone[mark]) == len(new[mark])"),
         ("if side is None or len(set(side)) < len(side):", "if side is None:"),
@@ -86,17 +91,17 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ('is not None and rule.kind == "set"', "is None"),
         ('rule.kind == "atomic"', 'rule.kind == "never"'),
     ),
-    ("merge/line_merge.py", "tests/merge/test_text.py"): (
+    ("merge/text/diff3.py", "tests/merge/text/test_diff3.py"): (
         ("inserts_at_end or not is_known", "inserts_at_end"),
         ("inserts_at_end and not edit.is_known", "inserts_at_end"),
         ("before.collides and passage.collides", "False"),
     ),
-    ("merge/order.py", MERGE): (("return above if wrong[above] == least else", "return"),),
-    ("package/match.py", MATCH): (
+    ("merge/match/order.py", MERGE): (("return above if wrong[above] == least else", "return"),),
+    ("package/match/resources.py", MATCH): (
         ("near or [r for r in found if are_alike(original, r)]", "found"),
         ("added.as_additions()", "added.by_name()"),
     ),
-    ("package/partners.py", MATCH): (
+    ("package/match/resource_passes.py", MATCH): (
         ("_SAME_THING: Final = 0.5", "_SAME_THING: Final = 0.2"),
         ("_REWRITTEN_AND_MOVED: Final = 0.8", "_REWRITTEN_AND_MOVED: Final = 0.6"),
         ('frozenset({"extensions"})', "frozenset()"),
@@ -109,7 +114,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
             "[one for one in ones if id(one) in wanted], others,",
         ),
     ),
-    ("package/references.py", MATCH): (
+    ("package/match/rename_evidence.py", MATCH): (
         ("is_gone = not has_old and not had_new", "is_gone = not has_old"),
         ("is_gone = not has_old and not had_new", "is_gone = not had_new"),
         ("if is_gone and any(", "if any("),
@@ -127,24 +132,24 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("if holders[m] <= (m in one) + (m in other)", "if True"),
         ("elif len(candidates) > 1:", "elif False:"),
     ),
-    ("package/finder.py", MATCH): (
+    ("package/load/resource_index.py", MATCH): (
         ("and identity not in self._original_identities(resource.path)", ""),
         ("and not self._ignore.covers(path)", ""),
         ("{resource.fetched, resource.identity}", "{resource.identity}"),
     ),
-    ("package/layout.py", MATCH): (
+    ("package/assemble/layout.py", MATCH): (
         ("while after + 1 in local_only:", "while False:"),
         ("(part.is_empty and index not in own)", "part.is_empty"),
         ("if upstream and all(part.is_empty for part in upstream.parts):", "if False:"),
     ),
-    ("package/moves.py", "tests/package/test_files.py"): (
+    ("package/match/files.py", "tests/package/combine/test_files.py"): (
         ("if 2 * count > len(paths):", "if 2 * count >= len(paths):"),
         (
             "for path in paths for directory in ancestors(path)} - present",
             "for path in paths for directory in ancestors(path)}",
         ),
     ),
-    ("package/resources.py", "tests/package/test_fetch_marks.py"): (
+    ("package/combine/resources.py", "tests/package/load/test_normalize.py"): (
         ("return is_unchanged(_head(original).part, _head(local).part)", "return True"),
         ("cut_metadata(original.core)[1] != cut_metadata(local.core)[1]", "False"),
     ),

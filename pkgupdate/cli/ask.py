@@ -35,7 +35,7 @@ from pkgupdate.merge.decisions import (
     Subject,
 )
 from pkgupdate.merge.policy import Target
-from pkgupdate.package.by_hand import written_at
+from pkgupdate.package.assemble.manual_values import written_at
 from pkgupdate.printable import printable
 from pkgupdate.report.brief import Names, short_place
 from pkgupdate.report.collided import ALIKE, has_values, looks_alike

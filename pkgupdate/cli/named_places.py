@@ -17,19 +17,19 @@ from pkgupdate.kptfile.pipeline import FUNCTION_LISTS, choose_key
 from pkgupdate.kptfile.pipeline import short_name as function_name
 from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.judge import Case, remark
-from pkgupdate.merge.listed_resources import by_identity
-from pkgupdate.merge.pairing import KeyOf, keys_of, segments_of
+from pkgupdate.merge.match.inferred_keys import fields_of, item_keys, item_names
+from pkgupdate.merge.match.listed_resources import by_identity
+from pkgupdate.merge.match.lists import KeyOf, keys_of, segments_of
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.policy import short_name as in_short
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.telling import fields_of, item_keys, item_names
 from pkgupdate.package.changes import Stats
-from pkgupdate.package.finder import resources_of
-from pkgupdate.package.ignore import Ignore
-from pkgupdate.package.kinds import Route, route_of
-from pkgupdate.package.package_schemas import PackageSchemas
-from pkgupdate.package.resource import Resource
-from pkgupdate.package.sources import Source
+from pkgupdate.package.load.crds import PackageSchemas
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.sources import Source
 from pkgupdate.package.tree import DiskTree, FileKind, Tree
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.paths import Wildcard, format_path, matches, parse_pattern, positions_in

@@ -42,8 +42,8 @@ def read_files(path: Path) -> dict[str, str]:
     Ignored files are left out, and links, and what is no text. Raises UsageError (`no-such-file`).
     """
     from pkgupdate.document.encoding import decode
-    from pkgupdate.package.ignore import Ignore
-    from pkgupdate.package.kinds import Route, route_of
+    from pkgupdate.package.load.file_types import Route, route_of
+    from pkgupdate.package.load.krmignore import Ignore
     from pkgupdate.package.tree import DiskTree
 
     if not path.is_dir():

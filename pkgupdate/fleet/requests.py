@@ -21,7 +21,7 @@ from itertools import count
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.sources import ancestors, path_in
+from pkgupdate.package.load.sources import ancestors, path_in
 from pkgupdate.regex import regex
 from pkgupdate.upstream.address import normal_directory
 

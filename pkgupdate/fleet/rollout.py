@@ -36,7 +36,7 @@ from pkgupdate.fleet.survey import open_member
 from pkgupdate.fleet.targets import coming_along
 from pkgupdate.fleet.updating import update_repository
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.sources import path_in
+from pkgupdate.package.load.sources import path_in
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
 from pkgupdate.report.display import count, some

@@ -28,7 +28,7 @@ from pkgupdate.journal.stopped_walk import StoppedWalk
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.merge.decisions import Kind
-from pkgupdate.package.sources import ancestors, path_in
+from pkgupdate.package.load.sources import ancestors, path_in
 from pkgupdate.package.tree import FileKind
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.plan import Plan, plan_tree

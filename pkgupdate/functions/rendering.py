@@ -30,16 +30,16 @@ from pkgupdate.functions.metadata_functions import (
 )
 from pkgupdate.functions.replacements import apply_replacements
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.merge.setter_patterns import MARK, fillable
-from pkgupdate.merge.telling import image_name
-from pkgupdate.package.apply_setters import texts_of
+from pkgupdate.merge.match.inferred_keys import image_name
+from pkgupdate.merge.rules.setter_patterns import MARK, fillable
+from pkgupdate.package.assemble.layout import with_documents
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.identity import identity_of
-from pkgupdate.package.ignore import Ignore
-from pkgupdate.package.kinds import Route, route_of
-from pkgupdate.package.layout import with_documents
-from pkgupdate.package.sources import path_in
-from pkgupdate.package.subpackages import kptfile_dirs
+from pkgupdate.package.combine.setters import texts_of
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.identity import identity_of
+from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.load.subpackages import kptfile_dirs
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree, state_in
 from pkgupdate.patch.json_values import Map, same
 from pkgupdate.patch.kubernetes_data import resource_data

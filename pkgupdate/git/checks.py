@@ -23,11 +23,11 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, git_fields
 from pkgupdate.kptfile.lock import unit_of
 from pkgupdate.kptfile.pipeline import short_name
-from pkgupdate.package.identity import Identity, identity_of_part, identity_when_fetched
-from pkgupdate.package.ignore import Ignore
-from pkgupdate.package.kinds import Route, route_of
-from pkgupdate.package.sources import FilteredTree, below
-from pkgupdate.package.subpackages import kptfile_in
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.identity import Identity, identity_of_part, identity_when_fetched
+from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.load.sources import FilteredTree, below
+from pkgupdate.package.load.subpackages import kptfile_in
 from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.settings.policy_file import folders_with

@@ -26,7 +26,7 @@ from pkgupdate.merge.sides import Sides
 if TYPE_CHECKING:
     from pkgupdate.git.markers import MarkerForm
     from pkgupdate.git.two_ways import TwoWays
-    from pkgupdate.merge.line_merge import MarkerStyle
+    from pkgupdate.merge.text.diff3 import MarkerStyle
 
 CLEAN, CONFLICT = 0, 1
 _FAILED = 129  # a status above 128 tells Git that the driver itself failed

@@ -12,7 +12,7 @@ from pkgupdate.git.findings import Code, Finding
 from pkgupdate.git.merge_state import MergeState, read_merge_state
 from pkgupdate.git.process import Git, top_level
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.sources import path_in
+from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.settings.config import Config, load_config
 

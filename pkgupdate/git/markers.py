@@ -12,8 +12,8 @@ from dataclasses import dataclass
 
 from pkgupdate.document.alignment import Pairs, align
 from pkgupdate.lines import lines_of
-from pkgupdate.merge.line_merge import MarkerStyle
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.text.diff3 import MarkerStyle
 from pkgupdate.regex import regex
 
 GIT_SIDES = Sides("base", "theirs", "ours")

@@ -17,8 +17,8 @@ from pkgupdate.locks import replacing
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.package.load.sources import FilteredTree
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.package.sources import FilteredTree
 from pkgupdate.package.tree import FileKind, FileState, Tree
 from pkgupdate.package.write_check import check_write
 

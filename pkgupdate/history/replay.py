@@ -18,9 +18,9 @@ from pkgupdate.journal.state import place_in_repository
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, UpstreamSection, address_of, kptfile_of, source_of
 from pkgupdate.merge.sides import Sides
+from pkgupdate.package.load.sources import ancestors
+from pkgupdate.package.load.subpackages import kptfile_dirs, kptfile_in
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.package.sources import ancestors
-from pkgupdate.package.subpackages import kptfile_dirs, kptfile_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_clean, check_package

@@ -38,8 +38,8 @@ from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.package.sources import path_in
 from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.planning.plan import Plan, apply_plan, plan_tree, plan_update
 from pkgupdate.planning.trees import changed_tree

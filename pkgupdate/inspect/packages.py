@@ -10,7 +10,7 @@ from typing import NamedTuple
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import NEW_KPTFILE, Kptfile, LockSection, kptfile_of
-from pkgupdate.package.subpackages import package_dirs, without
+from pkgupdate.package.load.subpackages import package_dirs, without
 from pkgupdate.package.tree import MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_package

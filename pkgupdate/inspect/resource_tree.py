@@ -13,9 +13,9 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError, PackageError
 from pkgupdate.inspect.packages import readable
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.identity import Identity, identity_of, identity_of_part
-from pkgupdate.package.ignore import Ignore
-from pkgupdate.package.kinds import Route, route_of
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.identity import Identity, identity_of, identity_of_part
+from pkgupdate.package.load.krmignore import Ignore
 from pkgupdate.package.tree import DiskTree, FileKind
 from pkgupdate.printable import printable
 from pkgupdate.report.as_json import API_VERSION

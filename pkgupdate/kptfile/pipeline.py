@@ -26,10 +26,9 @@ from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_t
 from pkgupdate.document.write.edits import FromData
 from pkgupdate.kptfile.kptfile import FOLLOWED, OWN_FIELDS, STATUS, git_fields
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
-from pkgupdate.merge.exclusive import FUNCTION
 from pkgupdate.merge.judge import Allowed, Case, Restriction, Verdict, judge
-from pkgupdate.merge.likeness import similarity
-from pkgupdate.merge.pairing import (
+from pkgupdate.merge.match.inferred_keys import image_name
+from pkgupdate.merge.match.lists import (
     KeyOf,
     Matching,
     by_name,
@@ -40,12 +39,13 @@ from pkgupdate.merge.pairing import (
     keys_of,
     match_by_key,
 )
+from pkgupdate.merge.match.positional import match_items
+from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import Record
-from pkgupdate.merge.sequence import match_items
+from pkgupdate.merge.rules.unions import FUNCTION
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import SlotSides, data_of, edits_for, freeze
-from pkgupdate.merge.telling import image_name
 from pkgupdate.merge.three_way import decide
 from pkgupdate.merge.walk import Walk, content_of
 from pkgupdate.paths import Foreign, Keyed, Path, Segment

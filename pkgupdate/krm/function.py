@@ -33,8 +33,8 @@ from pkgupdate.krm.results import (
 from pkgupdate.krm.write_back import write_back
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.identity import Identity, identity_of_part
-from pkgupdate.package.sources import below
+from pkgupdate.package.load.identity import Identity, identity_of_part
+from pkgupdate.package.load.sources import below
 from pkgupdate.package.tree import Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.report.report import Report, make_report, report_plan, summary
@@ -198,7 +198,7 @@ class _Run:
     def _findings(self) -> Iterator[Result]:
         """What an earlier merge or an edit left half done, in every package of the list."""
         from pkgupdate.git.checks import check_package, placed
-        from pkgupdate.package.subpackages import package_dirs, without
+        from pkgupdate.package.load.subpackages import package_dirs, without
         from pkgupdate.planning.trees import Workspace
 
         inner = list(package_dirs(self._local))

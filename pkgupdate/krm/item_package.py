@@ -27,9 +27,9 @@ from pkgupdate.krm.annotations import (
     without_tracking,
 )
 from pkgupdate.krm.resource_list import Item
-from pkgupdate.package.identity import Identity, identity_of
-from pkgupdate.package.kinds import Route, route_of
-from pkgupdate.package.sources import below, path_in
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.identity import Identity, identity_of
+from pkgupdate.package.load.sources import below, path_in
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, blob_id
 from pkgupdate.package.upstream_paths import check_upstream_paths
 

@@ -25,10 +25,10 @@ from pkgupdate.krm.kpt_layout import (
 )
 from pkgupdate.krm.resource_list import plain_documents
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.identity import Identity, identity_of, identity_of_part
-from pkgupdate.package.ignore import Ignore
-from pkgupdate.package.kinds import Route, route_of
-from pkgupdate.package.sources import FilteredTree
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.identity import Identity, identity_of, identity_of_part
+from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.load.sources import FilteredTree
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
 
 _NAMELESS_GROUP = "kustomize.config.k8s.io"

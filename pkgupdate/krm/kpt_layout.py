@@ -17,7 +17,7 @@ from pkgupdate.document.stream import Part, has_directives, without_marker
 from pkgupdate.errors import DocumentError
 from pkgupdate.krm.annotations import annotations_of
 from pkgupdate.lines import bare_lines
-from pkgupdate.package.unchanged import is_unchanged
+from pkgupdate.package.load.normalize import is_unchanged
 
 
 class Restored(Protocol):

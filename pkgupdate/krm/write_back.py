@@ -25,7 +25,7 @@ from pkgupdate.krm.resource_list import (
     reads_as,
 )
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.identity import identity_of_part
+from pkgupdate.package.load.identity import identity_of_part
 
 
 @dataclass(frozen=True, slots=True)

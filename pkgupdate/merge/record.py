@@ -21,9 +21,9 @@ from pkgupdate.merge.judge import (
     restriction_at,
     ruling_on,
 )
+from pkgupdate.merge.match.inferred_keys import item_keys, item_names
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.telling import item_keys, item_names
 from pkgupdate.merge.three_way import Outcome, decide
 from pkgupdate.paths import Foreign, Keyed, Path, Segment, format_path, positions_in
 from pkgupdate.regex import regex

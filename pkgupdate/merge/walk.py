@@ -25,7 +25,8 @@ from pkgupdate.document.values import (
     with_nulls_of,
 )
 from pkgupdate.document.write.edits import Content, FromData, FromEntry, Reorder, SetValue
-from pkgupdate.merge.comments import (
+from pkgupdate.merge.comments.attachment import near_changes
+from pkgupdate.merge.comments.by_node import (
     kept_out,
     left_behind,
     merge_comments,
@@ -34,23 +35,8 @@ from pkgupdate.merge.comments import (
     taken_along,
 )
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Place, Rule, Subject
-from pkgupdate.merge.exclusive import hiding_places, merge_exclusive
-from pkgupdate.merge.fields import Fields, repeated_key_error, repeats_key
-from pkgupdate.merge.free_keys import (
-    bring_entries,
-    has_to_restrict,
-    is_gone_and_edited,
-    is_gone_and_extended,
-    is_gone_and_grown,
-    is_gone_and_shorter,
-    is_sealed_anew,
-    name_rule,
-)
-from pkgupdate.merge.in_use import mounts_in, why_mounted, why_port_used
 from pkgupdate.merge.judge import ASKED, Allowed, Verdict, remark, winner_of
-from pkgupdate.merge.near_comments import near_changes
-from pkgupdate.merge.order import insertion_points, orders
-from pkgupdate.merge.pairing import (
+from pkgupdate.merge.match.lists import (
     CLAIM,
     KeyOf,
     Matching,
@@ -62,13 +48,26 @@ from pkgupdate.merge.pairing import (
     positions,
     slots_of,
 )
-from pkgupdate.merge.parts import look_closer, stands
+from pkgupdate.merge.match.maps import Fields, repeated_key_error, repeats_key
+from pkgupdate.merge.match.order import insertion_points, orders
+from pkgupdate.merge.match.split_join import Regrouped
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.record import Record, Without
-from pkgupdate.merge.regrouped import Regrouped
-from pkgupdate.merge.renamed_keys import merge_key, renamed_keys
-from pkgupdate.merge.restrict import PartOf, allowed_part, deleted, take_allowed_part
-from pkgupdate.merge.setters import (
+from pkgupdate.merge.rules.in_use import mounts_in, why_mounted, why_port_used
+from pkgupdate.merge.rules.maps import (
+    bring_entries,
+    has_to_restrict,
+    is_gone_and_edited,
+    is_gone_and_extended,
+    is_gone_and_grown,
+    is_gone_and_shorter,
+    is_sealed_anew,
+    name_rule,
+)
+from pkgupdate.merge.rules.partial_policy import PartOf, allowed_part, deleted, take_allowed_part
+from pkgupdate.merge.rules.renamed_keys import merge_key, renamed_keys
+from pkgupdate.merge.rules.scalars import look_closer, stands
+from pkgupdate.merge.rules.setters import (
     Filling,
     Setters,
     filled_again,
@@ -77,6 +76,7 @@ from pkgupdate.merge.setters import (
     loses_setter,
     would_undo,
 )
+from pkgupdate.merge.rules.unions import hiding_places, merge_exclusive
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import (
     InsertionPoint,
@@ -197,7 +197,7 @@ class Walk:
         )
         self._moved_values: Sides[dict[int, Slot]] | None = None
         if documents.local and documents.local.tree.aliases:
-            from pkgupdate.merge.shared_values import moved_values
+            from pkgupdate.merge.rules.aliases import moved_values
 
             self._moved_values = moved_values(documents)
         self._repeats_keys = any(d.tree.repeated for d in self._present)
@@ -210,7 +210,7 @@ class Walk:
             found = self._run(schema)
             if not any(document.tree.aliases for document in self._present):
                 return found
-            from pkgupdate.merge.shared_values import merge_by_meaning
+            from pkgupdate.merge.rules.aliases import merge_by_meaning
 
             def merge(documents: Sides[Document | None]) -> list[Decision]:
                 walk = copy(self)

@@ -24,17 +24,17 @@ from typing import TYPE_CHECKING
 from pkgupdate.document.encoding import decode, encode, encoding_of, lenient_text
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule
-from pkgupdate.merge.encrypted import is_encrypted
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.setters import Setters
+from pkgupdate.merge.rules.secrets import is_encrypted
+from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import contested
+from pkgupdate.package.assemble.path_clashes import find_clashes
 from pkgupdate.package.changes import FileChange, PackageMerge, Stats
-from pkgupdate.package.clashes import find_clashes
-from pkgupdate.package.files import FileMerge, FileMerger
-from pkgupdate.package.finder import LocalFinder, resources_of, unnamed_in
-from pkgupdate.package.ignore import Ignore
-from pkgupdate.package.kinds import (
+from pkgupdate.package.combine.files import FileMerge, FileMerger
+from pkgupdate.package.combine.subpackages import decide_subpackages
+from pkgupdate.package.combine.unedited_files import WholeFiles
+from pkgupdate.package.load.file_types import (
     NotMergeable,
     Reason,
     Route,
@@ -42,8 +42,12 @@ from pkgupdate.package.kinds import (
     route_of,
     why_template,
 )
-from pkgupdate.package.links import leave_submodules, outside_links
-from pkgupdate.package.moves import (
+from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.load.links import leave_submodules, outside_links
+from pkgupdate.package.load.resource_index import LocalFinder, resources_of, unnamed_in
+from pkgupdate.package.load.sources import Source, Sources, cut_alike, folders_of, new_path, path_in
+from pkgupdate.package.load.subpackages import without
+from pkgupdate.package.match.files import (
     Move,
     Successors,
     find_left_behind,
@@ -52,27 +56,23 @@ from pkgupdate.package.moves import (
     judge_move,
     stays_here,
 )
-from pkgupdate.package.renamed import (
+from pkgupdate.package.match.subpackages import (
     RenamedTree,
     as_moves,
     find_renamed,
     judge_renamed,
     with_new_paths,
 )
-from pkgupdate.package.sources import Source, Sources, cut_alike, folders_of, new_path, path_in
-from pkgupdate.package.subpackages import without
-from pkgupdate.package.taken_whole import WholeFiles
 from pkgupdate.package.tree import FileKind, FileState, Tree
 from pkgupdate.package.upstream_paths import check_upstream_paths
-from pkgupdate.package.whole_subpackages import decide_subpackages
 from pkgupdate.package.write_check import check_write
 
 if TYPE_CHECKING:
-    from pkgupdate.package.apply_setters import PackageSetters
-    from pkgupdate.package.common_edits import Edits
-    from pkgupdate.package.layout import Joined
-    from pkgupdate.package.named_files import RenamedEntries
-    from pkgupdate.package.package_schemas import PackageSchemas
+    from pkgupdate.package.assemble.layout import Joined
+    from pkgupdate.package.combine.bulk_edits import Edits
+    from pkgupdate.package.combine.kustomizations import RenamedEntries
+    from pkgupdate.package.combine.setters import PackageSetters
+    from pkgupdate.package.load.crds import PackageSchemas
     from pkgupdate.schema import SchemaEntry
 
 __all__ = ["FileChange", "FileState", "PackageMerge", "merge_trees"]
@@ -253,14 +253,14 @@ class _PackageMerger:
             return []
         if route_of(path) not in (Route.RESOURCES, Route.JSON):
             return []
-        from pkgupdate.package.enforcement import protections_in
+        from pkgupdate.package.combine.enforcement import protections_in
 
         return list(protections_in(path, local.read(path), policy))
 
     def _unparsable_but_protected(self) -> Iterator[tuple[str, Reason]]:
         """Yield protected files that must not take a shortcut past the parser."""
         for path in filter(self._protections, self._changed):
-            from pkgupdate.package.enforcement import why_no_fields
+            from pkgupdate.package.combine.enforcement import why_no_fields
 
             if why := why_no_fields(path, self._sources):
                 yield path, Reason(why)
@@ -313,7 +313,7 @@ class _PackageMerger:
             self._follow_folders(results, decisions)
             self._follow_names(results, decisions, renamed)
             if not self._sources.local.paths <= self._sources.original.paths:
-                from pkgupdate.package.copies import remarks_on_copies
+                from pkgupdate.package.checks.copies import remarks_on_copies
 
                 here = self._successors[1]
                 decisions += remarks_on_copies([*decisions], self._sources, self._folders, here)
@@ -322,7 +322,7 @@ class _PackageMerger:
         for path in sorted(kptfiles & local.paths):
             self._carry_setters_over(path, results, decisions)
         if results:
-            from pkgupdate.package.fit import remarks_on_fit
+            from pkgupdate.package.checks.registry import remarks_on_fit
 
             decisions += remarks_on_fit(
                 results, self._sources, self._setters, self._policy.refinements, [*decisions]
@@ -333,7 +333,7 @@ class _PackageMerger:
                 results[path] = local.state(path)
         choices = self._policy.choices.values()
         if self._writes and any(isinstance(choice, FreeValue) for choice in choices):
-            from pkgupdate.package.by_hand import write_by_hand
+            from pkgupdate.package.assemble.manual_values import write_by_hand
 
             decisions = write_by_hand(results, local, decisions, self._policy.choices)
         return results, decisions
@@ -343,8 +343,8 @@ class _PackageMerger:
     ) -> None:
         """Merge edits of setters that one side moved into their new place."""
         from pkgupdate.document.document import Document
-        from pkgupdate.package.apply_setters import carry_over, moved_setters
-        from pkgupdate.package.carry_out import carry_out
+        from pkgupdate.package.combine.apply import carry_out
+        from pkgupdate.package.combine.setters import carry_over, moved_setters
 
         moved = moved_setters(kptfile, self._sources, self._policy)
         if moved is None:
@@ -387,7 +387,7 @@ class _PackageMerger:
         paths = self._sources.local.paths | results.keys()
         if not self._writes or not any(map(is_kustomization, paths)):
             return
-        from pkgupdate.package.followed_names import Side, follow_names
+        from pkgupdate.package.assemble.path_references import Side, follow_names
 
         there, here = self._successors
         moved = {old: new_path(new, self._folders) for old, new in self._renamed.upstream.items()}
@@ -408,7 +408,7 @@ class _PackageMerger:
     def _merge_file(self, path: str) -> FileMerge:
         """Merge a file that is not split into resources."""
         if route_of(path) is Route.KPTFILE:
-            from pkgupdate.package.kptfiles import merge_kptfile
+            from pkgupdate.package.combine.kptfiles import merge_kptfile
 
             is_root = self._is_root and path == KPTFILE
             return merge_kptfile(path, self._sources, self._files, self._policy, is_root=is_root)
@@ -450,17 +450,17 @@ class _PackageMerger:
         renamed: RenamedEntries,
     ) -> None:
         """Match and merge the documents of these files. Raises NotMergeable."""
-        from pkgupdate.package.layout import (
+        from pkgupdate.package.assemble.layout import (
             follow_files,
             lay_out,
             own_comments_on_top,
             with_true_comments,
         )
-        from pkgupdate.package.likely_successors import coming_back, decisions_of
-        from pkgupdate.package.match import match
-        from pkgupdate.package.named_files import with_names_here
-        from pkgupdate.package.resources import UnitMerger
-        from pkgupdate.package.units import merge_units
+        from pkgupdate.package.checks.possible_renames import coming_back, decisions_of
+        from pkgupdate.package.combine.kustomizations import with_names_here
+        from pkgupdate.package.combine.parallel import merge_units
+        from pkgupdate.package.combine.resources import UnitMerger
+        from pkgupdate.package.match.resources import match
 
         resources = self._sources.map(
             lambda source: [r for path in pool for r in resources_of(source, path)]
@@ -501,7 +501,7 @@ class _PackageMerger:
             unit.original and not unit.upstream and not unit.local for unit in matching.units
         )
         if is_gone and self._policy.refinements.follows_contents:
-            from pkgupdate.package.renamed_twice import renamed_twice
+            from pkgupdate.package.checks.renamed_twice import renamed_twice
 
             decisions += renamed_twice(matching.units, self._finder)
             decisions += coming_back(matching.units, self._finder)
@@ -529,13 +529,13 @@ class _PackageMerger:
 
     @cached_property
     def _common_edits(self) -> Edits:
-        from pkgupdate.package.common_edits import common_edits
+        from pkgupdate.package.combine.bulk_edits import common_edits
 
         return common_edits(self._sources, self._policy)
 
     @cached_property
     def _setters(self) -> PackageSetters:
-        from pkgupdate.package.apply_setters import PackageSetters
+        from pkgupdate.package.combine.setters import PackageSetters
 
         return PackageSetters(
             self._sources, self._policy, is_root=self._is_root, around=self._around
@@ -543,7 +543,7 @@ class _PackageMerger:
 
     @cached_property
     def _schemas(self) -> PackageSchemas:
-        from pkgupdate.package.package_schemas import PackageSchemas
+        from pkgupdate.package.load.crds import PackageSchemas
 
         return PackageSchemas(self._sources, self._changed, self._ignore, self._entries)
 

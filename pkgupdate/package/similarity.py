@@ -16,7 +16,7 @@ from typing import Final, TypeAlias, TypeVar
 
 from pkgupdate.document.values import MaybeValue
 from pkgupdate.lines import lines_of
-from pkgupdate.merge.telling import image_name
+from pkgupdate.merge.match.inferred_keys import image_name
 
 T = TypeVar("T")
 Mark: TypeAlias = tuple[tuple[str, ...], str]

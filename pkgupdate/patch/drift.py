@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 
 from pkgupdate.errors import PatchError
-from pkgupdate.package.identity import Identity
+from pkgupdate.package.load.identity import Identity
 from pkgupdate.patch.equivalence import ignore_server_changes
 from pkgupdate.patch.field_changes import Change, unstated
 from pkgupdate.patch.ignore_options import Option, ignore_claim_templates, ignore_status

@@ -21,8 +21,8 @@ from pkgupdate.journal.state import find_repository
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.kinds import Content, content_of
-from pkgupdate.package.sources import ancestors, path_in
+from pkgupdate.package.load.file_types import Content, content_of
+from pkgupdate.package.load.sources import ancestors, path_in
 from pkgupdate.package.tree import (
     BLOB_ID_LENGTH,
     DiskTree,

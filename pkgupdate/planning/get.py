@@ -20,7 +20,7 @@ from pkgupdate.kptfile.kptfile import NEW_KPTFILE, LockSection, UpstreamSection,
 from pkgupdate.kptfile.rewrite import set_name, set_upstream
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.links import keep_links_inside
+from pkgupdate.package.load.links import keep_links_inside
 from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.checkout import Checkout

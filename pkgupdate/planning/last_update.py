@@ -21,14 +21,14 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.lines import lines_of
 from pkgupdate.merge.decisions import FreeValue, Kind, Subject
-from pkgupdate.merge.line_edits import lines_now
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.by_hand import write_by_hand, written_at
+from pkgupdate.merge.text.diff import lines_now
+from pkgupdate.package.assemble.manual_values import write_by_hand, written_at
 from pkgupdate.package.changes import FileChange, Stats
-from pkgupdate.package.finder import resources_of
+from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.sources import Source, path_in
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.package.sources import Source, path_in
 from pkgupdate.package.tree import DiskTree, MemoryTree, Tree
 from pkgupdate.planning.origins import set_by
 from pkgupdate.planning.plan import Plan, plan_tree

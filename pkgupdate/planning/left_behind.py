@@ -9,9 +9,9 @@ from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.ignore import Ignore
-from pkgupdate.package.sources import path_in
-from pkgupdate.package.subpackages import kptfile_in
+from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.load.subpackages import kptfile_in
 from pkgupdate.package.tree import FileState, Tree, state_in
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.upstream.address import normal_directory
@@ -90,7 +90,7 @@ def _is_same_kptfile(old: str, _: str, mine: str) -> bool:
 
 def _is_edited(old: str, now: str, mine: str) -> bool:
     """Is nothing in the local text that upstream has changed since the old one?"""
-    from pkgupdate.merge.line_merge import merge_lines
+    from pkgupdate.merge.text.diff3 import merge_lines
 
     merge = merge_lines(now, old, mine)
     return not merge.collisions and merge.text == mine

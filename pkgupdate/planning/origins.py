@@ -11,7 +11,7 @@ from pkgupdate.errors import PackageError
 from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.merge.decisions import Decision, Place, Subject
 from pkgupdate.merge.origin import Origin
-from pkgupdate.package.sources import path_in
+from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.planning.checkout import Checkout

@@ -26,8 +26,8 @@ from pkgupdate.kptfile.kptfile import (
     source_of,
 )
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.sources import ancestors, path_in
-from pkgupdate.package.subpackages import kptfile_dirs, package_dirs
+from pkgupdate.package.load.sources import ancestors, path_in
+from pkgupdate.package.load.subpackages import kptfile_dirs, package_dirs
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.planner import PackagePlan, Planner
 from pkgupdate.printable import printable

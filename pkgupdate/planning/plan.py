@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.journal.state import check_not_pending, locked, pending
-from pkgupdate.package.sources import path_in
+from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.paths import positions_in
 from pkgupdate.planning.checkout import Checkout

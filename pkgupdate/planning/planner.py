@@ -13,9 +13,9 @@ from pkgupdate.kptfile.kptfile import Kptfile, LockSection, UpstreamSection, rea
 from pkgupdate.kptfile.rewrite import set_upstream
 from pkgupdate.merge.decisions import Rule, Then
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.links import keep_links_inside
-from pkgupdate.package.sources import ancestors, path_in
-from pkgupdate.package.subpackages import without
+from pkgupdate.package.load.links import keep_links_inside
+from pkgupdate.package.load.sources import ancestors, path_in
+from pkgupdate.package.load.subpackages import without
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.left_behind import with_left_behind
 from pkgupdate.planning.policies import policy_in
@@ -32,7 +32,7 @@ from pkgupdate.upstream.remote import same_repo
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
-    from pkgupdate.merge.setters import Setters
+    from pkgupdate.merge.rules.setters import Setters
     from pkgupdate.upstream.refs import Resolved
     from pkgupdate.upstream.repository import Upstream
 
@@ -208,8 +208,8 @@ class Planner:
 
     def _setters_around(self, directory: str) -> Setters:
         """What the functions of packages around this one fill in: before this update, and now."""
-        from pkgupdate.merge.setters import Setters
-        from pkgupdate.package.apply_setters import setters_given
+        from pkgupdate.merge.rules.setters import Setters
+        from pkgupdate.package.combine.setters import setters_given
 
         before: dict[str, str] = {}
         now: dict[str, str] = {}

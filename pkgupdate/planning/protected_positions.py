@@ -13,11 +13,11 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError
+from pkgupdate.merge.match.inferred_keys import item_keys
 from pkgupdate.merge.policy import Target
-from pkgupdate.merge.telling import item_keys
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.identity import identity_of_part
-from pkgupdate.package.kinds import Route, route_of
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.identity import identity_of_part
 from pkgupdate.package.tree import FileState
 from pkgupdate.paths import Pattern, Wildcard, format_path, positions_in
 from pkgupdate.provenance.marks import mark_at

@@ -9,7 +9,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from pkgupdate.merge.policy import Policy
-    from pkgupdate.merge.setters import Setters
+    from pkgupdate.merge.rules.setters import Setters
     from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import PackageMerge
     from pkgupdate.package.tree import Tree
@@ -29,7 +29,7 @@ class MergeSettings(NamedTuple):
 
 def setters_above(root: Path | None) -> Mapping[str, str]:
     """What the packages around the one at `root` fill in, on disk, in its repository."""
-    from pkgupdate.package.apply_setters import setters_given
+    from pkgupdate.package.combine.setters import setters_given
     from pkgupdate.package.tree import DiskTree, state_in
     from pkgupdate.settings.policy_file import folders_around
 
@@ -47,7 +47,7 @@ def setters_above(root: Path | None) -> Mapping[str, str]:
 
 def merge_alone(sides: Sides[Tree], options: UpdateOptions) -> PackageMerge:
     """Merge trees as an update with these options does."""
-    from pkgupdate.merge.setters import Setters
+    from pkgupdate.merge.rules.setters import Setters
 
     above = setters_above(options.root)
     settings = MergeSettings(

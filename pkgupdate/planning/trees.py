@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING
 from pkgupdate.document.encoding import encode, encoding_of, lenient_text
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile import is_kptfile
+from pkgupdate.package.assemble.path_clashes import refuse_clashes
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.clashes import refuse_clashes
-from pkgupdate.package.sources import path_in
+from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.tree import (
     BLOB_ID_LENGTH,
     Entries,

@@ -20,13 +20,13 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome, contested
 from pkgupdate.package.changes import FileChange, PackageMerge, Stats
 from pkgupdate.package.comparison import differences
-from pkgupdate.package.finder import resources_of
-from pkgupdate.package.kinds import Route, route_of
-from pkgupdate.package.links import outside_links, submodule_note
-from pkgupdate.package.sources import FilteredTree, Source, ancestors, files_of, path_in
-from pkgupdate.package.subpackages import kptfile_in, package_dirs, without
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.links import outside_links, submodule_note
+from pkgupdate.package.load.normalize import is_file_unchanged
+from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.sources import FilteredTree, Source, ancestors, files_of, path_in
+from pkgupdate.package.load.subpackages import kptfile_in, package_dirs, without
 from pkgupdate.package.tree import FileKind, FileState, Tree, fingerprint, state_in
-from pkgupdate.package.unchanged import is_file_unchanged
 from pkgupdate.planning.refusals import listed
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
 from pkgupdate.settings.policy_file import is_policy_file

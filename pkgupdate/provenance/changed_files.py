@@ -14,8 +14,8 @@ from typing import Any, Final, Literal, NamedTuple, TypeAlias
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.package.doc_text import core_text
-from pkgupdate.package.sources import path_in
+from pkgupdate.package.load.document_text import core_text
+from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.provenance.kept import Kept
 from pkgupdate.provenance.steps import Blob, Step, last_commit, open_history, steps_of

@@ -10,8 +10,8 @@ from typing import Any
 
 from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.merge.origin import Origin, Source
-from pkgupdate.package.identity import Identity
-from pkgupdate.package.resource import Resource
+from pkgupdate.package.load.identity import Identity
+from pkgupdate.package.load.resource import Resource
 from pkgupdate.provenance.kept import Kept
 from pkgupdate.provenance.line_changes import LineChange
 from pkgupdate.provenance.marks import Marks

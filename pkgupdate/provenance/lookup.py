@@ -13,7 +13,7 @@ from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.kptfile.pipeline import choose_key
 from pkgupdate.merge.origin import Origin
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.resource import Resource
+from pkgupdate.package.load.resource import Resource
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.provenance.kept_traces import Trace, keep_trace, newest_trace
 from pkgupdate.provenance.marks import leaves, mark_at, newest, part_of

@@ -14,11 +14,11 @@ from typing import Final, NamedTuple, TypeAlias
 from pkgupdate.document.nodes import key_data
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.kptfile.pipeline import FUNCTION_LISTS
-from pkgupdate.merge.pairing import KeyOf, keys_of, match, segments_of
+from pkgupdate.merge.match.lists import KeyOf, keys_of, match, segments_of
 from pkgupdate.merge.policy import Refinements
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, child, collection_in, data_of, is_list, is_map
-from pkgupdate.package.named_entries import place_of
+from pkgupdate.package.load.locate import place_of
 from pkgupdate.paths import Keyed, Path, format_path, parse_pattern
 from pkgupdate.schema import Schema
 

@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 from pkgupdate.errors import PackageError
 from pkgupdate.journal.state import find_repository
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.sources import path_in
+from pkgupdate.package.load.sources import path_in
 from pkgupdate.printable import clean
 from pkgupdate.upstream.cache import CacheDamaged
 from pkgupdate.upstream.commits import FORMAT, Commit, commit_of

@@ -20,20 +20,20 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.merge.origin import Origin, Source
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.setter_patterns import MARK
-from pkgupdate.merge.setters import Setters, is_filled
+from pkgupdate.merge.rules.setter_patterns import MARK
+from pkgupdate.merge.rules.setters import Setters, is_filled
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, data_of, root_slot
-from pkgupdate.package.apply_setters import PackageSetters
 from pkgupdate.package.changes import Stats
-from pkgupdate.package.finder import resources_of
-from pkgupdate.package.identity import Identity
-from pkgupdate.package.kinds import Route, route_of
-from pkgupdate.package.match import match
-from pkgupdate.package.resource import Resource
-from pkgupdate.package.sources import Source as Files
-from pkgupdate.package.sources import path_in
-from pkgupdate.package.surroundings import NoFinder
+from pkgupdate.package.combine.setters import PackageSetters
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.identity import Identity
+from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.sources import Source as Files
+from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.match.resources import match
+from pkgupdate.package.match.surroundings import NoFinder
 from pkgupdate.package.tree import (
     EMPTY_TREE,
     Entries,

@@ -8,7 +8,7 @@ from typing import NamedTuple, TypeAlias
 from pkgupdate.errors import DocumentError, PackageError
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import LockSection, read_kptfile
-from pkgupdate.package.sources import ancestors
+from pkgupdate.package.load.sources import ancestors
 from pkgupdate.package.tree import Tree
 from pkgupdate.provenance.steps import Step
 

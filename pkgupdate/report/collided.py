@@ -9,7 +9,7 @@ from typing import Final, NamedTuple, TypeAlias
 from pkgupdate.document.alignment import align
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.merge.decisions import Decision, Rule
-from pkgupdate.merge.line_edits import differing_words
+from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
 from pkgupdate.report.brief import VERSIONED, as_texts, field_name

@@ -12,11 +12,11 @@ from pkgupdate.document.values import MISSING
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.identity import identity_of_part
-from pkgupdate.package.kinds import Route, route_of
-from pkgupdate.package.sources import below
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.identity import identity_of_part
+from pkgupdate.package.load.normalize import is_new_mark
+from pkgupdate.package.load.sources import below
 from pkgupdate.package.tree import FileState
-from pkgupdate.package.unchanged import is_new_mark
 from pkgupdate.regex import regex
 from pkgupdate.report.display import count, line_changes
 from pkgupdate.report.message import DOCUMENT, LAYOUT

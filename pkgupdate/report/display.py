@@ -23,7 +23,7 @@ from pkgupdate.document.values import (
 )
 from pkgupdate.document.write.render import block_lines, flow_text, inline_lines, reads_as_json
 from pkgupdate.lines import bare_lines
-from pkgupdate.merge.line_edits import WORD, same_lines
+from pkgupdate.merge.text.diff import WORD, same_lines
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
 

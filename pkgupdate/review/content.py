@@ -11,7 +11,7 @@ from markupsafe import Markup
 
 from pkgupdate.lines import bare_lines
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind
-from pkgupdate.merge.line_edits import differing_words
+from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.report.brief import resource_of, short_place
 from pkgupdate.report.display import count
 from pkgupdate.report.message import origin_text, outcome

@@ -21,8 +21,8 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, Kind
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.by_hand import written_at
-from pkgupdate.package.sources import path_in
+from pkgupdate.package.assemble.manual_values import written_at
+from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
 from pkgupdate.report.report import Item, ToldItems
 from pkgupdate.review.answers import (

@@ -11,7 +11,7 @@ from pkgupdate.git.open_files import OpenFile
 from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, FreeValue, Subject
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.kinds import Route, route_of
+from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree
 
 

@@ -14,7 +14,7 @@ from pkgupdate.document.values import Typed
 from pkgupdate.errors import DocumentError
 from pkgupdate.lines import lines_of
 from pkgupdate.merge.decisions import Decision
-from pkgupdate.package.named_entries import entry_at
+from pkgupdate.package.load.locate import entry_at
 from pkgupdate.paths import Foreign, Path, positions_in
 from pkgupdate.review.line_table import TableRow
 from pkgupdate.review.package_texts import RESULT

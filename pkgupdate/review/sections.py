@@ -11,7 +11,7 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference
-from pkgupdate.package.kinds import Route, route_of
+from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.printable import printable
 from pkgupdate.report.brief import Names, resource_of
 from pkgupdate.report.report import NAMES, Item, action

@@ -9,7 +9,7 @@ from pkgupdate.git.two_ways import merge_file
 from pkgupdate.inspect.text_trees import text_trees
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.comparison import differences
-from pkgupdate.package.subpackages import package_dirs, package_name
+from pkgupdate.package.load.subpackages import package_dirs, package_name
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.planning.whole_files import local_changes
 

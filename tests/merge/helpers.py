@@ -12,7 +12,7 @@ from pkgupdate.document.write.intent import apply_to_data
 from pkgupdate.kptfile.pipeline import merge_kptfiles
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.merge.policy import Policy
-from pkgupdate.merge.setters import Setters
+from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.walk import merge_documents
 from pkgupdate.paths import format_path

@@ -8,9 +8,9 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from .helpers import merge, merge_kptfile
-from .kpt import kpt_merge, kpt_merge_kptfiles, needs_kpt, without_traces
-from .trees import text, unordered
+from tests.merge.helpers import merge, merge_kptfile
+from tests.merge.kpt import kpt_merge, kpt_merge_kptfiles, needs_kpt, without_traces
+from tests.merge.trees import text, unordered
 
 pytestmark = needs_kpt
 

@@ -12,8 +12,7 @@ import pytest
 from pkgupdate.document.document import Document
 from pkgupdate.merge.policy import Policy
 from pkgupdate.paths import format_path
-
-from .helpers import Merged, merge, merge_kptfile
+from tests.merge.helpers import Merged, merge, merge_kptfile
 
 CASES = Path(__file__).parents[2] / "testdata" / "cases"
 

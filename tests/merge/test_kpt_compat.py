@@ -9,8 +9,7 @@ import pytest
 from pkgupdate import merge_package
 from pkgupdate.merge import policy
 from pkgupdate.merge.policy import Policy, Refinements
-
-from .helpers import merge, merge_kptfile
+from tests.merge.helpers import merge, merge_kptfile
 
 
 def pod(fields: str) -> str:

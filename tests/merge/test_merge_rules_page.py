@@ -11,10 +11,9 @@ import pytest
 from pkgupdate import merge_package
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.policy import Policy, Target
-from pkgupdate.merge.setters import Setters
+from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.paths import parse_pattern
-
-from .helpers import PLACE, merge, merge_kptfile, tell
+from tests.merge.helpers import PLACE, merge, merge_kptfile, tell
 
 PAGE = (Path(__file__).parents[2] / "docs" / "merge-rules.md").read_text()
 FENCE = re.compile(r'```(?:yaml|text) title="(\w+)"\n(.*?)```', re.DOTALL)

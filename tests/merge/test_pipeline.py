@@ -7,8 +7,7 @@ from pkgupdate.kptfile.pipeline import short_name
 from pkgupdate.merge.decisions import Kind, Subject
 from pkgupdate.merge.policy import OnConflict, Target
 from pkgupdate.paths import format_path
-
-from .helpers import merge_kptfile
+from tests.merge.helpers import merge_kptfile
 
 HEAD = "kind: Kptfile\npipeline:\n  mutators:\n"
 

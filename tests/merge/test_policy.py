@@ -13,8 +13,7 @@ from pkgupdate.document.values import MISSING, from_plain
 from pkgupdate.merge.decisions import Choice, FreeValue
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.paths import parse_pattern
-
-from .helpers import PLACE, merge
+from tests.merge.helpers import PLACE, merge
 
 
 def target(path: str, resource: str = "*") -> tuple[Target, ...]:

@@ -14,10 +14,9 @@ from pkgupdate.merge.origin import Origin, Source
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.merge.policy_rules import KEEP_LOCAL, Asked, ConditionFailed, PolicyRule
 from pkgupdate.paths import covers, format_path, parse_pattern
-
-from .helpers import merge
-from .test_policy import PROTECTED, SCOPE, target
-from .trees import THREE
+from tests.merge.helpers import merge
+from tests.merge.test_policy import PROTECTED, SCOPE, target
+from tests.merge.trees import THREE
 
 BASE = "a: 1\nb: 1\nc: 1\nd: 1\n"
 UPSTREAM = "a: 2\nb: 2\nc: 1\nd: 1\n"

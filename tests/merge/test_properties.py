@@ -15,14 +15,13 @@ from hypothesis import strategies as st
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Kind
-from pkgupdate.merge.pairing import segments_of
+from pkgupdate.merge.match.lists import segments_of
 from pkgupdate.merge.policy import OnConflict, Target
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.provenance.marks import mark_at
 from pkgupdate.schema import Schema
-
-from .helpers import Merged, merge, parse, schema_of
-from .trees import IMAGES, MAPS, PODS, THREE, leaves, text, unordered
+from tests.merge.helpers import Merged, merge, parse, schema_of
+from tests.merge.trees import IMAGES, MAPS, PODS, THREE, leaves, text, unordered
 
 FAST = settings(
     max_examples=100,

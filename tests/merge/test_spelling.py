@@ -11,8 +11,7 @@ import yaml
 
 from pkgupdate.paths import Foreign
 from pkgupdate.report.display import one_line
-
-from .helpers import merge
+from tests.merge.helpers import merge
 
 TEXTS = [
     "k: |\n  one\n   \n  two\n \n  three\n    \nb: 1\n",

@@ -10,8 +10,7 @@ import yaml
 
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.policy import OnConflict
-
-from .helpers import merge
+from tests.merge.helpers import merge
 
 POD = "apiVersion: v1\nkind: Pod\nspec:\n  volumes:\n  - name: t\n    "
 UNIONS = ("emptyDir: {}\n", "secret: {secretName: s}\n", "hostPath: {path: /}\n")

@@ -13,8 +13,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree
-
-from .support import CASES, after, collisions, said
+from tests.package.support import CASES, after, collisions, said
 
 LINKS = {"current.yaml", "mine.yaml", "was-link.txt"}
 """In the links case, links are stored as files that hold the target, without a line end."""

@@ -10,8 +10,7 @@ from pkgupdate.merge.decisions import Decision, Kind, Subject
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.package.changes import PackageMerge, Stats
 from pkgupdate.package.tree import FileKind
-
-from .support import Files, after, collisions, executable, merge, resource, texts
+from tests.package.support import Files, after, collisions, executable, merge, resource, texts
 
 A = resource("a", "data:\n  a: one\n")
 MINE = A + "# mine\n"

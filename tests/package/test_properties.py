@@ -10,8 +10,7 @@ from hypothesis import strategies as st
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.package.package_merge import PackageMerge
 from pkgupdate.package.tree import FileKind, FileState
-
-from .support import Files, after, collisions, link, merge, texts
+from tests.package.support import Files, after, collisions, link, merge, texts
 
 Package = tuple[Files, Files, Files]
 KINDS = [("v1", "ConfigMap"), ("apps/v1", "Deployment"), ("example.com/v1", "Widget")]

@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 import pytest
 
-from .support import Files, merge, resource, texts
+from tests.package.support import Files, merge, resource, texts
 
 
 def package(count: int, annotated: bool = False) -> Files:

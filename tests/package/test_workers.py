@@ -18,13 +18,13 @@ import pytest
 from hypothesis import HealthCheck, example, given, settings
 
 from pkgupdate.document.values import MISSING, NULL
-from pkgupdate.package import units, workers
+from pkgupdate.package import workers
+from pkgupdate.package.combine import parallel as units
+from pkgupdate.package.combine.resources import Merged, UnitMerger
 from pkgupdate.package.package_merge import PackageMerge
-from pkgupdate.package.resources import Merged, UnitMerger
 from pkgupdate.package.workers import processes, shared_out
-
-from .support import Files, merge, resource
-from .test_properties import packages
+from tests.package.support import Files, merge, resource
+from tests.package.test_properties import packages
 
 pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="this system cannot fork")
 

@@ -14,8 +14,8 @@ from pkgupdate import merge_package
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING, MaybeValue, from_plain, to_plain
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
-from pkgupdate.merge.line_edits import differing_words
 from pkgupdate.merge.origin import Origin, Source
+from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.paths import parse_pattern

@@ -12,7 +12,8 @@ import pytest
 from upstream_repo import Repo, config_map, git, kptfile, update_package
 
 from pkgupdate.journal.state import locked
-from pkgupdate.package import units, workers
+from pkgupdate.package import workers
+from pkgupdate.package.combine import parallel as units
 from pkgupdate.package.workers import shared_out
 from pkgupdate.planning.plan import Plan, plan_update
 from pkgupdate.planning.update_options import UpdateOptions

@@ -149,7 +149,7 @@ def test_every_written_file_is_synced_once(up: Repo, use: Repo, changed: int) ->
     assert calls.count("fsync") == files + 4
 
 
-def modules(*arguments: str, own: int = 135) -> set[str]:
+def modules(*arguments: str, own: int = 140) -> set[str]:
     """Which heavy modules a run of the program loads; of its `own` ones fewer than that."""
     code = (
         "import sys; from pkgupdate.cli import main\n"
@@ -181,7 +181,7 @@ def test_an_update_loads_only_what_it_needs(up: Repo, use: Repo) -> None:
     assert modules("update", target) == {"rich", "yaml", *writing}  # the ref alone is new
     assert modules("update", target, "--allow-dirty") == {"yaml"}
     use.commit({})
-    assert modules("update", f"{package}@v2", own=215) == {
+    assert modules("update", f"{package}@v2", own=225) == {
         "rich",
         "yaml",
         *writing,

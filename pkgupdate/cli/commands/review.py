@@ -158,7 +158,7 @@ def _choices_in(stored: StoredPlan) -> dict[DecisionKey, Choice]:
     """What was chosen when the plan was made."""
     from pkgupdate.document.encoding import decode
     from pkgupdate.merge.decisions import FreeValue, Rule
-    from pkgupdate.package.by_hand import written_at
+    from pkgupdate.package.assemble.manual_values import written_at
     from pkgupdate.planning.policies import protections_after
     from pkgupdate.review.answers import place_to_protect
 

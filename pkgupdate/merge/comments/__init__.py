@@ -1,0 +1,1 @@
+"""Merge comments, by YAML node and by line."""

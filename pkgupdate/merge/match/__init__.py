@@ -1,0 +1,1 @@
+"""Decide which list items and map keys correspond across versions."""

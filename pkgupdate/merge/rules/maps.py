@@ -1,0 +1,287 @@
+"""Maps of free keys, such as labels, and lists with merge keys: absent means the same as empty.
+
+Where one side took such a map away and the other one added keys to it or changed some, each key is
+decided on its own: what was added stays or arrives, the rest is gone. So is each item of a list
+that one side took away and to which the other one added some.
+
+In the values of a chart, a key that is gone is read no more, whatever somebody keeps there. And a
+selector is no such map: without any condition it selects everything, and with a rest of them
+almost nothing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import Final
+
+from pkgupdate.document.document import Document
+from pkgupdate.document.nodes import Collection
+from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Value, key_text
+from pkgupdate.document.write.apply import apply_edits
+from pkgupdate.document.write.edits import Content, DeleteEntry, Edit, FromData, FromEntry, SetValue
+from pkgupdate.merge.decisions import Kind, Rule
+from pkgupdate.merge.match.lists import Matching, positions, slots_of
+from pkgupdate.merge.match.maps import Fields, fields_of
+from pkgupdate.merge.record import Record
+from pkgupdate.merge.rules.setters import Filling
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.slots import (
+    InsertionPoint,
+    Slot,
+    SlotSides,
+    collection_in,
+    data_of,
+    edits_for,
+    is_list,
+    is_map,
+    root_slot,
+    same_value,
+)
+from pkgupdate.merge.three_way import decide
+from pkgupdate.paths import Path, Segment
+from pkgupdate.regex import regex
+from pkgupdate.schema import Schema
+
+_MAPS: Final = frozenset(
+    (
+        *("labels", "annotations", "matchLabels", "nodeSelector"),
+        *("data", "stringData", "limits", "requests"),
+    )
+)
+_RESTRICTION: Final = regex(
+    r"ports|(?:from|to)(?:[A-Z]\w*)?|match\w*|allow\w*"
+    r"|\w*(?:[rR]anges|[bB]locks|[hH]osts|[nN]ames|[nN]amespaces|[pP]aths|[pP]rincipals|[sS]elector)"
+)
+"""Maps and lists of what is allowed or selected, such as `resourceNames`, `from`, `matchLabels`."""
+_CHART_VALUES: Final = frozenset(("values", "valuesObject", "valuesInline"))
+"""Where a resource of Flux or Argo CD, or a kustomization, has them."""
+
+
+def is_gone_and_grown(
+    sides: SlotSides, path: Path, schema: Schema, match: Callable[[], Matching | None]
+) -> bool:
+    """Did one side take a map of free keys away, and the other one add or change keys, or empty it?
+
+    Or a list with merge keys, to which the other one added items? match: pairs the items of a list.
+    """
+    original, upstream, local = sides
+    gone, grown = (local, upstream) if data_of(local) in (MISSING, NULL) else (upstream, local)
+    was_empty = data_of(original) == NULL
+    if data_of(gone) not in (MISSING, NULL) or data_of(gone) == data_of(original):
+        return False
+    if (is_list(original) or was_empty) and is_list(grown) and schema.list_rule:
+        matching = match()
+        return (
+            matching is not None
+            and matching.has_keys
+            and any(row.original is None for row in matching.rows)
+        )
+    if not path or path[-1] not in _MAPS or schema.shape == "struct":
+        return False
+    if not (is_map(original) or was_empty) or not is_map(grown):
+        return False
+    before, after = fields_of(original), fields_of(grown)
+    if after and data_of(gone) is MISSING and _is_chart_value(grown, path):
+        return False
+    has_parts = any(isinstance(v, dict | list) for v in (*before.values(), *after.values()))
+    is_changed = any(before.get(k, MISSING) != v for k, v in after.items())
+    return not has_parts and (is_changed or (not after and bool(before)))
+
+
+def _is_chart_value(slot: Slot, path: Path) -> bool:
+    """Is it in the values of a chart, rather than a field of a resource?"""
+    data = slot.document.data
+    is_resource = isinstance(data, dict) and "apiVersion" in data and "kind" in data
+    return not is_resource or not _CHART_VALUES.isdisjoint(path)
+
+
+def is_gone_and_shorter(values: Sides[MaybeValue], path: Path, schema: Schema) -> bool:
+    """Did one side take a map of free keys away, or a list with merge keys, the other one a part?
+
+    Then nothing is left that anybody wants to keep.
+    """
+    original, *changed = values
+    if changed.count(MISSING) != 1:
+        return False
+    (rest,) = (value for value in changed if value is not MISSING)
+    if isinstance(original, dict) and isinstance(rest, dict):
+        is_free = bool(path) and path[-1] in _MAPS and schema.shape != "struct"
+        return is_free and len(rest) < len(original) and rest.items() <= original.items()
+    if isinstance(original, list) and isinstance(rest, list):
+        is_shorter = bool(schema.list_rule) and len(rest) < len(original)
+        return is_shorter and rest == [item for item in original if item in rest]
+    return False
+
+
+def is_gone_and_edited(sides: SlotSides) -> bool:
+    """Did upstream delete or clear a map or list that local changed?"""
+    original, upstream, local = sides
+    outcome = decide(*sides, same=same_value)
+    return (
+        outcome is not None
+        and outcome.kind is Kind.COLLISION
+        and data_of(upstream) in (MISSING, NULL)
+        and any(
+            is_one(local) and (is_one(original) or data_of(original) == NULL)
+            for is_one in (is_map, is_list)
+        )
+    )
+
+
+def is_gone_and_extended(sides: SlotSides) -> bool:
+    """Did upstream delete a map to which local added something, at any depth?"""
+    original, upstream, local = sides
+    is_gone = isinstance(upstream, Missing) and is_map(local)
+    return is_gone and _is_extended(data_of(original), data_of(local))
+
+
+def _is_extended(original: MaybeValue, local: MaybeValue) -> bool:
+    if not isinstance(original, dict) or not isinstance(local, dict):
+        return False
+    return any(key not in original or _is_extended(original[key], local[key]) for key in local)
+
+
+def has_to_restrict(sides: SlotSides, path: Path) -> bool:
+    """Would a mixture of both sides select everything, or almost nothing?"""
+    return _is_emptied_selector(sides, path) or _leaves_nothing(sides, path)
+
+
+def _is_emptied_selector(sides: SlotSides, path: Path) -> bool:
+    """Did one side take all conditions out of a selector, and the other one change them?
+
+    Each condition on nodes makes sense without the others.
+    """
+    name = path[-1] if path else None
+    if not isinstance(name, str) or not name.lower().endswith("selector") or name == "nodeSelector":
+        return False
+    original, *changed = (data_of(side) for side in sides)
+    return (
+        original not in changed
+        and changed[0] != changed[1]
+        and any(
+            isinstance(side, dict) and all(part in ({}, [], NULL) for part in side.values())
+            for side in changed
+        )
+    )
+
+
+def _leaves_nothing(sides: SlotSides, path: Path) -> bool:
+    """Did each side take away what the other one left of a restriction?
+
+    Without anything in it, it allows or selects everything.
+    """
+    name = path[-1] if path else None
+    if not isinstance(name, str) or not _RESTRICTION.fullmatch(name):
+        return False
+    original, upstream, local = (_parts(data_of(side)) for side in sides)
+    return (
+        bool(upstream and local)
+        and all(item in original for item in (*upstream, *local))
+        and not any(item in local for item in upstream)
+    )
+
+
+def _parts(value: MaybeValue) -> list[Value]:
+    if isinstance(value, dict):
+        return [[key, value] for key, value in value.items()]
+    return value if isinstance(value, list) else []
+
+
+def is_sealed_anew(sides: SlotSides, path: Path) -> bool:
+    """Are these the values of a SealedSecret, and none of them here is one that was fetched?
+
+    They are for one cluster, and that is another one here than upstream's.
+    """
+    if path[-1:] != ("encryptedData",):
+        return False
+    original, _, local = (data_of(side) for side in sides)
+    known = original.values() if isinstance(original, dict) else ()
+    return isinstance(local, dict) and bool(local) and not any(v in known for v in local.values())
+
+
+def name_rule(record: Record, first: int) -> None:
+    """Say of the keys that go with upstream's map, decided from `first` on, by which rule."""
+    for i, decision in enumerate(record.decisions[first:], first):
+        if decision.rule is Rule.UPSTREAM_ONLY:
+            record.decisions[i] = decision._replace(rule=Rule.FREE_KEYS)
+
+
+def bring_entries(
+    record: Record,
+    sides: SlotSides,
+    path: Path,
+    insertion_point: InsertionPoint | None,
+    matching: Matching | None,
+    filling: Filling,
+) -> None:
+    """Make the map or list that was deleted here again, out of what upstream added to it.
+
+    matching: the items of the list.
+    """
+    _, upstream, local = sides
+    assert isinstance(upstream, Slot)
+    verdicts = []
+    for key, old, slot in _entries(sides, matching):
+        value = filling.edited_by_upstream(old, slot)
+        if value != data_of(old):
+            value = filling.arriving(slot).node.data
+        values = Sides[MaybeValue](data_of(old), value, MISSING)
+        outcome = decide(*values)
+        assert outcome is not None
+        if outcome.kind is Kind.APPLIED:
+            outcome = outcome._replace(rule=Rule.FREE_KEYS)
+        verdicts.append(record.judge(outcome, record.case((*path, key), values)))
+    results = [verdict.result for verdict in verdicts]
+    edits: tuple[Edit, ...] = ()
+    if any(not isinstance(result, Missing) for result in results):
+        part = _part(filling.arriving(upstream), results)
+        edits = edits_for(part, local, insertion_point)
+    for verdict in verdicts:
+        arrives = not isinstance(verdict.result, Missing)
+        record.add(verdict, edits if arrives else ())
+        edits = () if arrives else edits
+
+
+def _entries(
+    sides: SlotSides, matching: Matching | None
+) -> Iterator[tuple[Segment, Slot | Missing, Slot]]:
+    """The entries that upstream has, in its order: their names, and where they are and were."""
+    found: list[tuple[Segment, SlotSides]]
+    if matching is None:
+        fields = Fields(sides)
+        found = [(key_text(key), fields.slots(key)) for key in fields.data.upstream]
+    else:
+        found = [
+            (matching.segments[number], slots_of(sides, matching.rows[number]))
+            for number in positions(matching.rows).upstream
+        ]
+    for name, (old, new, _) in found:
+        assert isinstance(new, Slot)
+        yield name, old, new
+
+
+def _part(upstream: Slot, results: list[MaybeValue]) -> FromEntry:
+    """Upstream's map or list with these values in it, and with the comments on them."""
+    alone = _with_value(upstream.content())
+    entries = collection_in(alone)
+    edits: list[Edit] = []
+    for i, (entry, result) in enumerate(zip(entries.entries, results, strict=True)):
+        if isinstance(result, Missing):
+            edits.append(DeleteEntry(entries, i))
+        elif result != entry.value.data:
+            edits.append(SetValue(entries, i, FromData(result)))
+    document = Document(apply_edits(alone.document, edits))
+    return FromEntry(document, _root(document), 0)
+
+
+def _with_value(content: Content) -> Slot:
+    """The content as the one value of a document of its own."""
+    empty = Document("map:\n")
+    document = Document(apply_edits(empty, [SetValue(_root(empty), 0, content)]))
+    return Slot(document, _root(document), 0, _root(document).entries[0].value)
+
+
+def _root(document: Document) -> Collection:
+    root = root_slot(document)
+    assert isinstance(root, Slot)
+    return collection_in(root)

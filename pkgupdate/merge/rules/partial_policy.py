@@ -1,0 +1,119 @@
+"""Values of which the policy lets upstream change only a part."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import NamedTuple, TypeAlias
+
+from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
+from pkgupdate.document.write.edits import FromData
+from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.judge import ASKED, Allowed, Restriction
+from pkgupdate.merge.match.lists import policy_names_of, segments_of
+from pkgupdate.merge.record import Record
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.slots import InsertionPoint, SlotSides, data_of, edits_for
+from pkgupdate.merge.three_way import Outcome, decide
+from pkgupdate.paths import Path
+from pkgupdate.schema import Schema
+
+
+class Withheld(NamedTuple):
+    """A part of a value that upstream may not change, and what says so."""
+
+    path: Path
+    value: Value
+    restriction: Restriction
+
+
+PartOf: TypeAlias = Callable[[Value], Sides[MaybeValue]]
+"""What rules of the policy are asked about for a part of a value."""
+
+
+def added(part: Value) -> Sides[MaybeValue]:
+    """The versions of a part that upstream adds."""
+    return Sides(MISSING, part, MISSING)
+
+
+def deleted(part: Value) -> Sides[MaybeValue]:
+    """The versions of a part that upstream deletes."""
+    return Sides(part, MISSING, part)
+
+
+def allowed_part(
+    record: Record, value: MaybeValue, path: Path, schema: Schema, part_of: PartOf
+) -> tuple[MaybeValue, list[Withheld]]:
+    """The value without the parts that upstream may not change, and these parts.
+
+    MISSING if nothing is left. What a person chose upstream's side for may be changed. part_of:
+    where the sides collide, each part stands for all that does.
+    """
+    if isinstance(value, Missing):
+        return MISSING, []
+    is_leaf = not (isinstance(value, dict | list) and value)
+    restriction = record.restriction_at(path, is_leaf=is_leaf, values=part_of(value))
+    if restriction.allowed is Allowed.ALL or record.choice(path) == "upstream":
+        return value, []
+    if restriction.allowed is Allowed.NOTHING or is_leaf:
+        return MISSING, [Withheld(path, value, restriction)]
+    withheld: list[Withheld] = []
+    if isinstance(value, dict):
+        kept_fields: dict[Value, Value] = {}
+        for key, item in value.items():
+            name = key_text(key)
+            part, below = allowed_part(record, item, (*path, name), schema.field(name), part_of)
+            withheld += below
+            if not isinstance(part, Missing):
+                kept_fields[key] = part
+        return kept_fields or MISSING, withheld
+    assert isinstance(value, list)
+    kept_items: list[Value] = []
+    segments = segments_of(value, schema)
+    policy = record.policy
+    rows = [Sides(i, None, None) for i in range(len(value))]
+    record.name_items(path, rows, segments, Sides(policy_names_of(value, schema), (), ()))
+    for segment, item in zip(segments, value, strict=True):
+        part, below = allowed_part(record, item, (*path, segment), schema.items(), part_of)
+        withheld += below
+        if not isinstance(part, Missing):
+            kept_items.append(part)
+    record.policy = policy  # positions in another version of the list are others
+    return kept_items or MISSING, withheld
+
+
+def take_allowed_part(
+    record: Record,
+    sides: SlotSides,
+    path: Path,
+    schema: Schema,
+    insertion_point: InsertionPoint | None,
+    outcome: Outcome,
+) -> bool:
+    """Take from upstream's value what the policy lets through; the rest is withheld.
+
+    Returns False, with nothing decided, if no part is withheld.
+    """
+    values = sides.map(data_of)
+    case = record.case(path, values)
+    collides = outcome.kind is Kind.COLLISION
+    old, new = (lambda _: values, lambda _: values) if collides else (deleted, added)
+    _, withheld_local = allowed_part(record, values.local, path, schema, old)
+    part, withheld = allowed_part(record, values.upstream, path, schema, new)
+    if not withheld and not withheld_local:
+        return False
+    if withheld_local or part is MISSING:
+        record.add(record.judge(outcome, case, (withheld_local or withheld)[0].restriction))
+        return True
+    assert not isinstance(part, Missing)
+    record.add(
+        record.judge(outcome, case, ASKED),
+        edits_for(FromData(part), sides.local, insertion_point),
+        result=part,
+        note="without the parts that were withheld",
+    )
+    for piece in withheld:
+        addition = record.case(piece.path, Sides(MISSING, piece.value, MISSING))
+        is_added = decide(*addition.values)
+        assert is_added is not None
+        record.add(record.judge(is_added, addition, piece.restriction))
+    return True

@@ -1,0 +1,269 @@
+"""What a person wrote in place of a value stands in the file as written, with its comments.
+
+The text is all that stands behind a key: the value with its quotes and layout, and the comments in,
+beside and below it. It is put into the merged files at last, so that no rule about comments or
+layout is applied to it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, MutableMapping, Sequence
+from contextlib import suppress
+from textwrap import indent
+from typing import Final
+
+from pkgupdate.document import nodes
+from pkgupdate.document.document import Document
+from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.entry_comments import CommentPlace, comment_span
+from pkgupdate.document.geometry import SpliceError
+from pkgupdate.document.nodes import Collection, is_block
+from pkgupdate.document.stream import Stream
+from pkgupdate.document.style import DEFAULT
+from pkgupdate.document.values import MaybeValue
+from pkgupdate.document.write.apply import apply_edits
+from pkgupdate.document.write.edits import Edit, FromData, FromEntry, SetComment, SetValue
+from pkgupdate.document.write.render import dedented, reads_as_json
+from pkgupdate.errors import DocumentError
+from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, FreeValue
+from pkgupdate.merge.slots import Slot
+from pkgupdate.package.load.identity import identity_of
+from pkgupdate.package.load.locate import slot_at
+from pkgupdate.package.load.sources import Source
+from pkgupdate.package.tree import FileState
+from pkgupdate.package.write_check import check_write
+
+_WIDTH: Final = 2
+
+
+def written_at(text: str, decision: Decision, value: MaybeValue) -> str:
+    """The value as it stands at the place of a decision in the text of its file; else nothing."""
+    try:
+        slot = _slot_in(text, decision)
+        if slot is None:
+            return ""
+        written = _behind_key(slot) if slot.node.data == value else _fields(slot, value)
+        return written if Document(written).data == value else ""
+    except (DocumentError, SpliceError):
+        return ""
+
+
+def write_by_hand(
+    results: MutableMapping[str, FileState | None],
+    local: Source,
+    decisions: Sequence[Decision],
+    choices: Mapping[DecisionKey, Choice],
+) -> list[Decision]:
+    """Put the texts among the choices into the files that a merge gave; gives the decisions.
+
+    results: what becomes of files. local: has those that the merge leaves alone. A comment for
+    which there is no line is named by its decision.
+    """
+    moved = {(d.file, d.resource): d.new_path for d in decisions if d.new_path}
+    found = []
+    for decision in decisions:
+        notes = [decision.note]
+        for place in decision.places:
+            choice = choices.get(place.key)
+            if not isinstance(choice, FreeValue) or not choice.text:
+                continue
+            path = moved.get((place.file, place.resource)) or place.file
+            path = moved.get((place.file, ""), path)
+            state = results.get(path, local.state(path))
+            if state is None:
+                continue
+            check_write(path, state)
+            text = new = lenient_text(state.content)
+            with suppress(DocumentError, SpliceError):
+                before = _slot_in(local.text(place.file) or "", place)
+                new = _with_text(text, place, choice, before)
+            if new != text:
+                results[path] = FileState.whole(state.kind, new.encode())
+            lost = [c for _, c in Document(choice.text).all_comments if c not in new]
+            if lost:
+                named = "" if decision.is_secret else f": {', '.join(lost)}"
+                notes.append(f"a comment could not be written here{named}")
+        found.append(decision._replace(note="; ".join(filter(None, notes))))
+    return found
+
+
+def _documents(stream: Stream, decision: Decision) -> Iterator[tuple[int, Document]]:
+    """The documents of a file that a decision may be about, by their numbers."""
+    for number, part in enumerate(stream.parts):
+        if not part.is_empty:
+            identity = str(identity_of(part.document.data) or "")
+            if decision.resource in ("", identity):  # decisions about a Kptfile name none
+                yield number, part.document
+
+
+def _slot_in(text: str, decision: Decision) -> Slot | None:
+    """Where the value of a decision is in the text of a file."""
+    documents = _documents(Stream(text, name=decision.file), decision)
+    return next(filter(None, (_slot_of(each, decision) for _, each in documents)), None)
+
+
+def _slot_of(document: Document, decision: Decision) -> Slot | None:
+    """Where the value of a decision is, perhaps in data that is a text of the document."""
+    if decision.text is None:
+        return slot_at(document, decision.path)
+    around = slot_at(document, decision.text)
+    if around is None or not isinstance(around.node.data, str):
+        return None
+    return slot_at(Document(around.node.data), decision.path[len(decision.text) :])
+
+
+def _with_text(text: str, decision: Decision, answer: FreeValue, before: Slot | None) -> str:
+    """The text of a file with the answer as it was written, where that can be done.
+
+    before: the local value, which tells how far it is indented.
+    """
+    stream = Stream(text, name=decision.file)
+    new: dict[int, str | None] = {}
+    for number, document in _documents(stream, decision):
+        slot = _slot_of(document, decision)
+        if slot is None:
+            continue
+        is_whole = slot.node.data == answer.value
+        edits = _edits(answer, slot, before or slot) if is_whole else _field_edits(answer, slot)
+        with suppress(DocumentError, SpliceError):
+            new[number] = _edited(document, slot, decision, edits)
+    return stream.render(new) if new else text
+
+
+def _edited(document: Document, slot: Slot, decision: Decision, edits: Iterable[Edit]) -> str:
+    """The text of a document after edits of what the slot is in: itself, or a text in it."""
+    text = apply_edits(slot.document, edits)
+    around = slot_at(document, decision.text) if decision.text is not None else None
+    if around is None or around.collection is None:
+        return text
+    if reads_as_json(slot.document.text) and not reads_as_json(text):  # which has no comments
+        return document.text
+    return apply_edits(document, [SetValue(around.collection, around.position, FromData(text))])
+
+
+def _behind_key(slot: Slot) -> str:
+    """All that stands behind the key or dash of an entry, at column 0."""
+    geometry, collection, index = slot.document.geometry, slot.collection, slot.position
+    assert collection is not None
+    start, end = slot.node.start, slot.node.end
+    if collection.flow:
+        line = geometry.text[geometry.line_start(start) : start]
+        column = len(line) - len(line.lstrip(" "))
+        beside = slot.document.comments(collection, index).line
+        text = f"{geometry.text[start:end]} {beside}"
+    else:
+        column = geometry.column(geometry.start(collection, index))
+        end = geometry.tail(collection, index)
+        if is_block(slot.node):
+            start = geometry.start(slot.node, 0)
+            column = geometry.column(start)
+            if geometry.on_own_line(slot.node, 0):
+                start = geometry.line_end(geometry.first_line_end(collection, index))
+        text = geometry.text[start:end]
+    first, *rest = text.rstrip().replace("\r\n", "\n").split("\n")
+    first = first.lstrip(" ")
+    return "\n".join([first, *dedented(rest, column)]) + "\n"
+
+
+def _fields(slot: Slot, value: MaybeValue) -> str:
+    """Some fields of a map with their comments, where these alone are decided; else nothing."""
+    node, geometry = slot.node, slot.document.geometry
+    if not (isinstance(node, nodes.Mapping) and is_block(node) and isinstance(value, dict)):
+        return ""
+    lines: list[str] = []
+    for index, entry in enumerate(node.entries):
+        if nodes.key_data(entry) in value:
+            start = geometry.start(node, index)
+            column = geometry.column(start)
+            if geometry.on_own_line(node, index):
+                start = geometry.head(node, index)
+            first, *rest = geometry.lines(start, geometry.tail(node, index))
+            lines += [first.lstrip(" "), *dedented(rest, column)]
+    return "".join(f"{line}\n" for line in lines)
+
+
+def _field_edits(answer: FreeValue, slot: Slot) -> Iterator[Edit]:
+    """The edits for an answer that is some fields of the map in the slot."""
+    document, into = Document(answer.text), slot.node
+    root = document.root
+    if not (isinstance(root, nodes.Mapping) and isinstance(into, nodes.Mapping)):
+        return
+    if not (is_block(root) and is_block(into)):
+        return
+    places = {nodes.key_data(entry): place for place, entry in enumerate(into.entries)}
+    for index, entry in enumerate(root.entries):
+        place = places.get(nodes.key_data(entry), -1)
+        if place < 0 or into.entries[place].value.data != entry.value.data:
+            continue
+        written = _behind_key(Slot(document, root, index, entry.value))
+        here = Slot(slot.document, into, place, into.entries[place].value)
+        yield from _edits(FreeValue(entry.value.data, written), here, here)
+        comments = document.comments(root, index)
+        yield SetComment(into, place, "head", comments.head)
+        if is_block(entry.value):
+            yield SetComment(into, place, "line", (comments.line,) if comments.line else ())
+
+
+def _edits(answer: FreeValue, slot: Slot, before: Slot) -> Iterator[Edit]:
+    """The edits that make the answer stand behind the key of an entry; none if that cannot be.
+
+    Comments above a value that is no block go above the key.
+    """
+    collection, index = slot.collection, slot.position
+    assert collection is not None
+    root = Document(answer.text).root
+    assert root is not None
+    content = _as_entry(answer, root, before)
+    if content is None:
+        return
+    yield SetValue(collection, index, content)
+    new, there = content.document.comments(content.collection, 0), content.document.geometry
+    below = there.lines(there.content_end(content.collection, 0), there.tail(content.collection, 0))
+    comments: dict[CommentPlace, tuple[str, ...]] = {"foot": tuple(map(str.strip, below))}
+    if new.head:
+        comments["head"] = (*slot.document.comments(collection, index).head, *new.head)
+    if not is_block(root):
+        comments["line"] = (new.line,) if new.line else ()
+    geometry = slot.document.geometry
+    for place, lines in comments.items():
+        if not collection.flow or comment_span(geometry, collection, index, place):
+            yield SetComment(collection, index, place, lines)
+
+
+def _as_entry(answer: FreeValue, root: nodes.Node, before: Slot) -> FromEntry | None:
+    """The answer as the only entry of a document, indented as its local one is."""
+    text = answer.text.rstrip() + "\n"
+    is_item = isinstance(before.collection, nodes.Sequence)
+    lead = "-" if is_item else "key:"
+    if is_block(root) and not is_item:
+        entries = [f"{lead}\n{indent(text, ' ' * _width(root, before))}"]
+    else:
+        start = text.rfind("\n", 0, root.start) + 1
+        end = text.find("\n", root.end) + 1
+        above, body, below = text[:start], text[start:end].lstrip(" "), text[end:]
+        below = "".join(f"{line.strip()}\n" for line in below.split("\n") if line.strip())
+        entries = [
+            f"{above}{lead} {indent(body, ' ' * width)[width:]}{indent(below, ' ' * depth)}"
+            for width in ((_WIDTH,) if is_block(root) else (0, _WIDTH))
+            for depth in (_WIDTH, 1)
+        ]
+    for entry in entries:
+        try:
+            document = Document(entry)
+        except DocumentError:
+            continue
+        document.style = before.document.style  # so that it keeps its own indents
+        found = document.root
+        if isinstance(found, Collection) and found.entries[0].value.data == answer.value:
+            return FromEntry(document, found, 0)
+    return None
+
+
+def _width(value: Collection, before: Slot) -> int:
+    """How far a block value is indented from its key: as the local one, or as others there."""
+    if is_block(before.node) and isinstance(before.node, type(value)) and before.collection:
+        geometry = before.document.geometry
+        outer = geometry.start(before.collection, before.position)
+        return geometry.column(geometry.start(before.node, 0)) - geometry.column(outer)
+    style = before.document.style.or_else(DEFAULT)
+    return (style.map_in_map if isinstance(value, nodes.Mapping) else style.list_in_map) or 0

@@ -1,0 +1,76 @@
+"""A file on one side, a directory of that name on the other."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Set
+from typing import NamedTuple
+
+from pkgupdate.document.values import MISSING
+from pkgupdate.errors import PackageError
+from pkgupdate.merge.decisions import Place, Rule, Subject
+from pkgupdate.merge.judge import Case, Verdict, judge
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.three_way import contested
+from pkgupdate.package.load.sources import ancestors
+
+
+class Clash(NamedTuple):
+    """Files that cannot be there together: `here` is what the local package has, `new` what comes.
+
+    One of the two is a single file, and the others are below its path.
+    """
+
+    path: str
+    here: frozenset[str]
+    new: frozenset[str]
+
+    def judge(self, policy: Policy) -> Verdict:
+        """Who wins: the local side, if nobody says otherwise."""
+        is_file_here = self.path in self.here
+        kinds = ("directory", "file") if is_file_here else ("file", "directory")
+        case = Case(Place(min(self.here)), subject=Subject.FILE, values=Sides(MISSING, *kinds))
+        return judge(contested(Rule.EDIT_EDIT, "local"), policy, case)
+
+    def note(self, verdict: Verdict) -> str:
+        """What the verdict means for the files."""
+        upstream, local = verdict.case.values[1:]
+        is_taken = verdict.winner == "upstream"
+        names = ", ".join(sorted(self.here if is_taken else self.new))
+        end = f"removed: {names}" if is_taken else f"left out: {names}"
+        return f"there is a {local} here where upstream has a {upstream}; {end}"
+
+
+def find_clashes(present: Set[str], added: Set[str]) -> list[Clash]:
+    """The added files that cannot be placed, with what stands in their way.
+
+    present: all files as they would be in the end. added: those of them that are new; the others
+    are local ones.
+    """
+    here: dict[str, set[str]] = defaultdict(set)
+    new: dict[str, set[str]] = defaultdict(set)
+    for path in present:
+        for directory in ancestors(path):
+            if directory in present:
+                arriving, standing = (path, directory) if path in added else (directory, path)
+                new[directory].add(arriving)
+                here[directory].add(standing)
+    return [Clash(path, frozenset(here[path]), frozenset(new[path])) for path in sorted(new)]
+
+
+def refuse_clashes(present: Set[str], added: Set[str]) -> None:
+    """Refuse a plan that no disk could hold; the arguments are those of `find_clashes`.
+
+    Raises PackageError `paths-clash` that names both sides.
+    """
+    clashes = find_clashes(present, added)
+    if clashes:
+        raise PackageError(
+            "paths-clash",
+            "a file would lie where a folder is, or the other way round",
+            why="\n".join(
+                f"upstream has {min(clash.new)}, and {min(clash.here)} is here" for clash in clashes
+            ),
+            hint="move what is here to another place, then run the command again",
+        )

@@ -1,0 +1,202 @@
+"""Entries of kustomizations that name what the other side moved.
+
+Upstream renames a file that an overlay of the team's own names, or the team one that a new overlay
+of upstream's names. No file was changed by both, and still nothing is built any more. So the entry
+follows, and the report says so; where it cannot be told what to, the report names it.
+"""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator, Mapping, MutableMapping, Sequence, Set
+from contextlib import suppress
+from itertools import chain
+from typing import Final
+
+from pkgupdate.document import nodes
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Part, Stream
+from pkgupdate.document.values import MISSING, Missing
+from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, SetValue
+from pkgupdate.errors import DocumentError
+from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
+from pkgupdate.merge.judge import Case, judge, remark
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.three_way import Outcome
+from pkgupdate.package.assemble.layout import with_documents
+from pkgupdate.package.combine.apply import carry_out
+from pkgupdate.package.combine.kustomizations import RenamedEntries
+from pkgupdate.package.load.file_types import is_kustomization
+from pkgupdate.package.load.identity import identity_of_part
+from pkgupdate.package.load.kustomizations import NamedFile, entries_in, relative
+from pkgupdate.package.load.sources import folders_of, new_path, old_path
+from pkgupdate.package.match.files import Successors
+from pkgupdate.package.tree import FileState
+from pkgupdate.package.write_check import check_write
+
+_ANY_FOLDER: Final = "chartHome"
+"""The field that names a folder without a kustomization."""
+
+
+class Side:
+    """A version whose entries may name what the other one moved."""
+
+    def __init__(self, renamed: Mapping[str, str], own: Successors, other: Successors) -> None:
+        """Name what tells where its files are afterwards.
+
+        renamed: folders that have another name in the merge than in its kustomizations.
+        own, other: where files of the original are in this version, and in the other one.
+        """
+        self.source = own.other
+        self.renamed = renamed
+        self._own = own
+        self._other = other
+
+    def entry(self, entry: NamedFile, path: str) -> tuple[str, NamedFile] | None:
+        """An entry of the merged kustomization as it is in this version, and the path of that.
+
+        None if it is not from there.
+        """
+        if path not in self.source.paths:
+            origins = self._other.origins(path)
+            found = (p for origin in origins for places in self._own.places(origin) for p in places)
+            path = next((p for p in found if p in self.source.paths), path)
+        with suppress(DocumentError):
+            for part in Stream(self.source.text(path) or "", name=path).parts:
+                for each in entries_in(part.document.root):
+                    if (each.home, each.text) == (entry.home, entry.text):
+                        return path, each
+        return None
+
+    def named_by(self, entry: NamedFile, path: str) -> str | None:
+        """What an entry of the merged kustomization names in this version.
+
+        None if it is not from there, or named nothing there either.
+        """
+        found = self.entry(entry, path)
+        if found is None:
+            return None
+        former = old_path(found[0], self.renamed)
+        named = new_path(entry.target(former), self.renamed)
+        return named if self._own.has(named) else None
+
+    def places(self, path: str) -> Iterator[Sequence[str]]:
+        """Where a file or folder may be now: the likeliest first, several if it was split."""
+        if self._own.has(path):
+            yield [path]
+            for origin in self._own.origins(path):
+                yield from self._other.places(origin)
+
+
+def follow_names(
+    results: MutableMapping[str, FileState | None],
+    local: Side,
+    upstream: Side,
+    renamed: RenamedEntries,
+    policy: Policy,
+) -> Iterator[Decision]:
+    """Let the entries of kustomizations name what is there after the merge.
+
+    results: what the files that the merge touched end as (None: they go); these change.
+    renamed: entries of which that is known already.
+    """
+    here = local.source
+    files = {path for path in here.paths | results.keys() if results.get(path, path)}
+    names = _Names(files, local, upstream, renamed)
+    has_moved = bool(local.renamed) or any(not results.get(path, path) for path in here.paths)
+    for path in sorted(filter(is_kustomization, files if has_moved else results)):
+        state = results.get(path) or here.state(path)
+        if path not in files or state is None:
+            continue
+        stream = Stream(decode(state.content) or "", name=path)
+        texts: dict[int, str] = {}
+        for number, part in enumerate(stream.parts):
+            with suppress(DocumentError):
+                found = [*names.follow(part, path, policy)]
+                if any(decision.edits for decision in found):
+                    documents = Sides(None, None, part.document)
+                    texts[number], found = carry_out(documents, found)
+                yield from found
+        if texts:
+            check_write(path, state)
+            results[path] = FileState.whole(state.kind, with_documents(stream, texts))
+
+
+class _Names:
+    """What kustomizations can name after the merge."""
+
+    def __init__(
+        self, files: Set[str], local: Side, upstream: Side, renamed: RenamedEntries
+    ) -> None:
+        self._files = files
+        self._renamed = renamed
+        self._local = local
+        self._sides = (local, upstream)
+        self._folders = folders_of(files)
+        self._built = {posixpath.dirname(path) for path in files if is_kustomization(path)}
+
+    def follow(self, part: Part, path: str, policy: Policy) -> Iterator[Decision]:
+        """What becomes of the entries of a kustomization that have to name something else."""
+        entries = [*entries_in(part.document.root)]
+        listed = {(id(entry.collection), entry.text) for entry in entries}
+        for entry in entries:
+            text, note = self._now(entry, path)
+            if text == entry.text and not note:
+                continue
+            file, here = self._local.entry(entry, path) or (path, entry)
+            case = Case(Place(file, str(identity_of_part(part) or "")), here.path)
+            if text in (entry.text, None):
+                yield remark(case, Rule.FILE_MOVED if text else Rule.DELETE_EDIT, note)
+                continue
+            is_listed = (id(entry.collection), text) in listed
+            is_twice = is_listed and isinstance(entry.collection, nodes.Sequence)
+            new = MISSING if is_twice or text is None else text
+            listed.add((id(entry.collection), text))
+            case = case._replace(values=Sides(entry.text, new, entry.text))
+            verdict = judge(Outcome(Kind.APPLIED, Rule.FILE_MOVED, "upstream"), policy, case)
+            edits: tuple[Edit, ...] = ()
+            if isinstance(verdict.result, Missing):
+                edits = (DeleteEntry(entry.collection, entry.position),)
+            elif verdict.result != entry.text:
+                edits = (SetValue(entry.collection, entry.position, FromData(verdict.result)),)
+            yield verdict.decision(edits=edits, note=note)
+
+    def _now(self, entry: NamedFile, path: str) -> tuple[str | None, str]:
+        """The text that an entry needs now, and what is to be said; None: there is nothing."""
+        if text := self._renamed.get((path, entry.home, entry.text)):
+            return text, ""
+        target = entry.target(path)
+        if self._has(target, entry):
+            note = self._why_unread(entry.name, target)
+            is_known = note and any(side.named_by(entry, path) for side in self._sides)
+            return entry.text, "" if is_known else note
+        found = self._found(entry, path)
+        if found is None:
+            return entry.text, ""
+        if len(found) != 1:
+            parts = f"; what was in it is in {', '.join(found)} now" if found else ""
+            return None, f"there is no {entry.name} any more{parts}"
+        name = relative(found[0], posixpath.dirname(path))
+        return entry.renamed(name), self._why_unread(name, found[0])
+
+    def _has(self, path: str, entry: NamedFile) -> bool:
+        """Is there what the entry can name?"""
+        folders = self._folders if entry.field == _ANY_FOLDER else self._built
+        return path in self._files or path in folders
+
+    def _found(self, entry: NamedFile, path: str) -> Sequence[str] | None:
+        """Where that is now what an entry named; None if it never named anything."""
+        named = ((side, side.named_by(entry, path)) for side in self._sides)
+        # What neither version names so is the merge's own name, from before a folder moved.
+        own = (self._local, entry.target(path))
+        side, target = next((s, t) for s, t in chain(named, [own]) if t is not None)
+        places = [*side.places(target)]
+        found = (p for p in places if any(self._has(each, entry) for each in p))
+        return next(found, ()) if places else None
+
+    def _why_unread(self, name: str, path: str) -> str:
+        """Why kustomize does not read a file by this name; nothing if it does."""
+        if not name.startswith("../") or path not in self._files:
+            return ""
+        return f"{name} is outside of the folder, where kustomize reads no files unless told to"

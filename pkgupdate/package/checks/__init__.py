@@ -1,0 +1,1 @@
+"""Stage 5: inspect the result without modifying it."""

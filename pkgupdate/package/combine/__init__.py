@@ -1,0 +1,1 @@
+"""Stage 3: merge each matched triple."""

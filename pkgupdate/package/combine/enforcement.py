@@ -1,0 +1,62 @@
+"""Find protections that cannot be enforced because a file cannot be merged field by field."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from fnmatch import fnmatchcase
+
+from pkgupdate.document.encoding import decoding_problem, lenient_text
+from pkgupdate.errors import DocumentError
+from pkgupdate.merge.decisions import Then
+from pkgupdate.merge.policy import Policy, Target
+from pkgupdate.merge.policy_rules import KEEP_LOCAL
+from pkgupdate.package.load.file_types import Reason
+from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.sources import Sources
+from pkgupdate.regex import regex
+
+_FIELD = regex(r"""(?m)^[\s\ufeff-]*?["']?(kind|name)["']?:[^\S\n]*["']?([^\s"',]+)""")
+
+
+def protections_in(path: str, content: bytes, policy: Policy) -> Iterator[str]:
+    """Yield the protections and policy rules that may apply to a part of a file.
+
+    The file may not parse, so kinds and names are read from its lines. In doubt, a protection
+    applies: groups and namespaces are ignored, and a templated name matches every pattern.
+    """
+    fields = _FIELD.findall("\n".join(filter(str.strip, lenient_text(content).split("\n"))))
+    kinds, names = ({value for key, value in fields if key == of} for of in ("kind", "name"))
+    for target in policy.protected:
+        if (target.path and target.names("", path)) or _may_select(target, path, kinds, names):
+            yield str(target)
+    for rule in policy.rules if kinds else ():
+        if rule.then not in (Then.UPSTREAM, Then.SKIP) and rule.name != KEEP_LOCAL.name:
+            yield rule.name
+
+
+def why_no_fields(path: str, sources: Sources) -> str:
+    """Return why some version of a file cannot be read field by field; empty if all can."""
+    for source in sources:
+        if path in source.paths and source.text(path) is None:
+            return decoding_problem(source.read(path))[1]
+        for resource in resources_of(source, path):
+            try:
+                for key, line in resource.part.document.duplicate_keys:
+                    return f"the key {key!r} appears twice (line {line})"
+            except DocumentError as error:
+                return Reason.of(error).note
+    return ""
+
+
+def _may_select(target: Target, path: str, kinds: set[str], names: set[str]) -> bool:
+    if target.directory and not path.startswith(f"{target.directory}/"):
+        return False
+    *before, name = target.resource.split("/")
+    kind = next((part for part in before if part[:1].isupper()), "*")
+    if kind == "*" and "*" not in target.resource:  # the name of a file
+        return False
+    name = "*" if name.lstrip("*")[:1].isupper() else name
+    return all(
+        any("{" in value or fnmatchcase(value, pattern) for value in values)
+        for pattern, values in ((kind, kinds), (name, names))
+    )

@@ -1,0 +1,275 @@
+"""Files that are no resources: text by lines, binary files whole, modes and links as values."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from pkgupdate.document.encoding import decode, decoding_problem
+from pkgupdate.document.stream import Stream
+from pkgupdate.document.values import MISSING, MaybeValue
+from pkgupdate.errors import DocumentError
+from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
+from pkgupdate.merge.judge import Allowed, Case, Restriction, Verdict, arrivals, judge
+from pkgupdate.merge.policy import OnConflict, Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.three_way import Outcome, contested, decide
+from pkgupdate.package.load.file_types import Content, Route, content_of, route_of
+from pkgupdate.package.load.normalize import is_file_unchanged, is_marked
+from pkgupdate.package.load.sources import Sources
+from pkgupdate.package.tree import FileEntry, FileKind, FileState, fingerprint
+
+if TYPE_CHECKING:
+    from pkgupdate.merge.text.diff3 import Hunk
+
+
+@dataclass(frozen=True, slots=True)
+class FileMerge:
+    """What becomes of a local file: `state` None, there is none; `path`: where it lies."""
+
+    path: str
+    state: FileState | None
+    decisions: list[Decision] = field(default_factory=list)
+
+
+class FileMerger:
+    """Merges files under one policy."""
+
+    def __init__(self, sources: Sources, policy: Policy) -> None:
+        self._sources = sources
+        self._policy = policy
+
+    def merge(self, paths: Sides[str], *, path: str = "", note: str = "") -> FileMerge:
+        """Merge one file.
+
+        paths: where each version has it (the same three times, unless it was moved).
+        path: where the result goes; the local place by default.
+        note: why a file that looks like YAML is merged as text; said if lines had to be merged.
+        """
+        file = _File(
+            Sides(
+                self._sources.original.entry(paths.original),
+                self._sources.upstream.entry(paths.upstream),
+                self._sources.local.entry(paths.local),
+            ),
+            paths,
+            path or paths.local,
+            note,
+        )
+        before = self._sources.local.state(paths.local)
+        original, upstream, local = (entry or MISSING for entry in file.entries)
+        if self._is_as_fetched(file):
+            local = original
+        outcome = decide(original, upstream, local)
+        if outcome is None or outcome.kind is Kind.KEPT:
+            return FileMerge(file.path, before)
+        if outcome.rule is Rule.EDIT_EDIT:
+            assert before is not None
+            return self._both_edited(file, before, outcome)
+        return self._take(file, judge(outcome, self._policy, file.case))
+
+    def withhold(self, paths: Sides[str], note: str) -> FileMerge:
+        """Keep the local file, because a protection cannot be enforced within it."""
+        entries = Sides(*(s.entry(path) for s, path in zip(self._sources, paths, strict=True)))
+        file = _File(entries, paths, paths.local, "")
+        outcome = decide(*(entry or MISSING for entry in entries))
+        if outcome is None or outcome.kind in (Kind.KEPT, Kind.AGREED):
+            return self.merge(paths)
+        closed = Restriction(Allowed.NOTHING, Rule.PROTECTED)
+        return self._take(file, judge(outcome, self._policy, file.case, closed), note)
+
+    def _is_as_fetched(self, file: _File) -> bool:
+        """Did nothing but a fetch by kpt change the local file?"""
+        original, _, local = file.entries
+        if original is None or local is None or original == local or len(set(file.paths)) > 1:
+            return False
+        if route_of(file.path) is not Route.RESOURCES:
+            return False
+        text = decode(self._sources.local.read(file.path))
+        return text is not None and is_marked(text) and is_file_unchanged(file.path, self._sources)
+
+    def choose(self, path: str, outcome: Outcome, note: str = "") -> FileMerge:
+        """Take one side's version of a file that is not merged; the outcome is known."""
+        file = self._at(path)
+        return self._take(file, judge(outcome, self._policy, file.case), note)
+
+    def merge_mode(self, path: str) -> tuple[FileKind, list[Decision]]:
+        """The mode of a file whose content is merged elsewhere, and the decision if it changes."""
+        file = self._at(path)
+        _, upstream, local = file.entries
+        if upstream is None or local is None:
+            present = local or upstream
+            return present.kind if present else FileKind.FILE, []
+        return self._mode(file)
+
+    def _at(self, path: str) -> _File:
+        """A file that was not moved."""
+        paths = Sides(path, path, path)
+        return _File(self._sources.map(lambda source: source.entry(path)), paths, path, "")
+
+    def _take(self, file: _File, verdict: Verdict, note: str = "") -> FileMerge:
+        """The file as the side has it that won."""
+        if verdict.winner != "upstream":
+            state = self._sources.local.state(file.paths.local)
+            return FileMerge(file.path, state, [verdict.decision(note=note)])
+        state = self._sources.upstream.state(file.paths.upstream)
+        if state and content_of(state.content) is Content.LFS_POINTER:
+            pointer = "this is a Git LFS pointer; its content is not fetched"
+            note = f"{note}; {pointer}" if note else pointer
+        return FileMerge(file.path, state, [verdict.decision(note=note)])
+
+    def _both_edited(self, file: _File, local: FileState, outcome: Outcome) -> FileMerge:
+        if any(entry and entry.kind is FileKind.LINK for entry in file.entries):
+            return self._links(file, outcome)
+        kind, decisions = self._mode(file)
+        state = replace(self._content(file, local, decisions), kind=kind)
+        return FileMerge(file.path, state, decisions)
+
+    def _links(self, file: _File, outcome: Outcome) -> FileMerge:
+        """A link on one side at least. Two targets are two values; a file is not lost to one."""
+        _, upstream, local = file.entries
+        assert upstream and local
+        outcome = outcome._replace(rule=Rule.LINK)
+        if upstream.kind is local.kind:
+            return self._take(file, judge(outcome, self._policy, file.case))
+        verdict = judge(outcome._replace(winner="local"), self._policy, file.case)
+        stays = "; the local one stays" if verdict.winner == "local" else ""
+        return self._take(file, verdict, f"one side has a link here, the other a file{stays}")
+
+    def _mode(self, file: _File) -> tuple[FileKind, list[Decision]]:
+        kinds = file.entries.map(lambda entry: entry.kind if entry else MISSING)
+        assert isinstance(kinds.local, FileKind) and isinstance(kinds.upstream, FileKind)
+        outcome = decide(*kinds)
+        is_plain = kinds.original is MISSING and kinds.upstream == kinds.local
+        if outcome is None or is_plain:
+            return kinds.local, []
+        values: Sides[MaybeValue] = file.entries.map(lambda e: e.kind.value if e else MISSING)
+        case = Case(Place(file.paths.local), subject=Subject.MODE, values=values)
+        verdict = judge(outcome, self._policy, case)
+        return kinds.upstream if verdict.winner == "upstream" else kinds.local, [verdict.decision()]
+
+    def _content(self, file: _File, local: FileState, decisions: list[Decision]) -> FileState:
+        oids = file.entries.map(lambda entry: entry.oid if entry else MISSING)
+        outcome = decide(*oids)
+        if outcome is None or outcome.kind in (Kind.KEPT, Kind.AGREED):
+            return local
+        upstream = self._sources.upstream.state(file.paths.upstream)
+        assert upstream is not None
+        note = ""
+        if outcome.kind is Kind.COLLISION:
+            original = self._sources.original.state(file.paths.original)
+            contents = (original.content if original else b"", upstream.content, local.content)
+            kinds = {content_of(content) for content in contents}
+            if kinds == {Content.TEXT}:
+                return self._lines(file, Sides(original, upstream, local), outcome, decisions)
+            outcome = outcome._replace(rule=Rule.BINARY, winner="local")
+            what = next(words for kind, words in _NO_LINES.items() if kind in kinds)
+            if what == "binary" and route_of(file.path) is not Route.PLAIN:
+                invalid = next(content for content in contents[::-1] if decode(content) is None)
+                what += f" ({decoding_problem(invalid)[1]})"
+            note = (
+                f"the file is {what} and was changed on both sides; the local one stays"
+                f" (upstream's: git show {file.case.values.upstream}, or --on-conflict upstream)"
+            )
+        verdict = judge(outcome, self._policy, file.case)
+        is_taken = verdict.winner == "upstream"
+        decisions.append(verdict.decision(note="" if is_taken else note))
+        return upstream if is_taken else local
+
+    def _lines(
+        self,
+        file: _File,
+        states: Sides[FileState | None],
+        outcome: Outcome,
+        decisions: list[Decision],
+    ) -> FileState:
+        """Merge by lines, unless that is withheld, or one side was chosen as a whole.
+
+        Lines that would leave YAML unreadable, as by an alias without anchor, stay apart.
+        """
+        from pkgupdate.merge.text.diff3 import merge_lines
+        from pkgupdate.secrets import holds_secret
+
+        policy = self._policy
+        _, upstream, local = states
+        assert upstream and local
+        texts = states.map(lambda state: decode(state.content) or "" if state else "")
+        has_markers = policy.conflict_markers and policy.on_conflict is OnConflict.RULES
+        merge = merge_lines(
+            *texts, on_conflict=OnConflict.LOCAL, markers="merge" if has_markers else None
+        )
+        outcome = outcome._replace(rule=Rule.TEXT)
+        if not merge.collisions:
+            is_changed = merge.text != texts.local
+            outcome = outcome._replace(kind=Kind.APPLIED if is_changed else Kind.AGREED)
+        whole = judge(outcome, policy, file.case)
+        if whole.rule is not Rule.TEXT:
+            decisions.append(whole.decision())
+            return upstream if whole.winner == "upstream" else local
+        hides_values = bool(merge.collisions) and any(map(holds_secret, texts))
+        verdicts = [_judge_hunk(file, hunk, policy, hides_values) for hunk in merge.collisions]
+        text = merge.text
+        if not has_markers:
+            text = merge.with_answers(verdict.winner for verdict in verdicts)
+        is_marked = has_markers and bool(merge.collisions)
+        if file.note and not is_marked and all(map(_is_yaml, texts)) and not _is_yaml(text):
+            whole = judge(contested(Rule.NOT_YAML, "local"), policy, file.case)
+            decisions.append(whole.decision(note=f"{file.note}; its lines cannot be merged"))
+            return upstream if whole.winner == "upstream" else local
+        if not merge.collisions:
+            decisions.append(whole.decision(result=fingerprint(merge.text), note=file.note))
+        note = "conflict markers were written" if has_markers else ""
+        parts = [verdict.decision(note=note) for verdict in verdicts]
+        if parts and file.note:
+            parts[0] = parts[0]._replace(note="; ".join(filter(None, (file.note, note))))
+        if parts:
+            unmarked = merge_lines(*texts, on_conflict=OnConflict.LOCAL) if has_markers else merge
+            arrived = arrivals(Place(file.paths.local), texts.local, unmarked.text)
+            parts += (decision._replace(is_secret=hides_values) for decision in arrived)
+        decisions += (decision._replace(text=()) for decision in parts)
+        return FileState.whole(local.kind, text.encode())
+
+
+class _File(NamedTuple):
+    """One file in three versions. `path`: where the result goes."""
+
+    entries: Sides[FileEntry | None]
+    paths: Sides[str]
+    path: str
+    note: str
+
+    @property
+    def case(self) -> Case:
+        """The file as a whole."""
+        values: Sides[MaybeValue] = self.entries.map(lambda e: e.oid[:12] if e else MISSING)
+        return Case(Place(self.paths.local), subject=Subject.FILE, values=values)
+
+
+def _is_yaml(text: str) -> bool:
+    try:
+        return all(part.document for part in Stream(text).parts)
+    except DocumentError:
+        return False
+
+
+_NO_LINES: Final = {
+    Content.LFS_POINTER: "a Git LFS pointer",
+    Content.BINARY: "binary",
+    Content.ENCRYPTED: "encrypted",
+}
+"""What has no lines that could be merged."""
+
+
+def _judge_hunk(file: _File, hunk: Hunk, policy: Policy, hides_values: bool) -> Verdict:
+    """Who wins the lines that both sides changed: the local side, if nobody says otherwise."""
+
+    def value(text: str) -> MaybeValue:
+        if not text:
+            return MISSING
+        return fingerprint(text) if hides_values else text
+
+    values = Sides(value(hunk.original), value(hunk.upstream), value(hunk.local))
+    outcome = decide(*values)
+    assert outcome is not None
+    case = Case(Place(file.paths.local), (hunk.line,), Subject.FILE, values)
+    return judge(outcome._replace(rule=Rule.TEXT, winner="local"), policy, case)

@@ -1,0 +1,100 @@
+"""Kptfiles: whether a nested one is there afterwards, and the merge of each."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from pkgupdate.document.document import Document
+from pkgupdate.document.values import MISSING
+from pkgupdate.document.write.apply import apply_edits
+from pkgupdate.errors import DocumentError, Location
+from pkgupdate.kptfile.kptfile import OWN_FIELDS
+from pkgupdate.kptfile.pipeline import merge_kptfiles
+from pkgupdate.kptfile.rewrite import with_fields_of
+from pkgupdate.merge.comments.by_line import with_comments_by_lines
+from pkgupdate.merge.comments.reconcile import told_by_lines, true_ones
+from pkgupdate.merge.decisions import Place, Rule
+from pkgupdate.merge.judge import takes_whole
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.three_way import contested, decide
+from pkgupdate.package.combine.files import FileMerge, FileMerger
+from pkgupdate.package.combine.setters import moved_setters
+from pkgupdate.package.load.normalize import is_file_unchanged
+from pkgupdate.package.load.sources import Source, Sources
+from pkgupdate.package.tree import FileKind, FileState
+
+
+def merge_kptfile(
+    path: str, sources: Sources, files: FileMerger, policy: Policy, *, is_root: bool
+) -> FileMerge:
+    """Merge the Kptfile at `path`.
+
+    The one of the root package always stays; nested ones come and go as files do, only that layout
+    and comments are no change (each fetch by kpt writes them anew). One that cannot be merged is
+    reported, and stays unless upstream is to win. Raises DocumentError `too-large`.
+    """
+    entries = sources.map(lambda source: source.entry(path))
+    local = sources.local.state(path)
+    if entries.original == entries.upstream or (is_root and entries.upstream is None):
+        return FileMerge(path, local)
+    is_link = any(entry and entry.kind is FileKind.LINK for entry in entries)
+    if is_link or entries.upstream == entries.local:
+        return files.merge(Sides(path, path, path))
+    if entries.upstream is None and local and is_file_unchanged(path, sources):
+        outcome = decide("as fetched", MISSING, "as fetched")
+        assert outcome is not None
+        return files.choose(path, outcome)
+    is_taken_whole = (
+        entries.local == entries.original and not is_root and takes_whole(policy, Place(path))
+    )
+    if is_taken_whole or entries.upstream is None or local is None:
+        return files.merge(Sides(path, path, path))
+    try:
+        documents = sources.map(lambda source: _document(source, path))
+        moved = moved_setters(path, sources, policy)
+        function = moved.function if moved else MISSING
+        decisions = merge_kptfiles(
+            documents, Place(path, ""), policy, is_root=is_root, moved=function
+        )
+        edits = [edit for decision in decisions for edit in decision.edits]
+        assert documents.local is not None
+        texts = sources.map(lambda source: source.text(path) or "")
+        content = apply_edits(documents.local, edits) if edits else texts.local
+        text = "".join(with_comments_by_lines(texts, content, decisions, policy) or [content])
+        told = told_by_lines(Place(path), texts, content, text, decisions, policy)
+        content = content if told is None else text
+        decisions = [*true_ones(decisions, texts.local, content), *(told or ())]
+    except DocumentError as e:
+        if e.code == "too-large":
+            raise
+        note = f"the Kptfile cannot be merged: {e.what} {e.where} {e.why}".rstrip()
+        outcome = contested(Rule.NOT_YAML, "local")
+        merge = files.choose(path, outcome, note)
+        if not is_root or merge.state == local:
+            return merge
+        own = _with_own_fields(path, sources)
+        if own is None:  # then nobody can want upstream's: the package would lose its identity
+            return FileMerger(sources, Policy()).choose(path, outcome, note)
+        return replace(merge, state=FileState.whole(local.kind, own))
+    kind, modes = files.merge_mode(path)
+    return FileMerge(path, FileState.whole(kind, content.encode()), [*decisions, *modes])
+
+
+def _with_own_fields(path: str, sources: Sources) -> bytes | None:
+    """Upstream's Kptfile with what is the package's own; None if one of them cannot be read."""
+    try:
+        upstream, local = (_document(source, path) for source in sources[1:])
+        assert upstream and local
+        return with_fields_of(upstream, local, OWN_FIELDS).encode()
+    except DocumentError:
+        return None
+
+
+def _document(source: Source, path: str) -> Document | None:
+    if source.entry(path) is None:
+        return None
+    text = source.text(path)
+    if text is None:
+        raise DocumentError("yaml-syntax", "the Kptfile is no text", where=Location(path))
+    return Document(text, name=path)

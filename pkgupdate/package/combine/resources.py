@@ -1,0 +1,543 @@
+"""One resource in three versions: whether it is there afterwards, and with which text.
+
+    | original | upstream | local   | result                                                       |
+    |----------|----------|---------|--------------------------------------------------------------|
+    | -        | -        | yes     | kept (local addition)                                        |
+    | -        | yes      | -       | added from upstream                                          |
+    | -        | yes      | yes     | merged with an empty original                                |
+    | yes      | -        | as it   | deleted                                                      |
+    | yes      | -        | changed | kept; a collision, delete against edit                       |
+    | yes      | yes      | -       | stays deleted; reported if upstream changed it               |
+    | yes      | -        | -       | gone                                                         |
+    | yes      | yes      | yes     | merged field by field                                        |
+
+What only one side touched is taken as text, without parsing it.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Mapping, Sequence, Set
+from copy import copy
+from dataclasses import dataclass, field, replace
+from functools import cached_property, partial
+
+from pkgupdate.document.document import BOM, Document
+from pkgupdate.document.merge_comment import add_merge_comment, read_merge_comment
+from pkgupdate.document.stream import Part, without_marker
+from pkgupdate.document.values import MISSING, NULL, MaybeValue, Value
+from pkgupdate.document.write.render import reads_as_json
+from pkgupdate.errors import DocumentError
+from pkgupdate.merge.comments.headers import with_common_headers
+from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Place, Rule
+from pkgupdate.merge.judge import (
+    Allowed,
+    Case,
+    Verdict,
+    judge,
+    remark,
+    restriction_at,
+    takes_whole,
+)
+from pkgupdate.merge.policy import OnConflict, Policy
+from pkgupdate.merge.rules.images import has_moved, images_in, unmirrored
+from pkgupdate.merge.rules.secrets import is_encrypted
+from pkgupdate.merge.rules.setters import FILLED, Setters, upstreams_own
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.text.diff3 import merge_lines
+from pkgupdate.merge.three_way import Outcome, decide
+from pkgupdate.merge.walk import Walk
+from pkgupdate.package.checks.permissions import changed_access
+from pkgupdate.package.combine.apply import carry_out
+from pkgupdate.package.combine.bulk_edits import Edits, without_common
+from pkgupdate.package.combine.resource_changes import (
+    case_of,
+    is_renamed_file,
+    name_of,
+    outcome_of,
+    place_of,
+    rule_of_move,
+    with_names,
+)
+from pkgupdate.package.load.document_text import core_text, cut_metadata, with_local_margins
+from pkgupdate.package.load.file_types import NotMergeable, Reason, Route, route_of
+from pkgupdate.package.load.identity import identity_of
+from pkgupdate.package.load.normalize import (
+    farewell_to,
+    fetch_marks,
+    follow_identifier,
+    has_same_data,
+    is_fetch_mark,
+    is_marked,
+    is_unchanged,
+    without_fetch_marks,
+)
+from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.match.files import stays_here
+from pkgupdate.package.match.resources import Unit
+from pkgupdate.package.tree import fingerprint
+from pkgupdate.schema import SchemaSet
+
+SchemasFor = Callable[[str, str], SchemaSet]
+"""The schemas to use for an API version and kind."""
+
+
+@dataclass(frozen=True, slots=True)
+class Merged:
+    """What becomes of the local document: `text` None, there is none; `path`: where it lies."""
+
+    unit: Unit
+    text: str | None
+    path: str
+    decisions: list[Decision] = field(default_factory=list)
+
+    @property
+    def is_in_place(self) -> bool:
+        """Does the local document stay in its file?"""
+        local = self.unit.local
+        return local is not None and self.text is not None and local.path == self.path
+
+
+class UnitMerger:
+    """Merges units under one policy."""
+
+    def __init__(
+        self,
+        policy: Policy,
+        schemas_for: SchemasFor,
+        *,
+        merge_comments: bool,
+        writes: bool = True,
+        blocked: Set[str] = frozenset(),
+        setters: Mapping[str, Sequence[Setters]] | None = None,
+        siblings: Sequence[Unit] = (),
+        have_setters_left: Callable[[str], bool] = lambda _: False,
+        has_own_top: Callable[[str, str], bool] = lambda _, __: False,
+        common_edits: Callable[[], Edits] = frozenset,
+    ) -> None:
+        """Name what all units share.
+
+        merge_comments: mark new resources with their identity.
+        writes: make the new texts, too, not only the decisions.
+        blocked: paths of upstream at which no file can be put.
+        setters: what may have filled in values, by local path.
+        siblings: all units of the package.
+        have_setters_left: are the setters of a local file merged elsewhere?
+        has_own_top: were comments written here at the top of a file? (original and local path)
+        common_edits: what most resources of the package got here.
+        """
+        self._policy = policy
+        self._schemas_for = schemas_for
+        self._merge_comments = merge_comments
+        self._writes = writes
+        self._blocked = blocked
+        self._setters = setters or {}
+        self._siblings = siblings
+        self._have_setters_left = have_setters_left
+        self._has_own_top = has_own_top
+        self._common_edits = common_edits
+        self._choices: dict[tuple[str, str], dict[DecisionKey, Choice]] = defaultdict(dict)
+        for key, choice in policy.choices.items():
+            self._choices[key[:2]][key] = choice
+
+    def merge(self, unit: Unit) -> Merged:
+        """The result for one unit. Raises NotMergeable.
+
+        Only texts outlive it: the trees of a large package would take many times their room.
+        """
+        merger, policy = self, with_names(self._policy, unit)
+        if policy is not self._policy:
+            merger = copy(self)
+            merger._policy = policy
+        try:
+            return merger._merged(unit)
+        finally:
+            for resource in unit:
+                if resource:
+                    resource.part.forget_document()
+
+    def place(self, unit: Unit) -> str | None:
+        """The file that the local one of a resource that was fetched ends in; None if it goes."""
+        _, upstream, local = unit
+        assert local
+        if upstream:
+            return self._place(unit, upstream, local)[0]
+        return None if self._deleted_upstream(unit, local).text is None else local.path
+
+    def has_to_parse(self, unit: Unit) -> bool:
+        """Does merging the unit take the trees of its versions? Else it takes next to no time."""
+        original, upstream, local = unit
+        if upstream is None or local is None or upstream.core == local.core:
+            return False
+        if original is None:
+            return True
+        if original.core == upstream.core:
+            return False
+        return not self._takes_whole(original, upstream, local)
+
+    def _merged(self, unit: Unit) -> Merged:
+        original, upstream, local = unit
+        if local is None:
+            if upstream is None:
+                return Merged(unit, None, "")
+            return self._added(unit, upstream) if original is None else self._deleted_locally(unit)
+        if upstream is None:
+            if original is None:
+                return Merged(unit, local.part.text, local.path)
+            return self._deleted_upstream(unit, local)
+        return self._on_all_sides(unit, upstream, local)
+
+    def _added(self, unit: Unit, upstream: Resource) -> Merged:
+        if upstream.path in self._blocked:
+            return Merged(unit, None, "")
+        merged = self._arriving(unit, upstream, self._judge(unit))
+        is_blank = merged.text is not None and not upstream.core.strip()
+        return replace(merged, decisions=[]) if is_blank else merged
+
+    def _arriving(self, unit: Unit, upstream: Resource, verdict: Verdict) -> Merged:
+        """What is not here now, and comes if upstream wins."""
+        if verdict.winner != "upstream":
+            return Merged(unit, None, "", [verdict.decision()])
+        note = ""
+        upstream = upstream.as_filled(self._setters.get(upstream.path, ()))
+        if upstream.as_upstream:
+            note = FILLED
+            is_applied = verdict.kind is Kind.APPLIED
+            verdict = verdict._replace(rule=Rule.DERIVED) if is_applied else verdict
+        return Merged(unit, self._new_text(upstream), upstream.path, [verdict.decision(note=note)])
+
+    def _new_text(self, upstream: Resource) -> str:
+        identity = (upstream.as_upstream or upstream).identity
+        if not self._merge_comments or not identity or not identity.is_named:
+            return upstream.part.text
+        return add_merge_comment(upstream.part.text, *identity.merge_comment)
+
+    def _deleted_locally(self, unit: Unit) -> Merged:
+        original, upstream, _ = unit
+        assert original and upstream
+        if original.core == upstream.core or self._is_filled_again(original, upstream):
+            return Merged(unit, None, "")
+        if self._have_setters_left(upstream.path) and _differs_in_setters_alone(original, upstream):
+            return Merged(unit, None, "")
+        verdict = self._judge(unit)
+        if upstream.path in self._blocked:
+            verdict = verdict._replace(kind=Kind.WITHHELD, winner="local")
+        return self._arriving(unit, upstream, verdict)
+
+    def _is_filled_again(self, original: Resource, upstream: Resource) -> bool:
+        """Did nothing but upstream's setters change the resource there?"""
+        runs = upstreams_own(self._setters.get(upstream.path, ()))
+        return bool(runs) and has_same_data(original.part, upstream.part, runs)
+
+    def _deleted_upstream(self, unit: Unit, local: Resource) -> Merged:
+        outcome = outcome_of(unit)
+        if outcome.rule is Rule.DELETE_EDIT and (own := self._rule_of_edits(unit.original, local)):
+            outcome = Outcome(Kind.APPLIED, own, "upstream")
+        verdict = judge(outcome, self._policy, case_of(unit, self._policy))
+        if verdict.winner != "upstream":
+            return Merged(unit, local.part.text, local.path, [verdict.decision()])
+        note = farewell_to([(unit.original.part, local.part)]) if unit.original else ""
+        return Merged(unit, None, local.path, [verdict.decision(note=note)])
+
+    def _rule_of_edits(self, original: Resource | None, local: Resource) -> Rule | None:
+        """The rule that explains all that is not as it was fetched, if one does."""
+        if original is None or is_renamed_file(original, local):
+            return None
+        parts, setters = (original.part, local.part), self._setters.get(local.path, ())
+        if has_same_data(*parts, setters):
+            return Rule.DERIVED
+        common = [partial(without_common, self._common_edits())]
+        if has_same_data(*parts, setters, common):
+            return Rule.UPSTREAM_ONLY
+        if self._have_setters_left(local.path) and _differs_in_setters_alone(original, local):
+            return Rule.DERIVED
+        is_mirrored = has_same_data(*parts, setters, [*common, unmirrored])
+        if not is_mirrored or not self._policy.refinements.splits_images:
+            return None
+        return None if has_moved(original.part.text, *self._images) else Rule.IMAGE_PARTS
+
+    def _item_without_common(self, original: MaybeValue, local: Value) -> Value:
+        """An item of a list without what most resources got; if it is none, the namespace alone."""
+        common = self._common_edits()
+        if identity_of(local) is None:
+            common = {edit for edit in common if edit[0] == "namespace"}
+        return without_common(common, original, local)
+
+    @cached_property
+    def _images(self) -> tuple[Counter[str], Counter[str]]:
+        """The images in the package, originally and upstream."""
+        original, upstream, _ = zip(*self._siblings, strict=True)
+        before, after = (images_in(r.part.text for r in side if r) for side in (original, upstream))
+        return before, after
+
+    def _on_all_sides(self, unit: Unit, upstream: Resource, local: Resource) -> Merged:
+        """Merged field by field; the original may be missing (both sides added it)."""
+        original = unit.original
+        path, moves = self._place(unit, upstream, local)
+        is_unchanged = original is not None and original.core == upstream.core
+        if is_unchanged and (upstream.core == local.core or not self._policy.takes_back):
+            is_upstreams = path != local.path and original and original.part.text == local.part.text
+            text, decisions = (upstream if is_upstreams else local).part.text, []
+        elif upstream.core == local.core:
+            text, decisions = local.part.text, [self._judge(unit).decision()]
+        elif any(r.part.is_empty for r in unit if r):
+            text, decisions = self._as_lines(unit, upstream, local)
+        elif not original or not self._takes_whole(original, upstream, local):
+            text, decisions = self._as_data(unit, local)
+            if original and self._policy.refinements.follows_contents:
+                decisions += self._remarks_on_access(unit, text, decisions)
+        elif original.core == local.core:
+            text, decisions = self._taken_whole(unit, upstream, local)
+        else:
+            text, decisions = self._taken_below_marks(unit, upstream, local)
+        return Merged(unit, _follow_rename(text, unit), path, moves + decisions)
+
+    def _remarks_on_access(
+        self, unit: Unit, text: str, decisions: Sequence[Decision]
+    ) -> list[Decision]:
+        """What a role or policy allows only by the changes of both sides together."""
+        original, upstream, local = (resource.part for resource in unit if resource)
+        assert unit.local
+        kind = unit.local.identity.kind if unit.local.identity else ""
+        has_collided = any(
+            decision.kind is Kind.COLLISION and decision.path[:1] != ("metadata",)
+            for decision in decisions
+        )
+        parts, merged = Sides(original, upstream, local), Part(text, local.name, local.first_line)
+        notes = changed_access(kind, parts, merged, has_collided=has_collided)
+        case = Case(place_of(unit.local, self._policy))
+        return [remark(case, Rule.EXCLUSIVE, note) for note in notes]
+
+    def _takes_whole(self, original: Resource, upstream: Resource, local: Resource) -> bool:
+        """May upstream's version be taken as it is? Only if nobody edited the resource here."""
+        if original.core != local.core and not _differs_in_marks_alone(original, local):
+            return False
+        if upstream.as_filled(self._setters.get(local.path, ())) is not upstream:
+            return False
+        if self._why_not_into_json(original, upstream, local):
+            return False
+        return takes_whole(self._policy, Place(local.path, name_of(local)))
+
+    def _taken_whole(
+        self, unit: Unit, upstream: Resource, local: Resource
+    ) -> tuple[str, list[Decision]]:
+        """What only upstream changed, unless a person chose the local version."""
+        verdict = self._judge(unit)
+        if verdict.winner != "upstream":
+            return local.part.text, [verdict.decision()]
+        assert unit.original
+        text = upstream.part.text
+        if not _is_json_elsewhere(upstream, local):
+            text = with_local_margins(text, unit.original.part.text, local.part.text)
+        comment = read_merge_comment(local.part.text)
+        before = read_merge_comment(unit.original.part.text)
+        text = add_merge_comment(text, *comment) if comment and comment != before else text
+        return text, [verdict.decision()]
+
+    def _taken_below_marks(
+        self, unit: Unit, upstream: Resource, local: Resource
+    ) -> tuple[str, list[Decision]]:
+        """The same, of a resource into which kpt wrote its marks: only the metadata are merged."""
+        outcome = Outcome(Kind.APPLIED, Rule.UPSTREAM_ONLY, "upstream")
+        verdict = judge(outcome, self._policy, case_of(unit, self._policy))
+        if verdict.winner != "upstream":
+            return local.part.text, [verdict.decision()]
+        heads = unit.map(lambda resource: resource and _head(resource))
+        assert unit.original and heads.local
+        text, _ = self._as_data(heads, heads.local)
+        original, there, here = (
+            cut_metadata(resource.part.text)[1] for resource in (unit.original, upstream, local)
+        )
+        return text + with_local_margins(there, original, here), [verdict.decision()]
+
+    def _place(self, unit: Unit, upstream: Resource, local: Resource) -> tuple[str, list[Decision]]:
+        """The file that the resource belongs in, and the decision if upstream moved it."""
+        original = unit.original
+        if original is None or upstream.path in (original.path, local.path, *self._blocked):
+            return local.path, []
+        paths = Sides(original.path, upstream.path, local.path)
+        outcome = decide(*paths)
+        assert outcome is not None
+        if outcome.kind is Kind.COLLISION:
+            outcome = outcome._replace(winner="local")
+        case = case_of(unit, self._policy)._replace(values=Sides(*paths))
+        verdict = judge(outcome._replace(rule=rule_of_move(unit)), self._policy, case)
+        note = self._why_not_into_json(original, upstream, local)
+        if verdict.winner == "upstream" and note:
+            return local.path, [remark(case_of(unit, self._policy), rule_of_move(unit), note)]
+        if verdict.winner == "upstream":
+            return upstream.path, [verdict.decision(new_path=upstream.path)]
+        return local.path, [verdict.decision(note=stays_here(upstream.path))]
+
+    def _why_not_into_json(self, original: Resource, upstream: Resource, local: Resource) -> str:
+        """Why it cannot follow upstream into another file of JSON; nothing if it can.
+
+        That holds one document, and no comments.
+        """
+        if not _is_json_elsewhere(upstream, local):
+            return ""
+        if upstream.path in self._filled:
+            return f"upstream has it in {upstream.path} now, where another one is here"
+        text = without_marker(local.part.text.removeprefix(BOM))
+        is_edited = original.core != local.core and not reads_as_json(text)
+        if not is_edited and not self._has_own_top(original.path, local.path):
+            return ""
+        there = f"upstream has it as JSON in {upstream.path} now"
+        return f"{there}; it was changed here and stays YAML"
+
+    @cached_property
+    def _filled(self) -> Set[str]:
+        """The files here with a document of the team's own, or one that upstream deleted."""
+        return {
+            local.path
+            for original, upstream, local in self._siblings
+            if local and not upstream and (not original or original.core != local.core)
+        }
+
+    def _as_lines(
+        self, unit: Unit, upstream: Resource, local: Resource
+    ) -> tuple[str, list[Decision]]:
+        """A part of a file that holds comments only, on one side at least."""
+        before = unit.original.part.text if unit.original else ""
+        texts = Sides(before, upstream.part.text, local.part.text)
+        outcome = outcome_of(unit)._replace(rule=Rule.TEXT, winner="local")
+        if not merge_lines(*texts).collisions:
+            outcome = outcome._replace(kind=Kind.APPLIED, winner="upstream")
+        verdict = judge(outcome, self._policy, case_of(unit, self._policy))
+        if verdict.kind is Kind.WITHHELD:
+            return local.part.text, [verdict.decision()]
+        winner = OnConflict.UPSTREAM if verdict.winner == "upstream" else OnConflict.LOCAL
+        text = merge_lines(*texts, on_conflict=winner).text
+        return text, [verdict.decision(result=fingerprint(core_text(text)))]
+
+    def _judge(self, unit: Unit) -> Verdict:
+        """Who wins the resource as a whole."""
+        return judge(outcome_of(unit), self._policy, case_of(unit, self._policy))
+
+    def _as_encrypted(self, unit: Unit, local: Resource) -> tuple[str, list[Decision]]:
+        """One side's version as a whole, also where the policy lets upstream change only a part."""
+        assert unit.upstream
+        case = case_of(unit, self._policy)._replace(is_secret=True)
+        at = restriction_at(self._policy, case.place, ())
+        if at.allowed is Allowed.PART:
+            at = at._replace(allowed=Allowed.NOTHING)
+        verdict = judge(outcome_of(unit), self._policy, case, at)
+        winner = unit.upstream if verdict.winner == "upstream" else local
+        return winner.part.text, [verdict.decision(note="it is encrypted as a whole")]
+
+    def _as_data(self, unit: Unit, local: Resource) -> tuple[str, list[Decision]]:
+        if any(resource and is_encrypted(resource.part.text) for resource in unit):
+            return self._as_encrypted(unit, local)
+        documents = _documents(unit)
+        assert documents.upstream and documents.local
+        data = documents.upstream.data
+        api_version, kind = _type_of(data)
+        schemas = self._schemas_for(api_version, kind)
+        original = documents.original
+        marks = fetch_marks(original.data if original else MISSING, documents.local.data)
+        place, policy = place_of(local, self._policy), self._policy
+        if policy.choices:  # a merge looks for them more than once
+            policy = replace(policy, choices=self._choices.get(place[:2], {}))
+        walk = Walk(
+            documents,
+            place,
+            policy,
+            schemas=schemas,
+            setters=self._setters.get(local.path, ()),
+            ignored=marks.ignored,
+            emptied=marks.emptied,
+            as_fetched=marks.as_fetched,
+            lacks_nulls=marks.lacks_nulls,
+            ignoring=self._item_without_common,
+        )
+        try:
+            found = walk.run(schemas.for_resource(api_version, kind))
+            decisions = [decision for decision in found if not is_fetch_mark(decision)]
+            if not any(decision.edits for decision in decisions):
+                return local.part.text, decisions
+            if not self._writes:
+                return local.part.text, [decision._replace(edits=()) for decision in decisions]
+            return carry_out(documents, decisions)
+        except DocumentError as e:
+            raise _fault(unit, Reason.of(e, as_text=False)) from e
+
+
+def _differs_in_marks_alone(original: Resource, local: Resource) -> bool:
+    """Is the local resource as it was fetched but for what kpt wrote into its metadata?"""
+    if (
+        not is_marked(local.part.text)
+        or cut_metadata(original.core)[1] != cut_metadata(local.core)[1]
+    ):
+        return False
+    return is_unchanged(_head(original).part, _head(local).part)
+
+
+def _differs_in_setters_alone(original: Resource, local: Resource) -> bool:
+    """Is nothing else changed in the ConfigMap of setters?"""
+    before, now = (without_fetch_marks(r.part.document.data) for r in (original, local))
+    if not isinstance(before, dict) or not isinstance(now, dict):
+        return False
+    return {**before, "data": NULL} == {**now, "data": NULL}
+
+
+def _head(resource: Resource) -> Resource:
+    """The resource up to the end of its metadata."""
+    part = resource.part
+    head = Part(cut_metadata(part.text)[0], part.name, part.first_line)
+    return Resource(resource.path, resource.index, head)
+
+
+def _documents(unit: Unit) -> Sides[Document | None]:
+    """The parsed versions.
+
+    Raises NotMergeable with line and key where that makes no sense, DocumentError `too-large`.
+    """
+
+    def parse(resource: Resource | None) -> Document | None:
+        if resource is None:
+            return None
+        if resource is unit.local and original and original.part.text == resource.part.text:
+            return original.part.document
+        try:
+            document = resource.part.document
+        except DocumentError as e:
+            if e.code == "too-large":  # as lines it would take even longer
+                raise
+            raise _fault(unit, Reason.of(e)) from e
+        if document.duplicate_keys:
+            key, line = document.duplicate_keys[0]
+            note = f"the key {key!r} is given twice in one map, at line {line}"
+            raise _fault(unit, Reason(note))
+        return document
+
+    original = unit.original
+    return with_common_headers(unit.map(parse))
+
+
+def _fault(unit: Unit, reason: Reason) -> NotMergeable:
+    return NotMergeable({resource.path: reason for resource in unit if resource})
+
+
+def _type_of(data: MaybeValue) -> tuple[str, str]:
+    if not isinstance(data, dict):
+        return "", ""
+    api_version, kind = data.get("apiVersion"), data.get("kind")
+    return (
+        (api_version, kind) if isinstance(api_version, str) and isinstance(kind, str) else ("", "")
+    )
+
+
+def _is_json_elsewhere(upstream: Resource, local: Resource) -> bool:
+    """Does upstream have it in another file, which is called JSON?"""
+    return upstream.path != local.path and route_of(upstream.path) is Route.JSON
+
+
+def _follow_rename(text: str, unit: Unit) -> str:
+    """Marks that name the resource as it was follow a rename by upstream."""
+    original, upstream, local = (r.identity if r else None for r in unit)
+    if not (original and upstream and local) or original == upstream or not upstream.is_named:
+        return text
+    text = follow_identifier(text, original, upstream)
+    if read_merge_comment(text) != original.merge_comment:
+        return text
+    return add_merge_comment(text, *upstream.merge_comment)

@@ -1,0 +1,230 @@
+"""Packages inside a package that come or go as a whole."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Hashable, Iterator, Set
+from functools import partial
+from typing import Final, NamedTuple
+
+from pkgupdate.document.stream import Part
+from pkgupdate.document.values import MISSING, MaybeValue
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.kptfile import Kptfile, address_of, source_of
+from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
+from pkgupdate.merge.judge import UNRESTRICTED, Case, Restriction, judge, restriction_at
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.three_way import contested, decide
+from pkgupdate.package.combine.bulk_edits import Edits, without_common
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.identity import Identity
+from pkgupdate.package.load.normalize import farewell_to, is_file_unchanged
+from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.sources import Source, Sources, ancestors, below, files_of
+from pkgupdate.package.load.subpackages import kptfile_dirs, kptfile_in
+
+_HERE: Final = "package"
+"""What stands for a package in a decision."""
+
+
+class _Decided(NamedTuple):
+    """What is decided about a package as a whole.
+
+    is_deleted: the local files go. is_merged: what is left of it merges file by file.
+    """
+
+    decision: Decision | None = None
+    is_deleted: bool = False
+    is_merged: bool = False
+
+
+def decide_subpackages(
+    sources: Sources, policy: Policy, common_edits: Callable[[], Edits]
+) -> tuple[list[str], list[Decision]]:
+    """Decide about the subpackages that one side deleted, or that both added.
+
+    Gives the local files to delete and the decisions; the files of the packages that are decided so
+    are hidden in all three sources. What is left merges file by file.
+
+    common_edits: what most resources got here.
+    """
+    deletions: list[str] = []
+    decisions: list[Decision] = []
+    decided: set[str] = set()
+    directories = set().union(*(kptfile_dirs(source.paths) for source in sources))
+    contents = sources.map(lambda source: files_of(directories, source.paths))
+    for directory in sorted(directories):
+        if not decided.isdisjoint(ancestors(directory)):
+            continue
+        files = Sides(
+            *(
+                inside[directory] & source.paths
+                for inside, source in zip(contents, sources, strict=True)
+            )
+        )
+        found = _decide(directory, files, sources, policy, common_edits)
+        if found is None:
+            continue
+        if not found.is_merged:
+            decided.add(directory)
+        if found.decision:
+            decisions.append(found.decision)
+        if found.is_deleted:
+            deletions += files.local
+    if decided:
+        for source in sources:
+            source.hide(lambda path: not decided.isdisjoint(ancestors(path)))
+    return sorted(deletions), decisions
+
+
+def _decide(
+    directory: str,
+    files: Sides[set[str]],
+    sources: Sources,
+    policy: Policy,
+    common_edits: Callable[[], Edits],
+) -> _Decided | None:
+    """What is decided about a package as a whole; None if its files merge one by one."""
+    kptfile = f"{directory}/{KPTFILE}"
+    was_package = kptfile in files.original
+    if was_package and kptfile in files.local and not files.upstream:
+        return _deleted_upstream(directory, files, sources, policy, common_edits)
+    if was_package and kptfile in files.upstream and not files.local:
+        return _deleted_locally(directory, files, sources, policy)
+    if not was_package and kptfile in files.upstream and kptfile in files.local:
+        return _added_twice(directory, sources, policy)
+    return None
+
+
+def _deleted_upstream(
+    directory: str,
+    files: Sides[set[str]],
+    sources: Sources,
+    policy: Policy,
+    common_edits: Callable[[], Edits],
+) -> _Decided | None:
+    edited = {p for p in files.local if not is_file_unchanged(p, sources, with_comments=False)}
+    ignoring = [partial(without_common, common_edits())] if edited else []
+    is_as_fetched = all(
+        is_file_unchanged(path, sources, with_comments=False, ignoring=ignoring) for path in edited
+    )
+    if not is_as_fetched and _is_dissolved(files.original, sources):
+        return None
+    outcome = decide(True, MISSING, is_as_fetched)
+    assert outcome is not None
+    case = _case(directory, Sides(_HERE, MISSING, _HERE))
+    verdict = judge(outcome, policy, case, _restriction_at(policy, files.local, sources.local))
+    is_deleted = verdict.winner == "upstream"
+    note = farewell_to(_documents(files.local, sources)) if is_deleted else ""
+    return _Decided(verdict.decision(note=note), is_deleted=is_deleted)
+
+
+def _documents(paths: Set[str], sources: Sources) -> Iterator[tuple[Part, Part]]:
+    """The documents of files that have as many of them as they had, original and local."""
+    for path in sorted(paths):
+        before, after = sources.original.stream(path), sources.local.stream(path)
+        if route_of(path) is not Route.PLAIN and before and after:
+            yield from zip(before.parts, after.parts, strict=False)
+
+
+def _is_dissolved(package: Set[str], sources: Sources) -> bool:
+    """Are resources of a package that upstream deleted in others now, which can be here, too?
+
+    Its objects for a cluster tell it. If it has none, data do that are in one other place now.
+    """
+    original, upstream, _ = sources
+    packages = [kptfile_dirs(source.paths) for source in sources]
+    added_twice = (packages[1] & packages[2]) - packages[0]
+    changed = {
+        path
+        for path in upstream.paths
+        if upstream.entry(path) != original.entry(path) and added_twice.isdisjoint(ancestors(path))
+    }
+    now = Counter(_things(upstream, changed))
+    things = set(_things(original, package))
+    objects = {thing for thing in things if isinstance(thing, Identity)}
+    if objects:
+        return not objects.isdisjoint(now)
+    return any(now[thing] == 1 for thing in things)
+
+
+def _things(source: Source, paths: Set[str]) -> Iterator[Hashable]:
+    """The resources of some files: objects by their names, data for functions by their text."""
+    for path in paths:
+        if route_of(path) is Route.RESOURCES:
+            for resource in resources_of(source, path):
+                if resource.identity:
+                    yield resource.identity if resource.identity.is_of_cluster else resource.core
+
+
+def _deleted_locally(
+    directory: str, files: Sides[set[str]], sources: Sources, policy: Policy
+) -> _Decided:
+    original, upstream = sources.original, sources.upstream
+    if all(original.entry(p) == upstream.entry(p) for p in files.original | files.upstream):
+        return _Decided()
+    outcome = decide("as fetched", "changed", MISSING)
+    assert outcome is not None
+    verdict = judge(outcome, policy, _case(directory, Sides(_HERE, _HERE, MISSING)))
+    comes_back = verdict.winner == "upstream"
+    if comes_back:
+        original.hide(lambda path: below(path, directory))  # what upstream has is new again
+    return _Decided(verdict.decision(), is_merged=comes_back)
+
+
+def _added_twice(directory: str, sources: Sources, policy: Policy) -> _Decided | None:
+    """One package that both sides added is merged file by file; of two different ones, one stands.
+
+    They are different if they have different names, or follow different packages.
+    """
+    kptfiles = [kptfile_in(source, directory) for source in (sources.upstream, sources.local)]
+    (upstream, theirs), (local, ours) = map(_identity, kptfiles)
+    if theirs == ours:
+        return None
+    case = _case(directory, Sides(MISSING, upstream, local))
+    verdict = judge(contested(Rule.EDIT_EDIT, "local"), policy, case)
+    is_taken = verdict.winner == "upstream"
+    if is_taken:
+        sources.local.hide(lambda path: below(path, directory))
+    end = "upstream's was taken" if is_taken else "the local one stays"
+    note = (
+        f"both sides added a package in {directory}: upstream's is {upstream}, "
+        f"the local one {local}; {end}"
+    )
+    return _Decided(verdict.decision(note=note), is_deleted=is_taken, is_merged=is_taken)
+
+
+def _identity(kptfile: Kptfile | None) -> tuple[str, Hashable]:
+    """What package this is: for people, and to compare."""
+    if kptfile is None:
+        return "one without a Kptfile that can be read", None
+    name = repr(kptfile.name)
+    try:
+        follows = kptfile.upstream
+        if follows is not None:
+            return f"{name}, which follows {address_of(follows)}", (
+                kptfile.name,
+                source_of(follows),
+            )
+    except PkgUpdateError:
+        pass
+    return name, (kptfile.name, None)
+
+
+def _case(directory: str, values: Sides[MaybeValue]) -> Case:
+    return Case(Place(directory), subject=Subject.PACKAGE, values=values)
+
+
+def _restriction_at(policy: Policy, files: Set[str], source: Source) -> Restriction | None:
+    """A deletion of a package is kept out by whatever keeps out that of a part of it."""
+    if not (policy.protected or policy.scope):
+        return None
+    for path in sorted(files):
+        names = {str(resource.identity or "") for resource in resources_of(source, path)}
+        for name in sorted(names or {""}):
+            found = restriction_at(policy, Place(path, name), ())
+            if found is not UNRESTRICTED:
+                return found
+    return UNRESTRICTED

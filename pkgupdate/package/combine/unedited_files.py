@@ -1,0 +1,127 @@
+"""Files of resources that upstream's version replaces as a whole, since nobody edited them here."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Set
+from functools import cached_property
+
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.rules.setter_patterns import MARK
+from pkgupdate.package.load.file_types import is_kustomization
+from pkgupdate.package.load.identity import Identity
+from pkgupdate.package.load.resource_index import LocalFinder, resources_of
+from pkgupdate.package.load.sources import Sources
+
+
+class WholeFiles:
+    """Tells which files of one merge can be taken as a whole."""
+
+    def __init__(
+        self,
+        sources: Sources,
+        policy: Policy,
+        changed: Callable[[], Iterable[str]],
+        setters_fill: Callable[[str], bool],
+        merge_comments: bool,
+    ) -> None:
+        """Name what the answers depend on.
+
+        changed: the files with resources that upstream changed. setters_fill: may setters have
+        other values here than in upstream's file? merge_comments: do new resources get one?
+        """
+        self._sources = sources
+        self._policy = policy
+        self._changed = changed
+        self._setters_fill = setters_fill
+        self._merge_comments = merge_comments
+        self._traffic: dict[str, tuple[set[Identity | str], set[Identity | str]]] = {}
+
+    def can_replace(self, path: str, finder: LocalFinder) -> bool:
+        """Can upstream's version replace the local one without looking at single resources?
+
+        It can if the file is as it was fetched, the policy cares for no part of it, none of its
+        resources went to another file, none that is new in it is already somewhere else here, and
+        no setter in it has another value here.
+        """
+        original, upstream, local = (source.entry(path) for source in self._sources)
+        policy = self._policy
+        has_parts = policy.is_detailed(path) or policy.protected or policy.scope or policy.rules
+        if original != local or has_parts:
+            return False
+        if is_kustomization(path) and self._has_own_names:
+            return False
+        gone, new = self._went_and_came(path)
+        if (gone or new) and not self._moved.isdisjoint(gone | new):
+            return False
+        if upstream is None:
+            return True
+        if MARK in (self._sources.upstream.text(path) or "") and self._setters_fill(path):
+            return False
+        identities = {known if isinstance(known, Identity) else None for known in new}
+        return not any(
+            (self._merge_comments and identity) or self._may_be_elsewhere(identity, path, finder)
+            for identity in identities
+        )
+
+    @cached_property
+    def gone_upstream(self) -> Set[str]:
+        """The files that upstream deleted or moved."""
+        return self._sources.original.paths - self._sources.upstream.paths
+
+    @cached_property
+    def _has_own_names(self) -> bool:
+        """May files be here that upstream has elsewhere, or not any more?"""
+        original, _, local = self._sources
+        gone = self.gone_upstream | (original.paths - local.paths)
+        is_followed = self._policy.refinements.follows_files
+        return is_followed and any(original.entry(path) != local.entry(path) for path in gone)
+
+    def _went_and_came(self, path: str) -> tuple[set[Identity | str], set[Identity | str]]:
+        """What upstream took out of a file and put into it; of data without identity, the text."""
+        if path not in self._traffic:
+            self._traffic[path] = self._compare(path)
+        return self._traffic[path]
+
+    def _compare(self, path: str) -> tuple[set[Identity | str], set[Identity | str]]:
+        original, upstream, local = self._sources
+        is_as_fetched = original.entry(path) == local.entry(path)  # and is at hand
+        before = resources_of(local if is_as_fetched else original, path)
+        after = resources_of(upstream, path)
+        texts = {resource.part.text for resource in before} & {r.part.text for r in after}
+        old, new = (
+            {r.identity or r.core for r in side if r.part.text not in texts and not r.part.is_empty}
+            for side in (before, after)
+        )
+        return old - new, new - old
+
+    @cached_property
+    def _moved(self) -> set[Identity | str]:
+        """What upstream took out of one file and put into another."""
+        gone: set[Identity | str] = set()
+        new: set[Identity | str] = set()
+        for path in self._changed():
+            went, came = self._went_and_came(path)
+            gone |= went
+            new |= came
+        follows_data = self._policy.refinements.follows_files
+        return {known for known in gone & new if follows_data or isinstance(known, Identity)}
+
+    def _may_be_elsewhere(self, identity: Identity | None, path: str, finder: LocalFinder) -> bool:
+        """Could the document be one of a file that was edited here, so that the two are merged?"""
+        if identity is None:
+            return None in self._moved_away and self._policy.refinements.follows_files
+        directory = path.rpartition("/")[0]
+        return identity.kind in self._moved_away or (
+            identity.is_named and bool(finder.find(identity, directory))
+        )
+
+    @cached_property
+    def _moved_away(self) -> set[str | None]:
+        """The kinds (None for data) of what upstream took out of files edited here."""
+        original, _, local = self._sources
+        return {
+            known.kind if isinstance(known, Identity) else None
+            for path in self._changed()
+            if original.entry(path) != local.entry(path)
+            for known in self._went_and_came(path)[0]
+        }

@@ -1,0 +1,98 @@
+"""The schemas of a merge: Kubernetes' own, and those of CRDs in the package, if they are needed."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Iterator
+from functools import cache, cached_property
+
+from pkgupdate.document.stream import Part
+from pkgupdate.document.values import to_plain
+from pkgupdate.errors import DocumentError
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.load.sources import Source, Sources
+from pkgupdate.package.tree import FileKind
+from pkgupdate.schema import Schema, SchemaEntry, SchemaSet
+from pkgupdate.schema.schema import Deferred
+
+_MARK = "CustomResourceDefinition"
+
+
+class PackageSchemas:
+    """Looks for CRDs when a list changed in a resource of a kind that Kubernetes does not know."""
+
+    def __init__(
+        self,
+        sources: Sources,
+        changed: Iterable[str],
+        ignore: Ignore,
+        entries: Iterable[SchemaEntry],
+    ) -> None:
+        """Name where to look: upstream's `changed` files, and all local ones.
+
+        entries: list rules of the policy.
+        """
+        self._sources = sources
+        self._changed = sorted(changed)
+        self._ignore = ignore
+        entries = tuple(entries)
+        self._builtin = SchemaSet(entries)
+        self._all = _LateSet(lambda kind: SchemaSet(entries, self._definitions(kind)))
+
+    def for_resource(self, api_version: str, kind: str) -> SchemaSet:
+        """The set that knows most about this kind."""
+        if not kind or self._builtin.for_resource(api_version, kind).is_known:
+            return self._builtin
+        return self._all
+
+    def is_builtin(self, group: str, kind: str) -> bool:
+        """Is this a kind, in whatever version, for which no CRD is looked for?"""
+        return self.for_resource(f"{group}/v1".removeprefix("/"), kind) is self._builtin
+
+    def _definitions(self, kind: str) -> Iterator[object]:
+        """The data of the CRDs that may define the kind, or its list; others are not parsed."""
+        states_kind = re.compile(rf"""kind["']?:\s*["']?{re.escape(kind)}(?:List)?\b""").search
+        for part in self._parts:
+            if states_kind(part.text):
+                try:
+                    yield to_plain(part.document.data)
+                except DocumentError:
+                    continue
+                finally:
+                    part.forget_document()
+
+    @cached_property
+    def _parts(self) -> list[Part]:
+        """All CRDs; of copies, one."""
+        from pkgupdate.package.workers import refuse_in_copy
+
+        refuse_in_copy()  # files may come through a pipe of Git's, and what is read is counted
+        upstream, local = self._sources.upstream, self._sources.local
+        found: dict[str, Part] = {}
+        for source, paths in ((upstream, self._changed), (local, sorted(local.paths))):
+            for path in paths:
+                if self._has_definitions(source, path):
+                    for part in stream.parts if (stream := source.body(path)) else ():
+                        if _MARK in part.text:
+                            found.setdefault(part.text, part)
+        return list(found.values())
+
+    def _has_definitions(self, source: Source, path: str) -> bool:
+        if route_of(path) not in (Route.RESOURCES, Route.JSON) or self._ignore.covers(path):
+            return False
+        entry = source.entry(path)
+        is_link = entry is None or entry.kind is FileKind.LINK
+        return not is_link and _MARK.encode() in source.read(path)
+
+
+class _LateSet(SchemaSet):
+    """A set that is made kind by kind, when a list asks how it merges."""
+
+    def __init__(self, make: Callable[[str], SchemaSet]) -> None:
+        super().__init__()
+        self._set_for = cache(make)
+
+    def for_resource(self, api_version: str, kind: str) -> Schema:
+        known = kind.removesuffix("List")
+        return Deferred(lambda: self._set_for(known).for_resource(api_version, kind))

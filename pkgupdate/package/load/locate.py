@@ -1,0 +1,63 @@
+"""The entry of a document that the path of a decision names."""
+
+from __future__ import annotations
+
+from pkgupdate.document.document import Document
+from pkgupdate.document.nodes import Entry, Mapping, Node, Sequence, key_data
+from pkgupdate.document.values import Value, key_text
+from pkgupdate.kptfile.pipeline import by_image
+from pkgupdate.merge.match.listed_resources import by_identity
+from pkgupdate.merge.match.lists import by_value
+from pkgupdate.merge.slots import Slot
+from pkgupdate.paths import Keyed, Path, Segment
+
+
+def slot_at(document: Document, path: Path) -> Slot | None:
+    """Where the value is that a path names; None if the document has none there."""
+    entry, around = entry_at(document.root, path), entry_at(document.root, path[:-1])
+    collection = around.value if around else document.root
+    if entry is None or not isinstance(collection, Mapping | Sequence):
+        return None
+    places = (i for i, each in enumerate(collection.entries) if each is entry)
+    return next((Slot(document, collection, i, entry.value) for i in places), None)
+
+
+def entry_at(node: Node | None, path: Path) -> Entry | None:
+    """The entry that a path names, or the text that what it names is in."""
+    found = None
+    for segment in path:
+        if isinstance(node, Mapping):
+            entries = ((key_text(key_data(e)), e) for e in node.entries)
+            entry = next((e for name, e in entries if name == segment), None)
+        elif isinstance(node, Sequence) and isinstance(node.data, list):
+            place = place_of(node.data, segment)
+            entry = None if place is None else node.entries[place]
+        else:  # what lies deeper is in a text
+            return found
+        if entry is None:
+            return None
+        found, node = entry, entry.value
+    return found
+
+
+def place_of(items: list[Value], segment: Segment) -> int | None:
+    """Where the item is that a path names."""
+    if isinstance(segment, int):
+        return segment if segment < len(items) else None
+    if not isinstance(segment, Keyed):
+        return None
+    for place, item in enumerate(items):
+        identity = by_identity(item)
+        if segment in (identity, by_value(item), by_image(item)):
+            return place
+        if identity:  # resources of one kind differ in nothing but that
+            continue
+        fields = (
+            {key_text(key): part for key, part in item.items()} if isinstance(item, dict) else {}
+        )
+        # A key that the item leaves out has its default.
+        if any(key in fields for key, _ in segment.pairs) and all(
+            key not in fields or key_text(fields[key]) == text for key, text in segment.pairs
+        ):
+            return place
+    return None

@@ -1,0 +1,172 @@
+"""Looking for a local resource in files that upstream did not touch."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Set
+from functools import cached_property
+
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.identity import Identity
+from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.load.sources import Source, Sources, ancestors, path_in
+from pkgupdate.package.tree import FileKind
+
+
+def resources_of(source: Source, path: str) -> list[Resource]:
+    """The documents of a file, the empty ones too; none if the file is not there, or is no text."""
+    stream = source.body(path)
+    return [Resource(path, i, part) for i, part in enumerate(stream.parts if stream else ())]
+
+
+def unnamed_in(source: Source, path: str) -> set[Identity | None]:
+    """What a file holds that has no name to be found by: the kinds of it, None for mere data."""
+    documents = (r for r in resources_of(source, path) if not r.part.is_empty)
+    return {r.identity for r in documents if not r.identity or not r.identity.is_named}
+
+
+def _package_of(source: Source, path: str) -> str:
+    """The folder of the innermost package that a file is in; empty for the root."""
+    folders = (f for f in ancestors(path) if path_in(f, KPTFILE) in source.paths)
+    return next(folders, "")
+
+
+class LocalFinder:
+    """Finds resources that were moved or added locally.
+
+    Only files that differ from the original are looked at; those of a directory are read and
+    indexed at the first question about it.
+    """
+
+    def __init__(self, sources: Sources, ignore: Ignore) -> None:
+        self._sources = sources
+        self._ignore = ignore
+        self._index: dict[str | None, dict[Identity, list[Resource]]] = {}
+        self._resources: dict[str, list[Resource]] = {}
+        self._original: dict[str, set[Identity | None]] = {}
+        self._found: dict[tuple[Identity, str | None], list[Resource]] = {}
+        self._left_out: Set[str] = frozenset()
+
+    def leave_out(self, paths: Set[str]) -> None:
+        """Do not look into these files from now on."""
+        self._left_out = paths
+        self._found.clear()
+
+    def find(self, identity: Identity, directory: str | None = None) -> list[Resource]:
+        """Resources of this identity, in all files or those of one directory.
+
+        A resource that the original has in the same file is not meant. The same objects come at
+        every question, as pairing goes by them.
+        """
+        question = (identity, directory)
+        if question not in self._found:
+            self._found[question] = [
+                resource
+                for resource in self._index_of(directory).get(identity, ())
+                if resource.path not in self._left_out
+                and identity not in self._original_identities(resource.path)
+            ]
+        return self._found[question]
+
+    def all_before(self) -> Iterator[Resource]:
+        """All resources of the original."""
+        for path in sorted(self._sources.original.paths):
+            if self._holds_resources(path):
+                yield from self._before(path)
+
+    def all_here(self) -> Iterator[Resource]:
+        """All local resources, unchanged ones too."""
+        for paths in self._directories.values():
+            for path in paths:
+                yield from resources_of(self._sources.local, path)
+
+    def all_there(self) -> Iterator[Resource]:
+        """The same, but as upstream has them in files that it changed."""
+        original, upstream, local = self._sources
+        for path in sorted(upstream.paths | local.paths):
+            if self._holds_resources(path):
+                is_changed = upstream.entry(path) != original.entry(path)
+                yield from resources_of(upstream if is_changed else local, path)
+
+    def added_here(self) -> list[Resource]:
+        """What is new here in files that are not left out, and did not come from another file."""
+        return self._added_to(self._sources.local)
+
+    def added_there(self) -> list[Resource]:
+        """The same of upstream."""
+        return self._added_to(self._sources.upstream)
+
+    def is_for_others(self, old: Resource, new: Resource, *, is_here: bool = False) -> bool:
+        """Are these data for the functions of two packages?
+
+        new: is upstream's, or was made here.
+        """
+        side = self._sources.local if is_here else self._sources.upstream
+        is_for_functions = old.identity is not None and not old.identity.is_of_cluster
+        return is_for_functions and _package_of(side, old.path) != _package_of(side, new.path)
+
+    def _added_to(self, source: Source) -> list[Resource]:
+        original = self._sources.original
+        gone: set[Identity | None] = set()
+        new: list[Resource] = []
+        for path in sorted(original.paths | source.paths):
+            if original.entry(path) == source.entry(path) or not self._holds_resources(path):
+                continue
+            before = {resource.identity for resource in self._before(path)}
+            now = resources_of(source, path)
+            gone |= before - {resource.identity for resource in now}
+            if path not in self._left_out:
+                new += (resource for resource in now if resource.identity not in before)
+        return [resource for resource in new if resource.identity not in gone]
+
+    def _before(self, path: str) -> list[Resource]:
+        """The documents of a file of the original."""
+        original, _, local = self._sources
+        is_as_fetched = original.entry(path) == local.entry(path)  # and is at hand
+        return resources_of(local if is_as_fetched else original, path)
+
+    @cached_property
+    def _directories(self) -> dict[str, list[str]]:
+        """The local files that may hold resources, by directory."""
+        directories: dict[str, list[str]] = defaultdict(list)
+        for path in sorted(self._sources.local.paths):
+            if self._holds_resources(path):
+                directories[path.rpartition("/")[0]].append(path)
+        return directories
+
+    def _holds_resources(self, path: str) -> bool:
+        return route_of(path) in (Route.RESOURCES, Route.JSON) and not self._ignore.covers(path)
+
+    def _index_of(self, directory: str | None) -> dict[Identity, list[Resource]]:
+        if directory not in self._index:
+            index: dict[Identity, list[Resource]] = defaultdict(list)
+            for each in self._directories if directory is None else [directory]:
+                for resource in self._resources_in(each):
+                    for identity in {resource.fetched, resource.identity} - {None}:
+                        assert identity is not None
+                        index[identity].append(resource)
+            self._index[directory] = index
+        return self._index[directory]
+
+    def _resources_in(self, directory: str) -> list[Resource]:
+        if directory not in self._resources:
+            self._resources[directory] = [
+                resource
+                for path in self._directories.get(directory, ())
+                if self._is_own(path)
+                for resource in resources_of(self._sources.local, path)
+            ]
+        return self._resources[directory]
+
+    def _is_own(self, path: str) -> bool:
+        entry = self._sources.local.entry(path)
+        is_link = entry is None or entry.kind is FileKind.LINK
+        return not is_link and entry != self._sources.original.entry(path)
+
+    def _original_identities(self, path: str) -> set[Identity | None]:
+        if path not in self._original:
+            resources = resources_of(self._sources.original, path)
+            self._original[path] = {resource.identity for resource in resources}
+        return self._original[path]

@@ -1,0 +1,54 @@
+"""Finding the packages inside a package."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from pkgupdate.errors import PackageError
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
+from pkgupdate.package.load.sources import FilteredTree, Source, ancestors, path_in
+from pkgupdate.package.tree import Tree
+
+
+def package_dirs(tree: Tree) -> dict[str, bool]:
+    """The directories of all subpackages (not the root), and whether each is independent.
+
+    Independent: its own Kptfile says what it follows (`upstream`).
+    """
+    found = {}
+    for directory in sorted(kptfile_dirs(tree.entries)):
+        kptfile = kptfile_in(tree, directory)
+        found[directory] = kptfile is not None and kptfile.is_independent
+    return found
+
+
+def kptfile_in(tree: Source | Tree, directory: str = "") -> Kptfile | None:
+    """The Kptfile of the package in a directory; None if there is none that can be read."""
+    path = path_in(directory, KPTFILE)
+    entry = tree.entry(path) if isinstance(tree, Source) else tree.entries.get(path)
+    if entry is None or not entry.kind.is_file:
+        return None
+    try:
+        return read_kptfile(tree.read(path), path)
+    except PackageError:
+        return None
+
+
+def without(tree: Tree, directories: Iterable[str]) -> Tree:
+    """The tree without everything in these directories."""
+    left_out = frozenset(directories)
+    if not left_out:
+        return tree
+    return FilteredTree(tree, lambda path: left_out.isdisjoint(ancestors(path)))
+
+
+def kptfile_dirs(paths: Iterable[str]) -> set[str]:
+    """The directories, but the root, that have a Kptfile among these files."""
+    return {path[: -len(KPTFILE) - 1] for path in paths if path.endswith("/" + KPTFILE)}
+
+
+def package_name(directory: str, tree: Tree) -> str:
+    """The name in the Kptfile of a subpackage, empty if there is none that can be read."""
+    kptfile = kptfile_in(tree, directory)
+    return kptfile.name if kptfile else ""

@@ -1,0 +1,1 @@
+"""Stage 2: match subpackages, directories, files and resources across versions."""

@@ -1,0 +1,995 @@
+"""How items pair, what becomes of them, and in which order."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+import pytest
+import yaml
+
+from pkgupdate.document.document import Document
+from pkgupdate.document.values import Value, from_plain
+from pkgupdate.merge.match.positional import match_items
+from pkgupdate.merge.match.similarity import similarity
+from pkgupdate.merge.sides import Sides
+from pkgupdate.paths import format_path
+from pkgupdate.schema import ListRule, Schema
+from pkgupdate.schema.schema import Children
+from tests.merge.helpers import merge
+
+ATOMIC = Schema(lambda: Children({"l": Schema(shape="list", list_rule=ListRule("atomic"))}))
+SET = Schema(lambda: Children({"l": Schema(shape="list", list_rule=ListRule("set"))}))
+KEYED = Schema(
+    lambda: Children({"l": Schema(shape="list", list_rule=ListRule("map", ("a", "b"), {"b": "x"}))})
+)
+RESOURCES = "apiVersion: v1\nkind: List\nitems:\n"
+
+
+def config(name: str, value: str) -> str:
+    return (
+        f"- {{apiVersion: v1, kind: ConfigMap, metadata: {{name: {name}}}, data: {{a: {value}}}}}\n"
+    )
+
+
+CASES = {
+    "atomic by schema": (ATOMIC, "[1, 2]", "[1, 2, 3]", "[0, 1, 2]", "[1, 2, 3]", 1),
+    "set": (SET, "[a, b]", "[b, c]", "[d, a, b]", "[d, b, c]", 0),
+    "set in another order": (SET, "[a, b]", "[b, a]", "[a, b, c]", "[b, a, c]", 0),
+    "keys with a default": (
+        KEYED,
+        "[{a: 1}]",
+        "[{a: 1, b: x, u: 1}]",
+        "[{a: 1, l: 1}, {a: 1, b: y}]",
+        "[{a: 1, l: 1, b: x, u: 1}, {a: 1, b: y}]",
+        0,
+    ),
+    "key of another type": (
+        KEYED,
+        "[{a: 1}]",
+        "[{a: '1'}]",
+        "[{a: 1, l: 1}]",
+        "[{a: '1', l: 1}]",
+        0,
+    ),
+    "another key on one side, but the same name": (
+        KEYED,
+        "[{a: 1, name: p}, {a: 2, name: q}]",
+        "[{a: 3, name: p}, {a: 2, name: q}]",
+        "[{a: 1, name: p, l: 1}, {a: 4, name: q}]",
+        "[{a: 3, name: p, l: 1}, {a: 4, name: q}]",
+        0,
+    ),
+    "another key and a name that repeats": (
+        KEYED,
+        "[{a: 1, name: p}, {a: 2, name: p}]",
+        "[{a: 3, name: p}, {a: 4, name: p}]",
+        "[{a: 1, name: p}, {a: 2, name: p, l: 1}]",
+        "[{a: 3, name: p}, {a: 4, name: p}, {a: 2, name: p, l: 1}]",
+        1,
+    ),
+    "by name where nothing is known": (
+        None,
+        "[{name: p, v: 1}, {name: q, v: 1}]",
+        "[{name: q, v: 2}, {name: p, v: 1}]",
+        "[{name: p, v: 3}, {name: q, v: 1}]",
+        "[{name: q, v: 2}, {name: p, v: 3}]",
+        0,
+    ),
+    "both added the same at different places": (
+        None,
+        "[a, b]",
+        "[a, x, b, y, z]",
+        "[x, a, b, z, y]",
+        "[x, a, b, z, y]",
+        0,
+    ),
+    "an option word may come again": (
+        None,
+        "[a, b]",
+        "[--set, x=1, a, b]",
+        "[a, b, --set, y=1]",
+        "[--set, x=1, a, b, --set, y=1]",
+        0,
+    ),
+    "a flag that both sides added, and another one": (
+        None,
+        "[serve, --b=1]",
+        "[serve, --b=1, --tls]",
+        "[serve, --b=1, --team, --tls]",
+        "[serve, --b=1, --team, --tls]",
+        0,
+    ),
+    "a flag that both sides added at different places": (
+        None,
+        "[serve, --b=1]",
+        "[serve, --tls, --b=1]",
+        "[serve, --b=1, --tls, --c=2]",
+        "[serve, --b=1, --tls, --c=2]",
+        0,
+    ),
+    "quotes around all items there": (
+        None,
+        "[3.9, 3.10]",
+        "['3.9', '3.10', '3.11']",
+        "[3.9, 3.10, 3.12]",
+        "['3.9', '3.10', 3.12, '3.11']",
+        0,
+    ),
+    "quotes around all items on both sides": (
+        None,
+        "[22:22, 53:53]",
+        "['22:22', '53:53']",
+        "['22:22', '53:53', '25:25']",
+        "['22:22', '53:53', '25:25']",
+        0,
+    ),
+    "deleted item stays deleted": (
+        None,
+        "[{name: p}, {name: q}]",
+        "[{name: p, v: 1}, {name: q}]",
+        "[{name: p}]",
+        "[{name: p, v: 1}]",
+        0,
+    ),
+    "deleted item that upstream edited": (
+        None,
+        "[{name: p}, {name: q}]",
+        "[{name: p}, {name: q, v: 1}]",
+        "[{name: p}]",
+        "[{name: p}]",
+        1,
+    ),
+    "names that repeat": (
+        None,
+        "[{name: p, v: 1}, {name: p, v: 2}]",
+        "[{name: p, v: 1}, {name: p, v: 3}]",
+        "[{name: p, v: 0}, {name: p, v: 2}]",
+        "[{name: p, v: 0}, {name: p, v: 3}]",
+        0,
+    ),
+    "neighbours edited and added": (
+        None,
+        "[{h: a, p: 1}, {h: b, p: 1}]",
+        "[{h: a, p: 1}, {h: b, p: 2}, {h: c, p: 1}]",
+        "[{h: a, p: 3}, {h: b, p: 1}]",
+        "[{h: a, p: 3}, {h: b, p: 2}, {h: c, p: 1}]",
+        0,
+    ),
+    "moved and edited": (
+        None,
+        "[{h: a, p: 1}, {h: b, p: 1}, {h: c, p: 1}]",
+        "[{h: c, p: 1}, {h: a, p: 1}, {h: b, p: 1}]",
+        "[{h: a, p: 1}, {h: b, p: 1}, {h: c, p: 2}]",
+        "[{h: c, p: 2}, {h: a, p: 1}, {h: b, p: 1}]",
+        0,
+    ),
+    "all edited and in another order": (
+        None,
+        "[{alert: A, for: 5m, to: x}, {alert: B, for: 5m, to: x}]",
+        "[{alert: B, for: 9m, to: x}, {alert: A, for: 9m, to: x}]",
+        "[{alert: A, for: 5m, to: l}, {alert: B, for: 5m, to: x}]",
+        "[{alert: B, for: 9m, to: x}, {alert: A, for: 9m, to: l}]",
+        0,
+    ),
+    "access to something else": (
+        None,
+        "[{resources: [a], verbs: [get]}, {resources: [b], verbs: [get]}]",
+        "[{resources: [s], verbs: [get]}, {resources: [b, c], verbs: [get]}]",
+        "[{resources: [a], verbs: ['*']}, {resources: [b], verbs: [put]}]",
+        "[{resources: [s], verbs: [get]}, {resources: [a], verbs: ['*']},"
+        " {resources: [b, c], verbs: [get]}]",
+        2,
+    ),
+    "access to some other objects": (
+        None,
+        "[{resources: [a, b], verbs: [get]}, {resources: [c], verbs: [get]}]",
+        "[{resources: [a, b], verbs: [get, list]}, {resources: [c], verbs: [get]}]",
+        "[{resources: [a, d], verbs: [get]}, {resources: [c], verbs: [get]}]",
+        "[{resources: [a, d], verbs: [get, list]}, {resources: [c], verbs: [get]}]",
+        0,
+    ),
+    "access to one more object, and less to all": (
+        None,
+        "[{resources: [a, b], verbs: [get, put]}, {resources: [c], verbs: [get]}]",
+        "[{resources: [a, b], verbs: [get]}, {resources: [c], verbs: [get]}]",
+        "[{resources: [a, b, d], verbs: [get, put]}, {resources: [c], verbs: [get]}]",
+        "[{resources: [a, b, d], verbs: [get]}, {resources: [c], verbs: [get]}]",
+        0,
+    ),
+    "access to all objects, by dropping their names": (
+        None,
+        "[{resources: [a], resourceNames: [x], verbs: [get]}, {resources: [b], verbs: [get]}]",
+        "[{resources: [a], verbs: [get]}, {resources: [b], verbs: [get]}]",
+        "[{resources: [a], resourceNames: [x], verbs: [get, put]}, {resources: [b], verbs: [get]}]",
+        "[{resources: [a], verbs: [get]}, {resources: [b], verbs: [get]}]",
+        1,
+    ),
+    "access to another object": (
+        None,
+        "[{resources: [a], resourceNames: [x], verbs: [get]}, {resources: [b], verbs: [get]}]",
+        "[{resources: [a], resourceNames: [y], verbs: [get]}, {resources: [b], verbs: [get]}]",
+        "[{resources: [a], resourceNames: [x], verbs: ['*']}, {resources: [b], verbs: [get]}]",
+        "[{resources: [a], resourceNames: [y], verbs: [get]},"
+        " {resources: [a], resourceNames: [x], verbs: ['*']}, {resources: [b], verbs: [get]}]",
+        1,
+    ),
+    "routes for different labels": (
+        None,
+        "[{match: {severity: info}, to: chat, at: 4}, {match: {team: web}, to: chat, at: 4}]",
+        "[{match: {team: web}, to: chat, at: 1}, {match: {team: db}, to: chat, at: 1}]",
+        "[{match: {severity: info}, to: none, at: 4}, {match: {team: web}, to: chat, at: 4}]",
+        "[{match: {severity: info}, to: none, at: 4}, {match: {team: web}, to: chat, at: 1},"
+        " {match: {team: db}, to: chat, at: 1}]",
+        1,
+    ),
+    "one alert for two severities": (
+        None,
+        "[{alert: A, at: 1, of: low}, {alert: A, at: 2, of: high}, {alert: B, at: 2, of: low}]",
+        "[{alert: A, at: 3, of: high}, {alert: A, at: 4, of: top}, {alert: B, at: 2, of: low}]",
+        "[{alert: A, at: 9, of: low}, {alert: A, at: 2, of: high}, {alert: B, at: 2, of: low}]",
+        "[{alert: A, at: 9, of: low}, {alert: A, at: 3, of: high}, {alert: A, at: 4, of: top},"
+        " {alert: B, at: 2, of: low}]",
+        1,
+    ),
+    "told apart by a name in a map": (
+        None,
+        "[{type: R, of: {id: cpu, at: 5}}, {type: R, of: {id: mem, at: 5}}]",
+        "[{type: R, of: {id: mem, at: 6}}, {type: R, of: {id: net, at: 6}}]",
+        "[{type: R, of: {id: cpu, at: 9}}, {type: R, of: {id: mem, at: 5}}]",
+        "[{type: R, of: {id: cpu, at: 9}}, {type: R, of: {id: mem, at: 6}},"
+        " {type: R, of: {id: net, at: 6}}]",
+        1,
+    ),
+    "another host with all the rest": (
+        None,
+        "[{host: a, to: {svc: x, port: 1}}, {host: b, to: {svc: y, port: 1}}]",
+        "[{host: a, to: {svc: x, port: 2}}, {host: b, to: {svc: y, port: 2}}]",
+        "[{host: our.a, to: {svc: x, port: 1}}, {host: our.b, to: {svc: y, port: 1}}]",
+        "[{host: our.a, to: {svc: x, port: 2}}, {host: our.b, to: {svc: y, port: 2}}]",
+        0,
+    ),
+    "one field of one item on both sides": (
+        None,
+        "[{host: a, p: 1, q: 1}]",
+        "[{host: a, p: 2, q: 1}]",
+        "[{host: a, p: 3, q: 3}]",
+        "[{host: a, p: 2, q: 3}]",
+        1,
+    ),
+    "one scalar on both sides": (None, "[x, 1]", "[y, 1]", "[z, 1]", "[y, 1]", 1),
+    "repeats on both sides": (
+        None,
+        "[--set, a=1, -v]",
+        "[--set, a=1, --set, b=1, -v]",
+        "[--set, a=1, --set, c=1, -v]",
+        "[--set, a=1, --set, c=1, --set, b=1, -v]",
+        0,
+    ),
+    "the same addition on both sides": (None, "[a]", "[a, b]", "[a, b, c]", "[a, b, c]", 0),
+    "commands created on both sides": (None, None, "[sh, -c]", "[bash]", "[sh, -c]", 1),
+    "maps created on both sides": (None, None, "[{k: a}]", "[{k: b}]", "[{k: b}, {k: a}]", 0),
+    "one of two equal items removed": (
+        None,
+        "[{a: 1}, {a: 1}]",
+        "[{a: 1}]",
+        "[{a: 1}, {a: 1}]",
+        "[{a: 1}]",
+        0,
+    ),
+    "added here more often": (None, "[x]", "[a, x]", "[x, a, a]", "[a, x, a, a]", 0),
+    "another name for the value that was edited here": (
+        None,
+        "[{name: B, value: x}]",
+        "[{name: C, value: x}]",
+        "[{name: B, value: y}]",
+        "[{name: C, value: x}, {name: B, value: y}]",
+        1,
+    ),
+    "emptied and extended": (None, "[1, 2]", "[]", "[1, 2, 3]", "[1, 2, 3]", 1),
+    "emptied here and extended": (None, "[a, b]", "[a, b, --tls]", "[]", "[]", 1),
+    "emptied and shortened": (None, "[1, 2]", "[1]", "[]", "[]", 0),
+    "another value for an option and a new flag": (
+        None,
+        "[run, -n, default]",
+        "[run, -n, default, --tls]",
+        "[run, -n, shop, --tls]",
+        "[run, -n, shop, --tls]",
+        0,
+    ),
+    "two options of one value": (
+        None,
+        "[serve]",
+        "[serve, --tls, 'true']",
+        "[serve, --audit, 'true']",
+        "[serve, --audit, 'true', --tls, 'true']",
+        0,
+    ),
+    "an option edited there and moved here": (
+        None,
+        "[--tls, 'true', --audit, 'true']",
+        "[--tls, 'true', --audit, 'false']",
+        "[--audit, 'true', --tls, 'true']",
+        "[--audit, 'false', --tls, 'true']",
+        0,
+    ),
+    "an option moved there and edited here": (
+        None,
+        "[app, -c, a.yaml, -p, '80']",
+        "[app, -p, '80', -c, a.yaml]",
+        "[app, -c, ours.yaml, -p, '80']",
+        "[app, -p, '80', -c, ours.yaml]",
+        0,
+    ),
+    "an option moved there and deleted here": (
+        None,
+        "[--insecure=true, --log=info]",
+        "[--log=info, --insecure=true]",
+        "[--log=info]",
+        "[--log=info]",
+        0,
+    ),
+    "an option deleted there and edited here": (
+        None,
+        "[serve, --log, info, -v]",
+        "[serve, -v]",
+        "[serve, --log, debug, -v]",
+        "[serve, --log, debug, -v]",
+        2,
+    ),
+    "an option deleted here and edited there": (
+        None,
+        "[serve, --log, info, -v]",
+        "[serve, --log, debug, -v]",
+        "[serve, -v]",
+        "[serve, -v]",
+        2,
+    ),
+    "an option that both sides added": (
+        None,
+        "[serve]",
+        "[serve, --log, info]",
+        "[serve, --log, debug]",
+        "[serve, --log, info]",
+        1,
+    ),
+    "text moved there and deleted here": (None, "[a, b]", "[b, a]", "[b]", "[b]", 0),
+    "lists in lists": (
+        None,
+        "[[1, 2], [3, 4]]",
+        "[[1, 2, 5], [3, 4]]",
+        "[[1, 2], [0, 3, 4]]",
+        "[[1, 2, 5], [0, 3, 4]]",
+        0,
+    ),
+}
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_lists(name: str) -> None:
+    schema, *lists, expected, collisions = CASES[name]
+    texts = ["x: 1\n" if text is None else f"x: 1\nl: {text}\n" for text in lists]
+    merged = merge(*texts, schema=schema)
+    assert Document(merged.text).data == Document(f"x: 1\nl: {expected}\n").data
+    assert len(merged.collisions) == collisions
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_each_decision_has_a_key_of_its_own(name: str) -> None:
+    schema, *lists, _, _ = CASES[name]
+    texts = ["x: 1\n" if text is None else f"x: 1\nl: {text}\n" for text in lists]
+    keys = [decision.key for decision in merge(*texts, schema=schema).decisions]
+    assert len(set(keys)) == len(keys)
+
+
+FILES = {
+    "deleted here, replaced there": ("a b", "a x/y", "a", "a x/y"),
+    "all replaced there, added here": ("a b", "x", "a b o", "x o"),
+    "renamed there": ("deploy", "deployment", "deploy o", "deployment o"),
+}
+
+
+@pytest.mark.parametrize("name", FILES)
+def test_each_file_in_a_list_counts_alone(name: str) -> None:
+    """As in the `resources` of a kustomization: another file is no edit of the one in its place."""
+    files = [[f"{file}.yaml" for file in names.split()] for names in FILES[name]]
+    *sides, expected = (f"resources: [{', '.join(names)}]\n" for names in files)
+    merged = merge(*sides)
+    assert merged.text == expected
+    assert not merged.collisions
+
+
+def test_items_that_local_lacks_are_marked() -> None:
+    merged = merge("l: [a, b, c]", "l: [a, c, n]", "l: [a, c, m]")
+    told = [(d.kind.value, format_path(d.path)) for d in merged.decisions]
+    assert told == [("agreed", "l[~1]"), ("kept", "l[2]"), ("applied", "l[+2]")]
+
+
+ORDERS = {
+    "local alone reordered": ("abc", "abuc", "cab", "cabu", []),
+    "what upstream appended comes last": ("abc", "abcu", "cab", "cabu", []),
+    "the same beside what local appended": ("abc", "abcu", "cabl", "cablu", []),
+    "the same before what upstream put in front": ("abc", "ucab", "abcl", "ucabl", ["applied"]),
+    "upstream alone reordered": ("abc", "cab", "abxc", "cabx", ["applied"]),
+    "what local appended stays last": ("abc", "cba", "abcxy", "cbaxy", ["applied"]),
+    "what local appended stays last after additions": ("ab", "bac", "abxy", "bacxy", ["applied"]),
+    "what local put first stays first": ("abc", "bca", "xabc", "xbca", ["applied"]),
+    "above the neighbour that did not move": ("abcd", "bcda", "axbcd", "xbcda", ["applied"]),
+    "below the neighbour that did not move": ("abcd", "dabc", "abcxd", "dabcx", ["applied"]),
+    "between those that it was between": ("abc", "bac", "abxc", "baxc", ["applied"]),
+    "between two pairs": ("abcd", "badc", "abxcd", "baxdc", ["applied"]),
+    "both in one way": ("abc", "cab", "cab", "cab", ["agreed"]),
+    "both in different ways": ("abc", "cab", "bac", "bac", ["collision"]),
+    "addition after its neighbour": ("ab", "aub", "ab", "aub", []),
+    "addition after local-only items": ("ab", "aub", "alb", "alub", []),
+    "addition at the start": ("ab", "uab", "lab", "luab", []),
+    "addition after a neighbour that local deleted": ("abc", "abuc", "ac", "auc", []),
+    "replaced item keeps its place": ("ab", "ub", "abl", "ubl", []),
+}
+
+
+@pytest.mark.parametrize("name", ORDERS)
+def test_order(name: str) -> None:
+    *names, expected, kinds = ORDERS[name]
+    texts = ["".join(f"- name: {letter}\n" for letter in word) for word in names]
+    merged = merge(*texts)
+    assert merged.text == "".join(f"- name: {letter}\n" for letter in expected)
+    orders = [d for d in merged.decisions if d.subject == "order" and d.kind != "kept"]
+    assert [d.kind for d in orders] == kinds
+
+
+def test_new_keys_of_a_map_follow_their_neighbour_and_old_keys_stay() -> None:
+    merged = merge("a: 1\nb: 1\n", "b: 1\nu: 1\na: 1\n", "a: 1\nb: 1\nl: 1\n")
+    assert merged.text == "a: 1\nb: 1\nl: 1\nu: 1\n"
+
+
+@pytest.mark.parametrize(
+    ("local", "expected", "collisions"),
+    [
+        ("port: 80, nodePort: 30000", "port: 8080, nodePort: 30000", 0),
+        ("port: 81", "port: 8080", 1),
+    ],
+)
+def test_an_only_port_without_a_name_stays_the_same_one(
+    local: str, expected: str, collisions: int
+) -> None:
+    head = "apiVersion: v1\nkind: Service\nspec:\n  ports:\n  - "
+    merged = merge(*(f"{head}{{{port}}}\n" for port in ("port: 80", "port: 8080", local)))
+    assert merged.text == f"{head}{{{expected}}}\n"
+    assert len(merged.collisions) == collisions
+
+
+@pytest.mark.parametrize(
+    ("upstream", "local", "expected", "collisions"),
+    [
+        ("--p=1, --v=3", "--p=1, --v=5", "--p=1, --v=3", 1),
+        ("--p=1, --tls, --v=3", "--v=5, --p=1", "--v=3, --p=1, --tls", 1),
+        ("--p=1, --p=3", "--p=1, --p=5", "--p=1, --p=5, --p=3", 0),
+        ("--p=1, --set=a=1", "--p=1, --set=b=1", "--p=1, --set=b=1, --set=a=1", 0),
+    ],
+)
+def test_an_option_that_both_sides_added_with_another_value(
+    upstream: str, local: str, expected: str, collisions: int
+) -> None:
+    """Most programs heed the last one only; some options may come again, and look like it."""
+    merged = merge("args: [--p=1]\n", f"args: [{upstream}]\n", f"args: [{local}]\n")
+    assert merged.text == f"args: [{expected}]\n"
+    assert len(merged.collisions) == collisions
+
+
+VOLUMES = "apiVersion: v1\nkind: Pod\nspec:\n  volumes:\n"
+MOUNT = "  containers:\n  - name: a\n    volumeMounts:\n    - {name: old, mountPath: /a}\n"
+
+
+@pytest.mark.parametrize("rest", ["", "  - {name: other, emptyDir: {}}\n"])
+def test_a_volume_of_which_the_other_side_added_a_mount(rest: str) -> None:
+    """Without the volume, Kubernetes refuses the pod."""
+    old = VOLUMES + rest + "  - {name: old, emptyDir: {}}\n"
+    without = VOLUMES + rest if rest else "apiVersion: v1\nkind: Pod\nspec:\n  hostIPC: true\n"
+    merged = merge(old, without, old + MOUNT)
+    assert yaml.safe_load(merged.text)["spec"]["volumes"][-1]["name"] == "old"
+    assert [d.rule for d in merged.collisions] == ["delete-edit"]
+    assert [d.rule for d in merge(old, old + MOUNT, without).collisions] == ["edit-delete"]
+    assert not merge(old + MOUNT, without, old + MOUNT).collisions
+
+
+def web(port: str = "http", probe: str = "", number: int = 80) -> str:
+    """A pod with one port, and maybe a probe that names one."""
+    ports = f"    ports: [{{containerPort: {number}, name: {port}}}]\n" if port else ""
+    probe = probe and f"    readinessProbe: {{httpGet: {{path: /, port: {probe}}}}}\n"
+    head = "apiVersion: v1\nkind: Pod\nspec:\n  containers:\n  - name: web\n    image: web\n"
+    return head + ports + probe
+
+
+PORTS = {
+    "renamed": (web("web"), web("http", "http"), "edit-edit"),
+    "renamed, a probe by its number": (web("web"), web("http", "80"), ""),
+    "renamed, a probe of another one": (web("web"), web("http", "admin"), ""),
+    "deleted": (web(""), web("http", "http"), "delete-edit"),
+    "another number": (web(number=81), web("http", "http"), ""),
+    "another number, which a probe names": (web(number=81), web("http", "80"), "edit-edit"),
+}
+
+
+@pytest.mark.parametrize("name", PORTS)
+def test_a_port_that_the_other_side_gave_to_a_probe(name: str) -> None:
+    """The pod would never become ready."""
+    one, other, rule = PORTS[name]
+    for sides in ((one, other), (other, one)):
+        merged = merge(web(), *sides)
+        rules = {rule, "edit-delete"} if rule == "delete-edit" else {rule}
+        assert {d.rule for d in merged.collisions} <= rules
+        assert bool(merged.collisions) is bool(rule)
+    assert not merge(web("http", "http"), web("web", "web"), web("http", "http")).collisions
+
+
+POD = """\
+apiVersion: v1
+kind: Pod
+spec:
+{}  containers:
+  - {{name: web, volumeMounts: [{{name: {}, mountPath: /a}}]}}
+{}"""
+LOGS = "  - {{name: logs, image: 'logs:1', volumeMounts: [{{name: cfg, mountPath: /b}}]{}}}\n"
+
+
+def pod_with(volumes: str, mount: str, sidecar: str | None, *, is_first: bool) -> str:
+    """`sidecar`: what it has besides its mount of `cfg`."""
+    volumes = f"  volumes:\n  - {{name: main, emptyDir: {{}}}}\n{volumes}"
+    rest = "" if sidecar is None else LOGS.format(sidecar)
+    return POD.format(volumes if is_first else "", mount, rest + ("" if is_first else volumes))
+
+
+CFG = "  - {{name: {}, configMap: {{name: web-config{}}}}}\n"
+
+
+@pytest.mark.parametrize("is_first", [True, False])
+@pytest.mark.parametrize("edit", ["", ", defaultMode: 420"])
+@pytest.mark.parametrize("new", ["", "config"])
+def test_a_volume_that_a_container_mounts_which_stays(edit: str, new: str, is_first: bool) -> None:
+    """Upstream deleted the container, which was edited here, and deleted or renamed the volume."""
+    merged = merge(
+        pod_with(CFG.format("cfg", ""), "cfg" if new else "main", "", is_first=is_first),
+        pod_with(CFG.format(new, "") if new else "", new or "main", None, is_first=is_first),
+        pod_with(
+            CFG.format("cfg", edit), "cfg" if new else "main", ", tty: true", is_first=is_first
+        ),
+    )
+    spec = yaml.safe_load(merged.text)["spec"]
+    mounts = [mount["name"] for item in spec["containers"] for mount in item["volumeMounts"]]
+    assert mounts == [new or "main", "cfg"]
+    assert {volume["name"] for volume in spec["volumes"]} == {"main", *mounts}
+    assert [d.rule for d in merged.collisions] == ["delete-edit", "delete-edit"]
+
+
+@pytest.mark.parametrize("main", ["", "  - metadata: {name: main}\n"])
+def test_a_claim_that_a_container_mounts_which_stays(main: str) -> None:
+    def text(sidecar: str | None) -> str:
+        head = "apiVersion: apps/v1\nkind: StatefulSet\nspec:\n"
+        claims = main + ("" if sidecar is None else "  - metadata: {name: cfg}\n")
+        claims = f"  volumeClaimTemplates:\n{claims}" if claims else ""
+        rest = "" if sidecar is None else "    " + LOGS.format(sidecar)
+        containers = "      containers:\n      - {name: web}\n"
+        return f"{head}{claims}  template:\n    spec:\n{containers}{rest}"
+
+    merged = merge(text(""), text(None), text(", tty: true"))
+    assert merged.text == text(", tty: true")
+    assert [d.rule for d in merged.collisions] == ["delete-edit", "delete-edit"]
+
+
+@pytest.mark.parametrize("sidecar", [("", "log:1"), ("log:1", "log:2")])
+@pytest.mark.parametrize("size", ["1Gi", "5Gi"])
+def test_a_renamed_claim_stays_where_a_container_mounts_it_by_the_old_name(
+    sidecar: tuple[str, str], size: str
+) -> None:
+    """Else the container would mount what is not there."""
+
+    def text(name: str, size: str, image: str) -> str:
+        mount = f"volumeMounts: [{{name: {name}, mountPath: /d}}]"
+        log = f"      - {{name: log, image: {image}, {mount}}}\n" if image else ""
+        return (
+            "apiVersion: apps/v1\nkind: StatefulSet\nspec:\n  template:\n    spec:\n"
+            f"      containers:\n      - {{name: db, {mount}}}\n{log}  volumeClaimTemplates:\n"
+            f"  - metadata: {{name: {name}}}\n    spec:\n      accessModes: [ReadWriteOnce]\n"
+            f"      resources: {{requests: {{storage: {size}}}}}\n"
+        )
+
+    before, now = sidecar
+    merged = merge(text("data", "1Gi", before), text("disk", "1Gi", ""), text("data", size, now))
+    claims = yaml.safe_load(merged.text)["spec"]["volumeClaimTemplates"]
+    sizes = {c["metadata"]["name"]: c["spec"]["resources"]["requests"]["storage"] for c in claims}
+    assert sizes == {"disk": "1Gi", "data": size}
+    assert "delete-edit" in {d.rule for d in merged.collisions}
+
+
+def test_edits_of_a_claim_follow_its_new_name() -> None:
+    def text(name: str, size: str) -> str:
+        spec = f"accessModes: [ReadWriteOnce], resources: {{requests: {{storage: {size}}}}}"
+        head = "apiVersion: apps/v1\nkind: StatefulSet\nspec:\n  volumeClaimTemplates:\n"
+        return f"{head}  - metadata: {{name: {name}}}\n    spec: {{{spec}}}\n"
+
+    merged = merge(text("data", "1Gi"), text("disk", "1Gi"), text("data", "5Gi"))
+    assert merged.text == text("disk", "5Gi")
+
+
+def test_a_port_that_both_sides_added_under_one_name() -> None:
+    head = "apiVersion: v1\nkind: Service\nspec:\n  ports:\n  - {port: 80, name: http}\n"
+    merged = merge(
+        head,
+        head + "  - {port: 9090, name: metrics}\n",
+        head + "  - {port: 9091, name: metrics, nodePort: 30000}\n",
+    )
+    assert merged.text == head + "  - {port: 9090, name: metrics, nodePort: 30000}\n"
+    assert [d.rule for d in merged.collisions] == ["edit-edit"]
+
+
+def test_resources_in_a_list_pair_by_identity() -> None:
+    merged = merge(
+        RESOURCES + config("x", "1") + config("y", "1"),
+        RESOURCES + config("w", "1") + config("x", "2") + config("y", "1"),
+        RESOURCES + config("x", "1") + config("y", "3"),
+    )
+    assert merged.text == RESOURCES + config("w", "1") + config("x", "2") + config("y", "3")
+    assert "applied upstream-only items[kind=ConfigMap,name=x].data.a" in merged.told
+
+
+SPACES = {
+    "the only one": ({"a": "b"}, True),
+    "one of several": ({"a": "b", "kube-system": "kube-system"}, True),
+    "told by their words": ({"dev": "team-dev", "prod": "team-prod"}, True),
+    "told by nothing": ({"dev": "blue", "prod": "green"}, False),
+}
+
+
+@pytest.mark.parametrize("kind", ["List", "ConfigMapList"])
+@pytest.mark.parametrize("is_local", [True, False])
+@pytest.mark.parametrize("name", SPACES)
+def test_resources_in_a_list_that_went_into_another_namespace(
+    name: str, is_local: bool, kind: str
+) -> None:
+    spaces, is_told = SPACES[name]
+
+    def items(names: Iterable[str], value: int) -> str:
+        return RESOURCES.replace("List", kind) + "".join(
+            config("x", str(value + i)).replace("name: x", f"name: x, namespace: {space}")
+            for i, space in enumerate(names)
+        )
+
+    moved, edited = items(spaces.values(), 1), items(spaces, 5)
+    merged = merge(items(spaces, 1), *((edited, moved) if is_local else (moved, edited)))
+    assert (merged.text == items(spaces.values(), 5)) is is_told
+    assert bool(merged.collisions) is not is_told
+
+
+@pytest.mark.parametrize("change", [lambda i: i % 7 == 0, lambda i: True])
+@pytest.mark.parametrize("item", ["k{}{}", "{{host: h{}, path: p{}}}", "v{1}"])
+def test_twice_as_many_items_are_twice_the_work(change, item, calls) -> None:
+    def merging(count: int):
+        def text(mark: str) -> str:
+            return "".join(f"- {item.format(i, mark * change(i))}\n" for i in range(count))
+
+        return lambda: merge(text(""), text("u"), text("l"))
+
+    assert merging(5000)().decisions
+    assert calls(merging(2000)) < 2.3 * calls(merging(1000))
+
+
+def item(**fields: int) -> Value:
+    return from_plain(fields)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "pairs"),
+    [
+        # alone between the same neighbours: a quarter in common is enough
+        ([item(a=1, b=1)], [item(a=1, c=1, d=1)], True),
+        ([item(a=1, b=1)], [item(a=1, c=1, d=1, e=1)], False),
+        # several: half of it
+        ([item(a=1, b=1, c=1), item(x=1)], [item(a=1, b=1, d=1), item(y=1)], True),
+        ([item(a=1, b=1, c=1), item(x=1)], [item(a=1, b=1, d=1, e=1), item(y=1)], False),
+    ],
+)
+def test_an_item_is_an_edited_one_from_some_similarity_on(
+    before: list[Value], after: list[Value], pairs: bool
+) -> None:
+    rows = match_items(Sides(before, after, before))
+    assert (Sides(0, 0, 0) in rows) is pairs
+
+
+@pytest.mark.parametrize(
+    ("one", "other", "expected"),
+    [
+        ({"a": "x"}, {"a": "1"}, 0.25),  # a field that both have counts a quarter at least
+        ({"a": "x", "b": "x"}, {"a": "1", "b": "x"}, 0.625),
+        ({"name": "x", "b": "x"}, {"name": "1", "b": "x"}, 0.3125),
+        ({"a": "x"}, {"b": "x"}, 0),
+        (["a", "b"], ["b", "c"], 0.5),
+        ("--key=a", "--key=zzz", 0.75),
+        ("abcd", "abxy", 0.5),
+        (1, 2, 0.25),
+        (1, "x", 0),
+    ],
+)
+def test_similarity(one: object, other: object, expected: float) -> None:
+    assert similarity(from_plain(one), from_plain(other)) == expected
+    assert similarity({}, from_plain({"a": one}), is_grown=True) == 0
+
+
+REPLACED = {
+    "both": ("[a1, b1]", "[c2]", "[d3, e3]", "[c2]"),
+    "local, while upstream adds": (
+        "[run, x]",
+        "[run, x, --tls]",
+        "[sleep, '99']",
+        "[run, x, --tls]",
+    ),
+    "both, of maps": ("[{a: 1}, {b: 1}]", "[{c: 3}]", "[{d: 4}, {e: 5}]", "[{c: 3}]"),
+    "local, while upstream adds a map": (
+        "[{a: 1}, {b: 1}]",
+        "[{a: 1}, {b: 1}, {c: 3}]",
+        "[{d: 4}, {e: 5}]",
+        "[{a: 1}, {b: 1}, {c: 3}]",
+    ),
+    "local, the only map": (
+        "[{verbs: [get], resources: [pods]}]",
+        "[{verbs: [get], resources: [pods]}, {verbs: [list], resources: [pods]}]",
+        "[{verbs: [create], resources: [jobs]}]",
+        "[{verbs: [get], resources: [pods]}, {verbs: [list], resources: [pods]}]",
+    ),
+    "upstream, while local adds": ("[run, x]", "[sleep, '99']", "[run, x, --tls]", "[sleep, '99']"),
+    "local, by a path like the old one": (
+        "[/b/serve]",
+        "[/b/serve, x]",
+        "[/b/sleep]",
+        "[/b/serve, x]",
+    ),
+    "both, by hosts of one domain": ("[a.io, b.io]", "[x.io, y.io]", "[our.io]", "[x.io, y.io]"),
+}
+
+
+@pytest.mark.parametrize("name", REPLACED)
+def test_a_list_that_a_side_replaced_is_one_value(name: str) -> None:
+    *sides, expected = (f"l: {side}\n" for side in REPLACED[name])
+    merged = merge(*sides)
+    assert merged.told == ["collision list-replaced l"]
+    assert merged.text == expected
+
+
+@pytest.mark.parametrize(
+    ("original", "upstream", "local", "expected"),
+    [
+        ("[--v=1]", "[--v=1, --tls]", "[--v=2]", "[--v=2, --tls]"),
+        ("[run -v 1]", "[run -v 1, x]", "[run -v 2]", "[run -v 2, x]"),
+        ("[k/shop:1]", "[k/shop:1, k/web:1]", "[m/shop:2]", "[m/shop:2, k/web:1]"),
+        ("[a1, b1]", "[a1, b1, c1]", "[a1, x9]", "[a1, x9, c1]"),
+        ("[{h: a, k: 1}]", "[{h: a, k: 1}, {j: 2}]", "[{h: a, k: 3}]", "[{h: a, k: 3}, {j: 2}]"),
+        ("[a1, b1]", "[c2, d2]", "[a1, b1]", "[c2, d2]"),
+    ],
+)
+def test_a_list_of_which_something_stays_merges_by_its_items(
+    original: str, upstream: str, local: str, expected: str
+) -> None:
+    merged = merge(f"l: {original}\n", f"l: {upstream}\n", f"l: {local}\n")
+    assert merged.text == f"l: {expected}\n"
+    assert not merged.collisions
+
+
+BINDING = """\
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+subjects:
+- {kind: ServiceAccount, name: %s, namespace: %s}
+"""
+
+
+@pytest.mark.parametrize(
+    ("theirs", "ours", "expected"),
+    [
+        (("shop", "prod"), ("web", "team"), ("shop", "team")),
+        (("shop", "stage"), ("web", "team"), None),
+        (("shop", "prod"), ("own", "team"), None),
+    ],
+)
+def test_the_only_item_of_a_list_may_have_another_name(
+    theirs: tuple[str, str], ours: tuple[str, str], expected: tuple[str, str] | None
+) -> None:
+    """If all the rest is the same. Else it is another one, and nothing is put together of both."""
+    sides = BINDING % theirs, BINDING % ours
+    for upstream, local in (sides, sides[::-1]):
+        merged = merge(BINDING % ("web", "prod"), upstream, local)
+        assert merged.text == (BINDING % expected if expected else upstream)
+        assert [str(d.rule) for d in merged.collisions] == ([] if expected else ["list-replaced"])
+
+
+def pod(field: str, *items: str) -> str:
+    listed = "".join(f"  - {{{item}}}\n" for item in items)
+    return f"apiVersion: v1\nkind: Pod\nspec:\n  {field}:\n{listed}"
+
+
+RENAMED = {
+    "container": (
+        ("containers", "name: a, image: x", "name: s, image: y"),
+        ("containers", "name: b, image: x", "name: s, image: y"),
+        ("containers", "name: a, image: x, args: [l]", "name: s, image: y"),
+        ("containers", "name: b, image: x, args: [l]", "name: s, image: y"),
+    ),
+    "container with another tag": (
+        ("containers", "name: a, image: 'x:1', args: [s]", "name: s, image: y"),
+        ("containers", "name: b, image: 'x:2', args: [s]", "name: s, image: y"),
+        ("containers", "name: a, image: 'm.io/x:1', args: [s], tty: true", "name: s, image: y"),
+        ("containers", "name: b, image: 'm.io/x:2', args: [s], tty: true", "name: s, image: y"),
+    ),
+    "topology": (
+        (
+            "topologySpreadConstraints",
+            "topologyKey: z, whenUnsatisfiable: DoNotSchedule, maxSkew: 1, labelSelector: {a: b}",
+        ),
+        (
+            "topologySpreadConstraints",
+            "topologyKey: r, whenUnsatisfiable: DoNotSchedule, maxSkew: 1, labelSelector: {a: b}",
+        ),
+        (
+            "topologySpreadConstraints",
+            "topologyKey: z, whenUnsatisfiable: DoNotSchedule, maxSkew: 2, labelSelector: {a: b}",
+        ),
+        (
+            "topologySpreadConstraints",
+            "topologyKey: r, whenUnsatisfiable: DoNotSchedule, maxSkew: 2, labelSelector: {a: b}",
+        ),
+    ),
+    "address": (
+        ("hostAliases", "ip: 10.0.0.1, hostnames: [a]"),
+        ("hostAliases", "ip: 10.0.0.9, hostnames: [a]"),
+        ("hostAliases", "ip: 10.0.0.1, hostnames: [a, b]"),
+        ("hostAliases", "ip: 10.0.0.9, hostnames: [a, b]"),
+    ),
+}
+
+
+@pytest.mark.parametrize("name", RENAMED)
+def test_edits_follow_a_renamed_item(name: str) -> None:
+    original, upstream, local, expected = (pod(*side) for side in RENAMED[name])
+    merged = merge(original, upstream, local)
+    assert Document(merged.text).data == Document(expected).data
+    assert not merged.collisions
+    assert "applied item-renamed" in " ".join(merged.told)
+    swapped = merge(original, local, upstream)
+    assert swapped.data == merged.data
+    assert "kept item-renamed" in " ".join(swapped.told)
+    assert merge(upstream, upstream, merged.text).text == merged.text
+    again = merge(original, upstream, merged.text)
+    assert (again.text, again.collisions) == (merged.text, [])
+    assert merge(original, upstream, local, kpt_compat=True).text != merged.text
+
+
+@pytest.mark.parametrize("local", [("containers", "name: ours, image: a, args: [-v]"), None])
+def test_a_renamed_item_that_has_another_name_here_or_is_gone(local: tuple[str, str]) -> None:
+    """There must not be two of it then, and it must not come back without a word."""
+    item = "name: web, image: a, args: [-v]"
+    rest = pod("initContainers", "name: x, image: x")
+    original, upstream = (
+        rest + pod("containers", text).partition("spec:\n")[2]
+        for text in (item, item.replace("web", "shop"))
+    )
+    merged = merge(
+        original, upstream, rest + (pod(*local).partition("spec:\n")[2] if local else "")
+    )
+    assert len(merged.collisions) == 1
+    assert str(merged.text).count("image: a") == bool(local)
+
+
+def test_a_renamed_item_keeps_its_place_in_a_new_order() -> None:
+    def names(*items: str) -> str:
+        return "l:\n" + "".join(f"- {{name: {i}, run: /bin/{i[-1]}}}\n" for i in items)
+
+    sides = names("a", "b", "c"), names("a", "b", "new-c"), names("a", "c", "b")
+    assert merge(*sides).text == names("a", "new-c", "b")
+    assert merge(sides[0], sides[2], sides[1]).text == names("a", "new-c", "b")
+
+
+def test_what_one_side_puts_before_an_item_stays_there_if_the_other_one_renames_that() -> None:
+    def steps(*names: str) -> str:
+        return "l:\n" + "".join(f"- {{name: {n}, run: /bin/{n[-1]} up}}\n" for n in names)
+
+    sides = steps("a"), steps("wait", "a", "b"), steps("our-a")
+    merged = merge(*sides)
+    assert merged.text == steps("wait", "our-a", "b")
+    assert merged.told == [
+        "kept item-renamed l[name=our-a].name",
+        "applied upstream-only l[name=wait]",
+        "applied upstream-only l[name=b]",
+    ]
+    assert merge(sides[0], sides[2], sides[1]).text == merged.text
+
+
+def test_comments_follow_a_renamed_item() -> None:
+    original = pod("containers", "name: shop, image: k/web, tty: true")
+    renamed = original.replace("shop", "web")
+    noted = original.replace("}\n", "} # kpt-set: ${web}\n")
+    for upstream, local in ((renamed, noted), (noted, renamed)):
+        assert merge(original, upstream, local).text == noted.replace("shop", "web")
+
+
+def test_twice_as_many_renamed_items_are_twice_the_work(calls) -> None:
+    def merging(count: int):
+        items = [f"- {{name: a{i}, url: 'http://h{i}/x y'}}\n" for i in range(count)]
+        original = "l:\n" + "".join(items)
+        return lambda: merge(original, original.replace("name: a", "name: b"), original + "p: 1\n")
+
+    assert merging(600)().decisions
+    assert calls(merging(600)) < 2.3 * calls(merging(300))
+
+
+UNSURE = {
+    "name and value": ("name: A, value: on", "name: B, value: on", "name: A, value: off"),
+    "name and address": (
+        "name: A, value: 'http://shop'",
+        "name: B, value: 'http://shop'",
+        "name: A, value: 'http://ours'",
+    ),
+    "numbers": ("name: A, on: true, n: 1", "name: B, on: true, n: 1", "name: A, on: false, n: 1"),
+    "empty": ("name: A, emptyDir: {}", "name: B, emptyDir: {}", "name: A, emptyDir: {size: 1}"),
+    "no more than an image": (
+        "name: A, image: 'x:1'",
+        "name: B, image: 'x:2'",
+        "name: A, image: z",
+    ),
+    "a choice": (
+        "name: A, type: string, default: ''",
+        "name: B, type: string, default: ''",
+        "name: A, type: string, default: x",
+    ),
+    "a version": (
+        "name: A, newTag: latest, from: a/b",
+        "name: B, newTag: latest, from: a/b",
+        "name: A, newTag: '1', from: a/b",
+    ),
+    "changed, too": ("name: A, x: a", "name: B, x: b", "name: A, x: c"),
+}
+
+
+@pytest.mark.parametrize("name", UNSURE)
+def test_an_item_that_cannot_be_told_was_not_renamed(name: str) -> None:
+    original, upstream, local = (f"l:\n- {{{item}}}\n" for item in UNSURE[name])
+    assert merge(original, upstream, local).told == [
+        "collision delete-edit l[name=A]",
+        "applied upstream-only l[name=B]",
+    ]
+
+
+def test_two_items_that_are_alike_were_not_renamed() -> None:
+    sides = (
+        ["name: A, x: a", "name: B, x: a"],
+        ["name: C, x: a"],
+        ["name: A, x: l", "name: B, x: a"],
+    )
+    texts = ["l:\n" + "".join(f"- {{{item}}}\n" for item in side) for side in sides]
+    assert [d.rule for d in merge(*texts).collisions] == ["delete-edit"]
+
+
+@pytest.mark.parametrize(
+    ("added", "follows"),
+    [
+        pytest.param("{volumeMounts: [{name: logs}]}", True, id="names-another-one"),
+        pytest.param("{volumeMounts: [{name: data}]}", False, id="names-it"),
+        pytest.param("{name: data, url: 'https://data.corp'}", True, id="is-called-like-it"),
+        pytest.param("{args: [--from=$(volumes.data.path)]}", False, id="names-it-in-a-text"),
+    ],
+)
+def test_edits_follow_no_item_that_something_new_names_by_the_old_name(
+    added: str, *, follows: bool
+) -> None:
+    """What was added would name nothing any more."""
+
+    def text(name: str, size: int, more: str = "") -> str:
+        volume = f"{{name: {name}, secret: {{secretName: shop, mode: {size}}}}}"
+        return f"volumes:\n- {volume}\nmounts:\n- [{name}]\nsidecar:\n- a\n{more}"
+
+    mine = text("data", 2, f"- {added}\n")
+    original, upstream = text("data", 1), text("storage", 1)
+    merged = merge(original, upstream, mine)
+    assert [str(d.rule) for d in merged.collisions] == ([] if follows else ["delete-edit"])
+    assert [volume["name"] for volume in yaml.safe_load(merged.text)["volumes"]] == (
+        ["storage"] if follows else ["storage", "data"]
+    )
+    swapped = merge(original, mine, upstream)
+    assert [str(d.rule) for d in swapped.collisions] == ([] if follows else ["edit-delete"])

@@ -1,0 +1,177 @@
+"""Which texts merge by their fields, and which go by their lines."""
+
+from __future__ import annotations
+
+import pytest
+import yaml
+
+from pkgupdate.document.stream import Stream
+from pkgupdate.merge.decisions import Kind, Rule
+from pkgupdate.paths import format_path
+from tests.merge.helpers import Merged, merge
+
+
+def held(text: str) -> str:
+    """A document that holds a text, as PyYAML writes it."""
+    return yaml.safe_dump({"text": text}, default_style="|")
+
+
+def merge_held(original: str, upstream: str, local: str) -> tuple[Merged, str]:
+    merged = merge(held(original), held(upstream), held(local))
+    return merged, yaml.safe_load(merged.text)["text"]
+
+
+BY_FIELDS = {
+    "one line": ("a: 1\n", "a: 1\nb: 2\n", "a: 3\n", "a: 3\nb: 2\n"),
+    "edits of one line": (
+        "a: {x: 1, y: 1}\n",
+        "a: {x: 2, y: 1}\n",
+        "a: {x: 1, y: 2}\n",
+        "a: {x: 2, y: 2}\n",
+    ),
+    "layout and remarks stay": (
+        "a:\n  - x\nb: 1\n",
+        "a:\n  - x\n  - y\nb: 1\n",
+        "# ours\na:\n- x # first\n\nb:   2\n",
+        "# ours\na:\n- x # first\n- y\n\nb:   2\n",
+    ),
+    "several documents": (
+        "---\na: 1\nb: 1\n---\nc: 1\n",
+        "---\na: 2\nb: 1\n---\nc: 1\nd: 1\n",
+        "---\na: 1\nb: 2\n---\nc: 1\n",
+        "---\na: 2\nb: 2\n---\nc: 1\nd: 1\n",
+    ),
+    "a document added upstream": (
+        "a: 1\nb: 1\n",
+        "a: 2\nb: 1\n---\nc: 1\n",
+        "a: 1\nb: 2\n",
+        "a: 2\nb: 2\n---\nc: 1\n",
+    ),
+    "documents added on both sides": (
+        "---\na: 1\nb: 1\n",
+        "---\nc: 1\n---\na: 2\nb: 1\n",
+        "---\na: 1\nb: 2\n---\nd: [1]\n",
+        "---\nc: 1\n---\na: 2\nb: 2\n---\nd: [1]\n",
+    ),
+    "a document deleted on each side": (
+        "a: 1\nb: 1\n---\nc: 1\n---\nd: [1]\n",
+        "a: 2\nb: 1\n---\nd: [1]\n",
+        "a: 1\nb: 2\n---\nc: 1\n",
+        "a: 2\nb: 2\n",
+    ),
+    "no line end at the end": (
+        "a: 1\nb: |\n  x",
+        "a: 2\nb: |\n  x",
+        "a: 1\nb: |\n  y",
+        "a: 2\nb: |\n  y",
+    ),
+    "a template's values": (
+        "a: ${A}\nb: '{{ .B }}'\n",
+        "a: ${A}\nb: '{{ .C }}'\n",
+        "a: ${X}\nb: '{{ .B }}'\n",
+        "a: ${X}\nb: '{{ .C }}'\n",
+    ),
+    "containers of a resource": (
+        "apiVersion: v1\nkind: Pod\nspec:\n  ports: [{containerPort: 53}]\n",
+        "apiVersion: v1\nkind: Pod\nspec:\n  ports: [{containerPort: 53, name: dns}]\n",
+        "apiVersion: v1\nkind: Pod\nspec:\n  ports: [{containerPort: 53}, {containerPort: 80}]\n",
+        "apiVersion: v1\nkind: Pod\nspec:\n"
+        "  ports: [{containerPort: 53, name: dns}, {containerPort: 80}]\n",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", BY_FIELDS)
+def test_by_fields(name: str) -> None:
+    *sides, expected = BY_FIELDS[name]
+    merged, text = merge_held(*sides)
+    assert merged.told == ["applied yaml-in-string text"]
+    assert text == expected
+
+
+BY_LINES = {
+    "nginx": "server {\n  listen %s;\n  root /srv;\n  gzip %s;\n}\n",
+    "properties": "port=%s\nhost=x\nlog=%s\n",
+    "repeated key": "a: %s\nb: 1\nb: %s\n",
+    "template of a key": "{{ .Name }}: %s\nb: 1\nc: %s\n",
+    "variable in a key": "app-${NAME}: %s\nb: 1\nc: %s\n",
+    "macro in a key": "$(NAME): %s\nb: 1\nc: %s\n",
+    "template of a value": "a: {{ .A }}\nb: %s\nc: 1\nd: %s\n",
+    "selector in braces": 'a: %s\nb: {job="x", y="1"}\nc: %s\n',
+    "statement in a comment": "a: %s\n# {{- if .B }}\nb: 1\n# {{- end }}\nc: %s\n",
+}
+
+
+@pytest.mark.parametrize("name", BY_LINES)
+def test_by_lines(name: str) -> None:
+    text = BY_LINES[name]
+    merged, result = merge_held(text % (1, 1), text % (2, 1), text % (1, 2))
+    assert merged.told == ["applied text text"]
+    assert result == text % (2, 2)
+
+
+@pytest.mark.parametrize(
+    ("upstream", "local"),
+    [
+        ("a: 2\nb: 1\n", "a: 1\nb: 2\n---\nc: 1\nd: 2\n"),
+        ("a: 2\nb: 1\n", "a: 1\nb: 2\n---\nc: 1\nd: 1 # ours\n"),
+        ("c: 1\nd: 1\n---\na: 2\nb: 1\n", "a: 1\nb: 2\n---\nc: 1\nd: 1\n"),
+    ],
+)
+def test_documents_that_were_moved_or_deleted_and_edited_go_by_lines(
+    upstream: str, local: str
+) -> None:
+    merged, _ = merge_held("a: 1\nb: 1\n---\nc: 1\nd: 1\n", upstream, local)
+    assert merged.told == ["collision text text"]
+
+
+@pytest.mark.parametrize("rest", ["", "---\nz: 1\n"])
+@pytest.mark.parametrize("texts", ["[d] [a] [a,b]", "[{x:1}] [{y:1}] [{z:1}]"])
+def test_what_both_sides_put_in_the_place_of_a_document_is_not_there_twice(
+    texts: str, rest: str
+) -> None:
+    original, upstream, local = (f"{text}\n{rest}" for text in texts.split())
+    merged, text = merge_held(original, upstream, local)
+    assert text == upstream
+    assert merged.collisions
+
+
+def test_a_selector_in_braces_is_no_map() -> None:
+    sides = ('{job="a", x="1"}', '{job="b", x="1"}', '{job="a", x="2"}')
+    assert merge_held(*sides)[1] == sides[1]
+
+
+def test_a_collision_is_named_by_its_path() -> None:
+    merged, text = merge_held("a: {b: 1}\nc: 1\n", "a: {b: 2}\nc: 1\n", "a: {b: 3}\nc: 2\n")
+    (decision,) = merged.collisions
+    assert [format_path(question.path) for question in decision.questions] == ["text.a.b"]
+    assert text == "a: {b: 2}\nc: 2\n"
+
+
+def test_a_comment_that_both_sides_changed_is_named() -> None:
+    merged, text = merge_held("a: 1 # x\nb: 1\n", "a: 1 # y\nb: 2\n", "a: 1 # z\nb: 1\n")
+    (decision,) = merged.decisions
+    assert decision.kind is Kind.APPLIED
+    places = {format_path(place.path): place.kind for place in decision.places}
+    assert places == {"text.a": Kind.KEPT, "text.b": Kind.APPLIED}
+    assert text == "a: 1 # z\nb: 2\n"
+
+
+def test_one_value_under_kpt_compat() -> None:
+    sides = held("a: 1\nb: 1\n"), held("a: 2\nb: 1\n"), held("a: 1\nb: 2\n")
+    assert merge(*sides, kpt_compat=True).told == ["collision edit-edit text"]
+
+
+def test_a_text_whose_documents_are_joined_wrongly_goes_by_its_lines(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """The line end that is lost reads well, but as another value."""
+    original = "a: 1\nb: 1\nc: 1\n---\nd: 1\n"
+    upstream, local = original.replace("a: 1", "a: 2"), original.replace("c: 1", "c: 3")
+    render = Stream.render
+    monkeypatch.setattr(Stream, "render", lambda *given: render(*given).replace("1\nc", "1 c"))
+    merged, text = merge_held(original, upstream, local)
+    assert text == upstream.replace("c: 1", "c: 3")
+    (decision,) = merged.decisions
+    assert decision.rule is Rule.TEXT
+    assert "could not be put together" in decision.note

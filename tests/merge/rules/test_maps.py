@@ -1,0 +1,205 @@
+"""Labels and other maps of free keys: absent, they mean the same as empty."""
+
+from __future__ import annotations
+
+import pytest
+
+from pkgupdate.merge.policy import Policy, Target
+from pkgupdate.merge.rules.setters import Setters
+from pkgupdate.paths import parse_pattern
+from tests.merge.helpers import merge, merge_kptfile
+
+NONE = "apiVersion: example.org/v1\nkind: Shop\n"
+ONE = NONE + "labels:\n  x: '1'\n"
+TWO = NONE + "labels:\n  x: '1'\n  y: '2'\n"
+
+CASES = {
+    "deleted upstream, added here": (ONE, NONE, TWO, NONE + "labels:\n  y: '2'\n"),
+    "cleared upstream, added here": (ONE, NONE + "labels:\n", TWO, NONE + "labels:\n  y: '2'\n"),
+    "deleted here, added upstream": (ONE, TWO, NONE, NONE + "labels:\n  y: '2'\n"),
+    "cleared here, added upstream": (ONE, TWO, NONE + "labels:\n", NONE + "labels:\n  y: '2'\n"),
+    "comments come along": (
+        ONE,
+        NONE + "labels:\n  # first\n  x: '1'\n  # second\n  y: '2' # kpt-set: ${y}\n  z: \"3\"\n",
+        NONE,
+        NONE + "labels:\n  # second\n  y: '2' # kpt-set: ${y}\n  z: \"3\"\n",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_added_keys_stand(name: str) -> None:
+    *sides, expected = CASES[name]
+    merged = merge(*sides)
+    assert merged.text == expected
+    assert not merged.collisions
+    assert "free-keys" in {decision.rule for decision in merged.decisions}
+
+
+@pytest.mark.parametrize("nothing", [NONE, NONE + "labels: {}\n", NONE + "labels:\n"])
+def test_of_a_map_that_is_gone_an_edited_key_stays(nothing: str) -> None:
+    merged = merge(TWO, nothing, TWO.replace("'1'", "'5'"))
+    assert merged.text == ONE.replace("'1'", "'5'")
+    assert [tell for tell in merged.told if "collision" in tell] == [
+        "collision delete-edit labels.x"
+    ]
+
+
+def test_taken_away_and_emptied_mean_the_same() -> None:
+    empty = NONE + "labels: {}\n"
+    for sides in ((ONE, NONE, empty), (ONE, empty, NONE)):
+        merged = merge(*sides)
+        assert merged.text == sides[2]
+        assert not merged.collisions
+
+
+def test_what_was_empty_and_is_gone_mean_the_same() -> None:
+    for sides in ((NONE, ONE), (ONE, NONE)):
+        merged = merge(NONE + "labels:\n", *sides)
+        assert merged.text == ONE
+        assert not merged.collisions
+
+
+def test_an_edited_key_collides_on_its_own() -> None:
+    edited = TWO.replace("'1'", "'5'")
+    assert merge(ONE, NONE, edited).told == [
+        "collision delete-edit labels.x",
+        "kept local-only labels.y",
+    ]
+    merged = merge(ONE, edited, NONE)
+    assert merged.told == ["collision edit-delete labels.x", "applied free-keys labels.y"]
+    assert merged.text == NONE + "labels:\n  y: '2'\n"
+    assert merge(ONE, edited, NONE, on_conflict="upstream").text == edited
+
+
+@pytest.mark.parametrize(
+    ("versions", "collisions"),
+    [
+        (("{}", "", "{x: 1}"), ["delete-edit"]),
+        (("{y: 1}", "", "{y: 1, x: 1}"), ["delete-edit"]),
+        (("{y: 1}", "{y: 1, x: 1}", ""), ["edit-delete"]),
+        (("{y: 1}", "", "{}"), []),
+    ],
+)
+def test_what_is_gone_in_the_values_of_a_chart_is_read_no_more(
+    versions: tuple[str, ...], collisions: list[str]
+) -> None:
+    release = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nspec:\n  values:\n    "
+    for head in ("", release):
+        sides = [f"{head}{{a: 1{value and f', nodeSelector: {value}'}}}\n" for value in versions]
+        merged = merge(*sides)
+        assert merged.text == sides[2]
+        assert [d.rule.value for d in merged.collisions] == collisions
+
+
+POD = "apiVersion: v1\nkind: Pod\nspec:\n  containers:\n  - name: web\n    image: shop:1\n"
+LOG = "    - name: LOG\n      value: info\n"
+MODE = "    # of the shop\n    - name: MODE\n      value: plain # kpt-set: ${mode}\n"
+SETTERS = [Setters({"mode": "fast"}, {"mode": "fast"}, {"mode": "plain"})]
+
+
+@pytest.mark.parametrize("nothing", ["", "    env:\n", "    env: []\n"])
+def test_items_with_keys_that_upstream_adds_to_a_list_that_is_gone(nothing: str) -> None:
+    merged = merge(f"{POD}    env:\n{LOG}", f"{POD}    env:\n{LOG}{MODE}", POD + nothing)
+    assert merged.text == f"{POD}    env:\n{MODE}"
+    assert not merged.collisions
+
+
+def test_they_arrive_as_the_setters_fill_them_in() -> None:
+    sides = f"{POD}    env:\n{LOG}", f"{POD}    env:\n{LOG}{MODE}", POD
+    merged = merge(*sides, setters=SETTERS)
+    assert merged.text == f"{POD}    env:\n{MODE.replace('plain', 'fast')}"
+    assert merged.decisions[-1].result == {"name": "MODE", "value": "fast"}
+
+
+def test_items_with_keys_that_were_added_here_to_a_list_that_is_gone() -> None:
+    merged = merge(f"{POD}    env:\n{LOG}", POD, f"{POD}    env:\n{LOG}{MODE}")
+    assert merged.text == f"{POD}    env:\n{MODE}"
+    assert not merged.collisions
+
+
+def test_a_list_that_is_gone_collides_where_nothing_was_added() -> None:
+    edited = f"{POD}    env:\n{LOG.replace('info', 'debug')}"
+    assert merge(f"{POD}    env:\n{LOG}", edited, POD).told == [
+        "collision edit-delete spec.containers[name=web].env"
+    ]
+
+
+def test_a_protected_part_of_an_item_does_not_come() -> None:
+    pattern = "spec.containers[name=web].env[name=MODE].value"
+    policy = Policy(protected=(Target("*", parse_pattern(pattern)),))
+    merged = merge(f"{POD}    env:\n{LOG}", f"{POD}    env:\n{LOG}{MODE}", POD, policy)
+    assert merged.text == POD
+
+
+def test_a_readiness_gate_arrives_where_the_others_were_deleted() -> None:
+    def kptfile(*gates: str) -> str:
+        items = "".join(f"  - conditionType: {gate}\n" for gate in gates)
+        head = "kind: Kptfile\ninfo:\n  site: shop\n"
+        return f"{head}  readinessGates:\n{items}" if gates else head
+
+    merged = merge_kptfile(kptfile("a"), kptfile("a", "b"), kptfile())
+    assert merged.text == kptfile("b")
+    assert not merged.collisions
+
+
+@pytest.mark.parametrize(
+    ("original", "upstream", "local"),
+    [
+        ("m: {x: 1}\n", "{}\n", "m: {x: 1, y: 2}\n"),
+        ("data: {x: {a: 1}}\n", "{}\n", "data: {x: {a: 1}, y: {b: 1}}\n"),
+    ],
+)
+def test_else_the_whole_collides(original: str, upstream: str, local: str) -> None:
+    merged = merge(original, upstream, local)
+    assert [d.rule for d in merged.decisions] == ["delete-edit"]
+    assert merged.text == local
+
+
+SELECTORS = {
+    "another label": ("podSelector", "matchLabels: {app: a}", "matchLabels: {app: a, v: b}"),
+    "an expression": (
+        "namespaceSelector",
+        "matchLabels: {app: a}",
+        "matchLabels: {app: a}, matchExpressions: [{key: v, operator: Exists}]",
+    ),
+    "without matchLabels": ("selector", "app: a", "app: a, v: b"),
+}
+
+
+@pytest.mark.parametrize("name", SELECTORS)
+def test_a_selector_of_everything_gets_no_single_condition(name: str) -> None:
+    """It would select almost nothing."""
+    field, original, changed = SELECTORS[name]
+    before, grown, empty = (f"{field}: {{{text}}}\n" for text in (original, changed, ""))
+    for upstream, local in ((grown, empty), (empty, grown)):
+        merged = merge(before, upstream, local)
+        assert merged.text == local
+        assert merged.told == [f"collision edit-edit {field}"]
+    assert merge(before, before, empty).text == merge(before, empty, before).text == empty
+
+
+def test_protected_keys_do_not_come() -> None:
+    policy = Policy(protected=(Target("*", parse_pattern("labels")),))
+    merged = merge(ONE, TWO, NONE, policy)
+    assert merged.text == NONE
+    assert "withheld protected labels.y" in merged.told
+
+
+def test_maps_like_any_other_under_kpt_compat() -> None:
+    """There kpt decides: the keys that were added here stay, and the whole map comes back."""
+    merged = merge(ONE, NONE, TWO, kpt_compat=True)
+    assert merged.told == ["applied upstream-only labels.x", "kept local-only labels.y"]
+    assert merge(ONE, TWO, NONE, kpt_compat=True).told == ["collision edit-delete labels"]
+
+
+@pytest.mark.parametrize(
+    ("original", "shorter", "nothing"),
+    [(TWO, ONE, NONE), (f"{POD}    env:\n{LOG}{MODE}", f"{POD}    env:\n{LOG}", POD)],
+)
+def test_where_one_side_took_all_and_the_other_one_a_part_nothing_is_left(
+    original: str, shorter: str, nothing: str
+) -> None:
+    for sides in ((nothing, shorter), (shorter, nothing)):
+        merged = merge(original, *sides)
+        assert (merged.text, merged.collisions) == (nothing, [])

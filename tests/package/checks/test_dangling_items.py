@@ -1,0 +1,71 @@
+"""Who is told that a job, task or service is gone which something in the document still names."""
+
+from __future__ import annotations
+
+import pytest
+
+from pkgupdate.merge.policy import Policy
+from pkgupdate.paths import format_path
+from tests.package.support import Files, merge, resource
+
+JOBS = "on: push\njobs:\n  build: {runs-on: linux, steps: [{run: make}]}\n"
+SERVICES = "services:\n  build: {image: 'postgres:14', volumes: ['data:/x']}\n"
+ROOT = "build: {script: [make]}\n"
+STAGES = "stages: [build, test]\nunit: {stage: test, script: [make]}\n"
+TASKS = "spec:\n  tasks:\n  - name: build\n    taskRef: {name: make}\n"
+TEMPLATES = "spec:\n  templates:\n  - name: build\n    script: {source: make}\n"
+STEPS = "jobs:\n  all:\n    steps:\n    - id: build\n      run: make\n"
+
+PIPELINE = "pipeline.yaml"
+USES = {
+    "needs": (JOBS, "  ours: {needs: build}\n", "job", "jobs.ours.needs"),
+    "needs several": (JOBS, "  ours: {needs: [build]}\n", "job", "jobs.ours.needs"),
+    "depends_on": (SERVICES, "  ours: {depends_on: [build]}\n", "service", ""),
+    "condition": (SERVICES, "  ours: {depends_on: {build: {condition: up}}}\n", "service", ""),
+    "link": (SERVICES, "  ours: {links: ['build:db']}\n", "service", ""),
+    "network": (SERVICES, "  ours: {network_mode: 'service:build'}\n", "service", ""),
+    "root": (ROOT, "ours: {needs: [{job: build}]}\n", "job", "ours.needs"),
+    "stage": (STAGES, "ours: {stage: build}\n", "stage", "ours.stage"),
+    "runAfter": (
+        TASKS,
+        "  - name: ours\n    runAfter: [build]\n",
+        "task",
+        "spec.tasks[name=ours].runAfter",
+    ),
+    "result": (TASKS, "  - name: ours\n    params: [$(tasks.build.results.x)]\n", "task", ""),
+    "template": (TEMPLATES, "  - name: ours\n    steps: [[{template: build}]]\n", "template", ""),
+    "step": (STEPS, "    - run: echo ${{ steps.build.outputs.x }}\n", "step", ""),
+}
+
+
+def files(text: str) -> Files:
+    is_resource = text.startswith("spec")
+    return {PIPELINE: resource("ci", text, kind="Pipeline") if is_resource else text}
+
+
+def told(original: str, upstream: str, local: str, policy: Policy | None = None) -> list[str]:
+    merged = merge(*map(files, (original, upstream, local)), policy or Policy())
+    return [f"{format_path(d.path)}: {d.note}" for d in merged.decisions if "there is no" in d.note]
+
+
+@pytest.mark.parametrize("name", USES)
+def test_what_names_a_renamed_item_is_told(name: str) -> None:
+    text, ours, kind, where = USES[name]
+    renamed = text.replace("build", "compile")
+    for upstream, local in ((renamed, text + ours), (text + ours, renamed)):
+        (note,) = told(text, upstream, local)
+        assert note.endswith(f": there is no {kind} build any more")
+        assert where in note
+    assert not told(text, text + "# more\n", text + ours)
+    assert not told(text, renamed, renamed + ours)
+    assert not told(text, renamed + ours, text)
+    assert not told(text, renamed, text + ours, Policy(kpt_compat=True))
+
+
+@pytest.mark.parametrize("kind", ["ConfigMap", "ConfigMapList", "Secret"])
+def test_the_words_of_mere_data_name_nothing(kind: str) -> None:
+    def data(text: str) -> Files:
+        return {"data.yaml": resource("data", text, kind=kind)}
+
+    merged = merge(data(JOBS), data(JOBS.replace("build", "x")), data(JOBS + "  b: {needs: build}"))
+    assert not [decision.note for decision in merged.decisions if decision.note]

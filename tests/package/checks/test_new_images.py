@@ -1,0 +1,229 @@
+"""New images from a registry that the team has replaced by its own."""
+
+from __future__ import annotations
+
+import pytest
+
+from pkgupdate.merge.policy import Policy
+from tests.package.support import Files, merge, resource
+
+
+def pod(image: str, name: str = "web") -> Files:
+    return {
+        f"{name}.yaml": resource(name, f"spec: {{containers: [{{image: {image}}}]}}\n", kind="Pod")
+    }
+
+
+OURS = pod("mirror.corp/web:v1")
+NEW = {
+    "from the old registry": ("quay.io/job:v1", OURS, "quay.io/job"),
+    "from a third one": ("ghcr.io/x/job:v1", OURS, "ghcr.io/x/job"),
+    "from ours": ("mirror.corp/job:v1", OURS, ""),
+    "from Docker Hub": ("job:v1", OURS, "docker.io/library/job"),
+    "any word": ("job", OURS, ""),
+    "no registry is replaced": ("quay.io/job:v1", pod("quay.io/web:v3"), ""),
+    "one of ours is from there": (
+        "quay.io/job:v1",
+        OURS | pod("quay.io/own:v1", "own"),
+        "",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", NEW)
+def test_a_new_image(name: str) -> None:
+    image, local, told = NEW[name]
+    result = merge(pod("quay.io/web:v1"), pod("quay.io/web:v2") | pod(image, "job"), local)
+    notes = [(d.file, d.note) for d in result.decisions if " is new" in d.note]
+    wanted = [("job.yaml", f"{told} is new; others come from mirror.corp")]
+    assert notes == (wanted if told else [])
+
+
+KUSTOMIZATION = "kustomization.yaml"
+
+
+def uses(name: str, *images: str) -> Files:
+    """A Pod with containers that have names of their own."""
+    lines = "".join(
+        f"  - name: {image.partition('=')[0]}\n    image: {image.partition('=')[2]}\n"
+        for image in images
+    )
+    return {"web.yaml": resource(name, f"spec:\n  containers:\n{lines}", kind="Pod")}
+
+
+def kustomization(*files: str, **images: str) -> Files:
+    items = "".join(f"- name: quay.io/{name}\n  {to}\n" for name, to in images.items())
+    text = f"resources: [{', '.join(files)}]\nimages:\n{items}"
+    return {KUSTOMIZATION: f"kind: Kustomization\n{text}"}
+
+
+def kptfile(*images: str) -> Files:
+    functions = ", ".join(f"{{image: '{image}'}}" for image in images)
+    return {"Kptfile": f"kind: Kptfile\npipeline: {{mutators: [{functions}]}}\n"}
+
+
+WEB = pod("quay.io/web:v1")
+DESCRIPTION = {
+    "crd.yaml": resource(
+        "jobs.x.io",
+        "spec:\n  image:\n    description: |-\n      What runs, e.g.:\n\n"
+        "      image: quay.io/job:v1\n    type: string\n",
+        kind="CustomResourceDefinition",
+    )
+}
+BASE: Files = {f"base/{KUSTOMIZATION}": kustomization(web="newName: quay.io/web")[KUSTOMIZATION]}
+KNOWN: dict[str, tuple[Files, Files, Files, str]] = {
+    "another container has it": (
+        uses("web", "web=quay.io/web:v1"),
+        uses("web", "web=quay.io/web:v2", "init=quay.io/web:v2"),
+        uses("web", "web=mirror.corp/web:v1"),
+        "quay.io/web is from upstream; here it was mirror.corp/web",
+    ),
+    "from Docker Hub": (
+        uses("web", "web=web:v1"),
+        uses("web", "web=web:v2", "init=web:v2"),
+        uses("web", "web=mirror.corp/web:v1"),
+        "docker.io/library/web is from upstream; here it was mirror.corp/web",
+    ),
+    "two containers were joined": (
+        uses("web", "a=quay.io/web:v1", "b=quay.io/web:v1"),
+        uses("web", "main=quay.io/web:v2"),
+        uses("web", "a=mirror.corp/web:v1", "b=mirror.corp/web:v1"),
+        "quay.io/web is from upstream; here it was mirror.corp/web",
+    ),
+    "others are not replaced": (
+        uses("web", "web=quay.io/web:v1", "log=quay.io/log:v1"),
+        uses("web", "web=quay.io/web:v2", "log=quay.io/log:v1", "init=quay.io/web:v2"),
+        uses("web", "web=mirror.corp/web:v1", "log=quay.io/log:v1"),
+        "quay.io/web is from upstream; here it was mirror.corp/web",
+    ),
+    "one use of it is not replaced": (
+        uses("web", "a=quay.io/web:v1", "b=quay.io/web:v1"),
+        uses("web", "a=quay.io/web:v1", "b=quay.io/web:v1", "c=quay.io/web:v1"),
+        uses("web", "a=mirror.corp/web:v1", "b=quay.io/web:v1"),
+        "",
+    ),
+    "a collision shows it": (
+        uses("web", "web=quay.io/old/web:v1"),
+        uses("web", "web=quay.io/new/web:v1"),
+        uses("web", "web=mirror.corp/web:v1"),
+        "",
+    ),
+    "an override covers it": (
+        WEB | kustomization("web.yaml", web="newTag: v1"),
+        WEB | pod("quay.io/web:v1", "job") | kustomization("web.yaml", web="newTag: v2"),
+        WEB | kustomization("web.yaml", web="newName: mirror.corp/web"),
+        "",
+    ),
+    "an override replaces others": (
+        WEB | kustomization("web.yaml", web="newTag: v1"),
+        WEB
+        | pod("quay.io/job:v1", "job")
+        | kustomization("web.yaml", "job.yaml", web="newTag: v1"),
+        WEB | kustomization("web.yaml", web="newName: mirror.corp/web"),
+        "quay.io/job is new; others come from mirror.corp",
+    ),
+    "an override names it in vain": (
+        WEB | kustomization("web.yaml", web="newName: quay.io/web"),
+        {"job.yaml": resource("job", "image: quay.io/web:v2\n", kind="Job")}
+        | kustomization("job.yaml"),
+        pod("mirror.corp/web:v1") | kustomization("web.yaml", web="newName: quay.io/web"),
+        "quay.io/web is from upstream; here it was mirror.corp/web",
+    ),
+    "another override leaves it as it is": (
+        WEB | BASE,
+        WEB | BASE | pod("quay.io/web:v1", "job"),
+        WEB | BASE | kustomization("base", web="newName: mirror.corp/web"),
+        "",
+    ),
+    "most of them are replaced": (
+        uses("web", "a=quay.io/a:v1", "b=quay.io/b:v1", "c=quay.io/c:v1"),
+        uses("web", "a=quay.io/a:v1", "b=quay.io/b:v1", "c=quay.io/c:v1", "d=quay.io/d:v1"),
+        uses("web", "a=mirror.corp/a:v1", "b=mirror.corp/b:v1", "c=quay.io/c:v1"),
+        "quay.io/d is new; others come from mirror.corp",
+    ),
+    "only one of them is replaced": (
+        uses("web", "a=quay.io/a:v1", "b=quay.io/b:v1"),
+        uses("web", "a=quay.io/a:v1", "b=quay.io/b:v1", "d=quay.io/d:v1"),
+        uses("web", "a=mirror.corp/a:v1", "b=quay.io/b:v1"),
+        "",
+    ),
+    "in several files": (
+        WEB,
+        WEB | pod("quay.io/job:v1", "job") | pod("quay.io/job:v1", "task"),
+        OURS,
+        "quay.io/job (in 2 files) is new; others come from mirror.corp",
+    ),
+    "upstream moved one that is not replaced": (
+        uses("web", "a=quay.io/a:v1", "b=quay.io/b:v1", "c=quay.io/c:v1"),
+        uses("web", "a=quay.io/a:v1", "b=quay.io/b:v1", "c=ghcr.io/x/c:v1"),
+        uses("web", "a=mirror.corp/a:v1", "b=mirror.corp/b:v1", "c=quay.io/c:v1"),
+        "",
+    ),
+    "functions are not replaced": (
+        WEB | kptfile("quay.io/label:v1"),
+        WEB | kptfile("quay.io/label:v1", "ghcr.io/x/name:v1"),
+        OURS | kptfile("quay.io/label:v1"),
+        "",
+    ),
+    "functions alone are replaced": (
+        WEB | kptfile("quay.io/label:v1"),
+        WEB | kptfile("quay.io/label:v1", "quay.io/name:v1"),
+        WEB | kptfile("mirror.corp/label:v1"),
+        "quay.io/name is new; others come from mirror.corp",
+    ),
+    "the first function": (
+        WEB | kptfile(),
+        WEB | kptfile("quay.io/label:v1"),
+        OURS | kptfile(),
+        "quay.io/label is new; others come from mirror.corp",
+    ),
+    "a description names it": (WEB, WEB | DESCRIPTION, OURS, ""),
+    "a function of kpt's own": (
+        WEB | {"Kptfile": "kind: Kptfile\n"},
+        WEB | {"Kptfile": "kind: Kptfile\npipeline: {mutators: [{image: set-labels:v1}]}\n"},
+        OURS | {"Kptfile": "kind: Kptfile\n"},
+        "",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", KNOWN)
+def test_an_image_that_was_replaced(name: str) -> None:
+    original, upstream, local, told = KNOWN[name]
+    notes = {d.note for d in merge(original, upstream, local).decisions if d.note}
+    assert {n for n in notes if " is new;" in n or "here it was" in n} == (
+        {told} if told else set()
+    )
+
+
+def values(registry: str, **images: str) -> Files:
+    """The values of a chart; each image has its registry, or that of all, in a field of its own."""
+    lines = [
+        f"{name}:\n  image:\n    # where from\n    registry: {host or registry}\n"
+        f"    repository: shop/{name}\n    tag: v1\n"
+        for name, host in images.items()
+    ]
+    return {"values.yaml": "".join(lines)}
+
+
+@pytest.mark.parametrize(
+    ("host", "told"),
+    [
+        ("docker.io", "docker.io/shop/job"),
+        ("docker.io/", "docker.io/shop/job"),
+        ("mirror.corp", ""),
+        ('""', ""),
+    ],
+)
+def test_a_new_image_in_the_values_of_a_chart(host: str, told: str) -> None:
+    upstream = values("docker.io", web="", job=host)
+    result = merge(values("docker.io", web=""), upstream, values("mirror.corp", web=""))
+    notes = [decision.note for decision in result.decisions if " is new" in decision.note]
+    assert notes == ([f"{told} is new; others come from mirror.corp"] if told else [])
+
+
+def test_not_as_kpt_merges() -> None:
+    upstream = pod("quay.io/web:v2") | pod("quay.io/job:v1", "job")
+    result = merge(pod("quay.io/web:v1"), upstream, OURS, Policy(kpt_compat=True))
+    assert not any(d.note for d in result.decisions)

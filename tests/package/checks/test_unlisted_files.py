@@ -1,0 +1,50 @@
+"""Who is told that a file of the team's stays, and that no kustomization names it any more."""
+
+from __future__ import annotations
+
+import pytest
+
+from pkgupdate.merge.policy import Policy
+from tests.package.support import Files, merge, resource
+
+
+def kustomization(*files: str) -> str:
+    return "kind: Kustomization\nresources:\n" + "".join(f"  - {file}\n" for file in files)
+
+
+FILES: Files = {
+    "kustomization.yaml": kustomization("base", "app.yaml"),
+    "app.yaml": resource("app"),
+    "base/kustomization.yaml": kustomization("one.yaml", "two.yaml"),
+    "base/one.yaml": resource("one", "a: 1\n"),
+    "base/two.yaml": resource("two", "a: 1\n"),
+}
+LATER: Files = {"kustomization.yaml": kustomization("app.yaml"), "app.yaml": resource("app")}
+EDITED: Files = {"base/one.yaml": resource("one", "a: 2\n")}
+OWN: Files = {
+    "base/kustomization.yaml": kustomization("one.yaml", "two.yaml", "own.yaml"),
+    "base/own.yaml": resource("own"),
+}
+
+
+@pytest.mark.parametrize(
+    ("changes", "told"),
+    [({}, []), (EDITED, ["base/one.yaml"]), (OWN, ["base/kustomization.yaml"])],
+)
+def test_a_folder_that_upstream_deleted(changes: Files, told: list[str]) -> None:
+    result = merge(FILES, LATER, FILES | changes)
+    assert [d.file for d in result.decisions if "names it any more" in d.note] == told
+
+
+def test_nothing_is_told_where_upstream_has_it_so() -> None:
+    """A file that it names nowhere, or that is somewhere else."""
+    unnamed = FILES | {"base/kustomization.yaml": kustomization("two.yaml")}
+    moved = {path.replace("base/", "parts/"): text for path, text in FILES.items()}
+    moved["kustomization.yaml"] = kustomization("parts", "app.yaml")
+    for upstream in (unnamed, moved):
+        assert not any(d.note for d in merge(FILES, upstream, FILES | EDITED).decisions)
+
+
+def test_not_as_kpt_merges() -> None:
+    result = merge(FILES, LATER, FILES | EDITED, Policy(kpt_compat=True))
+    assert not any(d.note for d in result.decisions)
