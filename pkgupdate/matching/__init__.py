@@ -1,0 +1,1 @@
+"""Match the items of two versions in ordered passes, without domain knowledge."""

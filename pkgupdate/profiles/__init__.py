@@ -1,0 +1,32 @@
+"""Domain knowledge as data: field names and paths of Kubernetes, kustomize, kpt, Helm and others.
+
+Each TOML file in this folder covers one subject and is read on first use. A file holds arrays of
+tables. Every row has a `source`, which names the API or tool that defines its fields.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import cache
+from pathlib import Path
+from typing import Any, TypeAlias
+
+Row: TypeAlias = Mapping[str, Any]
+
+
+@cache
+def _load(subject: str) -> Mapping[str, Sequence[Row]]:
+    import tomllib  # most small updates need no profile
+
+    return tomllib.loads(Path(__file__).with_name(f"{subject}.toml").read_text("utf-8"))
+
+
+def rows(subject: str, table: str) -> Sequence[Row]:
+    """Return the rows of `[[table]]` in `subject.toml`, in file order."""
+    return _load(subject)[table]
+
+
+@cache
+def names(subject: str, table: str) -> tuple[str, ...]:
+    """Return the `names` of all rows of a table, in file order."""
+    return tuple(name for row in rows(subject, table) for name in row["names"])

@@ -1,0 +1,1 @@
+"""Find and resolve references by name, label selector and file path."""
