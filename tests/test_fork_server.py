@@ -33,6 +33,7 @@ def _folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("command", COMMANDS.values(), ids=COMMANDS)
+@pytest.mark.slow
 def test_both_ends_are_the_same(command: str, monkeypatch: pytest.MonkeyPatch) -> None:
     def end() -> tuple[int, str, str]:
         done = subprocess.run(["sh", "-c", command], capture_output=True, text=True)

@@ -80,6 +80,7 @@ def imported_modules(file: Path, known: Mapping[str, Path]) -> set[str]:
     return found & known.keys()
 
 
+@pytest.mark.slow
 def test_no_modules_import_each_other_in_a_circle() -> None:
     known = modules()
     assert "pkgupdate.merge.walk" in imported_modules(

@@ -3,6 +3,8 @@
 import ast
 from pathlib import Path
 
+import pytest
+
 from pkgupdate.lines import bare_lines, lines_of, with_line_ends_of
 
 PROGRAM = Path(__file__).parents[1] / "pkgupdate"
@@ -22,6 +24,7 @@ def test_lines_that_end_in_two_ways_stay_where_the_other_text_has_both() -> None
     assert with_line_ends_of(mixed, "a\nb\n") == "a\r\nb\r\n"
 
 
+@pytest.mark.slow
 def test_nothing_splits_lines_in_another_way() -> None:
     for file in PROGRAM.rglob("*.py"):
         names = {

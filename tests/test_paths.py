@@ -75,6 +75,7 @@ segments = st.one_of(
 
 
 @given(st.lists(segments, max_size=6).map(tuple))
+@pytest.mark.slow
 def test_what_is_written_is_read_back(path: Pattern) -> None:
     assert parse_pattern(format_path(path)) == path
 

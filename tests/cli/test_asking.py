@@ -448,6 +448,7 @@ def test_protecting_a_text_takes_answers_in_it_back_and_says_so() -> None:
 
 
 @pytest.mark.parametrize("form", ["text", "json"])
+@pytest.mark.slow
 def test_an_option_decides_anew_without_a_terminal(run: Run, shop: Path, form: str) -> None:
     web = shop / "web.yaml"
     assert run("update", "shop@v2").code == 0
@@ -538,6 +539,7 @@ def test_an_option_that_turns_something_off_decides_anew(run: Run, shop: Path) -
     assert "key: mine\n" not in secret.read_text()
 
 
+@pytest.mark.slow
 def test_what_collided_in_the_last_update_is_decided_anew(
     run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -589,6 +591,7 @@ def test_what_is_decided_anew_is_told_and_edited_as_it_stands(
 
 
 @pytest.mark.parametrize("staging", ["add -- shop", "add -- shop/web.yaml", "add -N shop"])
+@pytest.mark.slow
 def test_undo_after_choose_leaves_nothing_in_the_index(
     run: Run, shop: Path, staging: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -639,6 +642,7 @@ def test_quitting(answers: list[str]) -> None:
     assert caught.value.code == "stopped"
 
 
+@pytest.mark.slow
 def test_what_was_written_by_hand_is_edited_with_its_comments(
     run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -757,6 +761,7 @@ def test_answers_reach_the_packages_inside(
 
 
 @pytest.mark.parametrize("first", ["rules", "upstream", "local"])
+@pytest.mark.slow
 def test_deciding_anew_goes_back_and_forth_and_leaves_alone_what_did_not_collide(
     run: Run, nested: Path, first: str
 ) -> None:
@@ -781,6 +786,7 @@ def test_deciding_anew_goes_back_and_forth_and_leaves_alone_what_did_not_collide
     assert ends["local"].keys() == {*begin} - {"c.yaml", "part/n.txt"}
 
 
+@pytest.mark.slow
 def test_an_edited_plan_counts_as_others_do(
     shop: Path, run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -190,6 +190,7 @@ def test_every_git_case_is_run() -> None:
 @pytest.mark.parametrize(
     ("workshop", "name"), [(name, name) for name in PLAIN_UPDATES], indirect=["workshop"]
 )
+@pytest.mark.slow
 def test_git_case(name: str, workshop: Path) -> None:
     outcome = update(workshop, PLAIN_UPDATES[name])
     check(name, workshop)

@@ -247,6 +247,7 @@ def test_the_reader_has_gone_before_the_first_byte(words: str) -> None:
 @pytest.mark.parametrize(
     ("words", "code"), [("config show", 0), ("update nowhere", 3), ("update --nonsense", 2)]
 )
+@pytest.mark.slow
 def test_closed_streams_change_nothing_else(words: str, code: int, streams: str) -> None:
     done = in_shell(f"program {words} {streams}")
     assert done.returncode == code

@@ -94,6 +94,7 @@ def test_a_page_of_rewritten_files_stays_small_and_shows_what_collides(
 HOSTILE = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>"
 
 
+@pytest.mark.slow
 def test_nothing_of_a_package_is_markup(shop: Path, upstream: str, run: Run) -> None:
     up = shop.parents[1] / "upstream"
     (up / "shop" / "<b onclick=x>.yaml").write_text(

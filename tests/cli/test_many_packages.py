@@ -96,6 +96,7 @@ def test_one_that_fails_keeps_no_other_from_going_on(fork: Path, run: Run) -> No
     assert "384Mi" in (fork / "apps" / "two" / "web.yaml").read_text()
 
 
+@pytest.mark.slow
 def test_what_was_refused_is_not_counted_with_what_was_done(fork: Path, run: Run) -> None:
     done = run("update", "--all", "@v2", "--commit", "--on-conflict", "fail", "-q").out
     changed = len(git(fork, "diff", "--name-only", "HEAD~2").split())
@@ -119,6 +120,7 @@ def test_two_refs_for_one_package_are_refused(first: str, fork: Path, run: Run) 
     assert f"{first} and apps/one@v1 name different ones" in outcome.err
 
 
+@pytest.mark.slow
 def test_exit_code_is_that_of_the_worst(fork: Path, run: Run) -> None:
     command = ("update", "apps/one@v2", "apps/two@v2", "--dry-run")
     assert run(*command).code == 0
@@ -126,6 +128,7 @@ def test_exit_code_is_that_of_the_worst(fork: Path, run: Run) -> None:
     assert run(*command, "--exit-code", "--on-conflict", "fail").code == 3
 
 
+@pytest.mark.slow
 def test_a_commit_for_each_package_or_one_for_all(fork: Path, run: Run) -> None:
     before = git(fork, "rev-parse", "HEAD").strip()
     assert run("update", "apps@v2", "--commit").code == 0
@@ -169,6 +172,7 @@ def test_a_package_without_upstream_is_not_called_the_newest(fork: Path, run: Ru
     assert run("-q", "status", "plain").out == "1 package: 1 without an upstream.\n"
 
 
+@pytest.mark.slow
 def test_a_stored_plan_is_committed_as_an_update_is(fork: Path, run: Run, tmp_path: Path) -> None:
     file = tmp_path / "plan.json"
     assert run("plan", "apps/two@v2", "-o", file).code == 0
@@ -200,6 +204,7 @@ def test_differences_of_many_packages(fork: Path, run: Run) -> None:
 
 
 @pytest.mark.parametrize("form", ["markdown", "diff", "mutations"])
+@pytest.mark.slow
 def test_other_forms(form: str, fork: Path, run: Run) -> None:
     out = run("update", "apps@v2", "--dry-run", "--format", form).out
     assert all(f"apps/{name}" in out for name in ("one", "two", "three"))

@@ -97,6 +97,7 @@ def test_long_errors_go_on_indented_and_leave_commands_whole(
     ]
 
 
+@pytest.mark.slow
 def test_progress_names_what_takes_its_time(
     shop: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

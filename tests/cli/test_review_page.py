@@ -20,6 +20,8 @@ from pkgupdate.merge.decisions import FreeValue
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.update_options import UpdateOptions
 
+pytestmark = pytest.mark.slow
+
 for library in ("jinja2", "starlette", "uvicorn"):
     pytest.importorskip(library, reason="the extra `review` is not installed")
 

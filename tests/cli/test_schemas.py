@@ -58,6 +58,7 @@ FORMS = [
 
 
 @pytest.mark.parametrize(("kind", "command"), FORMS)
+@pytest.mark.slow
 def test_json_of_a_command(kind: str, command: str, run: Run, shop: Path) -> None:
     (shop / "broken.yaml").write_text("a: [\n<<<<<<< x\n")
     git(shop, "add", "-A")

@@ -116,6 +116,7 @@ def outcomes(done: Outcome) -> list[str]:
     return [step["outcome"] for step in json.loads(done.out)["steps"]]
 
 
+@pytest.mark.slow
 def test_each_commit_of_upstream_becomes_one_here(yours: Path, run: Run, catalog: Path) -> None:
     edit(yours, 'n: "0"\n', 'n: "0"\n  own: "1"\n')
     before = git(yours, "rev-parse", "HEAD")
@@ -144,6 +145,7 @@ def test_released_versions_are_longer_steps(yours: Path, run: Run) -> None:
     assert len(git(yours, "log", "--format=%h").splitlines()) == 4
 
 
+@pytest.mark.slow
 def test_commits_of_merged_branches_bring_only_what_they_changed(
     yours: Path, run: Run, tmp_path: Path
 ) -> None:
@@ -212,6 +214,7 @@ def test_a_walk_stops_where_both_sides_changed_the_same(yours: Path, run: Run) -
     assert "error[no-walk]" in run("update", "shop", "--continue").err
 
 
+@pytest.mark.slow
 def test_what_was_edited_at_a_stop_belongs_to_the_walk(yours: Path, run: Run) -> None:
     edit(yours, "blue", "red")
     start, before = git(yours, "rev-parse", "HEAD"), package(yours)
@@ -273,6 +276,7 @@ def moments(of: Path, into: Path, monkeypatch: pytest.MonkeyPatch) -> list[Path]
     return copies
 
 
+@pytest.mark.slow
 def test_a_walk_that_was_killed_goes_on_or_back(
     yours: Path, run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

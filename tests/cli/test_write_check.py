@@ -223,6 +223,7 @@ def writes(node: ast.AST) -> bool:
     return isinstance(node, ast.Constant) and node.value == "fast-import"
 
 
+@pytest.mark.slow
 def test_nothing_else_writes() -> None:
     package = Path(pkgupdate.__file__).parent
     found = {

@@ -20,6 +20,8 @@ from update_packages import BODY_LIMIT, ref_within, shorten
 
 from pkgupdate.upstream.versions import is_constraint, parse_constraint
 
+pytestmark = pytest.mark.slow
+
 ACTION = yaml.safe_load((ROOT / "action.yml").read_text())
 OLD, NEW = "shop/v1.0.0", "shop/v1.1.0"
 PINNED = ["apps/cart", "shop"]

@@ -10,6 +10,7 @@ from console_blocks import ROOT
 
 
 @pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed")
+@pytest.mark.slow
 def test_page_holds_the_present_comparison() -> None:
     done = subprocess.run(
         [sys.executable, ROOT / "tools" / "compare_with_kpt.py"],

@@ -17,6 +17,7 @@ PAGES = [
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
+@pytest.mark.slow
 def test_commands_print_what_the_page_shows(page: Path, tmp_path: Path) -> None:
     steps = steps_of(page.read_text())
     if any("kpt" in step.command.split() for step in steps) and not shutil.which("kpt"):

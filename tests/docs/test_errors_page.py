@@ -3,6 +3,7 @@
 import re
 from itertools import pairwise
 
+import pytest
 from error_codes import PROGRAM, codes_in_program
 
 from pkgupdate.cli.commands.help import complete_name
@@ -15,6 +16,7 @@ SECTION = re.compile(
 AREAS = PAGE.split("\n## ")[2:]
 
 
+@pytest.mark.slow
 def test_codes_are_read_from_every_kind_of_place() -> None:
     codes = codes_in_program()
     assert {"usage", "too-large", "auth-failed", "policy-shape", "patch-order"} <= codes

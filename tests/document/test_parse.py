@@ -83,6 +83,7 @@ def _shape(root: Node | None) -> list[tuple[object, ...]]:
     ]
 
 
+@pytest.mark.slow
 def test_without_libyaml_the_trees_are_the_same(monkeypatch: pytest.MonkeyPatch) -> None:
     texts: list[str] = []
     for path in sorted(TESTDATA.rglob("*")):

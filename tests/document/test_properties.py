@@ -108,6 +108,7 @@ def entry_range(document: Document, edit: Edit) -> tuple[int, int]:
 
 @settings(max_examples=400, deadline=None)
 @given(st.data())
+@pytest.mark.slow
 def test_a_single_edit_changes_one_place(data: st.DataObject) -> None:
     text = data.draw(st.sampled_from(documents()))
     document = dressed(text, data.draw(st.integers(0, 5)))
@@ -152,6 +153,7 @@ def test_several_edits_at_once_give_the_intended_value(data: st.DataObject) -> N
     assert result.startswith("\ufeff") == document.bom
 
 
+@pytest.mark.slow
 def test_share_of_edits_that_need_another_writer(monkeypatch: pytest.MonkeyPatch) -> None:
     """Of thousands of single edits fewer than 0.3% need a fallback, and none fails."""
     needed = 0

@@ -19,6 +19,8 @@ from synthetic_fleet import inventory
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.engine import at_work_on, open_engine
 
+pytestmark = pytest.mark.slow
+
 
 def once(flag: Path, number: int) -> int:
     """Die the first time that the third item is worked on."""

@@ -37,6 +37,7 @@ def hook(fleet: Fleet, repository: str) -> Path:
     return folder / "options"
 
 
+@pytest.mark.slow
 def test_a_command_opens_requests_until_it_succeeds(
     fleet: Fleet, run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -96,6 +97,7 @@ def test_a_command_opens_requests_until_it_succeeds(
     assert f"{BASE}/team-1.git\n" in Path("asked").read_text()
 
 
+@pytest.mark.slow
 def test_two_runs_that_begin_in_one_second_open_one_request(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -123,6 +125,7 @@ def test_two_runs_that_begin_in_one_second_open_one_request(
         ("pre-receive", 'if grep refs/pkgupdate/; then echo "only branches here"; exit 1; fi'),
     ],
 )
+@pytest.mark.slow
 def test_a_server_that_takes_only_branches_loses_no_request(
     fleet: Fleet, run: Run, tmp_path: Path, name: str, rule: str
 ) -> None:
@@ -156,6 +159,7 @@ def test_each_branch_is_deleted_alone_where_a_rule_refuses_them_together(fleet: 
     assert left.split() == ["kept", "main"]
 
 
+@pytest.mark.slow
 def test_no_update_is_lost_for_another_one_in_the_same_push(fleet: Fleet, run: Run) -> None:
     """A rule of one server refuses a package; at another one a person pushes at the same time."""
     branch = f"refs/heads/pkgupdate/{SHOP}"
@@ -187,6 +191,7 @@ def test_push_options_are_filled_in(fleet: Fleet, run: Run) -> None:
     assert body.startswith("merge_request.description=## Update shop") and "\\n" in body
 
 
+@pytest.mark.slow
 def test_requests_that_gitlab_did_not_open_are_asked_for_again(fleet: Fleet, run: Run) -> None:
     """It takes the push, tells the reason in a frame, and opens none for more than ten branches."""
     hook(fleet, "team-0")
@@ -236,6 +241,7 @@ END
     assert pushed == ["10", "2", "12", "10", "2", "10", "2"]
 
 
+@pytest.mark.slow
 def test_reviews_are_pushed_once(fleet: Fleet, run: Run) -> None:
     options = [hook(fleet, f"team-{number}") for number in range(3)]
     fleet.add_to_inventory(f"{ONE}  handIn: {{refsFor: true}}\n")
@@ -283,6 +289,7 @@ def test_a_server_without_push_options_is_told_of(fleet: Fleet, run: Run) -> Non
     assert "error[push-refused]" in outcome.err and "takes no push options" in outcome.err
 
 
+@pytest.mark.slow
 def test_the_next_wave_waits_for_the_first(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -317,6 +324,7 @@ def test_no_wave_begins_after_too_many_failures(fleet: Fleet, run: Run) -> None:
     assert "'all' waits: 1 package of wave 1 could not be updated\n" in outcome.err
 
 
+@pytest.mark.slow
 def test_later_waves_wait_for_a_first_one_that_cannot_be_seen(fleet: Fleet, run: Run) -> None:
     wave = "{select: {labels: {canary: true}}, pause: 1h}"
     fleet.add_to_inventory(f"{ONE}  waves: [{wave}]\n")
@@ -335,6 +343,7 @@ def test_later_waves_wait_for_a_first_one_that_cannot_be_seen(fleet: Fleet, run:
     assert fleet.branches("team-0") == fleet.branches("team-1") == {}
 
 
+@pytest.mark.slow
 def test_a_wave_waits_only_for_what_may_belong_to_an_earlier_one(fleet: Fleet, run: Run) -> None:
     kptfile = fleet.git("team-2", "show", "main:apps/shop/Kptfile")
     labelled = kptfile.replace("  name: shop\n", "  name: shop\n  labels: {stage: canary}\n", 1)
@@ -351,6 +360,7 @@ def test_a_wave_waits_only_for_what_may_belong_to_an_earlier_one(fleet: Fleet, r
     assert "3 packages: 1 failed, 2 to hand in.\n" in run("update", "--dry-run").out
 
 
+@pytest.mark.slow
 def test_a_walk_is_a_commit_for_each_step(fleet: Fleet, run: Run) -> None:
     """The request has the title of the whole; no token of upstream's messages gets anywhere."""
     policy = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nwalk: true\n"
@@ -383,6 +393,7 @@ def test_a_walk_is_a_commit_for_each_step(fleet: Fleet, run: Run) -> None:
     assert "3 in review" in run("update").out
 
 
+@pytest.mark.slow
 def test_a_report_is_two_files(fleet: Fleet, run: Run) -> None:
     pytest.importorskip("jinja2")
     lost = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: lost\n"

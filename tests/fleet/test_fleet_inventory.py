@@ -45,6 +45,7 @@ def test_status_counts_forks_by_upstream_and_version(fleet: Fleet, run: Run) -> 
     assert [version["commitsBehind"] for version in data["versions"]] == [1, 1]
 
 
+@pytest.mark.slow
 def test_forks_inside_of_forks_count_and_come_along_or_get_a_branch(fleet: Fleet, run: Run) -> None:
     for inner, source in (("own", "shop-1"), ("alike", "shop")):
         kptfile = fleet.git("team-0", "show", f"main:apps/{source}/Kptfile")

@@ -22,6 +22,7 @@ from pkgupdate.fleet.rollout import Rollout
 SHOP, OTHER = "apps/shop-v1.1.0", "apps/shop-1-v1.1.0"
 
 
+@pytest.mark.slow
 def test_a_branch_has_what_an_update_in_a_clone_writes(
     fleet: Fleet, run: Run, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -48,6 +49,7 @@ def test_a_branch_has_what_an_update_in_a_clone_writes(
 
 
 @pytest.mark.usefixtures("updated")
+@pytest.mark.slow
 def test_a_branch_is_made_anew_only_if_its_update_would_be_another_one(
     fleet: Fleet, run: Run
 ) -> None:
@@ -69,6 +71,7 @@ def test_a_branch_is_made_anew_only_if_its_update_would_be_another_one(
     )
 
 
+@pytest.mark.slow
 def test_a_branch_that_goes_on_elsewhere_has_nothing_for_a_package(fleet: Fleet, run: Run) -> None:
     kptfile = fleet.git("team-0", "show", "main:apps/shop/Kptfile")
     following = kptfile.replace("ref: shop/v1.0.0", "ref: main")
@@ -88,6 +91,7 @@ def test_a_branch_that_goes_on_elsewhere_has_nothing_for_a_package(fleet: Fleet,
     assert changed.split() == ["apps/shop/Kptfile", "apps/shop/notes.md"]
 
 
+@pytest.mark.slow
 def test_attributes_of_a_repository_say_which_line_ends_are_stored(fleet: Fleet, run: Run) -> None:
     kept = "# as it is\r\n"
     for path in ("notes.txt", "more.txt"):
@@ -117,6 +121,7 @@ def test_who_amends_a_commit_has_taken_it_over(fleet: Fleet, run: Run, tmp_path:
     assert "1 taken over" in run("update").out
 
 
+@pytest.mark.slow
 def test_the_server_says_who_was_faster(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -150,6 +155,7 @@ def test_who_edits_a_commit_has_taken_it_over_whatever_its_dates(fleet: Fleet, r
 
 
 @pytest.mark.usefixtures("updated")
+@pytest.mark.slow
 def test_what_comes_to_the_same_is_not_pushed_again(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -162,6 +168,7 @@ def test_what_comes_to_the_same_is_not_pushed_again(
     assert fleet.branches("team-0") == before
 
 
+@pytest.mark.slow
 def test_a_branch_that_a_person_made_stays_whatever_it_is_called(fleet: Fleet, run: Run) -> None:
     """It has no commit of its own yet."""
     fleet.git("team-0", "branch", f"pkgupdate/{SHOP}", "main")
@@ -198,6 +205,7 @@ def test_updates_are_in_review_whatever_the_default_branch_is_called(
 
 
 @pytest.mark.usefixtures("updated")
+@pytest.mark.slow
 def test_what_people_pushed_to_is_named_whatever_upstream_does(fleet: Fleet, run: Run) -> None:
     fleet.commit("team-0", f"pkgupdate/{SHOP}", "apps/shop/README.md", "by a person")
     rewritten = fleet.git(
@@ -240,6 +248,7 @@ def test_what_landed_as_another_commit_and_was_reverted_is_handed_in_again(
     assert "6 in review" in run("update").out
 
 
+@pytest.mark.slow
 def test_what_people_added_has_landed_by_a_squash_or_a_rebase(fleet: Fleet, run: Run) -> None:
     kptfile = fleet.git("team-0", "show", "main:apps/shop/Kptfile")
     following = kptfile.replace("ref: shop/v1.0.0", "ref: main")
@@ -268,6 +277,7 @@ def test_what_people_added_has_landed_by_a_squash_or_a_rebase(fleet: Fleet, run:
 
 
 @pytest.mark.usefixtures("updated")
+@pytest.mark.slow
 def test_landed_branches_are_deleted_by_request(fleet: Fleet, run: Run) -> None:
     fleet.git("team-0", "update-ref", "refs/heads/main", f"refs/heads/pkgupdate/{SHOP}")
     for name in (SHOP, OTHER, "apps/gone-v1"):  # whose commands have failed
@@ -296,6 +306,7 @@ def test_landed_branches_are_deleted_by_request(fleet: Fleet, run: Run) -> None:
     assert fleet.branches("team-1") == {}
 
 
+@pytest.mark.slow
 def test_no_two_updates_of_a_repository_share_a_branch(fleet: Fleet, run: Run) -> None:
     kptfile = fleet.git("team-0", "show", "main:apps/shop/Kptfile")
     fleet.git("team-0", "branch", "release-1", "main")
@@ -318,6 +329,7 @@ def test_no_two_updates_of_a_repository_share_a_branch(fleet: Fleet, run: Run) -
     assert len(fleet.branches("team-0")) == 5
 
 
+@pytest.mark.slow
 def test_two_packages_may_have_one_name(fleet: Fleet, run: Run) -> None:
     """At the top of a repository and in a folder; and where name and version meet elsewhere."""
     kptfile = fleet.git("team-1", "show", "main:apps/shop/Kptfile")
@@ -339,6 +351,7 @@ def test_two_packages_may_have_one_name(fleet: Fleet, run: Run) -> None:
     assert fleet.branches("team-1").items() < pushed.items()
 
 
+@pytest.mark.slow
 def test_a_name_that_is_taken_keeps_no_other_package_from_going_on(fleet: Fleet, run: Run) -> None:
     """Git has no branch beside a folder of that name."""
     kptfile = fleet.git("team-0", "show", "main:apps/shop/Kptfile")
@@ -380,6 +393,7 @@ def test_one_broken_repository_never_stops_the_others_nor_tells_secrets(
         assert "hunter2" not in told and "stringData.key c" not in told
 
 
+@pytest.mark.slow
 def test_many_updates_are_handed_in_only_by_request(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -427,6 +441,7 @@ def test_a_plan_tells_what_would_arrive_and_pushes_nothing(fleet: Fleet, run: Ru
     assert fleet.branches("team-0") == {}
 
 
+@pytest.mark.slow
 def test_a_terminal_shows_what_is_being_worked_on(fleet: Fleet) -> None:
     code, shown = at_a_terminal(["fleet", "update", "--no-pager"], columns=80)
     assert code == 0

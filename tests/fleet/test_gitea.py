@@ -19,7 +19,7 @@ from program import Run
 from small_fleet import BASE, Fleet
 
 PROGRAM = shutil.which("gitea")
-pytestmark = pytest.mark.skipif(PROGRAM is None, reason="there is no gitea")
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(PROGRAM is None, reason="there is no gitea")]
 USER = "bob:hunter22hunter22"
 SETTINGS = """\
 WORK_PATH = {folder}

@@ -75,6 +75,7 @@ def test_repositories_with_sha256_objects(repository: Repository) -> None:
 
 
 @pytest.mark.parametrize("how", ["core.autocrlf", "core.eol", "eol=crlf", "text in the package"])
+@pytest.mark.slow
 def test_line_ends_of_the_checkout(fork: Repository, how: str) -> None:
     if how == "core.autocrlf":
         fork.git("config", "core.autocrlf", "true")
@@ -119,6 +120,7 @@ def test_line_ends_that_git_does_not_touch_are_a_change(fork: Repository) -> Non
 
 
 @pytest.mark.parametrize("name", ["ident", "a value kept out of the repository", "encrypted here"])
+@pytest.mark.slow
 def test_filters(fork: Repository, name: str) -> None:
     """Files with merge comments, which upstream does not have, and with an edit."""
     hidden = "blue"

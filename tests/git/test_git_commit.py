@@ -58,6 +58,7 @@ def test_the_commit_of_an_update(consumer: Repository) -> None:
     assert consumer.git("log", "-1", "--format=%B") == message
 
 
+@pytest.mark.slow
 def test_the_commit_names_each_value_that_was_lost(consumer: Repository, tmp_path: Path) -> None:
     """Also if that is more text than a command line takes."""
 
@@ -237,6 +238,7 @@ def test_a_commit_that_a_hook_refuses_takes_the_update_back(consumer: Repository
 
 
 @pytest.mark.parametrize("how", ["commit", "add", "add -N", "leave"])
+@pytest.mark.slow
 def test_undo_restores_the_index(consumer: Repository, how: str) -> None:
     consumer.write({"staged": "x"})
     consumer.git("add", "staged")

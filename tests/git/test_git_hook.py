@@ -285,6 +285,7 @@ def test_several_branches_at_once(merging: Repository) -> None:
     assert caught.value.code == "several-branches"
 
 
+@pytest.mark.slow
 def test_updating_in_a_merge_is_asked_for_by_branch(merging: Repository, tmp_path: Path) -> None:
     upstream = Repository(tmp_path / "upstream")
     upstream.commit("one", {"shop/cm.yaml": CM})

@@ -12,6 +12,8 @@ from hook_managers import Unavailable, programs_of
 
 from pkgupdate.git import setup
 
+pytestmark = pytest.mark.slow
+
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: shop\n"
 CM = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  a: 1\n"
 SCRIPT = "#!/bin/sh\necho theirs >>.git/ran\n"

@@ -94,6 +94,7 @@ MAPS = st.dictionaries(KEYS, VALUES, min_size=1, max_size=4)
 
 @settings(max_examples=150, deadline=None)
 @given(MAPS, MAPS, MAPS)
+@pytest.mark.slow
 def test_any_three_versions(base: object, theirs: object, ours: object) -> None:
     """Both sides of a marked result are YAML, and swapping the sides swaps them."""
     texts = [yaml.safe_dump(data, sort_keys=False).encode() for data in (base, theirs, ours)]

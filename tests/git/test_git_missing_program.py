@@ -65,6 +65,7 @@ BROKEN = {
 
 
 @pytest.mark.parametrize("text", BROKEN.values(), ids=BROKEN)
+@pytest.mark.slow
 def test_lines_are_merged_if_it_cannot_start(
     repository: Repository, program: Path, text: str | None
 ) -> None:

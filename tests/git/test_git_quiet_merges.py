@@ -62,6 +62,7 @@ QUIET = {
 @pytest.mark.parametrize(
     ("branch", "finding"), [("clash", "conflict-markers"), ("twice", "duplicate-resource")]
 )
+@pytest.mark.slow
 def test_half_merged_packages_are_found(
     shop: Repository, command: str, branch: str, finding: str
 ) -> None:
@@ -92,6 +93,7 @@ def test_a_rebase_goes_on_without_markers_only(shop: Repository, command: str) -
 
 
 @pytest.mark.parametrize(("size", "diff"), [(5, "diff"), (7, "-diff"), (9, "diff=hidden")])
+@pytest.mark.slow
 def test_markers_are_found_wherever_they_come_from(shop: Repository, size: int, diff: str) -> None:
     shop.git("config", "diff.hidden.textconv", "echo")
     shop.write({".git/info/attributes": f"*.yaml {diff} conflict-marker-size={size}\n"})

@@ -237,6 +237,7 @@ def feature(repository: Repository) -> Repository:
 
 @pytest.mark.parametrize("driver", [False, True])
 @pytest.mark.parametrize("command", ["rebase", "rebase --apply", "merge"])
+@pytest.mark.slow
 def test_local_is_the_own_commit(feature: Repository, command: str, driver: bool) -> None:
     """Git calls it theirs in a rebase."""
     if driver:

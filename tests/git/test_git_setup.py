@@ -86,6 +86,7 @@ CONFIGS = {
 
 
 @pytest.mark.parametrize("text", CONFIGS.values(), ids=CONFIGS)
+@pytest.mark.slow
 def test_configuration_and_folders_are_put_back(repository: Repository, text: str) -> None:
     config = repository.path / ".git" / "config"
     with config.open("a") as file:

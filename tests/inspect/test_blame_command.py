@@ -102,6 +102,7 @@ def moved_file(config: Monorepo, run: Run) -> None:
 
 
 @pytest.mark.parametrize("history", [update, squashed, renamed_folder, merged, rebased, moved_file])
+@pytest.mark.slow
 def test_what_upstream_brought_and_what_was_set_here(
     fetched: Monorepo, run: Run, history: Callable[[Monorepo, Run], None]
 ) -> None:

@@ -134,6 +134,7 @@ NEWEST = [
 @pytest.mark.parametrize(
     ("tags", "ref", "options", "expected"), [row[1:] for row in NEWEST], ids=[r[0] for r in NEWEST]
 )
+@pytest.mark.slow
 def test_newest(
     tags: list[str],
     ref: str,

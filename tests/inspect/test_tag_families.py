@@ -59,6 +59,7 @@ CATALOGUES = {
 
 
 @pytest.mark.parametrize("name", CATALOGUES)
+@pytest.mark.slow
 def test_every_command_knows_the_newest_of_the_family(
     up: Catalogue, work: Path, run: Run, name: str
 ) -> None:

@@ -24,7 +24,10 @@ from krm_package import (
     written_by_kpt,
 )
 
-pytestmark = pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed")
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed"),
+]
 
 
 @pytest.fixture

@@ -109,6 +109,7 @@ def test_only_the_deletion_of_a_whole_takes_protected_parts_along(subject: Subje
         assert verdict.kind == ("withheld" if is_withheld else "applied")
 
 
+@pytest.mark.slow
 def test_nobody_else_makes_decisions() -> None:
     """Whatever is decided passes the judge, since no other module can say how it ended."""
     root = Path(pkgupdate.__file__).parent

@@ -102,6 +102,7 @@ def decisions_are_where_something_differs(three: Three) -> None:
 
 @FAST
 @given(THREE)
+@pytest.mark.slow
 def test_laws_of_three_versions(three: Three) -> None:
     """All at once: to make up the versions takes longer than to merge them."""
     upstream_change_alone_arrives_whole(three)
@@ -128,6 +129,7 @@ def places(value: Value, schema: Schema, path: Path = ()) -> Iterator[tuple[Path
 
 @FAST
 @given(THREE, st.randoms(use_true_random=False))
+@pytest.mark.slow
 def test_what_is_protected_stays_where_it_is_called_so(three: Three, chance: Random) -> None:
     local = parse(three[2])
     schema = schema_of(local)
@@ -184,6 +186,7 @@ def remarks(merged: Merged) -> list[str]:
 
 
 @pytest.mark.parametrize("rule", BY_RULE)
+@pytest.mark.slow
 def test_laws_of_each_rule(rule: str) -> None:
     rules = set()
 
@@ -274,6 +277,7 @@ def items_of_both_sides(draw: st.DrawFn) -> tuple[str, Items, Items, int]:
 
 @FAST
 @given(items_of_both_sides())
+@pytest.mark.slow
 def test_an_edit_never_ends_on_another_item(case: tuple[str, Items, Items, int]) -> None:
     field, items, changed, touched = case
     mark = items[touched][field]
@@ -375,6 +379,7 @@ def rewritten(draw: st.DrawFn) -> str:
 
 @FAST
 @given(rewritten(), rewritten())
+@pytest.mark.slow
 def test_comments_and_anchors_keep_the_laws(upstream: str, local: str) -> None:
     assert merge(WRITTEN, WRITTEN, local).text == local
     assert merge(WRITTEN, upstream, upstream).text == upstream

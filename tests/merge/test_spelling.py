@@ -88,6 +88,7 @@ def random_text(chance: random.Random, style: str) -> list[str]:
 
 
 @pytest.mark.parametrize("style", ["|", "|-", "|2", "|+", ">", ">-", "'", '"', ""])
+@pytest.mark.slow
 def test_random_texts(style: str) -> None:
     chance = random.Random(style)
 

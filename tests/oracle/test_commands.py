@@ -69,6 +69,7 @@ def write(folder: Path, files: dict[str, bytes]) -> None:
         (folder / path).write_bytes(content)
 
 
+@pytest.mark.slow
 def test_update(package: Package, tmp_path: Path) -> None:
     upstream, mine = tmp_path / "up", tmp_path / "mine"
     run("git", "init", "-q", str(upstream), cwd=tmp_path)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
@@ -212,6 +213,7 @@ def test_an_unedited_file_gets_upstreams_order_and_merge_comments() -> None:
 
 @relaxed
 @given(packages(), st.sampled_from(OnConflict), st.booleans())
+@pytest.mark.slow
 def test_laws_of_any_package(
     package: Package, on_conflict: OnConflict, merge_comments: bool
 ) -> None:

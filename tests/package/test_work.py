@@ -170,6 +170,7 @@ def replaced_packages(count: int) -> Versions:
         replaced_packages,
     ],
 )
+@pytest.mark.slow
 def test_twice_as_much_is_twice_the_work(
     sides_of: Callable[[int], Versions], calls: Callable[[Callable[[], object]], int]
 ) -> None:

@@ -141,6 +141,7 @@ KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: sub\n"
         {"sub/Kptfile": resource("web", "data:\n  a: two\n")},
     )
 )
+@pytest.mark.slow
 def test_any_package_merges_alike(package: tuple[Files, Files, Files]) -> None:
     alone = merge(*package)
     with shared():
@@ -148,6 +149,7 @@ def test_any_package_merges_alike(package: tuple[Files, Files, Files]) -> None:
 
 
 @pytest.mark.parametrize("number", [2, 4])
+@pytest.mark.slow
 def test_a_package_edited_on_both_sides_throughout(copies: list[int], number: int) -> None:
     package = edited(300)
     alone = merge(*package)
@@ -218,6 +220,7 @@ def test_a_definition_that_a_copy_needs_is_looked_for_here() -> None:
     assert len(merged) < 15
 
 
+@pytest.mark.slow
 def test_small_packages_are_merged_by_one_process(
     copies: list[int], monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -408,6 +411,7 @@ def script(tmp_path: Path) -> Iterator[tuple[subprocess.Popen[str], int]]:
     os.close(lifeline)
 
 
+@pytest.mark.slow
 def test_a_signal_to_all_processes_is_told_once(
     script: tuple[subprocess.Popen[str], int],
 ) -> None:

@@ -9,7 +9,10 @@ import pytest
 from .cases import outcome, random_cases
 from .kubectl import KUBECTL, Case, run_all
 
-pytestmark = pytest.mark.skipif(KUBECTL is None, reason="kubectl is not installed")
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(KUBECTL is None, reason="kubectl is not installed"),
+]
 
 POD = {
     "apiVersion": "v1",

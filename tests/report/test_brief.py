@@ -730,6 +730,7 @@ def test_schemas_share_lines_where_the_page_is_full() -> None:
 
 
 @pytest.mark.parametrize("number", [20, 60, 500])
+@pytest.mark.slow
 def test_schemas_and_what_went_have_lines_on_the_fullest_page(number: int) -> None:
     crds = [
         decision("", 1, 2, f"apiextensions.k8s.io/CustomResourceDefinition/s{i}.e.org")._replace(

@@ -120,6 +120,7 @@ def huge_text(huge: Report) -> Callable[[int], str]:
 
 
 @pytest.mark.parametrize("width", [60, 80, 100, 200])
+@pytest.mark.slow
 def test_who_counts_gets_the_number_of_the_section(
     shop: Report, huge: Report, huge_text: Callable[[int], str], width: int
 ) -> None:
@@ -129,6 +130,7 @@ def test_who_counts_gets_the_number_of_the_section(
 
 
 @pytest.mark.parametrize("name", ["shop", "huge"])
+@pytest.mark.slow
 def test_all_forms_have_the_same_counts(name: str, request: pytest.FixtureRequest) -> None:
     report: Report = request.getfixturevalue(name)
     text, markdown, data = (
@@ -148,6 +150,7 @@ def test_all_forms_have_the_same_counts(name: str, request: pytest.FixtureReques
 
 
 @pytest.mark.parametrize("room", [0.1, 1, 3, 10])
+@pytest.mark.slow
 def test_rows_add_up_however_short_they_are(huge: Report, room: float) -> None:
     rows = arrived(huge, lambda rows: int(sum(2 + len(row.changes) for row in rows) / room))
     assert sum(row.number for row in rows) == huge.counts[Kind.APPLIED]

@@ -22,6 +22,8 @@ import pytest
 from pkgupdate.patch import strategic
 from pkgupdate.schema import Schema, SchemaSet
 
+pytestmark = pytest.mark.slow
+
 KUBECTL = shutil.which("kubectl")
 needs_kubectl = pytest.mark.skipif(KUBECTL is None, reason="kubectl is not installed")
 

@@ -27,6 +27,7 @@ def leaks(folder: Path) -> list[str]:
     ]
 
 
+@pytest.mark.slow
 def test_they_are_used_and_not_kept(
     up: RawRepo, work: Path, tmp_path: Path, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:

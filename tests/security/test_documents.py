@@ -134,6 +134,7 @@ def test_values_are_counted_without_aliases_too(monkeypatch: pytest.MonkeyPatch)
     ],
     ids=range(30),
 )
+@pytest.mark.slow
 def test_read_as_data(text: str) -> None:
     """Read or refused; merged with itself and with changes; no byte of the local file is lost."""
     assert "".join(part.text for part in Stream(text).parts) == text
@@ -216,6 +217,7 @@ LARGE: dict[str, Callable[[], Texts]] = {
 
 
 @pytest.mark.parametrize("name", LARGE)
+@pytest.mark.slow
 def test_large_documents_end(name: str) -> None:
     texts = LARGE[name]()
     result = merged(texts, "a.txt" if "lines" in name else "a.yaml")
@@ -246,6 +248,7 @@ def test_patterns_do_not_backtrack_for_ever(work: Callable[[], object]) -> None:
     work()
 
 
+@pytest.mark.slow
 def test_many_renamed_resources_end() -> None:
     body = "".join(f"  k{j}: v%d{j}\n" for j in range(300))
     texts = [

@@ -157,6 +157,7 @@ def test_nothing_secret_is_shown_and_nothing_acts(
         assert leaks(written) == []
 
 
+@pytest.mark.slow
 def test_the_page_of_a_review(packages: Path, run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     pytest.importorskip("uvicorn", reason="the extra `review` is not installed")
     monkeypatch.chdir(packages)

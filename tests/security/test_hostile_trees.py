@@ -85,6 +85,7 @@ REFUSED = {
 
 
 @pytest.mark.parametrize("name", REFUSED)
+@pytest.mark.slow
 def test_refused(up: RawRepo, work: Path, run: Run, name: str) -> None:
     files, code = REFUSED[name]
     assert isinstance(files, dict)
@@ -130,6 +131,7 @@ TAKEN = {
 
 
 @pytest.mark.parametrize("name", TAKEN)
+@pytest.mark.slow
 def test_taken_as_data(
     up: RawRepo, work: Path, tmp_path: Path, marker: Path, run: Run, name: str
 ) -> None:
@@ -179,6 +181,7 @@ def test_links_are_never_followed_when_a_folder_takes_their_place(
     assert not (work / "dest/d").is_symlink()
 
 
+@pytest.mark.slow
 def test_ten_thousand_files(up: RawRepo, work: Path, run: Run) -> None:
     folder = {"f.yaml": config_map(), **{f"f{i}": "x" for i in range(249)}}
     up.commit({"pkg": {"Kptfile": KPTFILE, "web.yaml": config_map()}}, "v1")
@@ -324,6 +327,7 @@ def test_every_command_keeps_to_the_limits(
 
 
 @pytest.mark.parametrize("value", ["&a x\n  b: [" + "*a," * 100_000 + "]", "[" * 200 + "]" * 200])
+@pytest.mark.slow
 def test_yaml_over_a_limit_is_refused_though_nobody_else_changed_it(
     up: RawRepo, work: Path, run: Run, value: str
 ) -> None:

@@ -81,6 +81,7 @@ def test_empty_collections_beside_a_secret(empty: str) -> None:
     assert not leaks(Mask().text(text))
 
 
+@pytest.mark.slow
 def test_texts_that_are_costly_to_read() -> None:
     deep = '{"kind": "Secret", "data": "pearl"}'
     for _ in range(4):
@@ -120,6 +121,7 @@ def test_updates_with_options(dest: Path, run: Run) -> None:
         assert not leaks(shown), arguments
 
 
+@pytest.mark.slow
 def test_plans_and_commits(dest: Path, run: Run) -> None:
     assert not leaks(run("plan", f"{dest}@v2", "-o", "plan.json").shown)
     path = dest.parent / "plan.json"
@@ -162,6 +164,7 @@ def _documents(text: str) -> list[object]:
     return [data for data in found if isinstance(data, dict) and "metadata" in data]
 
 
+@pytest.mark.slow
 def test_merges_and_questions(run: Run, work: Path) -> None:
     for side in PEARLS:
         (work / side).mkdir()

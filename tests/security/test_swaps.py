@@ -115,6 +115,7 @@ def snapshot_without_pipes(root: Path) -> dict[str, tuple[int, bytes]]:
     ["../out", "/tmp/out", "sub/../../out", ".git/hooks/post-merge", "sub/.GIT/x", "", ".", "a//b",
      "x\0y", "a/" * 2000 + "b"],
 )  # fmt: skip
+@pytest.mark.slow
 def test_stored_plans_that_lead_out(
     plan: Plan, work: Path, tmp_path: Path, run: Run, path: str
 ) -> None:

@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+import pytest
 from hostile_repo import EXEC, FILE, KPTFILE, Entry, RawRepo, link, snapshot
 from hypothesis import HealthCheck, event, given, settings
 from hypothesis import strategies as st
@@ -145,6 +146,7 @@ def lost(plan: Plan, before: dict[str, bytes]) -> list[str]:
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.function_scoped_fixture],
 )
 @given(histories())
+@pytest.mark.slow
 def test_the_laws_of_an_update(trees: tuple[Any, Any, Any]) -> None:
     original, upstream, local = (dict(tree, Kptfile=KPTFILE) for tree in trees)
     with places() as root:

@@ -18,6 +18,8 @@ from pkgupdate.journal.state import pending
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState
 
+pytestmark = pytest.mark.slow
+
 Recorder = Callable[[str, object], None]
 Snapshot = dict[str, tuple[int, bytes]]
 

@@ -134,6 +134,7 @@ def test_nothing_is_left_after_a_failure(shop: Repo, tmp_path: Path) -> None:
             assert (name, point) == ("fsync", len(calls) - 1)
 
 
+@pytest.mark.slow
 def test_killed_at_every_call(shop: Repo, tmp_path: Path) -> None:
     root = tmp_path / "pkg"
     calls = count(lambda: get(shop, "/shop@v1", tmp_path / "first"))

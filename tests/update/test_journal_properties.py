@@ -14,6 +14,8 @@ from pkgupdate.journal.journal import Recovery, apply_changes, recover, undo
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState
 
+pytestmark = pytest.mark.slow
+
 Files = dict[str, FileState]
 
 PATHS = ["a", "a/x", "a/x/1", "a/y", "b", "b/x/y/z", "Kptfile", "c/Kptfile", "c/Kptfile/odd"]

@@ -106,6 +106,7 @@ def no_waiting_for_the_disk(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("strategy", STRATEGIES)
+@pytest.mark.slow
 def test_every_combination(
     strategy: str, tmp_path: Path, record_property: pytest.RecordProperty
 ) -> None:

@@ -29,6 +29,7 @@ def cache(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("name", names())
+@pytest.mark.slow
 def test_case(name: str, world: World, cache: None, tmp_path: Path) -> None:
     case, root = load(name), tmp_path / name
     get_package(parse_address(f"{world.catalog.path}.git/{name}@v1"), root)
@@ -51,6 +52,7 @@ def test_case(name: str, world: World, cache: None, tmp_path: Path) -> None:
 
 @pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed")
 @pytest.mark.parametrize("name", OF_KPT)
+@pytest.mark.slow
 def test_recorded_results_are_those_of_kpt(name: str, world: World) -> None:
     assert run_kpt(world, name) == load(name)["kpt"]
 

@@ -68,6 +68,7 @@ def test_update_merges_locks_and_a_second_run_changes_nothing(up: Repo, use: Rep
     "ref",
     ["v2", "refs/tags/v2", "main", "refs/heads/main", "{commit}", "{short}", "annotated"],
 )
+@pytest.mark.slow
 def test_every_kind_of_ref(up: Repo, use: Repo, ref: str) -> None:
     _, second = publish(up)
     git(up.path, "tag", "-a", "-m", "second", "annotated")

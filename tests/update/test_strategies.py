@@ -255,6 +255,7 @@ def test_unknown_strategy_has_a_near_match(root: Path) -> None:
 @needs_kpt
 @pytest.mark.parametrize("edited", [False, True], ids=["as-fetched", "edited"])
 @pytest.mark.parametrize("strategy", ["resource-merge", "fast-forward", "force-delete-replace"])
+@pytest.mark.slow
 def test_same_result_as_kpt(root: Path, use: Repo, strategy: str, edited: bool) -> None:
     if edited:
         edit(root)

@@ -16,7 +16,10 @@ from pkgupdate.planning.get import get_package
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.upstream.address import parse_address
 
-pytestmark = pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed")
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed"),
+]
 
 DEPLOYMENT = """\
 # the shop's web server

@@ -26,6 +26,8 @@ from pkgupdate.upstream.gateway import Gateway, side_by_side
 from pkgupdate.upstream.remote import parse_remote
 from pkgupdate.upstream.repository import Upstream
 
+pytestmark = pytest.mark.slow
+
 SECRET = "s3cret-token"
 
 

@@ -115,6 +115,7 @@ def test_only_two_commits_are_fetched(two: tuple[Repo, str, str]) -> None:
 
 @pytest.mark.parametrize("allow_ids", [True, False])
 @pytest.mark.parametrize("protocol", ["0", "2"])
+@pytest.mark.slow
 def test_a_big_file_elsewhere_is_not_fetched(
     up: Repo, cache: Path, monkeypatch: pytest.MonkeyPatch, allow_ids: bool, protocol: str
 ) -> None:
@@ -139,6 +140,7 @@ def test_a_big_file_elsewhere_is_not_fetched(
 
 
 @pytest.mark.parametrize("is_local", [True, False])
+@pytest.mark.slow
 def test_a_file_over_the_limit_is_not_fetched(
     up: Repo, cache: Path, monkeypatch: pytest.MonkeyPatch, is_local: bool
 ) -> None:
@@ -189,6 +191,7 @@ def test_a_large_file_on_this_machine_is_fetched_when_it_is_read(up: Repo, cache
 
 
 @pytest.mark.parametrize("allowed", ["none", "blob:none", "blob:limit"])
+@pytest.mark.slow
 def test_a_server_that_allows_some_filters(two: tuple[Repo, str, str], allowed: str) -> None:
     up, old, new = two
     up.git("config", "uploadpack.allowFilter", "true")
@@ -265,6 +268,7 @@ def test_a_plain_path_and_a_stored_address(two: tuple[Repo, str, str], tmp_path:
 
 @pytest.mark.parametrize("filters", [True, False])
 @pytest.mark.parametrize("protocol", ["0", "2"])
+@pytest.mark.slow
 def test_http_with_a_login_in_the_address(
     two: tuple[Repo, str, str],
     cache: Path,

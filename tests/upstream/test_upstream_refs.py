@@ -50,6 +50,7 @@ CASES = [
 
 
 @pytest.mark.parametrize(("ref", "directory", "meant", "name", "kind"), CASES)
+@pytest.mark.slow
 def test_resolve(tagged: Repo, ref: str, directory: str, meant: str, name: str, kind: str) -> None:
     with Upstream(tagged.url) as upstream:
         found = upstream.resolve(ref, directory)

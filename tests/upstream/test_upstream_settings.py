@@ -110,6 +110,7 @@ def of_a_work_tree(here: Repo, server: str) -> None:
         of_a_work_tree,
     ],
 )
+@pytest.mark.slow
 def test_settings_of_the_repository_count(
     here: Repo, server: str, configure: Callable[[Repo, str], None]
 ) -> None:

@@ -662,6 +662,7 @@ def test_resources_in_a_list_that_went_into_another_namespace(
 
 @pytest.mark.parametrize("change", [lambda i: i % 7 == 0, lambda i: True])
 @pytest.mark.parametrize("item", ["k{}{}", "{{host: h{}, path: p{}}}", "v{1}"])
+@pytest.mark.slow
 def test_twice_as_many_items_are_twice_the_work(change, item, calls) -> None:
     def merging(count: int):
         def text(mark: str) -> str:

@@ -52,6 +52,7 @@ def allowed(text: str) -> set[tuple[str, str]]:
 
 
 @pytest.mark.parametrize("is_cut_here", [True, False])
+@pytest.mark.slow
 def test_what_one_side_deleted_stays_deleted_and_nothing_else(is_cut_here: bool) -> None:
     random = Random(5)
     for _ in range(300):

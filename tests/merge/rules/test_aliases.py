@@ -209,6 +209,7 @@ def ingress(hosts: dict[str, str], port: str = "port: 80", own: str = "") -> str
 
 
 @pytest.mark.parametrize("edit", [("port: 81", ""), ("port: 80\nown: 1", "")])
+@pytest.mark.slow
 def test_an_alias_stands_for_the_item_that_has_its_anchor_now(edit: tuple[str, str]) -> None:
     """Upstream adds, deletes and moves items, and names their anchors anew."""
     chance = random.Random(edit[0])
@@ -223,6 +224,7 @@ def test_an_alias_stands_for_the_item_that_has_its_anchor_now(edit: tuple[str, s
 
 
 @pytest.mark.parametrize("is_upstream", [True, False])
+@pytest.mark.slow
 def test_an_own_item_stays_beside_aliases_that_stand_for_others_now(is_upstream: bool) -> None:
     """Unless all others were replaced, which is a collision."""
     chance = random.Random(1)

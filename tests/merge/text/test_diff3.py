@@ -233,6 +233,7 @@ def test_alignment_is_a_common_subsequence(a: str, b: str) -> None:
     assert all(p < q and x < y for (p, x), (q, y) in pairwise(pairs))
 
 
+@pytest.mark.slow
 def test_twice_the_text_is_twice_the_work(calls: Callable[[Callable[[], object]], int]) -> None:
     def merging(size: int) -> Callable[[], object]:
         text = "".join(f"{i % 700}\n" for i in range(size))

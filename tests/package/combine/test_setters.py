@@ -570,6 +570,7 @@ def written(resources: Resources, values: Values, edit: str = "") -> Files:
 
 @settings(max_examples=30)
 @given(st.tuples(RESOURCES, RESOURCES, RESOURCES), st.tuples(VALUES, VALUES, VALUES), VALUES)
+@pytest.mark.slow
 def test_the_functions_have_nothing_to_do_after_an_update(
     versions: tuple[Resources, ...], setters: tuple[Values, ...], ours: Values
 ) -> None:

@@ -59,6 +59,7 @@ def test_the_same_files_as_git(repository: Path, patterns: str) -> None:
         ("[ab]*" * 60 + "x", "ab" * 120),
     ],
 )
+@pytest.mark.slow
 def test_no_pattern_backtracks(
     pattern: str, path: str, calls: Callable[[Callable[[], object]], int]
 ) -> None:
