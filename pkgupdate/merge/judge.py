@@ -184,7 +184,7 @@ def remark(case: Case, rule: Rule, note: str, *, result: MaybeValue | None = Non
     return Verdict(case, Kind.KEPT, rule, "local").decision(result=result, note=note)
 
 
-def arrivals(
+def applied_parts(
     place: Place, before: MaybeValue, after: MaybeValue, path: Path = ()
 ) -> Iterator[Decision]:
     """What upstream alone changed in a text that collides elsewhere; nothing if nothing did.

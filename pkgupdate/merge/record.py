@@ -36,7 +36,7 @@ _WORD: Final = regex(r"[A-Za-z][a-z]*(?:[A-Z_-][a-z]+)*")
 """A key that is made of words, as fields of settings are."""
 
 
-Without: TypeAlias = Callable[[MaybeValue, Value], Value]
+EditFilter: TypeAlias = Callable[[MaybeValue, Value], Value]
 """Gives a local value, of which it gets the original, too, without edits of some kind."""
 
 
@@ -55,7 +55,7 @@ class Record:
         policy: Policy,
         documents: Sides[Document | None],
         hiding: Set[Path] = frozenset(),
-        ignoring: Without = lambda _, local: local,
+        ignoring: EditFilter = lambda _, local: local,
     ) -> None:
         self.place = place
         self.policy = policy

@@ -52,7 +52,7 @@ from pkgupdate.merge.match.maps import Fields, repeated_key_error, repeats_key
 from pkgupdate.merge.match.order import insertion_points, orders
 from pkgupdate.merge.match.split_join import Regrouped
 from pkgupdate.merge.policy import OnConflict, Policy
-from pkgupdate.merge.record import Record, Without
+from pkgupdate.merge.record import EditFilter, Record
 from pkgupdate.merge.rules.in_use import mounts_in, why_mounted, why_port_used
 from pkgupdate.merge.rules.maps import (
     bring_entries,
@@ -72,7 +72,7 @@ from pkgupdate.merge.rules.setters import (
     Setters,
     filled_again,
     has_new_pattern,
-    is_filled,
+    is_substituted,
     loses_setter,
     would_undo,
 )
@@ -161,7 +161,7 @@ class Walk:
         setters: Sequence[Setters] = (),
         as_fetched: frozenset[Path] = frozenset(),
         lacks_nulls: bool = False,
-        ignoring: Without = lambda _, local: local,
+        ignoring: EditFilter = lambda _, local: local,
     ) -> None:
         self.policy = policy
         self._refinements = policy.refinements
@@ -603,7 +603,7 @@ class Walk:
         is_filled_otherwise = has_new_pattern(sides)
         return (is_changed or is_filled_otherwise) and (
             filled_again(sides, self._setters) is not MISSING
-            or is_filled(sides.original, sides.local, self._setters)
+            or is_substituted(sides.original, sides.local, self._setters)
             or (is_filled_otherwise and loses_setter(sides, self._setters))
             or would_undo(sides, data_of(sides.local), self._setters)
         )

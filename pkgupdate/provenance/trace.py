@@ -21,7 +21,7 @@ from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.merge.origin import Origin, Source
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.setter_patterns import MARK
-from pkgupdate.merge.rules.setters import Setters, is_filled
+from pkgupdate.merge.rules.setters import Setters, is_substituted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, data_of, root_slot
 from pkgupdate.package.changes import Stats
@@ -418,7 +418,9 @@ class _Taking:
         value, old, new = (data_of(slot) for slot in versions[1:])
         if update and value == new != old:
             return self._number(Source.UPSTREAM, update)
-        if isinstance(versions.after, Slot) and is_filled(versions.before, versions.after, runs):
+        if isinstance(versions.after, Slot) and is_substituted(
+            versions.before, versions.after, runs
+        ):
             return self._number(Source.DERIVED)
         return self._number(Source.LOCAL)
 

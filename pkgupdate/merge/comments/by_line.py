@@ -29,9 +29,9 @@ from pkgupdate.merge.comments.gaps import (
     entry_name,
     fill_open_places,
     is_comment,
+    is_content,
     line_counts,
     sayings,
-    says,
 )
 from pkgupdate.merge.comments.reconcile import BLOCKS
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
@@ -167,7 +167,7 @@ def _answered(lines: TextMerge, merged: str) -> str:
     found = []
     for line in lines_of(lines.with_answers(winners)):
         bare = line.strip()
-        if says(line) and not now[bare]:
+        if is_content(line) and not now[bare]:
             line = line.replace(bare, spelled.get(_QUOTE.sub("", bare), bare))
         found.append(line)
     return "".join(found)
@@ -207,9 +207,9 @@ def _without_orphans(text: str, texts: Sides[str]) -> str:
     orphans: set[str] = set()
     for has_text, lines in groupby(lines_of(texts.local), key=lambda line: not line.isspace()):
         paragraph = [line.rstrip() for line in lines]
-        first = next((line for line in paragraph if has_text and says(line)), None)
+        first = next((line for line in paragraph if has_text and is_content(line)), None)
         if first and now[first] < before[first]:
-            stays = (line for line in paragraph if says(line) and now[line] >= before[line])
+            stays = (line for line in paragraph if is_content(line) and now[line] >= before[line])
             own = takewhile(partial(ne, next(stays, None)), paragraph)
             orphans.update(line.strip() for line in own if is_comment(line))
     orphans = {line for line in orphans if original[line] == local[line] and not upstream[line]}
@@ -258,7 +258,7 @@ def _attached(text: str) -> set[str]:
     found = set()
     is_parted = True
     for line in reversed(lines_of(text)):
-        is_parted = line.isspace() or (is_parted and not says(line))
+        is_parted = line.isspace() or (is_parted and not is_content(line))
         if is_comment(line) and not is_parted:
             found.add(line.strip())
     return found

@@ -50,7 +50,6 @@ from pkgupdate.lines import bare_lines
 from pkgupdate.merge.comments.attachment import EntryId
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule, Subject
 from pkgupdate.merge.judge import Verdict, remark
-from pkgupdate.merge.match.inferred_keys import image_name
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
@@ -58,6 +57,7 @@ from pkgupdate.merge.slots import InsertionPoint, Slot, SlotSides
 from pkgupdate.merge.text.diff3 import TextMerge, merge_lines
 from pkgupdate.merge.three_way import Winner, decide
 from pkgupdate.paths import Path, Segment
+from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import Schema
 from pkgupdate.schema.stated import stated_schema
 
@@ -258,7 +258,7 @@ def taken_along(original: Slot | Missing, local: Slot, *, is_deleted: bool) -> s
     here, before = (
         Counter(_comments_around(slot, is_deleted=is_deleted)) for slot in (local, original)
     )
-    return farewell(here - before)
+    return removed_comments_note(here - before)
 
 
 def kept_out(sides: SlotSides) -> str:
@@ -272,7 +272,7 @@ def kept_out(sides: SlotSides) -> str:
     return f"upstream's comments have no place here: {_listed(new)}" if new else ""
 
 
-def farewell(comments: Counter[str]) -> str:
+def removed_comments_note(comments: Counter[str]) -> str:
     """A note that names the team's own comments on something that is deleted."""
     count = comments.total()
     if not count:

@@ -11,7 +11,7 @@ from functools import lru_cache
 from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate.lines import lines_of, newline_of
-from pkgupdate.merge.comments.gaps import entry_name, is_comment, line_counts, says
+from pkgupdate.merge.comments.gaps import entry_name, is_comment, is_content, line_counts
 from pkgupdate.merge.sides import Sides
 
 Way: TypeAlias = tuple[str, ...]
@@ -42,7 +42,7 @@ def examples(text: str) -> dict[Way, Example]:
     way: Way = ()
     for number, line in enumerate(lines_of(text)):
         indent = _indent(line)
-        if says(line):
+        if is_content(line):
             if way and indent >= _indent(found[way].lines[0] if found[way].lines else line):
                 found[way] = Example(found[way].above)  # it is about this entry
             is_item = line.lstrip().startswith("- ")  # which may stand below the key of its list

@@ -47,8 +47,8 @@ def fill_open_places(
     places += [
         _Open(i, i + 1, Sides(*[[ours[i]]] * 3)) for i in clean if ours[i].strip() in unplaced
     ]
-    one = [i for i in clean if says(ours[i])]
-    other = [i for i, line in enumerate(theirs) if says(line)]
+    one = [i for i in clean if is_content(ours[i])]
+    other = [i for i, line in enumerate(theirs) if is_content(line)]
     pairs = align_longest([ours[i].strip() for i in one], [theirs[i].strip() for i in other])
     places.sort(key=lambda place: place.start, reverse=True)
     found: list[str] = []
@@ -77,7 +77,7 @@ def _between(
     start = min((place.start for place in places), default=len(own))
     end = max((place.end for place in places), default=len(own))
     above, below = own[:start], own[end:]
-    if any(map(says, above + below)) or (not places and any(map(says, its))):
+    if any(map(is_content, above + below)) or (not places and any(map(is_content, its))):
         return its
     if len(places) == 1:
         (*_, sides) = places[0]
@@ -89,7 +89,7 @@ def _between(
     its = _without_end(_without_end(its, below)[::-1], above[::-1])[::-1]
     texts = [side for place in places for side in place.sides]
     known |= {line for place in places for line in _wanted(place.sides, its)}
-    kept = [line for line in its if says(line) or line.isspace() or line.strip() in known]
+    kept = [line for line in its if is_content(line) or line.isspace() or line.strip() in known]
     return above + _trimmed(kept, texts) + below
 
 
@@ -99,7 +99,12 @@ def _led_once(lines: list[str], sides: Sides[list[str]]) -> list[str]:
         [line.strip() for line in takewhile(is_comment, dropwhile(str.isspace, side))]
         for side in (sides.upstream, sides.local)
     )
-    if sides.original or not lead or lead != other or not all(any(map(says, s)) for s in sides[1:]):
+    if (
+        sides.original
+        or not lead
+        or lead != other
+        or not all(any(map(is_content, s)) for s in sides[1:])
+    ):
         return lines
     found: list[str] = []
     is_there = False
@@ -126,11 +131,11 @@ def _wanted(sides: Sides[list[str]], merged: list[str]) -> set[str]:
     old = {*filter(is_comment, original)}
     if is_refused or not any(side.keys() >= old for side in (upstream, local)):
         return {*upstream, *local}
-    there = {_entry(line) for line in sides.upstream if says(line)}
+    there = {_entry(line) for line in sides.upstream if is_content(line)}
     with_entries = set()
     entry = ""
     for line in reversed(sides.original):
-        if says(line):
+        if is_content(line):
             entry = _entry(line)
         elif entry and entry not in there:
             with_entries.add(line.strip())
@@ -150,7 +155,7 @@ def _behind_each_other(original: list[str], upstream: list[str], local: list[str
         added, changed = (upstream, ours) if theirs == original else (local, theirs)
         if changed is not None and added[: len(original)] == original:
             return changed + local[len(ours or []) :] + upstream[len(theirs or []) :]
-        stays = changed in (upstream, local) or not any(map(says, original))
+        stays = changed in (upstream, local) or not any(map(is_content, original))
         return [*with_additions(*map(tuple, (original, upstream, local)))] if stays else []
     if any(is_comment(_said(side[::-1])) for side in (upstream, local)):
         return []
@@ -161,14 +166,14 @@ def _behind_each_other(original: list[str], upstream: list[str], local: list[str
         return first + second
     if any(map(is_comment, second)):
         return []  # both begin another one, too
-    cut = next(i for i, line in enumerate(first) if not says(line))
+    cut = next(i for i, line in enumerate(first) if not is_content(line))
     return first[:cut] + second + first[cut:]
 
 
 def _instead(original: list[str], side: list[str]) -> list[str] | None:
     """The lines that a side has first, in place of the original ones; None: others are there."""
-    if not any(map(says, original)):
-        first = [*takewhile(lambda line: not says(line), side)]
+    if not any(map(is_content, original)):
+        first = [*takewhile(lambda line: not is_content(line), side)]
         return first if first or not any(map(is_comment, side)) else None
     first = side[: len(original)]
     return first if [*map(_entry, first)] == [*map(_entry, original)] else None
@@ -187,7 +192,7 @@ def _said(lines: list[str]) -> str:
 
 def sayings(lines: list[str]) -> list[str]:
     """The lines that say something, bare."""
-    return [line.strip() for line in lines if says(line)]
+    return [line.strip() for line in lines if is_content(line)]
 
 
 def _without_end(lines: list[str], end: list[str]) -> list[str]:
@@ -221,7 +226,7 @@ def entry_name(line: str) -> str:
     return line if line.startswith("- ") else line.partition(":")[0]
 
 
-def says(line: str) -> bool:
+def is_content(line: str) -> bool:
     """Is the line neither blank nor a comment?"""
     return not line.isspace() and not is_comment(line)
 

@@ -21,7 +21,7 @@ from pkgupdate.merge.three_way import Outcome
 BLOCKS: Final = (Subject.COMMENT_HEAD, Subject.COMMENT_FOOT)
 
 
-def true_ones(decisions: Iterable[Decision], before: str, after: str) -> list[Decision]:
+def confirmed_decisions(decisions: Iterable[Decision], before: str, after: str) -> list[Decision]:
     """The decisions but for those on comments that the file does not bear out.
 
     before, after: the text of the file. What one of them takes away and another one brings moved.
@@ -72,7 +72,7 @@ def true_ones(decisions: Iterable[Decision], before: str, after: str) -> list[De
     return [part for decision in decisions if is_true(decision) for part in parts(decision)]
 
 
-def told_by_lines(
+def line_merge_decisions(
     place: Place,
     texts: Sides[str],
     merged: str,

@@ -14,7 +14,7 @@ from pkgupdate.merge.comments.attachment import comments_in_place
 from pkgupdate.merge.comments.by_line import with_comments_by_lines
 from pkgupdate.merge.comments.headers import with_common_headers
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, arrivals, judge
+from pkgupdate.merge.judge import Case, applied_parts, judge
 from pkgupdate.merge.match.lists import Row, match_resources, positions
 from pkgupdate.merge.match.order import insertion_points, orders
 from pkgupdate.merge.match.positional import match_items
@@ -109,7 +109,7 @@ def _combine_lines(texts: Sides[str], policy: Policy) -> Combined:
         verdicts.append(judge(outcome._replace(rule=Rule.TEXT), policy, case))
     text = merge.with_answers(verdict.winner for verdict in verdicts)
     parts = [verdict.decision() for verdict in verdicts]
-    parts += arrivals(Place(""), texts.local, merge.text) if parts else ()
+    parts += applied_parts(Place(""), texts.local, merge.text) if parts else ()
     return Combined(text, Rule.TEXT, bool(parts), "", tuple(parts))
 
 
@@ -183,13 +183,13 @@ def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
         for original, upstream, local in rows:
             if original is None and upstream is not None and local is None:
                 new = documents.upstream[upstream].data
-                decisions += arrivals(Place(""), MISSING, new, (Foreign("+", upstream),))
+                decisions += applied_parts(Place(""), MISSING, new, (Foreign("+", upstream),))
             if local is None or (original is None and upstream is None):
                 continue
             here, start = documents.local[local], (local,) if are_several else ()
             if upstream is None:
                 changed[local] = None
-                decisions += arrivals(Place(""), here.data, MISSING, start)
+                decisions += applied_parts(Place(""), here.data, MISSING, start)
                 continue
             before = None if original is None else documents.original[original]
             versions = with_common_headers(Sides(before, documents.upstream[upstream], here))

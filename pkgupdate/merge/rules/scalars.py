@@ -22,27 +22,24 @@ from pkgupdate.document.values import (
 )
 from pkgupdate.merge.decisions import FreeValue, Kind, Rule
 from pkgupdate.merge.judge import Verdict
-from pkgupdate.merge.match.inferred_keys import overrides_image
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.embedded import Combined, MergeData, below, choices_within, combine
 from pkgupdate.merge.rules.images import (
-    NAMES,
     combine_images,
     combine_stated_images,
     has_moved,
-    images_in,
     is_name_alone,
     unmirrored,
 )
 from pkgupdate.merge.rules.setters import (
-    FILLED,
+    SUBSTITUTED,
     Setters,
     edited_by_upstream,
     filled_again,
     has_new_pattern,
     loses_setter,
-    unfilled,
+    unsubstituted,
 )
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, SlotSides, data_of, written
@@ -50,6 +47,7 @@ from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import Outcome, contested
 from pkgupdate.paths import Path
+from pkgupdate.references.image_fields import count_images, image_keys, overrides_image
 
 _NUMBERS: Final = {"int", "float"}
 """Types that are one where a number belongs."""
@@ -106,7 +104,7 @@ def stands(verdict: Verdict, combined: Combined) -> bool:
 
 
 def _filled(value: Value) -> Combined:
-    return Combined(value, Rule.DERIVED, False, FILLED)
+    return Combined(value, Rule.DERIVED, False, SUBSTITUTED)
 
 
 def _put_together(
@@ -197,7 +195,7 @@ def _meaning(value: Value) -> Value:
 def _names_image(sides: SlotSides, path: Path) -> bool:
     """Does the value name an image, as the `name` of one in a kustomization does, too?"""
     if not path or path[-1] != "name":
-        return bool(path) and path[-1] in NAMES
+        return bool(path) and path[-1] in image_keys()
     return all(
         isinstance(s, Slot) and s.collection and overrides_image(s.collection.data) for s in sides
     )
@@ -227,7 +225,7 @@ def _rule_of_edits(
     original, _, local = sides
     if isinstance(original, Missing) or isinstance(local, Missing):
         return None
-    before, now = original.node.data, unfilled(original, local, setters)
+    before, now = original.node.data, unsubstituted(original, local, setters)
     if now == before:
         return Rule.DERIVED if setters else None
     key = path[-1] if path else ""
@@ -240,7 +238,10 @@ def _rule_of_edits(
     if is_name_alone(before, key):
         return None
     there = record.documents.upstream
-    images = images_in([original.document.data]), images_in([] if there is None else [there.data])
+    images = (
+        count_images([original.document.data]),
+        count_images([] if there is None else [there.data]),
+    )
     return None if has_moved(before, *images, key) else Rule.IMAGE_PARTS
 
 

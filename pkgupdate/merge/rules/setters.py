@@ -62,7 +62,7 @@ from pkgupdate.merge.three_way import decide
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document
 
-FILLED: Final = "filled in from the setters"
+SUBSTITUTED: Final = "filled in from the setters"
 """What reports say of such values."""
 GIVEN_HERE: Final = "its setters have other values here"
 """What they say of those that upstream did not change, since it lost their setters."""
@@ -214,7 +214,7 @@ def would_undo(sides: SlotSides, result: MaybeValue, runs: Sequence[Setters]) ->
     return given not in (MISSING, result) and not has_filled_in(pattern, values, result)
 
 
-def as_arriving(document: Document, setters: Setters) -> Document:
+def substitute_incoming(document: Document, setters: Setters) -> Document:
     """Upstream's document as it comes here: values stay whose setters end as upstream has them."""
     return _filled(document, setters.merged, setters.are_upstreams_in)
 
@@ -317,7 +317,7 @@ class Filling:
             upstream=result if decision.result == decision.upstream else decision.upstream,
             result=result,
             edits=tuple(edits),
-            note="; ".join(filter(None, (decision.note, FILLED))),
+            note="; ".join(filter(None, (decision.note, SUBSTITUTED))),
         )
 
     def _filled_here(self, edit: SetValue) -> MaybeValue:
@@ -333,7 +333,7 @@ class Filling:
         key = id(document), kind
         if key not in self._copies:
             if kind == "arriving":
-                new = as_arriving(document, self._runs[0])
+                new = substitute_incoming(document, self._runs[0])
             elif kind == "merged":
                 new = _filled(document, self._runs[0].merged)
             else:
@@ -407,14 +407,14 @@ def _exchanged(result: MaybeValue, old: Value, new: Value) -> MaybeValue:
     return result
 
 
-def is_filled(original: Slot | Missing, local: Slot, runs: Sequence[Setters]) -> bool:
+def is_substituted(original: Slot | Missing, local: Slot, runs: Sequence[Setters]) -> bool:
     """Is the local value just what its pattern gives with the local setters?"""
     pattern, data = pattern_of(local), local.node.data
     parts = parts_in(pattern, data_of(original))
     return any(fill_in(pattern, values.local, data, parts) == data for values in runs)
 
 
-def unfilled(original: Slot | Missing, local: Slot, runs: Sequence[Setters]) -> Value:
+def unsubstituted(original: Slot | Missing, local: Slot, runs: Sequence[Setters]) -> Value:
     """The local value, in which all that setters filled in is as the original has it.
 
     Where the pattern is another one, somebody edited it here.
@@ -422,29 +422,29 @@ def unfilled(original: Slot | Missing, local: Slot, runs: Sequence[Setters]) -> 
     data = local.node.data
     if isinstance(original, Missing) or original.node.data == data or not runs:
         return data
-    if pattern_of(original) == pattern_of(local) and is_filled(original, local, runs):
+    if pattern_of(original) == pattern_of(local) and is_substituted(original, local, runs):
         return original.node.data
     if is_map(original) and is_map(local):
         fields = Fields(Sides(original, MISSING, local))
         places = [(key, fields.slots(key)) for key in fields.data.local]
         return {
-            key: unfilled(one, other, runs)
+            key: unsubstituted(one, other, runs)
             for key, (one, _, other) in places
             if isinstance(other, Slot)
         }
     if is_list(original) and is_list(local):
         count = len(collection_in(local).entries)
         if count == len(collection_in(original).entries):
-            return [unfilled(child(original, i), child(local, i), runs) for i in range(count)]
+            return [unsubstituted(child(original, i), child(local, i), runs) for i in range(count)]
     return data
 
 
 def edited_by_upstream(original: Slot | Missing, upstream: Slot, runs: Sequence[Setters]) -> Value:
     """Upstream's value, in which all that its own setters filled in is as the original has it."""
-    return unfilled(original, upstream, upstreams_own(runs))
+    return unsubstituted(original, upstream, upstream_setters(runs))
 
 
-def upstreams_own(runs: Sequence[Setters]) -> list[Setters]:
+def upstream_setters(runs: Sequence[Setters]) -> list[Setters]:
     """What may have filled in upstream's version."""
     return [Setters(values.upstream, {}) for values in runs]
 

@@ -24,9 +24,9 @@ from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.lines import lines_of, newline_of, with_line_ends_of
 from pkgupdate.merge.comments.attachment import became_json
 from pkgupdate.merge.comments.by_line import with_comments_by_lines
-from pkgupdate.merge.comments.by_node import farewell, merge_comment
-from pkgupdate.merge.comments.gaps import is_comment, says
-from pkgupdate.merge.comments.reconcile import told_by_lines, true_ones
+from pkgupdate.merge.comments.by_node import merge_comment, removed_comments_note
+from pkgupdate.merge.comments.gaps import is_comment, is_content
+from pkgupdate.merge.comments.reconcile import confirmed_decisions, line_merge_decisions
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, judge
 from pkgupdate.merge.policy import Policy
@@ -166,11 +166,11 @@ def _with_comments(
     ]
     found = with_comments_by_lines(texts, joined.text, decisions, policy, undecided)
     text = "".join(found or [joined.text])
-    told = told_by_lines(Place(path), texts, joined.text, text, decisions, policy)
+    told = line_merge_decisions(Place(path), texts, joined.text, text, decisions, policy)
     if found is None or told is None:
         return joined._replace(decisions=[*joined.decisions, *(told or ())])
     check_text(path, joined.text, joined.documents)  # what comes now is proved by its data
-    own = [*true_ones(joined.decisions, texts.local, text), *told]
+    own = [*confirmed_decisions(joined.decisions, texts.local, text), *told]
     return Joined(text, (found[0].removeprefix(BOM), *found[1:]), own)
 
 
@@ -180,7 +180,7 @@ def _has_new_comments(unit: Unit) -> bool:
     if not original or not upstream:
         return False
     before, after = (
-        [*filter(is_comment, dropwhile(lambda line: not says(line), lines_of(text)))]
+        [*filter(is_comment, dropwhile(lambda line: not is_content(line), lines_of(text)))]
         for text in (without_marker(resource.part.text) for resource in (original, upstream))
     )
     return before != after
@@ -206,14 +206,14 @@ def with_true_comments(
         file = files.get(item.path)
         if file and local and local.path == item.path:
             before = sources.local.text(item.path) or ""
-            found = true_ones(item.decisions, before, file.text)
+            found = confirmed_decisions(item.decisions, before, file.text)
             return replace(item, decisions=found)
         is_gone = item.text is None and local is not None and files.get(local.path) is None
         if not is_gone or not item.decisions or not original or not local or local.index:
             return item
         last = item.decisions[-1]
         own = own_comments_on_top(sources, original.path, local.path)
-        notes = "; ".join(filter(None, (last.note, farewell(own))))
+        notes = "; ".join(filter(None, (last.note, removed_comments_note(own))))
         return replace(item, decisions=[*item.decisions[:-1], last._replace(note=notes)])
 
     return [named(item) for item in merged]

@@ -19,12 +19,12 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.judge import Case, remark
 from pkgupdate.merge.match.inferred_keys import overrides_image
-from pkgupdate.merge.rules.images import images_run_by
 from pkgupdate.package.load.file_types import Route, is_kustomization, route_of
 from pkgupdate.package.load.identity import identity_of_part
 from pkgupdate.package.load.sources import Sources
 from pkgupdate.package.tree import FileState
 from pkgupdate.paths import Keyed
+from pkgupdate.references.image_fields import container_images
 
 
 def lost_overrides(results: Mapping[str, FileState | None], sources: Sources) -> Iterator[Decision]:
@@ -73,7 +73,7 @@ def lost_overrides(results: Mapping[str, FileState | None], sources: Sources) ->
 
 def _run_by(text: Callable[[str], str | None], paths: Iterable[str]) -> Set[str]:
     """The images that the containers in some files run."""
-    return images_run_by(text(path) or "" for path in paths if route_of(path) is Route.RESOURCES)
+    return container_images(text(path) or "" for path in paths if route_of(path) is Route.RESOURCES)
 
 
 def common_end(one: str, other: str) -> int:

@@ -16,11 +16,12 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.values import Missing
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
 from pkgupdate.merge.judge import Case, remark
-from pkgupdate.merge.rules.images import full_name, images_in, images_named, is_official
 from pkgupdate.package.checks.image_overrides import common_end, overrides_in
 from pkgupdate.package.load.file_types import Route, is_kustomization, route_of
 from pkgupdate.package.load.sources import Source, Sources
 from pkgupdate.package.tree import FileState
+from pkgupdate.references.image_fields import count_images, referenced_images
+from pkgupdate.references.image_ref import full_name, is_official
 
 _ROUTES: Final = (Route.RESOURCES, Route.KPTFILE)
 """Files that name images."""
@@ -107,7 +108,7 @@ def _texts(source: Source) -> Mapping[str, str]:
 
 def _named(path: str, text: str) -> Set[str]:
     """The images that a file names; kpt knows where functions without a folder come from."""
-    named = images_named(text) if route_of(path) in _ROUTES else set()
+    named = referenced_images(text) if route_of(path) in _ROUTES else set()
     is_kptfile = route_of(path) is Route.KPTFILE
     return {image for image in named if not is_kptfile or not is_official(image)}
 
@@ -142,7 +143,7 @@ def _collided(decisions: Iterable[Decision]) -> Iterator[tuple[str, str]]:
         value, key = decision.upstream, decision.path[-1] if decision.path else ""
         is_upstreams = decision.result == value != decision.local
         if decision.kind is Kind.COLLISION and is_upstreams and not isinstance(value, Missing):
-            yield from ((decision.file, image) for image in images_in([value], key))
+            yield from ((decision.file, image) for image in count_images([value], key))
 
 
 def _registry(image: str) -> str:

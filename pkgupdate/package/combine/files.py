@@ -10,7 +10,7 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
-from pkgupdate.merge.judge import Allowed, Case, Restriction, Verdict, arrivals, judge
+from pkgupdate.merge.judge import Allowed, Case, Restriction, Verdict, applied_parts, judge
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome, contested, decide
@@ -224,7 +224,7 @@ class FileMerger:
             parts[0] = parts[0]._replace(note="; ".join(filter(None, (file.note, note))))
         if parts:
             unmarked = merge_lines(*texts, on_conflict=OnConflict.LOCAL) if has_markers else merge
-            arrived = arrivals(Place(file.paths.local), texts.local, unmarked.text)
+            arrived = applied_parts(Place(file.paths.local), texts.local, unmarked.text)
             parts += (decision._replace(is_secret=hides_values) for decision in arrived)
         decisions += (decision._replace(text=()) for decision in parts)
         return FileState.whole(local.kind, text.encode())

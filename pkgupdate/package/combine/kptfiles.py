@@ -12,7 +12,7 @@ from pkgupdate.kptfile.kptfile import OWN_FIELDS
 from pkgupdate.kptfile.pipeline import merge_kptfiles
 from pkgupdate.kptfile.rewrite import with_fields_of
 from pkgupdate.merge.comments.by_line import with_comments_by_lines
-from pkgupdate.merge.comments.reconcile import told_by_lines, true_ones
+from pkgupdate.merge.comments.reconcile import confirmed_decisions, line_merge_decisions
 from pkgupdate.merge.decisions import Place, Rule
 from pkgupdate.merge.judge import takes_whole
 from pkgupdate.merge.policy import Policy
@@ -62,9 +62,9 @@ def merge_kptfile(
         texts = sources.map(lambda source: source.text(path) or "")
         content = apply_edits(documents.local, edits) if edits else texts.local
         text = "".join(with_comments_by_lines(texts, content, decisions, policy) or [content])
-        told = told_by_lines(Place(path), texts, content, text, decisions, policy)
+        told = line_merge_decisions(Place(path), texts, content, text, decisions, policy)
         content = content if told is None else text
-        decisions = [*true_ones(decisions, texts.local, content), *(told or ())]
+        decisions = [*confirmed_decisions(decisions, texts.local, content), *(told or ())]
     except DocumentError as e:
         if e.code == "too-large":
             raise

@@ -40,9 +40,9 @@ from pkgupdate.merge.judge import (
     takes_whole,
 )
 from pkgupdate.merge.policy import OnConflict, Policy
-from pkgupdate.merge.rules.images import has_moved, images_in, unmirrored
+from pkgupdate.merge.rules.images import has_moved, unmirrored
 from pkgupdate.merge.rules.secrets import is_encrypted
-from pkgupdate.merge.rules.setters import FILLED, Setters, upstreams_own
+from pkgupdate.merge.rules.setters import SUBSTITUTED, Setters, upstream_setters
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import Outcome, decide
@@ -76,6 +76,7 @@ from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match.files import stays_here
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.tree import fingerprint
+from pkgupdate.references.image_fields import count_images
 from pkgupdate.schema import SchemaSet
 
 SchemasFor = Callable[[str, str], SchemaSet]
@@ -201,7 +202,7 @@ class UnitMerger:
         note = ""
         upstream = upstream.as_filled(self._setters.get(upstream.path, ()))
         if upstream.as_upstream:
-            note = FILLED
+            note = SUBSTITUTED
             is_applied = verdict.kind is Kind.APPLIED
             verdict = verdict._replace(rule=Rule.DERIVED) if is_applied else verdict
         return Merged(unit, self._new_text(upstream), upstream.path, [verdict.decision(note=note)])
@@ -226,7 +227,7 @@ class UnitMerger:
 
     def _is_filled_again(self, original: Resource, upstream: Resource) -> bool:
         """Did nothing but upstream's setters change the resource there?"""
-        runs = upstreams_own(self._setters.get(upstream.path, ()))
+        runs = upstream_setters(self._setters.get(upstream.path, ()))
         return bool(runs) and has_same_data(original.part, upstream.part, runs)
 
     def _deleted_upstream(self, unit: Unit, local: Resource) -> Merged:
@@ -267,7 +268,9 @@ class UnitMerger:
     def _images(self) -> tuple[Counter[str], Counter[str]]:
         """The images in the package, originally and upstream."""
         original, upstream, _ = zip(*self._siblings, strict=True)
-        before, after = (images_in(r.part.text for r in side if r) for side in (original, upstream))
+        before, after = (
+            count_images(r.part.text for r in side if r) for side in (original, upstream)
+        )
         return before, after
 
     def _on_all_sides(self, unit: Unit, upstream: Resource, local: Resource) -> Merged:

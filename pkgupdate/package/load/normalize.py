@@ -26,10 +26,10 @@ from pkgupdate.document.values import (
 )
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile.kptfile import STATUS, without_fields
-from pkgupdate.merge.comments.by_node import farewell
+from pkgupdate.merge.comments.by_node import removed_comments_note
 from pkgupdate.merge.decisions import Decision, Kind
-from pkgupdate.merge.record import Without
-from pkgupdate.merge.rules.setters import Setters, unfilled
+from pkgupdate.merge.record import EditFilter
+from pkgupdate.merge.rules.setters import Setters, unsubstituted
 from pkgupdate.merge.slots import Slot, root_slot
 from pkgupdate.package.load.document_text import core_text
 from pkgupdate.package.load.file_types import Route, route_of
@@ -121,7 +121,7 @@ def has_same_data(
     original: Part,
     local: Part,
     setters: Sequence[Setters] = (),
-    ignoring: Iterable[Without] = (),
+    ignoring: Iterable[EditFilter] = (),
 ) -> bool:
     """The same, but that comments do not count, unless there is nothing else.
 
@@ -135,7 +135,7 @@ def has_same_data(
     except DocumentError:
         return False
     before, after = root_slot(one), root_slot(other)
-    data = unfilled(before, after, setters) if isinstance(after, Slot) else other.data
+    data = unsubstituted(before, after, setters) if isinstance(after, Slot) else other.data
     for without in ignoring:
         data = without(one.data, data)
     return _is_same(one.data, data)
@@ -156,7 +156,7 @@ def farewell_to(documents: Iterable[tuple[Part, Part]]) -> str:
             with suppress(DocumentError):
                 comments += _comments(local.document) - _comments(original.document)
             has_secret = has_secret or may_hold_secret(local.text)
-    note = farewell(comments)
+    note = removed_comments_note(comments)
     return note.partition(":")[0] if has_secret else note
 
 
@@ -165,7 +165,7 @@ def is_file_unchanged(
     sources: Sources,
     *,
     with_comments: bool = True,
-    ignoring: Sequence[Without] = (),
+    ignoring: Sequence[EditFilter] = (),
 ) -> bool:
     """Is the local file the original one in this sense? (It is there.)
 

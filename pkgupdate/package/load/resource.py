@@ -10,7 +10,7 @@ from pkgupdate.document.document import BOM
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.rules.setter_patterns import MARK, pattern_at
-from pkgupdate.merge.rules.setters import Setters, as_arriving
+from pkgupdate.merge.rules.setters import Setters, substitute_incoming
 from pkgupdate.package.load.document_text import core_text
 from pkgupdate.package.load.identity import Identity, identity_of_part, identity_when_fetched
 from pkgupdate.package.load.normalize import without_fetch_marks
@@ -97,7 +97,7 @@ class Resource:
             document = self.part.document
         except DocumentError:
             return self
-        new = as_arriving(document, runs[0])
+        new = substitute_incoming(document, runs[0])
         if new is document:
             return self
         part = Part(BOM * document.bom + new.text, self.part.name, self.part.first_line)

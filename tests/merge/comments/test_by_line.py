@@ -10,7 +10,7 @@ import pytest
 from pkgupdate import Policy, merge_yaml
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import WriteCheckError
-from pkgupdate.merge.comments.reconcile import true_ones
+from pkgupdate.merge.comments.reconcile import confirmed_decisions
 from pkgupdate.merge.decisions import Subject
 
 REST = "".join(f"k{number}: 1\n" for number in range(5))
@@ -527,8 +527,8 @@ def test_each_comment_is_looked_for_and_not_all_lines_for_each(
     def looking(count: int) -> Callable[[], object]:
         texts = ["".join(f"# {x}{i}\nk{i}: 1\n" for i in range(count)) for x in "abc"]
         decisions = merge_yaml(*texts).decisions
-        assert len(true_ones(decisions, texts[2], texts[2])) == len(decisions) >= count
-        return lambda: true_ones(decisions, texts[2], texts[2])
+        assert len(confirmed_decisions(decisions, texts[2], texts[2])) == len(decisions) >= count
+        return lambda: confirmed_decisions(decisions, texts[2], texts[2])
 
     assert calls(looking(200)) < 2.3 * calls(looking(100))
 

@@ -1,0 +1,109 @@
+"""Find image references in data and in unparsed YAML. Field names come from `images.toml`."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from functools import cache
+from typing import Final, TypeGuard
+
+from pkgupdate import profiles
+from pkgupdate.document.stream import Stream
+from pkgupdate.document.values import MaybeValue, Value
+from pkgupdate.errors import DocumentError
+from pkgupdate.references.image_ref import (
+    full_name,
+    has_registry,
+    image_name,
+    parse_image,
+    split_qualified,
+)
+from pkgupdate.regex import regex
+
+REGISTRY: Final = "registry"
+REPOSITORY: Final = "repository"
+_HAS_REPOSITORY: Final = regex(rf"{REPOSITORY}[\"']?: *[\"']?\w")
+_PROSE: Final = regex(
+    r"(?m)^([ \t]*)(?:#.*|description:[ \t]+\S.*(?:\n(?:\1[ \t]+\S.*|[ \t\r]*$))*)"
+)
+"""Comments and CRD descriptions. Images mentioned there are not run."""
+
+
+@cache
+def image_keys() -> tuple[str, ...]:
+    """Return the keys whose value is an image reference or an image name."""
+    split = (row["name"] for row in profiles.rows("images", "split"))
+    return (*profiles.names("images", "reference"), *split)
+
+
+@cache
+def field_pattern(key: str) -> re.Pattern[str]:
+    """Match `key: image` in text. A literal prefix is much faster than an alternation of keys."""
+    return re.compile(rf"({key}[\"']?: *[\"']?)([^\s\"',}}]+)")
+
+
+def overrides_image(item: MaybeValue) -> TypeGuard[dict[Value, Value]]:
+    """Return whether the value looks like an item of a kustomization's `images`."""
+    return isinstance(item, dict) and (
+        not item.keys().isdisjoint(profiles.names("images", "override"))
+        or item.keys() == {"name", "digest"}
+    )
+
+
+def joined_name(fields: dict[Value, Value], keys: Iterable[str]) -> str:
+    """Join a map's `registry` and the first of `keys` that it has; empty if it has none."""
+    name = next((fields[key] for key in keys if key in fields), "")
+    registry = fields.get(REGISTRY, "")
+    if not name or not isinstance(name, str) or not isinstance(registry, str):
+        return ""
+    return f"{registry.rstrip('/')}/{name}" if registry else name
+
+
+def count_images(values: Iterable[Value], key: object = "") -> Counter[str]:
+    """Count the images in values stored under `key`, by final path component."""
+    return Counter(name for value in values for name in _short_names(value, key))
+
+
+def container_images(texts: Iterable[str]) -> set[str]:
+    """Return the names of the container images in YAML texts, as written."""
+    keys = profiles.names("images", "reference")
+    return {image_name(image) for text in texts for image in _scan(_PROSE.sub("", text), keys)}
+
+
+def referenced_images(text: str) -> set[str]:
+    """Return the full names of the images in a YAML text that have a registry or a version."""
+    images = map(parse_image, _scan(_PROSE.sub("", text), image_keys()))
+    names = {i.name for i in images if i and (has_registry(i.name) or any(i.version))}
+    for part in Stream(text).parts if _HAS_REPOSITORY.search(text) else ():
+        if _HAS_REPOSITORY.search(part.text):
+            with suppress(DocumentError):
+                names.update(_helm_images(part.document.data))
+    return {*map(full_name, names)}
+
+
+def _short_names(value: Value, key: object) -> Iterator[str]:
+    if isinstance(value, dict | list):
+        for name, part in value.items() if isinstance(value, dict) else enumerate(value):
+            yield from _short_names(part, name)
+    elif isinstance(value, str):
+        image = value if key in image_keys() else split_qualified(value)[1]
+        images = [image] if image else _scan(value, image_keys())
+        yield from (image_name(image).rpartition("/")[2] for image in images)
+
+
+def _scan(text: str, keys: Iterable[str]) -> list[str]:
+    return [image for key in keys for _, image in field_pattern(key).findall(text)]
+
+
+def _helm_images(value: MaybeValue) -> Iterator[str]:
+    """Yield split image names, except those whose empty `registry` defers to a global value."""
+    siblings = profiles.names("images", "repository_sibling")
+    if isinstance(value, dict) and REPOSITORY in value and not value.keys().isdisjoint(siblings):
+        image = parse_image(joined_name(value, (REPOSITORY,)))
+        if image and value.get(REGISTRY, True):
+            yield image.name
+    if isinstance(value, dict | list):
+        for part in value.values() if isinstance(value, dict) else value:
+            yield from _helm_images(part)

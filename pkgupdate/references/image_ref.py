@@ -1,0 +1,75 @@
+"""Parse and normalize container image references: `registry/path:tag@digest`."""
+
+from __future__ import annotations
+
+from typing import Final, NamedTuple
+
+from pkgupdate.regex import regex
+
+_PART: Final = r"[a-z0-9]+(?:(?:\.|_{1,2}|-+)[a-z0-9]+)*"
+_REFERENCE: Final = regex(
+    rf"(?P<name>(?:[A-Za-z0-9.-]+(?::[0-9]+)?/)?(?:{_PART}/)*{_PART})"
+    r"(?P<tag>:[A-Za-z0-9_][A-Za-z0-9_.-]{0,127})?"
+    r"(?P<digest>@[A-Za-z][A-Za-z0-9+._-]*:[0-9a-fA-F]{32,})?"
+)
+_PREFIX: Final = regex(r"[\w.:/-]+=|")
+"""A flag (`--image=`) or an Argo CD override (`shop/web=`) before a reference."""
+OFFICIAL: Final = "library/"
+
+
+class ImageRef(NamedTuple):
+    """A parsed reference. Tag and digest include their leading `:` and `@`."""
+
+    name: str
+    tag: str
+    digest: str
+
+    @property
+    def version(self) -> tuple[str, str]:
+        """The tag and the digest."""
+        return self.tag, self.digest
+
+
+def parse_image(value: object) -> ImageRef | None:
+    """Parse a value as an image reference, or return None."""
+    found = _REFERENCE.fullmatch(value) if isinstance(value, str) else None
+    return ImageRef(found["name"], found["tag"] or "", found["digest"] or "") if found else None
+
+
+def split_qualified(text: str) -> tuple[str, str]:
+    """Split `[prefix=]image`. Return empty strings unless it has a registry and a version."""
+    found = _PREFIX.match(text)
+    prefix = found[0] if found else ""
+    image = parse_image(text[len(prefix) :])
+    is_qualified = image is not None and any(image.version) and has_registry(image.name)
+    return (prefix, text[len(prefix) :]) if is_qualified else ("", "")
+
+
+def image_name(image: str) -> str:
+    """Strip the tag and digest: `localhost:5000/f:v1` becomes `localhost:5000/f`."""
+    directory, slash, last = image.partition("@")[0].rpartition("/")
+    return directory + slash + last.partition(":")[0]
+
+
+def has_registry(name: str) -> bool:
+    """Return whether the name starts with a registry host."""
+    host, slash, _ = name.partition("/")
+    return bool(slash) and ("." in host or ":" in host or host == "localhost")
+
+
+def repository_path(name: str) -> str:
+    """Strip the registry host from a name."""
+    return name.partition("/")[2] if has_registry(name) else name
+
+
+def full_name(name: str) -> str:
+    """Add the default registry and namespace where the name omits them."""
+    if has_registry(name) and not name.startswith("docker.io/"):
+        return name
+    path = repository_path(name)
+    return f"docker.io/{path}" if "/" in path else f"docker.io/{OFFICIAL}{path}"
+
+
+def is_official(name: str) -> bool:
+    """Return whether a full name belongs to a Docker Official Image."""
+    return name.startswith(f"docker.io/{OFFICIAL}")
