@@ -126,9 +126,7 @@ def test_a_stage_imports_only_from_earlier_stages(folder: str) -> None:
         for imported in imported_modules(file, known)
         if rank(imported) > rank(name)
     }
-    assert backwards <= {
-        ("pkgupdate.package.combine.resources", "pkgupdate.package.checks.permissions")
-    }
+    assert not backwards
 
 
 def test_the_page_says_which_folder_a_command_calls() -> None:

@@ -31,6 +31,8 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import contested
 from pkgupdate.package.assemble.path_clashes import find_clashes
 from pkgupdate.package.changes import FileChange, PackageMerge, Stats
+from pkgupdate.package.checks.context import CheckContext
+from pkgupdate.package.checks.registry import run_checks
 from pkgupdate.package.combine.files import FileMerge, FileMerger
 from pkgupdate.package.combine.subpackages import decide_subpackages
 from pkgupdate.package.combine.unedited_files import WholeFiles
@@ -43,7 +45,7 @@ from pkgupdate.package.load.file_types import (
     why_template,
 )
 from pkgupdate.package.load.krmignore import Ignore
-from pkgupdate.package.load.links import leave_submodules, outside_links
+from pkgupdate.package.load.links import leave_submodules
 from pkgupdate.package.load.resource_index import LocalFinder, resources_of, unnamed_in
 from pkgupdate.package.load.sources import Source, Sources, cut_alike, folders_of, new_path, path_in
 from pkgupdate.package.load.subpackages import without
@@ -71,6 +73,7 @@ if TYPE_CHECKING:
     from pkgupdate.package.assemble.layout import Joined
     from pkgupdate.package.combine.bulk_edits import Edits
     from pkgupdate.package.combine.kustomizations import RenamedEntries
+    from pkgupdate.package.combine.resources import Merged
     from pkgupdate.package.combine.setters import PackageSetters
     from pkgupdate.package.load.crds import PackageSchemas
     from pkgupdate.schema import SchemaEntry
@@ -209,7 +212,7 @@ class _PackageMerger:
         about_clashes: list[Decision] = []
         while True:
             try:
-                results, decisions = self._merge_once()
+                results, decisions, merged = self._merge_once()
             except NotMergeable as fault:
                 assert not self._as_text.keys() >= fault.reasons.keys(), "a file was split again"
                 self._as_text |= fault.reasons
@@ -228,11 +231,19 @@ class _PackageMerger:
                 else:
                     assert not self._blocked >= clash.new, "a clash could not be resolved"
                     self._blocked |= clash.new
-        changes = self._changes(results)
-        decisions = [*self._decisions, *decisions, *about_clashes, *outside_links(changes)]
-        decisions.sort(key=lambda decision: (decision.file, decision.resource))
-        self._stats.documents_parsed = sum(source.documents_parsed for source in self._sources)
-        return PackageMerge(changes, decisions, self._stats)
+        context = CheckContext(
+            sources=self._sources,
+            policy=self._policy,
+            results=results,
+            changes=self._changes(results),
+            decisions=[*self._decisions, *decisions, *about_clashes],
+            merged=merged,
+            finder=self._finder,
+            renamed_folders=self._folders,
+            setters=lambda: self._setters,
+            local_successors=lambda: self._successors[1],
+        )
+        return run_checks(context, self._stats)
 
     def _no_resources(self) -> Iterator[tuple[str, Reason]]:
         """What both sides changed of templates of YAML, and of documents encrypted together."""
@@ -281,7 +292,7 @@ class _PackageMerger:
             if route_of(path) is Route.RESOURCES and original.entry(path) != local.entry(path):
                 yield path
 
-    def _merge_once(self) -> tuple[dict[str, FileState | None], list[Decision]]:
+    def _merge_once(self) -> tuple[dict[str, FileState | None], list[Decision], list[Merged]]:
         """What every touched file becomes (None: it goes), and the decisions about it."""
         self._finder.leave_out(set())
         results: dict[str, FileState | None] = dict.fromkeys(self._deleted)
@@ -306,27 +317,17 @@ class _PackageMerger:
             merge = self._merge_file(path)
             results[path] = merge.state
             decisions += merge.decisions
+        merged = []
         if pool:
             pool += self._unnamed_elsewhere(pool) if follows else []
-            self._merge_resources(pool, moves, results, decisions, renamed)
+            merged = self._merge_resources(pool, moves, results, decisions, renamed)
         if follows:
             self._follow_folders(results, decisions)
             self._follow_names(results, decisions, renamed)
-            if not self._sources.local.paths <= self._sources.original.paths:
-                from pkgupdate.package.checks.copies import remarks_on_copies
-
-                here = self._successors[1]
-                decisions += remarks_on_copies([*decisions], self._sources, self._folders, here)
         local = self._sources.local
         kptfiles = {path_in(folder, KPTFILE) for folder in folders_of(self._changed)}
         for path in sorted(kptfiles & local.paths):
             self._carry_setters_over(path, results, decisions)
-        if results:
-            from pkgupdate.package.checks.registry import remarks_on_fit
-
-            decisions += remarks_on_fit(
-                results, self._sources, self._setters, self._policy.refinements, [*decisions]
-            )
         for path in results.keys() & local.paths if self._policy.protected else ():
             is_whole = route_of(path) is not Route.KPTFILE
             if is_whole and self._policy.is_protected("", path, ()):  # layout and all
@@ -336,7 +337,7 @@ class _PackageMerger:
             from pkgupdate.package.assemble.manual_values import write_by_hand
 
             decisions = write_by_hand(results, local, decisions, self._policy.choices)
-        return results, decisions
+        return results, decisions, merged
 
     def _carry_setters_over(
         self, kptfile: str, results: dict[str, FileState | None], decisions: list[Decision]
@@ -448,7 +449,7 @@ class _PackageMerger:
         results: dict[str, FileState | None],
         decisions: list[Decision],
         renamed: RenamedEntries,
-    ) -> None:
+    ) -> list[Merged]:
         """Match and merge the documents of these files. Raises NotMergeable."""
         from pkgupdate.package.assemble.layout import (
             follow_files,
@@ -456,7 +457,6 @@ class _PackageMerger:
             own_comments_on_top,
             with_true_comments,
         )
-        from pkgupdate.package.checks.possible_renames import coming_back, decisions_of
         from pkgupdate.package.combine.kustomizations import with_names_here
         from pkgupdate.package.combine.parallel import merge_units
         from pkgupdate.package.combine.resources import UnitMerger
@@ -497,18 +497,11 @@ class _PackageMerger:
             merged = follow_files(merged, self._sources, self._policy)
         files = lay_out(merged, self._sources, self._policy)
         decisions += matching.notes
-        is_gone = any(
-            unit.original and not unit.upstream and not unit.local for unit in matching.units
-        )
-        if is_gone and self._policy.refinements.follows_contents:
-            from pkgupdate.package.checks.renamed_twice import renamed_twice
-
-            decisions += renamed_twice(matching.units, self._finder)
-            decisions += coming_back(matching.units, self._finder)
         merged = with_true_comments(merged, files, self._sources)
-        decisions += decisions_of(merged, self._finder)
+        decisions += (decision for item in merged for decision in item.decisions)
         for path, file in files.items():
             results[path] = self._resource_file(path, file, decisions)
+        return merged
 
     def _takes_whole(self, path: str) -> bool:
         """Can upstream's version replace the local one without looking at single resources?"""

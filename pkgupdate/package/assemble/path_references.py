@@ -29,11 +29,11 @@ from pkgupdate.package.combine.apply import carry_out
 from pkgupdate.package.combine.kustomizations import RenamedEntries
 from pkgupdate.package.load.file_types import is_kustomization
 from pkgupdate.package.load.identity import identity_of_part
-from pkgupdate.package.load.kustomizations import NamedFile, entries_in, relative
 from pkgupdate.package.load.sources import folders_of, new_path, old_path
 from pkgupdate.package.match.files import Successors
 from pkgupdate.package.tree import FileState
 from pkgupdate.package.write_check import check_write
+from pkgupdate.references.files import NamedFile, entries_in, relative
 
 _ANY_FOLDER: Final = "chartHome"
 """The field that names a folder without a kustomization."""

@@ -19,12 +19,12 @@ from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, SetValue
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.file_types import is_kustomization
-from pkgupdate.package.load.kustomizations import entries_in, relative
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.sources import new_path, old_path
 from pkgupdate.package.match.files import Successors
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.paths import Path
+from pkgupdate.references.files import entries_in, relative
 
 _Entry: TypeAlias = tuple[Path, str]
 """The field that names a file, and the path of that."""

@@ -32,7 +32,6 @@ from pkgupdate.merge.comments.headers import with_common_headers
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Place, Rule
 from pkgupdate.merge.judge import (
     Allowed,
-    Case,
     Verdict,
     judge,
     remark,
@@ -47,7 +46,6 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import Outcome, decide
 from pkgupdate.merge.walk import Walk
-from pkgupdate.package.checks.permissions import changed_access
 from pkgupdate.package.combine.apply import carry_out
 from pkgupdate.package.combine.bulk_edits import Edits, without_common
 from pkgupdate.package.combine.resource_changes import (
@@ -287,29 +285,11 @@ class UnitMerger:
             text, decisions = self._as_lines(unit, upstream, local)
         elif not original or not self._takes_whole(original, upstream, local):
             text, decisions = self._as_data(unit, local)
-            if original and self._policy.refinements.follows_contents:
-                decisions += self._remarks_on_access(unit, text, decisions)
         elif original.core == local.core:
             text, decisions = self._taken_whole(unit, upstream, local)
         else:
             text, decisions = self._taken_below_marks(unit, upstream, local)
         return Merged(unit, _follow_rename(text, unit), path, moves + decisions)
-
-    def _remarks_on_access(
-        self, unit: Unit, text: str, decisions: Sequence[Decision]
-    ) -> list[Decision]:
-        """What a role or policy allows only by the changes of both sides together."""
-        original, upstream, local = (resource.part for resource in unit if resource)
-        assert unit.local
-        kind = unit.local.identity.kind if unit.local.identity else ""
-        has_collided = any(
-            decision.kind is Kind.COLLISION and decision.path[:1] != ("metadata",)
-            for decision in decisions
-        )
-        parts, merged = Sides(original, upstream, local), Part(text, local.name, local.first_line)
-        notes = changed_access(kind, parts, merged, has_collided=has_collided)
-        case = Case(place_of(unit.local, self._policy))
-        return [remark(case, Rule.EXCLUSIVE, note) for note in notes]
 
     def _takes_whole(self, original: Resource, upstream: Resource, local: Resource) -> bool:
         """May upstream's version be taken as it is? Only if nobody edited the resource here."""

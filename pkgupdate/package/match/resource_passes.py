@@ -18,7 +18,6 @@ from pkgupdate.merge.rules.setter_patterns import MARK
 from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.package.load.file_types import is_kustomization
 from pkgupdate.package.load.identity import Identity
-from pkgupdate.package.load.kustomizations import files_named_in
 from pkgupdate.package.load.normalize import has_same_data, is_unchanged
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.sources import (
@@ -41,6 +40,7 @@ from pkgupdate.package.similarity import (
     pair_similar,
     similarity,
 )
+from pkgupdate.references.files import files_named_in
 
 _FORMER_GROUPS: Final = frozenset({"extensions"})
 """API groups that were dissolved, their kinds going to other groups."""

@@ -1,0 +1,91 @@
+"""Find the files and folders that a kustomization references."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from typing import NamedTuple
+
+from pkgupdate import profiles
+from pkgupdate.document import nodes
+from pkgupdate.document.stream import Stream
+from pkgupdate.document.values import NULL, key_text
+from pkgupdate.errors import DocumentError
+from pkgupdate.paths import Keyed, Path, Segment
+
+
+class NamedFile(NamedTuple):
+    """A kustomization entry that references a file or folder. `path` is its field path."""
+
+    collection: nodes.Collection
+    position: int
+    path: Path
+    field: str
+    text: str
+
+    @property
+    def home(self) -> Path:
+        """The field path without list positions."""
+        return tuple(segment for segment in self.path if not isinstance(segment, int))
+
+    @property
+    def name(self) -> str:
+        """The referenced path as written."""
+        return self.text.rpartition("=")[2] if self._has_key else self.text
+
+    @property
+    def _has_key(self) -> bool:
+        return self.field in profiles.names("file_references", "keyed_field")
+
+    def target(self, kustomization: str) -> str:
+        """Return the referenced path relative to the package root; empty for the root."""
+        path = posixpath.normpath(posixpath.join(posixpath.dirname(kustomization), self.name))
+        return "" if path == "." else path
+
+    def renamed(self, name: str, *, keeps_key: bool = True) -> str:
+        """Return the entry with a different path. `keeps_key` preserves a generator's data key."""
+        if not self._has_key:
+            return name
+        key, equals, old = self.text.rpartition("=")
+        if keeps_key and not equals and posixpath.basename(old) != posixpath.basename(name):
+            key, equals = posixpath.basename(old), "="
+        return f"{key}{equals}{name}"
+
+
+def files_named_in(path: str, text: str) -> Iterator[str]:
+    """Yield the paths that a kustomization references; none if it is not valid YAML."""
+    with suppress(DocumentError):
+        for part in Stream(text, name=path).parts:
+            yield from (entry.target(path) for entry in entries_in(part.document.root))
+
+
+def relative(path: str, folder: str) -> str:
+    """Return a package path relative to a folder of the package."""
+    return posixpath.relpath(f"/{path}", f"/{folder}")
+
+
+def entries_in(node: nodes.Node | None, path: Path = ()) -> Iterator[NamedFile]:
+    """Yield the file references below the kustomization node at `path`."""
+    if not isinstance(node, nodes.Mapping | nodes.Sequence):
+        return
+    for index, (entry, segment) in enumerate(zip(node.entries, _segments(node), strict=True)):
+        place = (*path, segment)
+        if not isinstance(entry.value, nodes.Scalar):
+            yield from entries_in(entry.value, place)
+            continue
+        field = next((name for name in reversed(place) if isinstance(name, str)), "")
+        if field in profiles.names("file_references", "field") and isinstance(
+            entry.value.data, str
+        ):
+            yield NamedFile(node, index, place, field, entry.value.data)
+
+
+def _segments(node: nodes.Mapping | nodes.Sequence) -> Sequence[Segment]:
+    """Return a path segment per entry: its key, its unique name, or its position."""
+    if isinstance(node, nodes.Mapping):
+        return [key_text(nodes.key_data(entry)) for entry in node.entries]
+    items = [entry.value.data for entry in node.entries]
+    names = (item.get("name", NULL) for item in items if isinstance(item, dict))
+    keys = [Keyed((("name", key_text(name)),)) for name in names if name != NULL]
+    return keys if len(set(keys)) == len(items) else range(len(items))

@@ -1,0 +1,39 @@
+"""Find textual references: occurrences of a name in fields that no profile row describes."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Mapping
+from typing import Final, TypeVar
+
+from pkgupdate.regex import regex
+
+T = TypeVar("T")
+_TOKEN: Final = regex(r"""[^\s"',\[\]{}]+""")
+
+
+def index_by_token(documents: Iterable[T], text_of: Callable[[T], str]) -> Mapping[str, list[T]]:
+    """Map each token to the documents that contain it, without parsing them."""
+    index: dict[str, list[T]] = defaultdict(list)
+    for document in documents:
+        for token in set(_TOKEN.findall(text_of(document))):
+            index[token].append(document)
+    return index
+
+
+def mentions(text: str, name: str) -> bool:
+    """Return whether the text contains the name, other than as part of a longer name."""
+    return name in text and bool(re.search(rf"(?<![\w-]){re.escape(name)}(?![\w-])", text))
+
+
+def uses_name(text: str, name: str) -> bool:
+    """Return whether a scalar is the name, or uses it as a host, variable or template operand."""
+    if name not in text:
+        return False
+    word = re.escape(name)
+    pattern = (
+        rf"^{word}(?=:|$)|(?://|@){word}(?=[:/]|$)|\${word}(?![\w-])"
+        rf"|(?:\{{\{{|\$[({{])[^)}}]*(?<![\w-]){word}(?![\w-])"
+    )
+    return bool(re.search(pattern, text))
