@@ -69,16 +69,16 @@ def _side_by_side(
     The others are planned one after the other, and so are all if `-vv` wants to see how, or if one
     package is inside of another.
     """
-    from pkgupdate.package.workers import OnlyInOriginal, processes, shared_out
+    from pkgupdate.package.workers import OnlyInParent, processes, shared_out
     from pkgupdate.planning.plan import plan_update
 
     def refuse(_note: str) -> None:
-        raise OnlyInOriginal
+        raise OnlyInParent
 
     def plan(target: Target) -> Plan:
         options = settings(target)
         if options is None or options.render:  # functions may be anything
-            raise OnlyInOriginal
+            raise OnlyInParent
         quiet = options._replace(offline=True, log=None, progress=None, note=refuse)
         console.task(_merging(target, targets))
         try:

@@ -1,4 +1,4 @@
-"""What a merge of packages gives: changes of files, and the decisions that explain them."""
+"""The result of a package merge: file changes and the decisions that explain them."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 
 class FileChange(NamedTuple):
-    """One file of the local package before and after; None where there is none."""
+    """One local file before and after the merge; None if absent."""
 
     path: str
     before: FileState | None
@@ -21,7 +21,7 @@ class FileChange(NamedTuple):
 
     @property
     def as_stored(self) -> FileChange:
-        """The change for people: as `git diff` shows it, and `git apply` finds it."""
+        """The change after Git's filters, as `git diff` shows it and `git apply` needs it."""
         return self._replace(before=_as_stored(self.before), after=_as_stored(self.after))
 
 
@@ -33,7 +33,7 @@ def _as_stored(state: FileState | None) -> FileState | None:
 
 @dataclass(slots=True)
 class Stats:
-    """How much work a merge was."""
+    """Work counts of a merge."""
 
     files_read: int = 0
     documents_parsed: int = 0
@@ -52,10 +52,7 @@ class PackageMerge:
     stats: Stats = field(default_factory=Stats)
 
     def result(self, path: str, before: FileState | None) -> FileState | None:
-        """What a file is afterwards; `before` is what it is now.
-
-        Raises WriteCheckError `write-check`: the content is meant to be used.
-        """
+        """Return a file's verified state after the merge. Raises WriteCheckError."""
         for change in self.changes:
             if change.path == path:
                 check_write(path, change.after)

@@ -1,7 +1,6 @@
-"""What differs between two versions of a package: resource by resource, path by path.
+"""Compare two versions of a package by resource and field.
 
-There is no second engine for this. A merge whose local side is the original takes every change of
-upstream, so its decisions say what changed from the one to the other.
+This reuses the merge: when local equals the original, the decisions list upstream's changes.
 """
 
 from __future__ import annotations
@@ -30,10 +29,7 @@ Change = Literal["added", "deleted", "changed", "moved"]
 
 @dataclass(frozen=True, slots=True)
 class Difference:
-    """One place that differs. `place`: a decision that says where; `before`, `after`: the values.
-
-    For whole files and resources the values are fingerprints.
-    """
+    """One difference, located by `place`. Values of whole files and resources are hashes."""
 
     place: Decision
     before: MaybeValue
@@ -41,7 +37,7 @@ class Difference:
 
     @property
     def change(self) -> Change:
-        """What became of the place."""
+        """The kind of change."""
         if self.place.rule in _MOVED:
             return "moved"
         if self.before is MISSING:
@@ -50,16 +46,15 @@ class Difference:
 
     @property
     def key(self) -> DecisionKey:
-        """Equal for two differences at one place."""
+        """The location, as a dictionary key."""
         return self.place.key
 
 
 def differences(before: Tree, after: Tree) -> list[Difference]:
-    """What changed from one version of a package to another, by file and resource.
+    """List the changes between two versions, sorted by file and resource.
 
-    Left out is what fetching a package writes into it: name, `upstream` and `upstreamLock` of its
-    Kptfile, merge comments and the annotations of `kpt pkg get`; and links that lead out of the
-    package, which a fetch does not make. Raises PackageError `unsafe-path`.
+    The effects of fetching are ignored: the Kptfile's name, `upstream` and `upstreamLock`, fetch
+    marks, and omitted links that leave the package. Raises PackageError `unsafe-path`.
     """
     before = fetched = _AsFetched(as_made(before, after), after)
     merge = merge_trees(Sides(before, after, before), policy=Policy(in_detail=True), writes=False)
@@ -75,7 +70,7 @@ def differences(before: Tree, after: Tree) -> list[Difference]:
 
 
 class _AsFetched:
-    """An earlier version, where kpt wrote the files of the later one: as it writes them."""
+    """The earlier version, without the comments that kpt dropped when it wrote the later one."""
 
     def __init__(self, before: Tree, after: Tree) -> None:
         self._before = before
@@ -83,14 +78,14 @@ class _AsFetched:
         self.entries = before.entries
 
     def read(self, path: str) -> bytes:
-        """The content of a file, or the target of a link."""
+        """Return a file's content or a link's target."""
         content = self._before.read(path)
         if not self.is_written_by_kpt(path):
             return content
         return as_kpt_writes(lenient_text(content)).encode()
 
     def is_written_by_kpt(self, path: str) -> bool:
-        """Has the later version of the file identifiers by kpt, and this one none?"""
+        """Return whether only the later version of a file has kpt's identifiers."""
         entry, later = self.entries.get(path), self._after.entries.get(path)
         if route_of(path) is not Route.RESOURCES or not entry or not later or entry == later:
             return False
@@ -98,12 +93,12 @@ class _AsFetched:
         return self.has_identifiers(path) and IDENTIFIER not in (before or IDENTIFIER)
 
     def has_identifiers(self, path: str) -> bool:
-        """Has the later version of a file identifiers by kpt?"""
+        """Return whether the later version of a file has kpt's identifiers."""
         return path in self._after.entries and IDENTIFIER in (decode(self._after.read(path)) or "")
 
 
 def _is_beside_marks(difference: Difference) -> bool:
-    """Is it a comment that stood where kpt writes its annotations when it fetches?"""
+    """Return whether a comment vanished from where kpt writes its annotations."""
     place = difference.place
     at_end = (("metadata",), Subject.COMMENT_FOOT)
     beside = (("metadata", "annotations"), Subject.COMMENT_LINE)
@@ -111,14 +106,14 @@ def _is_beside_marks(difference: Difference) -> bool:
 
 
 def _is_dropped_null(difference: Difference) -> bool:
-    """Is it a null that is gone? An update by kpt leaves none in what it merges."""
+    """Return whether a null vanished, as happens in an update by kpt."""
     return difference.before == NULL and difference.after is MISSING
 
 
 def _difference(decision: Decision) -> Iterator[Difference]:
     before, after = (unmarked(v, decision.path) for v in (decision.original, decision.upstream))
     if decision.subject is Subject.MODE:
-        return  # told by `_modes`, for every kind of file
+        return  # `_modes` reports these
     is_comment = decision.subject.value.startswith("comment")
     if is_comment and route_of(decision.file) is Route.KPTFILE:
         return  # each fetch by kpt writes the Kptfile without its comments

@@ -44,10 +44,11 @@ from pkgupdate.package.load.file_types import (
     route_of,
     why_template,
 )
+from pkgupdate.package.load.headers import align_headers
 from pkgupdate.package.load.krmignore import Ignore
 from pkgupdate.package.load.links import leave_submodules
 from pkgupdate.package.load.resource_index import LocalFinder, resources_of, unnamed_in
-from pkgupdate.package.load.sources import Source, Sources, cut_alike, folders_of, new_path, path_in
+from pkgupdate.package.load.sources import Source, Sources, folders_of, new_path, path_in
 from pkgupdate.package.load.subpackages import without
 from pkgupdate.package.match.files import (
     Move,
@@ -185,7 +186,7 @@ class _PackageMerger:
         )
         if policy.takes_back:
             self._changed = sorted({*self._changed, *self._edited_here()})
-        cut_alike(self._sources, filter(_may_hold_resources, self._changed))
+        align_headers(self._sources, filter(_may_hold_resources, self._changed))
         self._files = FileMerger(self._sources, policy)
         self._finder = LocalFinder(self._sources, self._ignore)
         self._entries = entries
@@ -334,9 +335,9 @@ class _PackageMerger:
                 results[path] = local.state(path)
         choices = self._policy.choices.values()
         if self._writes and any(isinstance(choice, FreeValue) for choice in choices):
-            from pkgupdate.package.assemble.manual_values import write_by_hand
+            from pkgupdate.package.assemble.manual_values import write_manual_values
 
-            decisions = write_by_hand(results, local, decisions, self._policy.choices)
+            decisions = write_manual_values(results, local, decisions, self._policy.choices)
         return results, decisions, merged
 
     def _carry_setters_over(
@@ -351,7 +352,7 @@ class _PackageMerger:
         if moved is None:
             return
         file = moved.place.file
-        state = results.get(file, self._sources.local.state(file) if moved.is_here else None)
+        state = results.get(file, self._sources.local.state(file) if moved.by_local else None)
         if state is None:
             return
         check_write(moved.place.file, state)

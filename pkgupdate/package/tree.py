@@ -1,7 +1,7 @@
-"""Trees of files, as a merge sees them: entries by path, told apart by Git blob ids.
+"""File trees: entries by path, compared by Git blob id.
 
-Paths are relative, with `/` between the parts. Names that are no UTF-8 keep their bytes by
-`surrogateescape`. Nothing here follows a link: a link is an entry whose content is its target.
+Paths are relative and use `/`. Names that are not UTF-8 keep their bytes through `surrogateescape`.
+Links are never followed: a link's content is its target.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from pkgupdate.locks import open_file
 
 
 class FileKind(StrEnum):
-    """What an entry of a tree is."""
+    """The type of a tree entry."""
 
     FILE = "file"
     EXEC = "exec"
@@ -30,11 +30,11 @@ class FileKind(StrEnum):
 
     @property
     def is_file(self) -> bool:
-        """Is it an ordinary file, whether or not it can be executed?"""
+        """Whether this is a regular file, executable or not."""
         return self in (FileKind.FILE, FileKind.EXEC)
 
     def permissions(self, mode: int) -> int:
-        """The bits of `mode`, with execute for those who may read (EXEC) or for nobody."""
+        """Return `mode` with the execute bits set like the read bits (EXEC), or cleared."""
         return mode | (mode & 0o444) >> 2 if self is FileKind.EXEC else mode & ~0o111
 
 
@@ -47,12 +47,11 @@ class FileEntry(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class FileState:
-    """A file with its content (of a link: the target).
+    """A file with its content, or a link with its target.
 
-    origin: what `write_check` holds the content against before it is written: the Git blob id of
-        the file that it is, or the documents that it was joined from. It makes no difference
-        between states.
-    stored: what Git stores of the file, if that is something else.
+    origin: what `check_write` verifies the content against: a blob id, or the documents that the
+        file was assembled from.
+    stored: the content after Git's filters, if different.
     """
 
     kind: FileKind
@@ -62,7 +61,7 @@ class FileState:
 
     @classmethod
     def whole(cls, kind: FileKind, content: bytes) -> FileState:
-        """A file that was read, or written and verified, in one piece: no later step changes it."""
+        """Create a state for content that is already verified."""
         return cls(kind, content, blob_id(content))
 
 
@@ -74,14 +73,13 @@ class Tree(Protocol):
         """All files by path. Looking one up may have to hash it; membership does not."""
 
     def read(self, path: str) -> bytes:
-        """The content of a file, or the target of a link."""
+        """Return a file's content or a link's target."""
 
 
 class Entries(Mapping[str, FileEntry]):
-    """The entries of a tree whose paths are known; each is looked up when somebody asks for it."""
+    """Entries with known paths, looked up on demand because that may hash the file."""
 
     def __init__(self, paths: Iterable[str], look_up: Callable[[str], FileEntry]) -> None:
-        """`look_up` may have to hash the file; it is asked for these paths only."""
         self._paths = dict.fromkeys(paths)
         self._look_up = look_up
 
@@ -101,7 +99,7 @@ class Entries(Mapping[str, FileEntry]):
 
 
 def state_in(tree: Tree, path: str) -> FileState | None:
-    """A file of the tree with its content, None if there is none."""
+    """Return a file with its content, or None if it is absent."""
     entry = tree.entries.get(path)
     return FileState(entry.kind, tree.read(path), entry.oid) if entry else None
 
@@ -110,7 +108,7 @@ BLOB_ID_LENGTH: Final = 40
 
 
 def blob_id(content: bytes, length: int = BLOB_ID_LENGTH) -> str:
-    """The id that Git gives a blob of this content; one of 64 digits where objects have SHA-256."""
+    """Compute a Git blob id: SHA-1, or SHA-256 if `length` is 64."""
     data = b"blob %d\0" % len(content) + content
     if length != BLOB_ID_LENGTH:
         return hashlib.sha256(data).hexdigest()
@@ -118,16 +116,15 @@ def blob_id(content: bytes, length: int = BLOB_ID_LENGTH) -> str:
 
 
 def fingerprint(content: str | bytes) -> str:
-    """What stands for a whole file or resource in a decision: never its content."""
+    """Return the short hash that replaces a whole file or resource in a decision."""
     data = content if isinstance(content, bytes) else content.encode("utf-8", "surrogateescape")
     return blob_id(data)[:12]
 
 
 class MemoryTree:
-    """A tree that is all in memory."""
+    """A tree in memory. Plain bytes represent a regular file."""
 
     def __init__(self, files: Mapping[str, FileState | bytes]) -> None:
-        """`files` by path; bytes alone stand for an ordinary file."""
         self._files = {
             path: FileState.whole(FileKind.FILE, file) if isinstance(file, bytes) else file
             for path, file in files.items()
@@ -142,7 +139,7 @@ class MemoryTree:
         return self._entries
 
     def read(self, path: str) -> bytes:
-        """The content of a file, or the target of a link."""
+        """Return a file's content or a link's target."""
         return self._files[path].content
 
 
@@ -150,17 +147,16 @@ EMPTY_TREE = MemoryTree({})
 
 
 class Overlay:
-    """A tree with some files of another one put over it."""
+    """The files of `above` layered over those of `below`, minus the paths in `without`."""
 
     def __init__(self, below: Tree, above: Tree, *, without: Iterable[str] = ()) -> None:
-        """`above` hides what is at the same paths `below`; without: paths that are gone."""
         self._below = below
         self._above = above
         paths = (below.entries.keys() | above.entries.keys()).difference(without)
         self.entries = Entries(sorted(paths), lambda path: self._tree_of(path).entries[path])
 
     def read(self, path: str) -> bytes:
-        """The content of a file, or the target of a link."""
+        """Return a file's content or a link's target."""
         return self._tree_of(path).read(path)
 
     def _tree_of(self, path: str) -> Tree:
@@ -168,11 +164,9 @@ class Overlay:
 
 
 class DiskTree:
-    """The files below a directory, without anything named `.git`, and without other repositories.
+    """The regular files and links in a directory, without `.git` and nested repositories.
 
-    A folder with a `.git` of its own is one: a submodule, say, of which Git keeps but the commit.
-    Only ordinary files and links are seen (no sockets, pipes or devices). The directory is walked
-    when the entries are first asked for; a file is hashed when its entry is looked up.
+    The directory is scanned on first use, and a file is hashed when its entry is looked up.
     """
 
     def __init__(
@@ -182,11 +176,7 @@ class DiskTree:
         paths: Iterable[str] | None = None,
         oids: Mapping[str, str] | None = None,
     ) -> None:
-        """Name the tree.
-
-        paths: if given, only these files are looked at, and the directory is not walked.
-        oids: blob ids that the caller already knows to be right (from Git's index, say).
-        """
+        """Restrict the tree to `paths` if given; `oids` are blob ids known from Git's index."""
         self._root = root
         self._paths = paths
         self._oids = oids or {}
@@ -208,7 +198,7 @@ class DiskTree:
         return self._entries
 
     def read(self, path: str) -> bytes:
-        """The content of a file, or the target of a link. Raises OSError, and `too-large`."""
+        """Return a file's content or a link's target. Raises OSError, and `too-large`."""
         full = self.full_path(path)
         if stat.S_ISLNK(os.lstat(full).st_mode):
             return os.fsencode(os.readlink(full))  # noqa: PTH115
@@ -216,11 +206,11 @@ class DiskTree:
             return read_limited(file, path)
 
     def full_path(self, path: str) -> str:
-        """Where the file is on disk."""
+        """Return a file's path on disk."""
         return os.path.join(os.fspath(self._root), path)  # noqa: PTH118
 
     def hash(self, path: str) -> str:
-        """The blob id of the file, read in pieces. Raises OSError, and `too-large`."""
+        """Compute a file's blob id in chunks. Raises OSError, and `too-large`."""
         full = self.full_path(path)
         if stat.S_ISLNK(os.lstat(full).st_mode):
             return blob_id(os.fsencode(os.readlink(full)))  # noqa: PTH115
@@ -252,7 +242,7 @@ def _walk(root: str, directory: str) -> Iterator[tuple[str, FileKind]]:
 
 
 def _look_at(root: str, paths: Iterable[str]) -> Iterator[tuple[str, FileKind]]:
-    """The kinds of those of the paths that are files, reached through real directories only."""
+    """Yield the kind of each existing path that is reached without following a link."""
     real: dict[str, bool] = {"": True}
 
     def is_real(directory: str) -> bool:

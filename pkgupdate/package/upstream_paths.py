@@ -1,4 +1,4 @@
-"""File names from elsewhere are not trusted: what must never be written is refused at once."""
+"""Reject upstream file names that are unsafe to write."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ _INVISIBLE = dict.fromkeys(
 
 @lru_cache(maxsize=4)  # most versions of a package have the same names
 def check_upstream_paths(paths: frozenset[str]) -> None:
-    """Refuse names that lead out of the package, into Git's own files, or onto each other.
+    """Reject paths that leave the package, enter `.git` or alias each other.
 
-    Raises PackageError `unsafe-path`. Two names that differ in case or Unicode composition only are
-    one file on some file systems, so that one could redirect the other. A directory that looks like
-    a bare repository is one for Git, which would then run programs that its `config` names.
+    Names that differ only in case or Unicode composition are one file on some file systems. Git
+    treats a directory that looks like a bare repository as one, and runs programs named in its
+    `config`. Raises PackageError `unsafe-path`.
     """
     seen: dict[str, str] = {}
     inside: defaultdict[str, set[str]] = defaultdict(set)
@@ -48,7 +48,7 @@ def check_upstream_paths(paths: frozenset[str]) -> None:
 
 @lru_cache(maxsize=1 << 14)  # the versions of a package have most names in common
 def path_fault(path: str) -> str:
-    """Why nothing may be written at this path of a package; empty if it is a good one."""
+    """Return why a path is unsafe to write, or an empty string."""
     if not path or path.startswith("/"):
         return "it is not relative to the package"
     if len(path.encode("utf-8", "surrogateescape")) > MAX_PATH_BYTES:
@@ -70,13 +70,13 @@ def _folded(path: str) -> str:
 
 
 def _is_git_directory(part: str) -> bool:
-    """`.git` as any common file system reads it."""
+    """Return whether a common file system reads the name as `.git`."""
     visible = part if part.isascii() else part.translate(_INVISIBLE)
     return visible.casefold().split(":")[0].rstrip(" .") in (".git", "git~1")
 
 
 def shortened(path: str) -> str:
-    """A path of any kind, fit for a message."""
+    """Escape and truncate a path for a message."""
     text = ascii(path)[1:-1]
     return text if len(text) <= _LONGEST_SHOWN else text[:_LONGEST_SHOWN] + "..."
 

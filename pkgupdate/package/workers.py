@@ -1,12 +1,11 @@
-"""The same work on many items, shared out among the CPUs.
+"""Run a function on many items in forked workers.
 
-The program forks copies of itself. They know all that it knows, start at once, and send back
-nothing but results; what a copy cannot do, for whatever reason, is left to the program, so that
-results and errors are those of a single process. A copy ends with its work, or when the program is
-gone; it writes nothing, and runs nothing of what the program does at its end.
+Workers inherit the parent's state, so they start at once and only results are pickled. The parent
+redoes whatever a worker fails to do, so results and errors equal those of a single process. A
+worker writes nothing, runs no exit handlers, and ends when the parent is gone.
 
-Two things are shared out: the units of a large package, and whole packages. Who plans a whole
-package opens all that it reads by itself, and may have copies of its own.
+This is used for the resources of a large package and for whole packages. A worker that plans a
+package opens its own files and may fork workers itself.
 """
 
 from __future__ import annotations
@@ -23,74 +22,72 @@ from typing import Any, NoReturn, Self, TypeVar
 T = TypeVar("T", bound=Hashable)
 R = TypeVar("R")
 
-_MOST_PROCESSES = 4
-_MOST_SHARES = 256
-"""Shares are named by one byte. Whoever is idle takes the next one, so that none waits long."""
+_MAX_PROCESSES = 4
+_MAX_BATCHES = 256
+"""A batch number fits one byte. Idle workers take the next batch."""
 
 _ENDINGS = {signal.SIGINT, signal.SIGTERM}
 
-_is_copy = False
+_is_worker = False
 
 
-class OnlyInOriginal(Exception):
-    """A copy of the program was asked for what only the program itself can do."""
+class OnlyInParent(Exception):
+    """A worker was asked for something that only the parent process can do."""
 
 
-def refuse_in_copy() -> None:
-    """Raise OnlyInOriginal if this process is a copy, so that the item is left to the program.
+def refuse_in_worker() -> None:
+    """Leave the current item to the parent if this is a worker.
 
-    For work that reads from what the processes share, or whose traces would end with the copy.
+    Call it before reading shared pipes or changing state that the parent needs.
     """
-    if _is_copy:
-        raise OnlyInOriginal
+    if _is_worker:
+        raise OnlyInParent
 
 
 def processes() -> int:
-    """How many processes can work at once: 1 where forking is not possible, or not safe.
+    """Return how many processes to use; 1 if forking is unavailable or unsafe.
 
-    It is not safe beside other threads (which a copy lacks, but not their locks), nor on macOS,
-    whose libraries do not stand it; there nothing tells which CPUs a process may use, either.
+    It is unsafe with other threads, whose locks a fork inherits, and with macOS's system libraries.
     """
     if not hasattr(os, "fork") or not hasattr(os, "sched_getaffinity"):
         return 1
-    if _is_copy or threading.active_count() > 1:
+    if _is_worker or threading.active_count() > 1:
         return 1
-    return min(len(os.sched_getaffinity(0)), _MOST_PROCESSES)
+    return min(len(os.sched_getaffinity(0)), _MAX_PROCESSES)
 
 
 def shared_out(
     work: Callable[[T], R], items: Sequence[T], workers: int, *, is_apart: bool = False
 ) -> dict[T, R]:
-    """Do the work on the items in this process and up to `workers - 1` copies of it.
+    """Map items to results, using this process and up to `workers - 1` forks.
 
-    work: gives a result that can be pickled, and has no other effect that matters.
-    items: the largest first, for an even end.
-    is_apart: the work uses nothing that is open in the program, so that a copy may do all of it.
+    work: returns a picklable result and has no side effect that matters.
+    items: largest first, so that the workers finish together.
+    is_apart: the work uses nothing that the parent has open, so `refuse_in_worker` does not apply.
 
-    Returns the results by item. Items on which `work` raised an Exception are missing, and so are
-    those of a copy that died, and all where the system has no pipes left; the caller does them as
-    if nothing had happened.
+    An item is missing from the result if `work` raised, its worker died, or no pipe was available.
+    The caller must process such items itself.
     """
-    number = min(len(items), _MOST_SHARES)
+    number = min(len(items), _MAX_BATCHES)
     done: dict[T, R] = {}
-    with suppress(OSError), _tickets(number) as tickets, _Copies() as copies:
+    with suppress(OSError), _tickets(number) as tickets, _Workers() as pool:
 
-        def shares() -> Iterator[Sequence[T]]:
+        def batches() -> Iterator[Sequence[T]]:
             while ticket := os.read(tickets, 1):
                 yield items[ticket[0] :: number]
 
         for _ in range(min(workers, number) - 1):
-            copies.start(lambda: (_results(work, share) for share in shares()), is_apart)
-        for share in shares():
-            done |= _results(work, share)
-        for results in copies.results():
+            pool.start(lambda: (_results(work, batch) for batch in batches()), is_apart)
+        for batch in batches():
+            done |= _results(work, batch)
+        for results in pool.results():
             done |= results
     return done
 
 
-def _results(work: Callable[[T], R], share: Sequence[T]) -> dict[T, R]:
+def _results(work: Callable[[T], R], batch: Sequence[T]) -> dict[T, R]:
     results = {}
-    for item in share:
+    for item in batch:
         with suppress(Exception):
             results[item] = work(item)
     return results
@@ -98,7 +95,7 @@ def _results(work: Callable[[T], R], share: Sequence[T]) -> dict[T, R]:
 
 @contextmanager
 def _tickets(number: int) -> Iterator[int]:
-    """A pipe out of which each number below `number` can be read once, whoever reads it."""
+    """Open a pipe from which each number below `number` is read by exactly one process."""
     read, write = os.pipe()
     try:
         os.write(write, bytes(range(number)))
@@ -108,8 +105,8 @@ def _tickets(number: int) -> Iterator[int]:
         os.close(read)
 
 
-class _Copies:
-    """Copies of this process at work. Those that are left at the end of the context are killed."""
+class _Workers:
+    """Running workers. Those that outlive the context are killed."""
 
     def __init__(self) -> None:
         self._pipes: dict[int, int] = {}
@@ -124,16 +121,16 @@ class _Copies:
             self._forget(pid)
 
     def start(self, job: Callable[[], Iterator[object]], is_apart: bool) -> None:
-        """Fork a copy that does the job; if the system has no room for it, there is none."""
+        """Fork a worker for the job, unless the system is out of resources."""
         mask = signal.pthread_sigmask(signal.SIG_BLOCK, ())
         read, write = os.pipe()
         try:
-            # An interruption waits until the copy is known, or has the means to end in silence.
+            # Delay signals until the worker is registered and has reset its handlers.
             signal.pthread_sigmask(signal.SIG_BLOCK, _ENDINGS)
             parent = os.getpid()
             pid = os.fork()
             if pid == 0:
-                _be_copy(job, is_apart, parent, read, write, mask)
+                _run_worker(job, is_apart, parent, read, write, mask)
             self._pipes[pid] = read
         except OSError:
             os.close(read)
@@ -142,7 +139,7 @@ class _Copies:
             signal.pthread_sigmask(signal.SIG_SETMASK, mask)
 
     def results(self) -> Iterator[Any]:
-        """What the jobs yielded, until the copies have ended."""
+        """Yield the workers' results until all have exited."""
         for pid, pipe in list(self._pipes.items()):
             with (
                 open(pipe, "rb", closefd=False) as stream,
@@ -154,11 +151,11 @@ class _Copies:
 
     def _forget(self, pid: int) -> None:
         os.close(self._pipes.pop(pid))
-        with suppress(ChildProcessError):  # who ignores SIGCHLD has no children to wait for
+        with suppress(ChildProcessError):  # raised if SIGCHLD is ignored
             os.waitpid(pid, 0)
 
 
-def _be_copy(
+def _run_worker(
     job: Callable[[], Iterator[object]],
     is_apart: bool,
     parent: int,
@@ -166,10 +163,10 @@ def _be_copy(
     write: int,
     mask: set[signal.Signals] | set[int],
 ) -> NoReturn:
-    """Do the job, then send what it yielded; never returns, and never raises."""
-    global _is_copy
+    """Run the job in a worker, send its results and exit."""
+    global _is_worker
     try:
-        _is_copy = not is_apart
+        _is_worker = not is_apart
         gc.disable()  # garbage may hold the program's own processes and files
         for ending in _ENDINGS:
             signal.signal(ending, signal.SIG_DFL)

@@ -1,7 +1,4 @@
-"""The last look at files before they are written: do they hold what was decided, and nothing else?
-
-A file knows what it was made of, and its bytes are compared with that just before they are written.
-"""
+"""Verify, just before writing, that a file holds exactly what the merge decided."""
 
 from __future__ import annotations
 
@@ -10,10 +7,7 @@ from pkgupdate.package.tree import FileState, blob_id
 
 
 def check_write(path: str, state: FileState | None) -> None:
-    """Refuse a file whose content is not what its `origin` says. All that writes asks here first.
-
-    Raises WriteCheckError `write-check`.
-    """
+    """Compare a file's content with its `origin`. Raises WriteCheckError `write-check`."""
     if state is None:
         return
     if not isinstance(state.origin, str):

@@ -24,7 +24,7 @@ from pkgupdate.merge.decisions import FreeValue, Kind, Subject
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff import lines_now
-from pkgupdate.package.assemble.manual_values import write_by_hand, written_at
+from pkgupdate.package.assemble.manual_values import write_manual_values, written_at
 from pkgupdate.package.changes import FileChange, Stats
 from pkgupdate.package.load.resource_index import resources_of
 from pkgupdate.package.load.sources import Source, path_in
@@ -221,7 +221,7 @@ class LastUpdate:
         sides = Sides(without, with_them, self._now)
         merge = merge_trees(sides, policy=Policy(on_conflict=OnConflict.UPSTREAM))
         now, results = Source(self._now, Stats()), {c.path: c.after for c in merge.changes}
-        write_by_hand(results, now, plan.decisions, answers)
+        write_manual_values(results, now, plan.decisions, answers)
         changes = (FileChange(path, now.state(path), after) for path, after in results.items())
         return [change for change in changes if change.before != change.after]
 

@@ -1,11 +1,9 @@
-"""From merged documents back to files: which file holds which document, in which order.
+"""Put merged documents back into files.
 
-A local file keeps its order and every byte around the documents that changed. A new document comes
-after the upstream neighbour that precedes it, and after any local-only documents that follow that
-neighbour. A file that is new here gets upstream's layout.
+A local file keeps its order and every byte around the changed documents. A new document follows its
+upstream predecessor and any local-only documents after that. A new file gets upstream's layout.
 
-The comments at the top of a file belong to the file, whichever document comes first in it, unless
-they stand above a later one in another version (see `sources.cut_alike`).
+The comments at the top belong to the file, not to its first document (but see `load/headers.py`).
 """
 
 from __future__ import annotations
@@ -42,10 +40,7 @@ from pkgupdate.regex import regex
 
 
 def with_documents(stream: Stream, texts: Mapping[int, str]) -> bytes:
-    """The content of a file in which some documents have another text.
-
-    Raises WriteCheckError `write-check`.
-    """
+    """Return a file's content with some documents replaced. Raises WriteCheckError."""
     text = stream.render(dict(texts))
     documents = [texts.get(index, part.text) for index, part in enumerate(stream.parts)]
     check_text(stream.name, text, documents)
@@ -53,9 +48,9 @@ def with_documents(stream: Stream, texts: Mapping[int, str]) -> bytes:
 
 
 def follow_files(merged: Sequence[Merged], sources: Sources, policy: Policy) -> list[Merged]:
-    """The same, but documents that were added here to a file which upstream renamed go along.
+    """Move locally added documents along with a file that upstream renamed.
 
-    It was renamed if it is gone, and more than half of its documents are in one file that is new.
+    Heuristic: a file was renamed if it is gone and over half of its documents are in one new file.
     """
     total = Counter(item.unit.original.path for item in merged if item.unit.original)
     moved = Counter(
@@ -88,14 +83,11 @@ def _following(item: Merged, renamed: Mapping[str, str], policy: Policy) -> Merg
 
 
 _LICENCE: Final = regex(r"(?i)copyright|licen[cs]e|SPDX")
-"""What tells that a comment is about a file, whatever is in it."""
+"""Marks a comment that describes the file rather than its content."""
 
 
 class Joined(NamedTuple):
-    """The text of a file, and the documents that it has to hold (see `joined_check`).
-
-    decisions: about its header.
-    """
+    """A file's text, the documents that it must contain, and the decisions on its header."""
 
     text: str
     documents: tuple[str, ...]
@@ -103,7 +95,7 @@ class Joined(NamedTuple):
 
 
 def lay_out(merged: Sequence[Merged], sources: Sources, policy: Policy) -> dict[str, Joined | None]:
-    """Every file that the documents come from or go to; None: it is gone afterwards."""
+    """Build every file that gains or loses documents. None marks a deleted file."""
     by_path: dict[str, list[Merged]] = defaultdict(list)
     for item in merged:
         places = {r.path for r in (item.unit.upstream, item.unit.local) if r}
@@ -121,24 +113,21 @@ def lay_out(merged: Sequence[Merged], sources: Sources, policy: Policy) -> dict[
             joined = _new_file(path, _with_own_line_ends(path, upstream, items), items)
         if joined:
             joined = _with_header(path, joined, items, sources, policy)
-            joined = _as_upstream_has_it(path, joined, items, sources)
+            joined = _with_upstream_layout(path, joined, items, sources)
             joined = _with_comments(path, joined, items, sources, policy)
         files[path] = joined
     return files
 
 
-def _as_upstream_has_it(
+def _with_upstream_layout(
     path: str, joined: Joined, items: Sequence[Merged], sources: Sources
 ) -> Joined:
-    """With upstream's layout and order, if the file was as fetched and nothing else would differ.
-
-    Merge comments may, those that were fetched.
-    """
+    """Use upstream's bytes if the file was unedited and only layout and order would differ."""
     upstream, header = sources.upstream.body(path), sources.upstream.header(path)
     if upstream is None or sources.original.entry(path) != sources.local.entry(path):
         return joined
-    here = [item.unit for item in items if item.path == path]
-    if any(o and n and has_own_margins(o.part.text, n.part.text) for o, _, n in here):
+    in_file = [item.unit for item in items if item.path == path]
+    if any(o and n and has_own_margins(o.part.text, n.part.text) for o, _, n in in_file):
         return joined
     documents = (header.removeprefix(BOM), *(part.text for part in upstream.parts))
     if sorted(map(_bare, documents)) != sorted(map(_bare, joined.documents)):
@@ -154,7 +143,7 @@ def _as_upstream_has_it(
 def _with_comments(
     path: str, joined: Joined, items: Sequence[Merged], sources: Sources, policy: Policy
 ) -> Joined:
-    """With the comments where a merge of the file's lines has them, if that is certain."""
+    """Place comments as a line merge of the file does, where that is unambiguous."""
     texts = sources.map(lambda source: source.text(path) or "")
     if not all(texts):
         return joined
@@ -166,16 +155,16 @@ def _with_comments(
     ]
     found = with_comments_by_lines(texts, joined.text, decisions, policy, undecided)
     text = "".join(found or [joined.text])
-    told = line_merge_decisions(Place(path), texts, joined.text, text, decisions, policy)
-    if found is None or told is None:
-        return joined._replace(decisions=[*joined.decisions, *(told or ())])
-    check_text(path, joined.text, joined.documents)  # what comes now is proved by its data
-    own = [*confirmed_decisions(joined.decisions, texts.local, text), *told]
+    reported = line_merge_decisions(Place(path), texts, joined.text, text, decisions, policy)
+    if found is None or reported is None:
+        return joined._replace(decisions=[*joined.decisions, *(reported or ())])
+    check_text(path, joined.text, joined.documents)  # the new text is verified by its data
+    own = [*confirmed_decisions(joined.decisions, texts.local, text), *reported]
     return Joined(text, (found[0].removeprefix(BOM), *found[1:]), own)
 
 
 def _has_new_comments(unit: Unit) -> bool:
-    """Did upstream change comments inside of the document? Those on top may be about the file."""
+    """Return whether upstream changed comments below the top of the document."""
     original, upstream, _ = unit
     if not original or not upstream:
         return False
@@ -187,7 +176,7 @@ def _has_new_comments(unit: Unit) -> bool:
 
 
 def _bare(document: str) -> list[str]:
-    """The lines without what is layout at the ends of lines and documents."""
+    """Return a document's lines without separators, merge comment and trailing whitespace."""
     text = without_mark(without_marker(document.removeprefix(BOM)))
     return [line.rstrip() for line in lines_of(text.strip())]
 
@@ -195,10 +184,9 @@ def _bare(document: str) -> list[str]:
 def with_true_comments(
     merged: Sequence[Merged], files: Mapping[str, Joined | None], sources: Sources
 ) -> list[Merged]:
-    """The same, but that the decisions say what became of comments in the files.
+    """Correct the decisions to describe the comments in the assembled `files`.
 
-    Where a file goes, its first document's deletion names the team's comments above.
-    files: what `lay_out` gave.
+    When a file is deleted, its first document's decision names the local header comments.
     """
 
     def named(item: Merged) -> Merged:
@@ -220,10 +208,7 @@ def with_true_comments(
 
 
 def own_comments_on_top(sources: Sources, original: str, local: str) -> Counter[str]:
-    """The lines that were written here into the comments at the top of a file.
-
-    original, local: its paths.
-    """
+    """Return the header lines that local added, given the file's original and local paths."""
     before, now = sources.original.header(original), sources.local.header(local)
     return Counter(filter(None, _comment_lines(now))) - Counter(_comment_lines(before))
 
@@ -231,7 +216,7 @@ def own_comments_on_top(sources: Sources, original: str, local: str) -> Counter[
 def _with_header(
     path: str, joined: Joined, items: list[Merged], sources: Sources, policy: Policy
 ) -> Joined:
-    """The file with the merged comments at its top."""
+    """Prepend the merged header to a file."""
     first = next((i.unit for i in items if _is_first(i.unit, path)), Sides(None, None, None))
     places = [
         first_document.path
@@ -241,15 +226,19 @@ def _with_header(
     ]
     headers = Sides(*(source.header(at) for source, at in zip(sources, places, strict=True)))
     if _has_lost_subject(path, items, sources):
-        headers = headers.map(_without_remark)
-    before, there = sources.original.text(places[0]), sources.upstream.text(places[1])
+        headers = headers.map(_without_caption)
+    before, upstream_text = sources.original.text(places[0]), sources.upstream.text(places[1])
     is_json = path not in sources.local.paths and route_of(path) is Route.JSON
-    if is_json and reads_as_json((there or "").removeprefix(BOM)):  # which has no comments
+    if is_json and reads_as_json((upstream_text or "").removeprefix(BOM)):  # which has no comments
         return _below(headers.upstream, joined, [])
     own = headers.local if places[2] in sources.local.paths else headers.upstream
     if path not in sources.local.paths:
         own = with_line_ends_of(joined.text, own)
-    if there is None or places[2] not in sources.local.paths or became_json(before or "", there):
+    if (
+        upstream_text is None
+        or places[2] not in sources.local.paths
+        or became_json(before or "", upstream_text)
+    ):
         return _below(own, joined, [])
     lines = headers.map(_comment_lines)
     known = first.local or first.upstream
@@ -259,6 +248,16 @@ def _with_header(
     result = merge_comment(record, lines, (), Subject.COMMENT_HEAD)
     if result == lines.local:
         return _below(own, joined, record.decisions)
+    text = _render_header(result, headers, joined.text)
+    start = own.removesuffix(without_marker(own.removeprefix(BOM)))
+    return _below(start + text, joined, record.decisions)
+
+
+def _render_header(result: Sequence[str], headers: Sides[str], body: str) -> str:
+    """Format merged header lines with the spacing and line endings of their sources."""
+    if not result:
+        return ""
+    lines = headers.map(_comment_lines)
     texts = headers.map(lambda header: without_marker(header.removeprefix(BOM)))
     text, gaps = texts.upstream, texts.map(_gap_below)
     if result != lines.upstream:
@@ -266,17 +265,13 @@ def _with_header(
         text = "".join(written.get(line, f"{line}\n") for line in result) + gaps.upstream
     if lines.local and gaps.local != gaps.original:
         text = text.removesuffix(gaps.upstream) + gaps.local
-    text = text if result else ""
-    start = own.removesuffix(without_marker(own.removeprefix(BOM)))
-    newline = newline_of(texts.local or joined.text)
-    text = text.replace("\r\n", "\n").replace("\n", newline)
-    return _below(start + text, joined, record.decisions)
+    return text.replace("\r\n", "\n").replace("\n", newline_of(texts.local or body))
 
 
 def _has_lost_subject(path: str, items: list[Merged], sources: Sources) -> bool:
-    """Is the comment at the top about a document that was the only one here, and is not any more?
+    """Return whether the header describes the file's only document, which has left the file.
 
-    It is not if it is a licence, or stands at the top of other files, too; nor if a side edited it.
+    Heuristic: it does not if it is a licence, also heads other files, or was edited.
     """
     original = sources.original
     before = original.body(path)
@@ -285,26 +280,26 @@ def _has_lost_subject(path: str, items: list[Merged], sources: Sources) -> bool:
     subjects = [i for i in items if i.unit.original and i.unit.original.path == path]
     if not subjects or any(i.text is not None and i.path == path for i in subjects):
         return False
-    remarks = {_remark(source.header(path)) for source in sources if path in source.paths}
-    remark = remarks.pop()
+    captions = {_caption(source.header(path)) for source in sources if path in source.paths}
+    caption = captions.pop()
     return (
-        not remarks
-        and remark != ""
-        and not _LICENCE.search(remark)
+        not captions
+        and caption != ""
+        and not _LICENCE.search(caption)
         and not any(
-            _remark(original.header(other)) == remark
+            _caption(original.header(other)) == caption
             for other in original.paths
             if other != path and route_of(other) is Route.RESOURCES
         )
     )
 
 
-def _remark(header: str) -> str:
-    """The comments right above the first document, without a blank line between."""
-    return header[len(_without_remark(header)) :]
+def _caption(header: str) -> str:
+    """Return the comments directly above the first document."""
+    return header[len(_without_caption(header)) :]
 
 
-def _without_remark(header: str) -> str:
+def _without_caption(header: str) -> str:
     lines = lines_of(header)
     while lines and lines[-1].lstrip().startswith("#"):
         lines.pop()
@@ -322,7 +317,7 @@ def _below(header: str, joined: Joined, decisions: list[Decision]) -> Joined:
 
 
 def _gap_below(header: str) -> str:
-    """The blank lines that part the comments from the first document."""
+    """Return the blank lines at the end of a header."""
     lines = lines_of(header.replace("\r\n", "\n"))
     return "".join(lines[len([*dropwhile(str.isspace, reversed(lines))]) :])
 
@@ -370,7 +365,7 @@ def _is_left_empty(
     items: list[Merged],
     sources: Sources,
 ) -> bool:
-    """Did the file lose its last document, with nothing left that was written here?"""
+    """Return whether a file lost its last document and has no local comments left."""
     if None not in replacements.values():
         return False
     upstream = sources.upstream.body(path)
@@ -384,7 +379,7 @@ def _is_left_empty(
 
 
 def _additions(path: str, items: list[Merged]) -> list[tuple[int, str]]:
-    """The documents to insert, each with the index of the local document that it follows."""
+    """List the documents to insert, each with the index of its local predecessor."""
     new = [item for item in items if item.path == path and item.text and not item.is_in_place]
     if not new:
         return []
@@ -413,7 +408,7 @@ def _upstream_index(item: Merged) -> int:
 
 
 def _with_own_line_ends(path: str, stream: Stream, items: list[Merged]) -> Stream:
-    """Upstream's new file; its lines end as here if that was changed in what moves into it."""
+    """Give a new file the line endings that local chose for documents that move into it."""
     moved = (item.unit for item in items if item.path == path and item.text)
     for original, _, local in moved:
         if original and local and newline_of(original.part.text) != newline_of(local.part.text):
@@ -434,9 +429,9 @@ def _new_file(path: str, stream: Stream, items: list[Merged]) -> Joined | None:
             replacements[upstream.index] = decided[upstream.index] = None
             continue
         kept_content = kept_content or not upstream.part.is_empty
-        there = stream.parts[upstream.index].text
-        text = decided[upstream.index] = with_line_ends_of(there, item.text)
-        if text != there:
+        upstream_text = stream.parts[upstream.index].text
+        text = decided[upstream.index] = with_line_ends_of(upstream_text, item.text)
+        if text != upstream_text:
             replacements[upstream.index] = text
     if replacements and not kept_content:
         return None
@@ -444,11 +439,11 @@ def _new_file(path: str, stream: Stream, items: list[Merged]) -> Joined | None:
 
 
 def _followers(path: str, items: list[Merged]) -> list[tuple[int, str]]:
-    """The documents that came along into a new file, behind those that they followed before."""
-    here = [item for item in items if item.path == path and item.text and item.unit.local]
+    """List local-only documents that move to a new file, each with its predecessor's index."""
+    in_file = [item for item in items if item.path == path and item.text and item.unit.local]
     followers = []
     after = -1
-    for item in sorted(here, key=lambda i: i.unit.local.index if i.unit.local else -1):
+    for item in sorted(in_file, key=lambda i: i.unit.local.index if i.unit.local else -1):
         if item.unit.upstream:
             after = item.unit.upstream.index
         elif item.text:

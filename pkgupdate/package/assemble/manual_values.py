@@ -1,8 +1,6 @@
-"""What a person wrote in place of a value stands in the file as written, with its comments.
+"""Write values that the user typed to settle collisions, with their formatting and comments.
 
-The text is all that stands behind a key: the value with its quotes and layout, and the comments in,
-beside and below it. It is put into the merged files at last, so that no rule about comments or
-layout is applied to it.
+This runs last, so that no comment or layout rule changes them.
 """
 
 from __future__ import annotations
@@ -37,28 +35,24 @@ _WIDTH: Final = 2
 
 
 def written_at(text: str, decision: Decision, value: MaybeValue) -> str:
-    """The value as it stands at the place of a decision in the text of its file; else nothing."""
+    """Return the source text of a decision's value in a file, or an empty string."""
     try:
         slot = _slot_in(text, decision)
         if slot is None:
             return ""
-        written = _behind_key(slot) if slot.node.data == value else _fields(slot, value)
+        written = _text_after_key(slot) if slot.node.data == value else _fields(slot, value)
         return written if Document(written).data == value else ""
     except (DocumentError, SpliceError):
         return ""
 
 
-def write_by_hand(
+def write_manual_values(
     results: MutableMapping[str, FileState | None],
     local: Source,
     decisions: Sequence[Decision],
     choices: Mapping[DecisionKey, Choice],
 ) -> list[Decision]:
-    """Put the texts among the choices into the files that a merge gave; gives the decisions.
-
-    results: what becomes of files. local: has those that the merge leaves alone. A comment for
-    which there is no line is named by its decision.
-    """
+    """Write the typed choices into `results`; return the decisions, noting lost comments."""
     moved = {(d.file, d.resource): d.new_path for d in decisions if d.new_path}
     found = []
     for decision in decisions:
@@ -88,7 +82,7 @@ def write_by_hand(
 
 
 def _documents(stream: Stream, decision: Decision) -> Iterator[tuple[int, Document]]:
-    """The documents of a file that a decision may be about, by their numbers."""
+    """Yield the documents that a decision may concern, with their indexes."""
     for number, part in enumerate(stream.parts):
         if not part.is_empty:
             identity = str(identity_of(part.document.data) or "")
@@ -97,13 +91,13 @@ def _documents(stream: Stream, decision: Decision) -> Iterator[tuple[int, Docume
 
 
 def _slot_in(text: str, decision: Decision) -> Slot | None:
-    """Where the value of a decision is in the text of a file."""
+    """Locate a decision's value in a file."""
     documents = _documents(Stream(text, name=decision.file), decision)
     return next(filter(None, (_slot_of(each, decision) for _, each in documents)), None)
 
 
 def _slot_of(document: Document, decision: Decision) -> Slot | None:
-    """Where the value of a decision is, perhaps in data that is a text of the document."""
+    """Locate a decision's value in a document, or in data embedded in one of its strings."""
     if decision.text is None:
         return slot_at(document, decision.path)
     around = slot_at(document, decision.text)
@@ -113,10 +107,7 @@ def _slot_of(document: Document, decision: Decision) -> Slot | None:
 
 
 def _with_text(text: str, decision: Decision, answer: FreeValue, before: Slot | None) -> str:
-    """The text of a file with the answer as it was written, where that can be done.
-
-    before: the local value, which tells how far it is indented.
-    """
+    """Insert the typed text where possible, indented like the local value `before`."""
     stream = Stream(text, name=decision.file)
     new: dict[int, str | None] = {}
     for number, document in _documents(stream, decision):
@@ -131,7 +122,7 @@ def _with_text(text: str, decision: Decision, answer: FreeValue, before: Slot | 
 
 
 def _edited(document: Document, slot: Slot, decision: Decision, edits: Iterable[Edit]) -> str:
-    """The text of a document after edits of what the slot is in: itself, or a text in it."""
+    """Apply edits to a document, or to the embedded document that holds the slot."""
     text = apply_edits(slot.document, edits)
     around = slot_at(document, decision.text) if decision.text is not None else None
     if around is None or around.collection is None:
@@ -141,8 +132,8 @@ def _edited(document: Document, slot: Slot, decision: Decision, edits: Iterable[
     return apply_edits(document, [SetValue(around.collection, around.position, FromData(text))])
 
 
-def _behind_key(slot: Slot) -> str:
-    """All that stands behind the key or dash of an entry, at column 0."""
+def _text_after_key(slot: Slot) -> str:
+    """Return the text after an entry's key or dash, dedented."""
     geometry, collection, index = slot.document.geometry, slot.collection, slot.position
     assert collection is not None
     start, end = slot.node.start, slot.node.end
@@ -166,7 +157,7 @@ def _behind_key(slot: Slot) -> str:
 
 
 def _fields(slot: Slot, value: MaybeValue) -> str:
-    """Some fields of a map with their comments, where these alone are decided; else nothing."""
+    """Return the text of those fields of a block map that `value` has, with their comments."""
     node, geometry = slot.node, slot.document.geometry
     if not (isinstance(node, nodes.Mapping) and is_block(node) and isinstance(value, dict)):
         return ""
@@ -183,7 +174,7 @@ def _fields(slot: Slot, value: MaybeValue) -> str:
 
 
 def _field_edits(answer: FreeValue, slot: Slot) -> Iterator[Edit]:
-    """The edits for an answer that is some fields of the map in the slot."""
+    """Yield the edits for an answer that covers only some fields of a map."""
     document, into = Document(answer.text), slot.node
     root = document.root
     if not (isinstance(root, nodes.Mapping) and isinstance(into, nodes.Mapping)):
@@ -195,9 +186,9 @@ def _field_edits(answer: FreeValue, slot: Slot) -> Iterator[Edit]:
         place = places.get(nodes.key_data(entry), -1)
         if place < 0 or into.entries[place].value.data != entry.value.data:
             continue
-        written = _behind_key(Slot(document, root, index, entry.value))
-        here = Slot(slot.document, into, place, into.entries[place].value)
-        yield from _edits(FreeValue(entry.value.data, written), here, here)
+        written = _text_after_key(Slot(document, root, index, entry.value))
+        target = Slot(slot.document, into, place, into.entries[place].value)
+        yield from _edits(FreeValue(entry.value.data, written), target, target)
         comments = document.comments(root, index)
         yield SetComment(into, place, "head", comments.head)
         if is_block(entry.value):
@@ -205,10 +196,7 @@ def _field_edits(answer: FreeValue, slot: Slot) -> Iterator[Edit]:
 
 
 def _edits(answer: FreeValue, slot: Slot, before: Slot) -> Iterator[Edit]:
-    """The edits that make the answer stand behind the key of an entry; none if that cannot be.
-
-    Comments above a value that is no block go above the key.
-    """
+    """Yield the edits that insert an answer. Comments above a scalar move above its key."""
     collection, index = slot.collection, slot.position
     assert collection is not None
     root = Document(answer.text).root
@@ -217,8 +205,10 @@ def _edits(answer: FreeValue, slot: Slot, before: Slot) -> Iterator[Edit]:
     if content is None:
         return
     yield SetValue(collection, index, content)
-    new, there = content.document.comments(content.collection, 0), content.document.geometry
-    below = there.lines(there.content_end(content.collection, 0), there.tail(content.collection, 0))
+    new, source = content.document.comments(content.collection, 0), content.document.geometry
+    below = source.lines(
+        source.content_end(content.collection, 0), source.tail(content.collection, 0)
+    )
     comments: dict[CommentPlace, tuple[str, ...]] = {"foot": tuple(map(str.strip, below))}
     if new.head:
         comments["head"] = (*slot.document.comments(collection, index).head, *new.head)
@@ -231,7 +221,7 @@ def _edits(answer: FreeValue, slot: Slot, before: Slot) -> Iterator[Edit]:
 
 
 def _as_entry(answer: FreeValue, root: nodes.Node, before: Slot) -> FromEntry | None:
-    """The answer as the only entry of a document, indented as its local one is."""
+    """Parse the answer as a single entry, indented like the local value."""
     text = answer.text.rstrip() + "\n"
     is_item = isinstance(before.collection, nodes.Sequence)
     lead = "-" if is_item else "key:"
@@ -260,7 +250,7 @@ def _as_entry(answer: FreeValue, root: nodes.Node, before: Slot) -> FromEntry | 
 
 
 def _width(value: Collection, before: Slot) -> int:
-    """How far a block value is indented from its key: as the local one, or as others there."""
+    """Return a block value's indentation: the local value's, else the document's."""
     if is_block(before.node) and isinstance(before.node, type(value)) and before.collection:
         geometry = before.document.geometry
         outer = geometry.start(before.collection, before.position)

@@ -1,4 +1,4 @@
-"""A file on one side, a directory of that name on the other."""
+"""Detect paths that are a file on one side and a directory on the other."""
 
 from __future__ import annotations
 
@@ -17,24 +17,21 @@ from pkgupdate.package.load.sources import ancestors
 
 
 class Clash(NamedTuple):
-    """Files that cannot be there together: `here` is what the local package has, `new` what comes.
-
-    One of the two is a single file, and the others are below its path.
-    """
+    """Local and added files that cannot coexist: one set is a file, the other lies below it."""
 
     path: str
     here: frozenset[str]
     new: frozenset[str]
 
     def judge(self, policy: Policy) -> Verdict:
-        """Who wins: the local side, if nobody says otherwise."""
-        is_file_here = self.path in self.here
-        kinds = ("directory", "file") if is_file_here else ("file", "directory")
+        """Decide the clash. Local wins by default."""
+        is_local_file = self.path in self.here
+        kinds = ("directory", "file") if is_local_file else ("file", "directory")
         case = Case(Place(min(self.here)), subject=Subject.FILE, values=Sides(MISSING, *kinds))
         return judge(contested(Rule.EDIT_EDIT, "local"), policy, case)
 
     def note(self, verdict: Verdict) -> str:
-        """What the verdict means for the files."""
+        """Describe which files the verdict removes or omits."""
         upstream, local = verdict.case.values[1:]
         is_taken = verdict.winner == "upstream"
         names = ", ".join(sorted(self.here if is_taken else self.new))
@@ -43,27 +40,20 @@ class Clash(NamedTuple):
 
 
 def find_clashes(present: Set[str], added: Set[str]) -> list[Clash]:
-    """The added files that cannot be placed, with what stands in their way.
-
-    present: all files as they would be in the end. added: those of them that are new; the others
-    are local ones.
-    """
+    """Find clashes among the final paths (`present`), of which `added` are new."""
     here: dict[str, set[str]] = defaultdict(set)
     new: dict[str, set[str]] = defaultdict(set)
     for path in present:
         for directory in ancestors(path):
             if directory in present:
-                arriving, standing = (path, directory) if path in added else (directory, path)
-                new[directory].add(arriving)
-                here[directory].add(standing)
+                incoming, existing = (path, directory) if path in added else (directory, path)
+                new[directory].add(incoming)
+                here[directory].add(existing)
     return [Clash(path, frozenset(here[path]), frozenset(new[path])) for path in sorted(new)]
 
 
 def refuse_clashes(present: Set[str], added: Set[str]) -> None:
-    """Refuse a plan that no disk could hold; the arguments are those of `find_clashes`.
-
-    Raises PackageError `paths-clash` that names both sides.
-    """
+    """Raise PackageError `paths-clash` if `find_clashes` finds any."""
     clashes = find_clashes(present, added)
     if clashes:
         raise PackageError(

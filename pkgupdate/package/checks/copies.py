@@ -13,8 +13,9 @@ from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, remark
 from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.resource_index import resources_of
-from pkgupdate.package.load.sources import Source, Sources, are_variants, old_path
+from pkgupdate.package.load.sources import Source, Sources, old_path
 from pkgupdate.package.match.files import Successors
+from pkgupdate.package.match.paths import are_variants
 from pkgupdate.package.similarity import THRESHOLD, similarity
 
 

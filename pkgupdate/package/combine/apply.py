@@ -1,8 +1,7 @@
-"""Decisions carried out in the local text of one document, as far as that can be done.
+"""Apply the edits of decisions to the local text of one document.
 
-Where no writer can make an edit, a merge by lines that gives the same value does as well. Where
-there is none either, the places that cannot be written stay as they are here, the others do not.
-Lines also keep aliases that would be written out, as local has the keys in another order.
+If an edit cannot be spliced, a line merge that gives the same data is used. Failing that, the
+unwritable values stay local and collide, and the other edits are applied.
 """
 
 from __future__ import annotations
@@ -29,7 +28,7 @@ _NOTE: Final = "it cannot be written here without risk to the rest; change it by
 def carry_out(
     documents: Sides[Document | None], decisions: list[Decision]
 ) -> tuple[str, list[Decision]]:
-    """The new text of the local document, and the decisions as they came out (without edits).
+    """Return the edited text and the final decisions, without their edits.
 
     Raises DocumentError `edit-failed` if nothing can be written.
     """
@@ -50,15 +49,15 @@ def carry_out(
     text = apply_edits(local, _edits(written))
     places = {id(decision) for decision in written}
     return text, [
-        done if not decision.edits or id(decision) in places else _left(done)
+        done if not decision.edits or id(decision) in places else _as_unwritten(done)
         for decision, done in zip(decisions, bare, strict=True)
     ]
 
 
 def _with_aliases(documents: Sides[Document | None], text: str) -> str | None:
-    """The merge of the lines, if it means the same, and has aliases that were written out.
+    """Return the line merge if it has the same meaning as `text` but keeps more aliases.
 
-    text: the merged one. An alias is written out in it if its anchor stands below, or goes.
+    The structural merge expands an alias whose anchor is removed or ends up below it.
     """
     _, upstream, local = documents
     if upstream is None or local is None or not upstream.tree.aliases:
@@ -72,7 +71,7 @@ def _with_aliases(documents: Sides[Document | None], text: str) -> str | None:
 
 
 def _meaning(text: str) -> tuple[Hashable, Counter[str]] | None:
-    """The data, whatever the order of its keys, and the comments; None if it is no YAML."""
+    """Return the data, ignoring key order, and the comments; None for invalid YAML."""
     try:
         document = Document(text)
     except DocumentError:
@@ -85,7 +84,7 @@ def _edits(decisions: list[Decision]) -> list[Edit]:
 
 
 def _writable(document: Document, decisions: list[Decision]) -> list[Decision]:
-    """Those of the decisions that can be carried out."""
+    """Find by bisection the decisions whose edits can be applied."""
     try:
         apply_edits(document, _edits(decisions))
     except DocumentError:
@@ -95,8 +94,8 @@ def _writable(document: Document, decisions: list[Decision]) -> list[Decision]:
     return decisions
 
 
-def _left(decision: Decision) -> Decision:
-    """The decision once its place had to stay as it is."""
+def _as_unwritten(decision: Decision) -> Decision:
+    """Turn a decision that could not be applied into a collision that keeps the local value."""
     case = Case(
         Place(decision.file, decision.resource),
         decision.path,

@@ -1,4 +1,4 @@
-"""Files that are no resources: text by lines, binary files whole, modes and links as values."""
+"""Merge plain files: text by lines, binary files whole, modes and link targets as values."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class FileMerge:
-    """What becomes of a local file: `state` None, there is none; `path`: where it lies."""
+    """The result for one file. `state` is None if the file is absent afterwards."""
 
     path: str
     state: FileState | None
@@ -42,9 +42,9 @@ class FileMerger:
     def merge(self, paths: Sides[str], *, path: str = "", note: str = "") -> FileMerge:
         """Merge one file.
 
-        paths: where each version has it (the same three times, unless it was moved).
-        path: where the result goes; the local place by default.
-        note: why a file that looks like YAML is merged as text; said if lines had to be merged.
+        paths: its path in each version.
+        path: the path of the result; by default the local one.
+        note: why a YAML file is merged as text; reported if lines had to be merged.
         """
         file = _File(
             Sides(
@@ -79,7 +79,7 @@ class FileMerger:
         return self._take(file, judge(outcome, self._policy, file.case, closed), note)
 
     def _is_as_fetched(self, file: _File) -> bool:
-        """Did nothing but a fetch by kpt change the local file?"""
+        """Return whether the local file differs only by kpt's fetch marks."""
         original, _, local = file.entries
         if original is None or local is None or original == local or len(set(file.paths)) > 1:
             return False
@@ -89,12 +89,12 @@ class FileMerger:
         return text is not None and is_marked(text) and is_file_unchanged(file.path, self._sources)
 
     def choose(self, path: str, outcome: Outcome, note: str = "") -> FileMerge:
-        """Take one side's version of a file that is not merged; the outcome is known."""
+        """Take one side's whole file, given the three-way outcome."""
         file = self._at(path)
         return self._take(file, judge(outcome, self._policy, file.case), note)
 
     def merge_mode(self, path: str) -> tuple[FileKind, list[Decision]]:
-        """The mode of a file whose content is merged elsewhere, and the decision if it changes."""
+        """Merge only the mode of a file."""
         file = self._at(path)
         _, upstream, local = file.entries
         if upstream is None or local is None:
@@ -108,7 +108,7 @@ class FileMerger:
         return _File(self._sources.map(lambda source: source.entry(path)), paths, path, "")
 
     def _take(self, file: _File, verdict: Verdict, note: str = "") -> FileMerge:
-        """The file as the side has it that won."""
+        """Return the winning side's file."""
         if verdict.winner != "upstream":
             state = self._sources.local.state(file.paths.local)
             return FileMerge(file.path, state, [verdict.decision(note=note)])
@@ -126,7 +126,7 @@ class FileMerger:
         return FileMerge(file.path, state, decisions)
 
     def _links(self, file: _File, outcome: Outcome) -> FileMerge:
-        """A link on one side at least. Two targets are two values; a file is not lost to one."""
+        """Merge a path that is a link on some side. By default a link never replaces a file."""
         _, upstream, local = file.entries
         assert upstream and local
         outcome = outcome._replace(rule=Rule.LINK)
@@ -183,9 +183,9 @@ class FileMerger:
         outcome: Outcome,
         decisions: list[Decision],
     ) -> FileState:
-        """Merge by lines, unless that is withheld, or one side was chosen as a whole.
+        """Merge by lines, unless the file is withheld or one side was chosen.
 
-        Lines that would leave YAML unreadable, as by an alias without anchor, stay apart.
+        A line merge that turns valid YAML into invalid YAML becomes a collision of the whole file.
         """
         from pkgupdate.merge.text.diff3 import merge_lines
         from pkgupdate.secrets import holds_secret
@@ -240,7 +240,7 @@ class _File(NamedTuple):
 
     @property
     def case(self) -> Case:
-        """The file as a whole."""
+        """The case for deciding the whole file."""
         values: Sides[MaybeValue] = self.entries.map(lambda e: e.oid[:12] if e else MISSING)
         return Case(Place(self.paths.local), subject=Subject.FILE, values=values)
 
@@ -257,11 +257,11 @@ _NO_LINES: Final = {
     Content.BINARY: "binary",
     Content.ENCRYPTED: "encrypted",
 }
-"""What has no lines that could be merged."""
+"""Content that cannot be merged by lines."""
 
 
 def _judge_hunk(file: _File, hunk: Hunk, policy: Policy, hides_values: bool) -> Verdict:
-    """Who wins the lines that both sides changed: the local side, if nobody says otherwise."""
+    """Decide lines that both sides changed. Local wins by default."""
 
     def value(text: str) -> MaybeValue:
         if not text:

@@ -1,4 +1,4 @@
-"""Kptfiles: whether a nested one is there afterwards, and the merge of each."""
+"""Merge the Kptfiles of a package and its subpackages."""
 
 from __future__ import annotations
 
@@ -30,9 +30,9 @@ def merge_kptfile(
 ) -> FileMerge:
     """Merge the Kptfile at `path`.
 
-    The one of the root package always stays; nested ones come and go as files do, only that layout
-    and comments are no change (each fetch by kpt writes them anew). One that cannot be merged is
-    reported, and stays unless upstream is to win. Raises DocumentError `too-large`.
+    The root Kptfile is never deleted. A nested one is added or deleted like a file, except that
+    layout and comments are not edits, because kpt rewrites them. An unmergeable Kptfile collides.
+    Raises DocumentError `too-large`.
     """
     entries = sources.map(lambda source: source.entry(path))
     local = sources.local.state(path)
@@ -74,7 +74,7 @@ def merge_kptfile(
         if not is_root or merge.state == local:
             return merge
         own = _with_own_fields(path, sources)
-        if own is None:  # then nobody can want upstream's: the package would lose its identity
+        if own is None:  # taking upstream's would lose the package's identity
             return FileMerger(sources, Policy()).choose(path, outcome, note)
         return replace(merge, state=FileState.whole(local.kind, own))
     kind, modes = files.merge_mode(path)
@@ -82,7 +82,7 @@ def merge_kptfile(
 
 
 def _with_own_fields(path: str, sources: Sources) -> bytes | None:
-    """Upstream's Kptfile with what is the package's own; None if one of them cannot be read."""
+    """Return upstream's Kptfile with the fork's own fields; None if either is invalid."""
     try:
         upstream, local = (_document(source, path) for source in sources[1:])
         assert upstream and local

@@ -1,4 +1,4 @@
-"""Merging the units of a package, on all CPUs where that pays."""
+"""Merge the matched resources of a package, in parallel if there is enough to parse."""
 
 from __future__ import annotations
 
@@ -12,46 +12,40 @@ from pkgupdate.package.load.file_types import NotMergeable, Reason
 from pkgupdate.package.match.resources import Unit
 
 _WORTH_SHARING = 200_000
-"""Characters to parse from which copies are made; on two cores they pay from 70,000 on."""
+"""Fork workers from this many characters to parse. On two cores, 70,000 break even."""
 
 
 class _Outcome(NamedTuple):
-    """What became of a unit: all of `Merged` but the unit, or why its files are not mergeable.
-
-    was_parsed: which versions had to be.
-    """
+    """A picklable `Merged` or the reasons for failing, and which versions were parsed."""
 
     result: tuple[str | None, str, list[Decision]] | Mapping[str, Reason]
     was_parsed: tuple[bool, ...]
 
 
 def merge_units(units: Sequence[Unit], merger: UnitMerger, schemas: PackageSchemas) -> list[Merged]:
-    """The results in the order of the units. Raises NotMergeable that names all files concerned.
+    """Merge all units, in order. Raises one NotMergeable that names all affected files."""
 
-    schemas: those that the merger uses.
-    """
+    def outcome(index: int) -> _Outcome:
+        return _outcome(merger, units[index])
 
-    def outcome(place: int) -> _Outcome:
-        return _outcome(merger, units[place])
-
-    costly = [place for place, unit in enumerate(units) if merger.has_to_parse(unit)]
+    costly = [index for index, unit in enumerate(units) if merger.has_to_parse(unit)]
     outcomes: dict[int, _Outcome] = {}
-    if sum(_size(units[place]) for place in costly) >= _WORTH_SHARING:
+    if sum(_size(units[index]) for index in costly) >= _WORTH_SHARING:
         from pkgupdate.package.workers import processes, shared_out
 
         if (number := processes()) > 1:
             first = _first_of_custom_kinds(units, costly, schemas)
-            outcomes = {place: outcome(place) for place in first}
+            outcomes = {index: outcome(index) for index in first}
             rest = sorted(
-                (place for place in costly if place not in first),
-                key=lambda place: _size(units[place]),
+                (index for index in costly if index not in first),
+                key=lambda index: _size(units[index]),
                 reverse=True,
             )
             outcomes |= shared_out(outcome, rest, number)
     merged: list[Merged] = []
     reasons: dict[str, Reason] = {}
-    for place, unit in enumerate(units):
-        result, was_parsed = outcomes.pop(place) if place in outcomes else outcome(place)
+    for index, unit in enumerate(units):
+        result, was_parsed = outcomes.pop(index) if index in outcomes else outcome(index)
         for resource, parsed in zip(unit, was_parsed, strict=True):
             if resource:
                 resource.part.was_parsed |= parsed
@@ -70,8 +64,8 @@ def _outcome(merger: UnitMerger, unit: Unit) -> _Outcome:
     try:
         merged = merger.merge(unit)
         result = merged.text, merged.path, merged.decisions
-    except NotMergeable as fault:
-        result = fault.reasons
+    except NotMergeable as error:
+        result = error.reasons
     return _Outcome(result, tuple(bool(r and r.part.was_parsed) for r in unit))
 
 
@@ -80,16 +74,12 @@ def _size(unit: Unit) -> int:
 
 
 def _first_of_custom_kinds(
-    units: Sequence[Unit], places: Sequence[int], schemas: PackageSchemas
+    units: Sequence[Unit], indexes: Sequence[int], schemas: PackageSchemas
 ) -> set[int]:
-    """One unit of each kind whose definition may be looked for.
-
-    They are merged before the rest is shared out: if they need the definition, so will others of
-    their kind, and then it is there for all processes.
-    """
+    """Pick one unit of each custom kind to merge first, so that workers inherit its CRD."""
     first: dict[tuple[str, str], int] = {}
-    for place in places:
-        for resource in units[place]:
+    for index in indexes:
+        for resource in units[index]:
             if resource and resource.identity:
-                first.setdefault((resource.identity.group, resource.identity.kind), place)
-    return {place for kind, place in first.items() if not schemas.is_builtin(*kind)}
+                first.setdefault((resource.identity.group, resource.identity.kind), index)
+    return {index for kind, index in first.items() if not schemas.is_builtin(*kind)}

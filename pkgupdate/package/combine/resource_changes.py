@@ -1,8 +1,7 @@
-"""Resources as wholes: where they lie, what the sides did to them, what policies are asked."""
+"""Describe a whole resource to the judge: its location, its outcome and its policy."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from glob import escape
@@ -10,40 +9,32 @@ from glob import escape
 from pkgupdate.document.values import MISSING, MaybeValue, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Place, Rule, Subject
-from pkgupdate.merge.judge import (
-    Case,
-)
+from pkgupdate.merge.judge import Case
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.three_way import Outcome, decide
-from pkgupdate.package.load.normalize import (
-    has_same_data,
-)
+from pkgupdate.package.load.normalize import has_same_data
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.tree import fingerprint
-from pkgupdate.schema import SchemaSet
-
-SchemasFor = Callable[[str, str], SchemaSet]
-"""The schemas to use for an API version and kind."""
 
 
 def name_of(resource: Resource) -> str:
-    """What reports and policies call it; empty for what is no resource."""
+    """Return the name used in reports and policies; empty for non-KRM YAML."""
     return str(resource.identity or "")
 
 
 def with_names(policy: Policy, unit: Unit) -> Policy:
-    """The policy, which may know the local resource by what it is called in another version."""
+    """Extend the policy's targets to a local resource that they name in another version."""
     original, upstream, local = unit
     if local is None or not (policy.protected or policy.scope):
         return policy
-    here = name_of(local), local.path
-    others = {(name_of(r), r.path) for r in (original, upstream) if r} - {here}
+    current = name_of(local), local.path
+    others = {(name_of(r), r.path) for r in (original, upstream) if r} - {current}
     protected, scope = (
         tuple(
-            target._replace(resource=escape(here[0] or here[1]), directory="")
+            target._replace(resource=escape(current[0] or current[1]), directory="")
             for target in targets
-            if not target.names(*here) and any(target.names(*other) for other in others)
+            if not target.names(*current) and any(target.names(*other) for other in others)
         )
         for targets in (policy.protected, policy.scope)
     )
@@ -53,7 +44,7 @@ def with_names(policy: Policy, unit: Unit) -> Policy:
 
 
 def place_of(resource: Resource, policy: Policy) -> Place:
-    """Where it lies, with its labels if the policy has rules that may ask for them."""
+    """Return a resource's location, with its labels if policy rules may need them."""
     labels: MaybeValue = MISSING
     if policy.rules and resource.identity:
         with suppress(DocumentError):
@@ -66,7 +57,7 @@ def place_of(resource: Resource, policy: Policy) -> Place:
 
 
 def outcome_of(unit: Unit) -> Outcome:
-    """What the sides did to the resource as a whole, one of them at least something."""
+    """Return the three-way outcome of a resource that at least one side changed."""
     _, upstream, _ = unit
 
     def same(one: Resource, other: Resource) -> bool:
@@ -81,18 +72,18 @@ def outcome_of(unit: Unit) -> Outcome:
 
 
 def is_renamed_file(original: Resource, local: Resource) -> bool:
-    """Did data without identity get another name here? That is all they are known by."""
+    """Return whether local renamed a non-KRM file. Its name is its identity, so that is an edit."""
     is_data = not original.identity and not original.part.is_empty
     return is_data and original.path != local.path
 
 
 def rule_of_move(unit: Unit) -> Rule:
-    """Why the document is merged with one of another file."""
+    """Return the rule that reports a move of this document."""
     return Rule.MOVED if any(r and r.identity for r in unit) else Rule.FILE_MOVED
 
 
 def case_of(unit: Unit, policy: Policy) -> Case:
-    """The whole document, or the whole file if it has no identity."""
+    """Return the case for a whole resource, or for the file if it is non-KRM YAML."""
     known = unit.local or unit.upstream or unit.original
     assert known is not None
     return Case(

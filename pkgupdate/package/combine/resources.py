@@ -61,13 +61,13 @@ from pkgupdate.package.load.document_text import core_text, cut_metadata, with_l
 from pkgupdate.package.load.file_types import NotMergeable, Reason, Route, route_of
 from pkgupdate.package.load.identity import identity_of
 from pkgupdate.package.load.normalize import (
-    farewell_to,
     fetch_marks,
     follow_identifier,
     has_same_data,
     is_fetch_mark,
     is_marked,
     is_unchanged,
+    note_on_deleted_comments,
     without_fetch_marks,
 )
 from pkgupdate.package.load.resource import Resource
@@ -235,7 +235,7 @@ class UnitMerger:
         verdict = judge(outcome, self._policy, case_of(unit, self._policy))
         if verdict.winner != "upstream":
             return Merged(unit, local.part.text, local.path, [verdict.decision()])
-        note = farewell_to([(unit.original.part, local.part)]) if unit.original else ""
+        note = note_on_deleted_comments([(unit.original.part, local.part)]) if unit.original else ""
         return Merged(unit, None, local.path, [verdict.decision(note=note)])
 
     def _rule_of_edits(self, original: Resource | None, local: Resource) -> Rule | None:

@@ -1,8 +1,8 @@
-"""The setters of a package: the data that its pipeline gives to `apply-setters`.
+"""Find and merge a package's setters: the config of its `apply-setters` function.
 
-They are in a ConfigMap that the function names (`configPath`), or in the Kptfile (`configMap`). The
-functions of a package see the files of the packages inside of it, too, and run after theirs; so the
-setters of the outermost package count that has them, unless only an inner one was rendered.
+The config is a ConfigMap file (`configPath`) or inline (`configMap`). A package's functions also
+see its subpackages and run after theirs, so the outermost setters win, unless only an inner package
+was rendered.
 """
 
 from __future__ import annotations
@@ -38,17 +38,14 @@ from pkgupdate.paths import Path
 from pkgupdate.schema import SchemaSet
 
 FUNCTION: Final = "apply-setters"
-"""What fills in the setters."""
 
 
 class Moved(NamedTuple):
-    """Setters that upstream moved from a Kptfile into a file that is new, or the other way round.
+    """Setters that upstream moved into or out of the Kptfile, or local into it (`by_local`).
 
-    Or those that the team moved from a file into the Kptfile, if `is_here`.
-
-    place: the ConfigMap in the file, or the Kptfile. path: the map that holds them there.
-    origin: the file that the other side has them in. values: by their names.
-    function: the one that they are for, as it was, if upstream changed it.
+    place, path: the document and map that hold them now.
+    origin: the file where the other side has them.
+    function: the original pipeline entry, if upstream changed it.
     """
 
     place: Place
@@ -56,16 +53,16 @@ class Moved(NamedTuple):
     origin: str
     function: MaybeValue
     values: Sides[Mapping[str, str]]
-    is_here: bool = False
+    by_local: bool = False
 
     @property
     def present(self) -> Mapping[str, str]:
-        """What is in their new place before the other side's edits get there."""
-        return self.values.local if self.is_here else self.values.upstream
+        """The values in the new location, before the other side's edits are merged."""
+        return self.values.local if self.by_local else self.values.upstream
 
     def verdicts(self, policy: Policy) -> Iterator[tuple[str, Verdict]]:
-        """What becomes of each value that the other side changed."""
-        settled = Kind.KEPT if self.is_here else Kind.APPLIED
+        """Decide each value that the other side changed."""
+        settled = Kind.KEPT if self.by_local else Kind.APPLIED
         for name in dict.fromkeys(name for values in self.values for name in values):
             values = Sides[MaybeValue](*(side.get(name, MISSING) for side in self.values))
             outcome = decide(*values)
@@ -76,8 +73,8 @@ class Moved(NamedTuple):
                 )
 
 
-class _Home(NamedTuple):
-    """Where a version of a package has its setters: in a file, or in the Kptfile itself."""
+class _Location(NamedTuple):
+    """The location of one version's setters."""
 
     function: dict[Value, Value]
     place: Place
@@ -86,37 +83,34 @@ class _Home(NamedTuple):
 
 
 def moved_setters(kptfile: str, sources: Sources, policy: Policy) -> Moved | None:
-    """The setters that upstream took out of a Kptfile, or that a side put into it.
-
-    None if there are none, or if that cannot be told.
-    """
+    """Detect setters that moved into or out of a Kptfile; None if not, or if unclear."""
     if not policy.refinements.fills_setters or len({s.entry(kptfile) for s in sources}) == 1:
         return None
     if not any("configPath" in (source.text(kptfile) or "") for source in sources[:2]):
         return None
     try:
-        original, upstream, local = (_home(source, kptfile) for source in sources)
+        original, upstream, local = (_locate(source, kptfile) for source in sources)
     except DocumentError:
         return None
     if original is None or upstream is None or local is None:
         return None
-    was_inside, is_inside, is_inside_here = (
-        home.place.file == kptfile for home in (original, upstream, local)
+    was_inside, is_inside, is_inside_locally = (
+        location.place.file == kptfile for location in (original, upstream, local)
     )
     values = Sides(original.data, upstream.data, local.data).map(texts_of)
-    if is_inside_here and not was_inside and not is_inside:
+    if is_inside_locally and not was_inside and not is_inside:
         origin = upstream.place.file
-        return Moved(local.place, local.path, origin, MISSING, values, is_here=True)
+        return Moved(local.place, local.path, origin, MISSING, values, by_local=True)
     is_new = is_inside or upstream.place.file not in sources.original.paths | sources.local.paths
-    if was_inside is is_inside or was_inside is not is_inside_here or not is_new:
+    if was_inside is is_inside or was_inside is not is_inside_locally or not is_new:
         return None
     if not isinstance(upstream.data, dict):
         return None
     return Moved(upstream.place, upstream.path, local.place.file, original.function, values)
 
 
-def _home(source: Source, kptfile: str) -> _Home | None:
-    """Where the setters are; None if there are none that can be told. Raises DocumentError."""
+def _locate(source: Source, kptfile: str) -> _Location | None:
+    """Locate one version's setters, if they are unambiguous. Raises DocumentError."""
     function = _function(_data_of(source, kptfile))
     if function is None:
         return None
@@ -124,20 +118,17 @@ def _home(source: Source, kptfile: str) -> _Home | None:
         key = by_name(function) or by_image(function)
         assert key
         path = ("pipeline", "mutators", key, "configMap")
-        return _Home(function, Place(kptfile), path, function.get("configMap"))
+        return _Location(function, Place(kptfile), path, function.get("configMap"))
     file = f"{kptfile.removesuffix(KPTFILE)}{function['configPath']}"
     resources = resources_of(source, file)
     if len(resources) != 1:
         return None
     place = Place(file, str(resources[0].identity or ""))
-    return _Home(function, place, ("data",), _data(resources[0].part.document.data))
+    return _Location(function, place, ("data",), _data(resources[0].part.document.data))
 
 
 def carry_over(moved: Moved, document: Document, policy: Policy) -> list[Decision]:
-    """Merge what the other side changed in setters that moved.
-
-    document: where they are now; the edits are on it.
-    """
+    """Merge the other side's edits of moved setters into `document`, their new location."""
     setters = _map_of_setters(document)
     if setters is None:  # the policy kept them where they were
         return []
@@ -147,15 +138,17 @@ def carry_over(moved: Moved, document: Document, policy: Policy) -> list[Decisio
         if verdict.result != moved.present.get(name, MISSING):
             index = setters.index(name)
             entries = setters.entries
-            here = Slot(document, setters, index, entries[index].value) if index >= 0 else MISSING
+            current = (
+                Slot(document, setters, index, entries[index].value) if index >= 0 else MISSING
+            )
             content = None if isinstance(verdict.result, Missing) else FromData(verdict.result)
-            edits = edits_for(content, here, InsertionPoint(setters, len(entries) - 1, name))
+            edits = edits_for(content, current, InsertionPoint(setters, len(entries) - 1, name))
         decisions.append(verdict.decision(edits=edits, note=f"from {moved.origin}"))
     return decisions
 
 
 def _map_of_setters(document: Document) -> nodes.Mapping | None:
-    """The values in a ConfigMap, or those in a Kptfile."""
+    """Return the map of setters in a ConfigMap or Kptfile."""
     keys: tuple[str | int, ...] = ("data",)
     if function := _function(document.data):
         keys = ("pipeline", "mutators", _mutators(document.data).index(function), "configMap")
@@ -171,17 +164,17 @@ def _map_of_setters(document: Document) -> nodes.Mapping | None:
 def setters_given(
     read: Callable[[str], bytes | None], function: str = FUNCTION
 ) -> Mapping[str, str]:
-    """The setters of one package as it is; none if that cannot be told.
+    """Return the config of a package's function; empty if it is absent or ambiguous.
 
-    read: gives the content of its files, None for one that is not there. function: the last part of
-    its image; that of any other one gives the data which that gets.
+    read: returns a file's content, or None.
+    function: the final path component of the function's image.
     """
     text = decode(read(KPTFILE) or b"") or ""
     if function not in text:
         return {}
     try:
         found = _function(Document(text).data, function)
-        if found is None or _is_for_some(found):
+        if found is None or _has_selectors(found):
             return {}
         if "configPath" not in found:
             return texts_of(found.get("configMap"))
@@ -192,12 +185,11 @@ def setters_given(
 
 
 class PackageSetters:
-    """The setters of all packages of a merge, each merged as its file will be."""
+    """The setters of every package in a merge, merged in advance as their files will be."""
 
     def __init__(
         self, sources: Sources, policy: Policy, *, is_root: bool, around: Setters | None = None
     ) -> None:
-        """`is_root`, `around`: as in `package.merge.merge_trees`."""
         self._around = around if around and (around.local or around.merged) else None
         self._sources = sources
         self._policy = policy
@@ -207,10 +199,7 @@ class PackageSetters:
         self._left: set[str] = set()
 
     def files(self, paths: Iterable[str]) -> Sides[Mapping[str, str]]:
-        """Where each side has the files that hold the setters, by where the original has them.
-
-        paths: what the merge is about. Other files are as they were.
-        """
+        """Map the original setter files of the packages around `paths` to each side's."""
         return self._sources.map(lambda source: self._files_of(source, paths))
 
     def _files_of(self, source: Source, paths: Iterable[str]) -> Mapping[str, str]:
@@ -229,30 +218,27 @@ class PackageSetters:
         return found
 
     def of_units(self, units: Iterable[Unit]) -> dict[str, list[Setters]]:
-        """What may have filled in values of resources, by the path that they have here."""
+        """Return the setters that apply to units with setter comments, by local path."""
         paths = {
-            here.path
+            current.path
             for unit in units
-            if (here := unit.local or unit.upstream) and here.identity
+            if (current := unit.local or unit.upstream) and current.identity
             if any(resource and MARK in resource.part.text for resource in unit)
         }
         return {path: self.around(path) for path in paths}
 
     def may_fill(self, path: str) -> bool:
-        """May upstream's file have other values here?"""
+        """Return whether a file's setters have other values than upstream's."""
         runs = self.around(path)
         return bool(runs) and not runs[0].are_upstreams
 
     def have_left(self, path: str) -> bool:
-        """Are the setters of a file in the Kptfile after the merge, as one side has them?"""
+        """Return whether the merge moves the setters out of a file."""
         self.around(path)
         return path in self._left
 
     def around(self, path: str) -> list[Setters]:
-        """What may have filled in values of a local file.
-
-        One for each package that it is in, as any of them may have been rendered.
-        """
+        """Return the setters of each package that contains a file, as any may have rendered it."""
         if not self._policy.refinements.fills_setters:
             return []
         runs: list[Setters] = []
@@ -260,14 +246,14 @@ class PackageSetters:
             if directory not in self._found:
                 self._found[directory] = self._of(directory)
             outer = self._found[directory]
-            if outer and path != self._files.get(directory):  # what fills in is not filled in
+            if outer and path != self._files.get(directory):  # setters skip their own config
                 runs.append(runs[-1].within(outer) if runs else outer)
         if self._around:
             runs.append(runs[-1].within(self._around) if runs else self._around)
         return runs[::-1]
 
     def _of(self, directory: str) -> Setters | None:
-        """The setters of one package; None if it has none, or if the sides keep them apart."""
+        """Merge one package's setters; None if it has none or they cannot be compared."""
         kptfile = path_in(directory, KPTFILE)
         try:
             documents = self._sources.map(lambda source: _document(source, kptfile))
@@ -275,7 +261,7 @@ class PackageSetters:
             files = functions.map(lambda f: f.get("configPath") if f else None)
             if functions.local is None:
                 return self._introduced(directory, documents)
-            if documents.local is None or _is_for_some(functions.local):
+            if documents.local is None or _has_selectors(functions.local):
                 return None
             moved = moved_setters(kptfile, self._sources, self._policy)
             inline = functions.map(lambda f: f and f.get("configMap"))
@@ -297,7 +283,7 @@ class PackageSetters:
     def _merged_function(
         self, directory: str, documents: Sides[Document | None], moved: Moved | None = None
     ) -> dict[Value, Value] | None:
-        """The function as the Kptfile has it after the merge."""
+        """Return the `apply-setters` entry of the merged Kptfile."""
         if documents.local is None:
             return _function(documents.upstream.data if documents.upstream else None)
         decisions = merge_kptfiles(
@@ -310,22 +296,22 @@ class PackageSetters:
         return _function(_after(documents.local, decisions))
 
     def _introduced(self, directory: str, documents: Sides[Document | None]) -> Setters | None:
-        """Those of a function that upstream adds: it has filled in nothing here so far."""
+        """Return the setters of a function that upstream adds, which has not run locally."""
         is_new = documents.original is None or _function(documents.original.data) is None
         function = self._merged_function(directory, documents) if is_new else None
-        if function is None or _is_for_some(function):
+        if function is None or _has_selectors(function):
             return None
         if "configPath" in function:
             path = path_in(directory, str(function["configPath"]))
             found = self._in_files(Sides(path, path, path))
         else:
-            there = _function(documents.upstream.data if documents.upstream else None) or {}
-            data = Sides(None, there.get("configMap"), None)
+            upstream = _function(documents.upstream.data if documents.upstream else None) or {}
+            data = Sides(None, upstream.get("configMap"), None)
             found = _setters(data, function.get("configMap"))
         return found._replace(local={}) if found else None
 
     def _moved(self, moved: Moved) -> Setters:
-        """Those that are in another place now."""
+        """Merge setters that changed location."""
         results = {name: verdict.result for name, verdict in moved.verdicts(self._policy)}
         merged: dict[Value, Value] = {
             name: value
@@ -336,7 +322,7 @@ class PackageSetters:
         return Setters(values.local, texts_of(merged), values.upstream, values.original)
 
     def _in_files(self, paths: Sides[str]) -> Setters | None:
-        """Those in a ConfigMap, which may have moved."""
+        """Merge setters that are in a ConfigMap file."""
         found = Sides(*(resources_of(s, p) for s, p in zip(self._sources, paths, strict=True)))
         if any(len(resources) > 1 for resources in found):
             return None
@@ -355,7 +341,7 @@ class PackageSetters:
 
 
 def _after(document: Document, decisions: list[Decision]) -> Value:
-    """The data of the document once the decisions are carried out."""
+    """Return a document's data with the decisions applied."""
     return apply_to_data(document, [edit for decision in decisions for edit in decision.edits])
 
 
@@ -365,13 +351,13 @@ def _document(source: Source, path: str) -> Document | None:
 
 
 def _data_of(source: Source, path: str) -> MaybeValue:
-    """The data of the first document in a file."""
+    """Return the data of a file's first document."""
     document = _document(source, path)
     return document.data if document else MISSING
 
 
 def _function(kptfile: MaybeValue | None, name: str = FUNCTION) -> dict[Value, Value] | None:
-    """The function that fills in the setters, or another one, if there is one and no more."""
+    """Return the mutator with this name, if there is exactly one."""
     found = [
         function
         for function in _mutators(kptfile)
@@ -388,8 +374,8 @@ def _mutators(kptfile: MaybeValue | None) -> list[Value]:
     return mutators if isinstance(mutators, list) else []
 
 
-def _is_for_some(function: Mapping[Value, Value]) -> bool:
-    """Does it fill in some resources only?"""
+def _has_selectors(function: Mapping[Value, Value]) -> bool:
+    """Return whether a function is restricted to some resources."""
     return "selectors" in function or "exclude" in function
 
 
@@ -398,14 +384,13 @@ def _data(config_map: MaybeValue) -> MaybeValue | None:
 
 
 def _setters(data: Iterable[MaybeValue | None], merged: MaybeValue | None) -> Setters:
-    """The setters of the three versions, and as they are merged."""
+    """Build `Setters` from the three versions' data and the merged data."""
     original, upstream, local = map(texts_of, data)
     return Setters(local, texts_of(merged), upstream, original)
 
 
 def texts_of(data: MaybeValue | None) -> Mapping[str, str]:
-    """The data of a ConfigMap, or of a function in a Kptfile, as kpt gives it to functions: text as
-    it is written."""
+    """Convert config values to strings as written, as kpt passes them to functions."""
     if not isinstance(data, dict):
         return {}
     return {

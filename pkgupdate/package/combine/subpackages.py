@@ -1,4 +1,4 @@
-"""Packages inside a package that come or go as a whole."""
+"""Decide subpackages that were added or deleted as a whole."""
 
 from __future__ import annotations
 
@@ -20,20 +20,17 @@ from pkgupdate.merge.three_way import contested, decide
 from pkgupdate.package.combine.bulk_edits import Edits, without_common
 from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.identity import Identity
-from pkgupdate.package.load.normalize import farewell_to, is_file_unchanged
+from pkgupdate.package.load.normalize import is_file_unchanged, note_on_deleted_comments
 from pkgupdate.package.load.resource_index import resources_of
 from pkgupdate.package.load.sources import Source, Sources, ancestors, below, files_of
 from pkgupdate.package.load.subpackages import kptfile_dirs, kptfile_in
 
-_HERE: Final = "package"
-"""What stands for a package in a decision."""
+_PACKAGE: Final = "package"
+"""The value that represents a package in a decision."""
 
 
 class _Decided(NamedTuple):
-    """What is decided about a package as a whole.
-
-    is_deleted: the local files go. is_merged: what is left of it merges file by file.
-    """
+    """The result for a subpackage: delete its local files, merge the rest, or neither."""
 
     decision: Decision | None = None
     is_deleted: bool = False
@@ -43,12 +40,9 @@ class _Decided(NamedTuple):
 def decide_subpackages(
     sources: Sources, policy: Policy, common_edits: Callable[[], Edits]
 ) -> tuple[list[str], list[Decision]]:
-    """Decide about the subpackages that one side deleted, or that both added.
+    """Decide the subpackages that one side deleted or both sides added.
 
-    Gives the local files to delete and the decisions; the files of the packages that are decided so
-    are hidden in all three sources. What is left merges file by file.
-
-    common_edits: what most resources got here.
+    Return the local files to delete and the decisions. Decided files are hidden in all sources.
     """
     deletions: list[str] = []
     decisions: list[Decision] = []
@@ -86,7 +80,7 @@ def _decide(
     policy: Policy,
     common_edits: Callable[[], Edits],
 ) -> _Decided | None:
-    """What is decided about a package as a whole; None if its files merge one by one."""
+    """Decide one subpackage; return None to merge its files individually."""
     kptfile = f"{directory}/{KPTFILE}"
     was_package = kptfile in files.original
     if was_package and kptfile in files.local and not files.upstream:
@@ -114,15 +108,15 @@ def _deleted_upstream(
         return None
     outcome = decide(True, MISSING, is_as_fetched)
     assert outcome is not None
-    case = _case(directory, Sides(_HERE, MISSING, _HERE))
+    case = _case(directory, Sides(_PACKAGE, MISSING, _PACKAGE))
     verdict = judge(outcome, policy, case, _restriction_at(policy, files.local, sources.local))
     is_deleted = verdict.winner == "upstream"
-    note = farewell_to(_documents(files.local, sources)) if is_deleted else ""
+    note = note_on_deleted_comments(_documents(files.local, sources)) if is_deleted else ""
     return _Decided(verdict.decision(note=note), is_deleted=is_deleted)
 
 
 def _documents(paths: Set[str], sources: Sources) -> Iterator[tuple[Part, Part]]:
-    """The documents of files that have as many of them as they had, original and local."""
+    """Pair the original and local documents of some files by position."""
     for path in sorted(paths):
         before, after = sources.original.stream(path), sources.local.stream(path)
         if route_of(path) is not Route.PLAIN and before and after:
@@ -130,9 +124,9 @@ def _documents(paths: Set[str], sources: Sources) -> Iterator[tuple[Part, Part]]
 
 
 def _is_dissolved(package: Set[str], sources: Sources) -> bool:
-    """Are resources of a package that upstream deleted in others now, which can be here, too?
+    """Return whether upstream moved a deleted package's resources into other packages.
 
-    Its objects for a cluster tell it. If it has none, data do that are in one other place now.
+    Heuristic: a cluster object reappears or, if it has none, a function config reappears once.
     """
     original, upstream, _ = sources
     packages = [kptfile_dirs(source.paths) for source in sources]
@@ -142,16 +136,16 @@ def _is_dissolved(package: Set[str], sources: Sources) -> bool:
         for path in upstream.paths
         if upstream.entry(path) != original.entry(path) and added_twice.isdisjoint(ancestors(path))
     }
-    now = Counter(_things(upstream, changed))
-    things = set(_things(original, package))
-    objects = {thing for thing in things if isinstance(thing, Identity)}
+    now = Counter(_resource_keys(upstream, changed))
+    keys = set(_resource_keys(original, package))
+    objects = {key for key in keys if isinstance(key, Identity)}
     if objects:
         return not objects.isdisjoint(now)
-    return any(now[thing] == 1 for thing in things)
+    return any(now[key] == 1 for key in keys)
 
 
-def _things(source: Source, paths: Set[str]) -> Iterator[Hashable]:
-    """The resources of some files: objects by their names, data for functions by their text."""
+def _resource_keys(source: Source, paths: Set[str]) -> Iterator[Hashable]:
+    """Yield the identities of cluster objects and the texts of function configs."""
     for path in paths:
         if route_of(path) is Route.RESOURCES:
             for resource in resources_of(source, path):
@@ -167,7 +161,7 @@ def _deleted_locally(
         return _Decided()
     outcome = decide("as fetched", "changed", MISSING)
     assert outcome is not None
-    verdict = judge(outcome, policy, _case(directory, Sides(_HERE, _HERE, MISSING)))
+    verdict = judge(outcome, policy, _case(directory, Sides(_PACKAGE, _PACKAGE, MISSING)))
     comes_back = verdict.winner == "upstream"
     if comes_back:
         original.hide(lambda path: below(path, directory))  # what upstream has is new again
@@ -175,10 +169,7 @@ def _deleted_locally(
 
 
 def _added_twice(directory: str, sources: Sources, policy: Policy) -> _Decided | None:
-    """One package that both sides added is merged file by file; of two different ones, one stands.
-
-    They are different if they have different names, or follow different packages.
-    """
+    """Collide if both sides added packages with different names or upstreams at one path."""
     kptfiles = [kptfile_in(source, directory) for source in (sources.upstream, sources.local)]
     (upstream, theirs), (local, ours) = map(_identity, kptfiles)
     if theirs == ours:
@@ -197,7 +188,7 @@ def _added_twice(directory: str, sources: Sources, policy: Policy) -> _Decided |
 
 
 def _identity(kptfile: Kptfile | None) -> tuple[str, Hashable]:
-    """What package this is: for people, and to compare."""
+    """Return a description of a package and a key to compare it by."""
     if kptfile is None:
         return "one without a Kptfile that can be read", None
     name = repr(kptfile.name)
@@ -218,7 +209,7 @@ def _case(directory: str, values: Sides[MaybeValue]) -> Case:
 
 
 def _restriction_at(policy: Policy, files: Set[str], source: Source) -> Restriction | None:
-    """A deletion of a package is kept out by whatever keeps out that of a part of it."""
+    """Return the first restriction on any part of a package; it blocks the deletion."""
     if not (policy.protected or policy.scope):
         return None
     for path in sorted(files):

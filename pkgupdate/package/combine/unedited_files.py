@@ -1,4 +1,4 @@
-"""Files of resources that upstream's version replaces as a whole, since nobody edited them here."""
+"""The fast path: replace unedited resource files with upstream's, without merging."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from pkgupdate.package.load.sources import Sources
 
 
 class WholeFiles:
-    """Tells which files of one merge can be taken as a whole."""
+    """Decides which files of one merge can be replaced whole."""
 
     def __init__(
         self,
@@ -34,14 +34,13 @@ class WholeFiles:
         self._changed = changed
         self._setters_fill = setters_fill
         self._merge_comments = merge_comments
-        self._traffic: dict[str, tuple[set[Identity | str], set[Identity | str]]] = {}
+        self._differences: dict[str, tuple[set[Identity | str], set[Identity | str]]] = {}
 
     def can_replace(self, path: str, finder: LocalFinder) -> bool:
-        """Can upstream's version replace the local one without looking at single resources?
+        """Return whether upstream's file can replace the local one.
 
-        It can if the file is as it was fetched, the policy cares for no part of it, none of its
-        resources went to another file, none that is new in it is already somewhere else here, and
-        no setter in it has another value here.
+        The file must be unedited and unrestricted by policy, no resource may move into or out of it
+        or already exist elsewhere, and its setters must have upstream's values.
         """
         original, upstream, local = (source.entry(path) for source in self._sources)
         policy = self._policy
@@ -50,7 +49,7 @@ class WholeFiles:
             return False
         if is_kustomization(path) and self._has_own_names:
             return False
-        gone, new = self._went_and_came(path)
+        gone, new = self._removed_and_added(path)
         if (gone or new) and not self._moved.isdisjoint(gone | new):
             return False
         if upstream is None:
@@ -70,21 +69,21 @@ class WholeFiles:
 
     @cached_property
     def _has_own_names(self) -> bool:
-        """May files be here that upstream has elsewhere, or not any more?"""
+        """Whether local moved or deleted a file, or edited one that upstream removed."""
         original, _, local = self._sources
         gone = self.gone_upstream | (original.paths - local.paths)
         is_followed = self._policy.refinements.follows_files
         return is_followed and any(original.entry(path) != local.entry(path) for path in gone)
 
-    def _went_and_came(self, path: str) -> tuple[set[Identity | str], set[Identity | str]]:
-        """What upstream took out of a file and put into it; of data without identity, the text."""
-        if path not in self._traffic:
-            self._traffic[path] = self._compare(path)
-        return self._traffic[path]
+    def _removed_and_added(self, path: str) -> tuple[set[Identity | str], set[Identity | str]]:
+        """Return what upstream removed from and added to a file: identities, or non-KRM texts."""
+        if path not in self._differences:
+            self._differences[path] = self._compare(path)
+        return self._differences[path]
 
     def _compare(self, path: str) -> tuple[set[Identity | str], set[Identity | str]]:
         original, upstream, local = self._sources
-        is_as_fetched = original.entry(path) == local.entry(path)  # and is at hand
+        is_as_fetched = original.entry(path) == local.entry(path)  # local reads are cheaper
         before = resources_of(local if is_as_fetched else original, path)
         after = resources_of(upstream, path)
         texts = {resource.part.text for resource in before} & {r.part.text for r in after}
@@ -96,18 +95,18 @@ class WholeFiles:
 
     @cached_property
     def _moved(self) -> set[Identity | str]:
-        """What upstream took out of one file and put into another."""
+        """The documents that upstream moved between files."""
         gone: set[Identity | str] = set()
         new: set[Identity | str] = set()
         for path in self._changed():
-            went, came = self._went_and_came(path)
-            gone |= went
-            new |= came
+            removed, added = self._removed_and_added(path)
+            gone |= removed
+            new |= added
         follows_data = self._policy.refinements.follows_files
         return {known for known in gone & new if follows_data or isinstance(known, Identity)}
 
     def _may_be_elsewhere(self, identity: Identity | None, path: str, finder: LocalFinder) -> bool:
-        """Could the document be one of a file that was edited here, so that the two are merged?"""
+        """Return whether a new document may match one in a locally edited file."""
         if identity is None:
             return None in self._moved_away and self._policy.refinements.follows_files
         directory = path.rpartition("/")[0]
@@ -117,11 +116,11 @@ class WholeFiles:
 
     @cached_property
     def _moved_away(self) -> set[str | None]:
-        """The kinds (None for data) of what upstream took out of files edited here."""
+        """The kinds (None for non-KRM YAML) that upstream removed from locally edited files."""
         original, _, local = self._sources
         return {
             known.kind if isinstance(known, Identity) else None
             for path in self._changed()
             if original.entry(path) != local.entry(path)
-            for known in self._went_and_came(path)[0]
+            for known in self._removed_and_added(path)[0]
         }

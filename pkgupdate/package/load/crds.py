@@ -1,4 +1,4 @@
-"""The schemas of a merge: Kubernetes' own, and those of CRDs in the package, if they are needed."""
+"""The schemas of a merge: Kubernetes' built-in types and, on demand, the package's CRDs."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _MARK = "CustomResourceDefinition"
 
 
 class PackageSchemas:
-    """Looks for CRDs when a list changed in a resource of a kind that Kubernetes does not know."""
+    """Looks for a CRD only when a list changed in a custom resource."""
 
     def __init__(
         self,
@@ -29,29 +29,26 @@ class PackageSchemas:
         ignore: Ignore,
         entries: Iterable[SchemaEntry],
     ) -> None:
-        """Name where to look: upstream's `changed` files, and all local ones.
-
-        entries: list rules of the policy.
-        """
+        """Search upstream's `changed` files and all local ones; `entries` come from the policy."""
         self._sources = sources
         self._changed = sorted(changed)
         self._ignore = ignore
         entries = tuple(entries)
         self._builtin = SchemaSet(entries)
-        self._all = _LateSet(lambda kind: SchemaSet(entries, self._definitions(kind)))
+        self._all = _LazySchemaSet(lambda kind: SchemaSet(entries, self._definitions(kind)))
 
     def for_resource(self, api_version: str, kind: str) -> SchemaSet:
-        """The set that knows most about this kind."""
+        """Return the schema set that covers a kind."""
         if not kind or self._builtin.for_resource(api_version, kind).is_known:
             return self._builtin
         return self._all
 
     def is_builtin(self, group: str, kind: str) -> bool:
-        """Is this a kind, in whatever version, for which no CRD is looked for?"""
+        """Return whether a kind has a schema without a CRD."""
         return self.for_resource(f"{group}/v1".removeprefix("/"), kind) is self._builtin
 
     def _definitions(self, kind: str) -> Iterator[object]:
-        """The data of the CRDs that may define the kind, or its list; others are not parsed."""
+        """Yield the CRDs that may define a kind or its list, without parsing the others."""
         states_kind = re.compile(rf"""kind["']?:\s*["']?{re.escape(kind)}(?:List)?\b""").search
         for part in self._parts:
             if states_kind(part.text):
@@ -64,10 +61,10 @@ class PackageSchemas:
 
     @cached_property
     def _parts(self) -> list[Part]:
-        """All CRDs; of copies, one."""
-        from pkgupdate.package.workers import refuse_in_copy
+        """All distinct CRD documents."""
+        from pkgupdate.package.workers import refuse_in_worker
 
-        refuse_in_copy()  # files may come through a pipe of Git's, and what is read is counted
+        refuse_in_worker()  # workers cannot share the pipe from Git
         upstream, local = self._sources.upstream, self._sources.local
         found: dict[str, Part] = {}
         for source, paths in ((upstream, self._changed), (local, sorted(local.paths))):
@@ -86,8 +83,8 @@ class PackageSchemas:
         return not is_link and _MARK.encode() in source.read(path)
 
 
-class _LateSet(SchemaSet):
-    """A set that is made kind by kind, when a list asks how it merges."""
+class _LazySchemaSet(SchemaSet):
+    """A schema set that loads each kind when one of its lists is first merged."""
 
     def __init__(self, make: Callable[[str], SchemaSet]) -> None:
         super().__init__()

@@ -1,4 +1,4 @@
-"""The text of one document of a file: what counts of it, what is around that, and its metadata."""
+"""Split a document's text into significant content, margins and metadata."""
 
 from __future__ import annotations
 
@@ -18,23 +18,17 @@ _TOP = regex(r"(?:\r?\n)*(?:---[ \t]*\r?\n)?(?:\r?\n)*")
 
 
 def core_text(text: str) -> str:
-    """The text without what may differ from file to file.
-
-    That is separators, byte order mark, line ends, surrounding blank lines and the merge comment.
-    """
+    """Strip separators, byte order mark, CRs, outer blank lines and the merge comment."""
     core = without_mark(text.removeprefix(BOM))
     core = core.replace("\r\n", "\n") if "\r" in core else core
     core = without_marker(core).lstrip("\n")
     if len(core) != len(core.rstrip("\n")) + 1 and _BLOCK_SCALAR.search(core):
-        return core  # how it ends may be part of a text in it
+        return core  # trailing newlines may belong to a block scalar
     return _without_end(core) + "\n"
 
 
 def with_local_margins(text: str, original: str, local: str) -> str:
-    """Upstream's new text of a document, with what was changed here around the old one.
-
-    That is blank lines above and below it, the end of its last line, and how lines end.
-    """
+    """Apply local changes of outer blank lines and line endings to upstream's new text."""
     text, original = (with_line_ends_of(local, other) for other in (text, original))
     if original == local:
         return text
@@ -48,12 +42,12 @@ def with_local_margins(text: str, original: str, local: str) -> str:
 
 
 def has_own_margins(original: str, local: str) -> bool:
-    """Did anybody change here what stands around a document, or how its lines end?"""
+    """Return whether local changed a document's margins or line endings."""
     return _margins(original) != _margins(local)
 
 
 class _Margins(NamedTuple):
-    """What stands around the text of a document: its ``---`` line and blank lines, and its end."""
+    """The `---` and blank lines before a document, and the line breaks after it."""
 
     top: str
     end: str
@@ -65,12 +59,12 @@ def _margins(text: str) -> _Margins:
 
 
 def _without_end(text: str) -> str:
-    """The text up to the end of its last line, without ``...`` and blank lines."""
+    """Strip trailing line breaks and `...`."""
     return text.rstrip("\r\n").removesuffix("\n...").rstrip("\r\n")
 
 
 def _has_same_data(text: str, ended: str) -> bool:
-    """Does a text with another end mean the same? The end may be part of a block scalar."""
+    """Return whether changing the trailing newlines leaves every block scalar unchanged."""
     if not _BLOCK_SCALAR.search(text):
         return True
     try:
@@ -80,7 +74,7 @@ def _has_same_data(text: str, ended: str) -> bool:
 
 
 def cut_metadata(text: str) -> tuple[str, str]:
-    """The text up to the end of its metadata, and the rest; no rest where they are in no block."""
+    """Split a document after its `metadata` block; without one, the second part is empty."""
     match = _METADATA.search(text)
     end = match.end() if match else len(text)
     return text[:end], text[end:]

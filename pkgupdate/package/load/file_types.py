@@ -1,4 +1,4 @@
-"""What a file is, as far as merging goes, and why some cannot be merged as YAML."""
+"""Classify files for merging, and record why some cannot be merged as YAML."""
 
 from __future__ import annotations
 
@@ -20,23 +20,23 @@ _KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 _LFS_HEADER = b"version https://git-lfs.github.com/spec/"
 _LFS_MAX_SIZE = 1024
 _STATEMENT = regex(r"(?m)^[ \t]*(?:\{\{|\{%)")
-"""A line of a template that is no text of YAML, unless it is in a block scalar."""
+"""A template statement on its own line: invalid YAML, except in a block scalar."""
 
 
 class Route(Enum):
-    """Which merger a file goes to, as far as its name tells."""
+    """How a file is merged, judged by its name."""
 
     KPTFILE = auto()
     RESOURCES = auto()
-    """YAML: resources, or data without identity."""
+    """YAML, with or without resources."""
     JSON = auto()
-    """One document of data; what is in it has no identity, as in kpt."""
+    """One JSON document. As in kpt, it does not count as a resource."""
     PLAIN = auto()
     """Text or binary."""
 
 
 class Content(Enum):
-    """What the bytes of a plain file are."""
+    """The type of a plain file's content."""
 
     TEXT = auto()
     BINARY = auto()
@@ -46,12 +46,12 @@ class Content(Enum):
 
 
 def is_kustomization(path: str) -> bool:
-    """Does kustomize read the file first in its folder?"""
+    """Return whether a path has one of kustomize's file names."""
     return path.rpartition("/")[2] in _KUSTOMIZATIONS
 
 
 def route_of(path: str) -> Route:
-    """The merger for files of this name."""
+    """Classify a file by its name."""
     name = path.rpartition("/")[2]
     if name == KPTFILE:
         return Route.KPTFILE
@@ -61,7 +61,7 @@ def route_of(path: str) -> Route:
 
 
 def content_of(content: bytes) -> Content:
-    """Text, encrypted or not, binary, or the pointer that Git LFS keeps for a large file."""
+    """Classify a file by its content."""
     if content.startswith(_LFS_HEADER) and len(content) <= _LFS_MAX_SIZE:
         return Content.LFS_POINTER
     text = decode(content)
@@ -73,8 +73,7 @@ def content_of(content: bytes) -> Content:
 class Reason(NamedTuple):
     """Why a file cannot be merged as YAML.
 
-    as_text: whether merging lines is sound (it is not, where the data are fine but could not be
-    written back).
+    as_text: a line merge is safe. False if the data merged but could not be written back.
     """
 
     note: str
@@ -82,16 +81,15 @@ class Reason(NamedTuple):
 
     @classmethod
     def of(cls, error: DocumentError, *, as_text: bool = True) -> Self:
-        """What an error about a document says."""
+        """Describe a document error."""
         line = f" (line {error.where.line})" if error.where.line else ""
         return cls(f"{error.what}{line}" + (f": {error.why}" if error.why else ""), as_text)
 
 
 def why_template(parts: Iterable[Part]) -> Reason | None:
-    """Why these documents of a file are a template of YAML; None if they are YAML.
+    """Return why a file's documents are a template, or None if they are YAML.
 
-    Some of a template may read as such, but the file is not made of them: `---` may stand between
-    `{{ if }}` and its `{{ end }}`.
+    One unparsable document taints the file: `---` may lie between `{{ if }}` and `{{ end }}`.
     """
     for part in parts:
         if _STATEMENT.search(part.text):
@@ -103,9 +101,8 @@ def why_template(parts: Iterable[Part]) -> Reason | None:
 
 
 class NotMergeable(Exception):
-    """Documents cannot be merged as data; their files have to be merged in another way."""
+    """Some files cannot be merged as data. `reasons` is keyed by path."""
 
     def __init__(self, reasons: Mapping[str, Reason]) -> None:
-        """`reasons` by file."""
         super().__init__(str(reasons))
         self.reasons = reasons

@@ -1,7 +1,7 @@
 """The identity of a resource: group, kind, namespace and name.
 
-Most texts tell theirs by a few lines at the left margin, so that a large file need not be parsed to
-find the one document that changed; what is written in any other way is parsed.
+A line scan finds it in most documents, so that large files need not be parsed. Unusual formatting
+falls back to the parser.
 """
 
 from __future__ import annotations
@@ -21,10 +21,10 @@ if TYPE_CHECKING:
 
 
 class Identity(NamedTuple):
-    """What a resource is called, whatever version of its API it is written in.
+    """Identifies a resource independently of its API version.
 
-    namespace: as written; empty if it is not. name: `metadata.name`, else `generateName`, else
-    empty, as of a `List` or a `Kustomization`.
+    namespace: as written, or empty.
+    name: `metadata.name`, else `generateName`, else empty, as in a `List` or `Kustomization`.
     """
 
     group: str
@@ -33,44 +33,41 @@ class Identity(NamedTuple):
     name: str = ""
 
     def __str__(self) -> str:
-        """``apps/Deployment/shop/web``; parts that are empty are left out."""
+        """Format as `apps/Deployment/shop/web`, omitting empty parts."""
         return "/".join(part for part in self if part)
 
     @property
     def is_named(self) -> bool:
-        """Can the resource be told from others of its kind?"""
+        """Whether the resource has a name."""
         return bool(self.name)
 
     @property
     def is_of_cluster(self) -> bool:
-        """Is it one object in a cluster, wherever it is written?
+        """Whether this is a cluster object, and so unique across directories.
 
-        Data for functions are in no cluster, so that there may be `setters` in each folder.
+        A function config is not: each directory may have its own `setters`.
         """
         is_for_functions = self.kind == "ConfigMap" or self.group == "fn.kpt.dev"
         return self.is_named and bool(self.namespace or not is_for_functions)
 
     def renamed(self, namespace: str, name: str) -> Identity:
-        """The same kind of resource under another name."""
+        """Return the same kind with a different namespace and name."""
         return self._replace(namespace=namespace, name=name)
 
     @property
     def merge_comment(self) -> tuple[str, str]:
-        """Namespace and name as a merge comment has them.
-
-        kpt leaves out a `generateName`, which ends with a dash, as no name can.
-        """
+        """Namespace and name for a merge comment. kpt omits a `generateName` (ends in a dash)."""
         return self.namespace, "" if self.name.endswith("-") else self.name
 
     @property
     def identifier(self) -> str:
-        """The value of the annotation that kpt knows a fetched resource by."""
+        """The value of kpt's `upstream-identifier` annotation."""
         namespace, name = self.merge_comment
         return "|".join((self.group, self.kind, namespace or "default", name))
 
 
 def identity_of(data: MaybeValue) -> Identity | None:
-    """The identity that a resource's data state; None for what is no resource."""
+    """Return the identity in parsed data, or None if it is not a resource."""
     if not isinstance(data, dict):
         return None
     api_version, kind = data.get("apiVersion"), data.get("kind")
@@ -84,7 +81,7 @@ def identity_of(data: MaybeValue) -> Identity | None:
 
 
 def identity_of_part(part: Part) -> Identity | None:
-    """The identity of a document of a file; None for what is no resource or cannot be parsed."""
+    """Return a document's identity, or None if it is not a valid resource."""
     scanned = _scan(part.text)
     if isinstance(scanned, Identity):
         return scanned
@@ -97,7 +94,7 @@ def identity_of_part(part: Part) -> Identity | None:
 
 
 def identity_when_fetched(part: Part, current: Identity | None) -> Identity | None:
-    """The identity by the merge comment, where there is one, else the `current` one."""
+    """Return the identity in the merge comment, or `current` without one."""
     comment = read_merge_comment(part.text) if current else None
     if current is None or comment is None:
         return current
@@ -112,8 +109,8 @@ _METADATA = regex(rf"\nmetadata:{_END}\n(?P<body>(?:(?:[ \t]+[^\n]*|#[^\n]*|\r?)
 _FIELD = regex(rf"(?P<key>name|namespace|generateName):[ \t]+{_SCALAR.format('v')}{_END}")
 
 
-def _stand_in_order(text: str, words: Sequence[str]) -> bool:
-    """Are the words in the text, each somewhere behind the one before?"""
+def _occur_in_order(text: str, words: Sequence[str]) -> bool:
+    """Return whether the words occur in the text in this order."""
     position = 0
     for word in words:
         found = text.find(word, position)
@@ -124,16 +121,16 @@ def _stand_in_order(text: str, words: Sequence[str]) -> bool:
 
 
 def _scan(text: str) -> Identity | bool:
-    """The identity as plain lines give it; False: no resource, True: only a parser can tell."""
+    """Scan for the identity. Return False if there is none, or True if parsing is needed."""
     top: dict[str, str] = {}
-    lines = f"\n{text}\n"  # to look for line feeds is far quicker than for `^`
+    lines = f"\n{text}\n"  # searching for line feeds is much faster than `^`
     for match in _TOP.finditer(lines):
         if match["key"] in top:
             return True
         top[match["key"]] = _value(match)
     if not top:
         keys = ("apiVersion", ":", "kind", ":")
-        return _stand_in_order(text, keys) or _stand_in_order(text, keys[2:] + keys[:2])
+        return _occur_in_order(text, keys) or _occur_in_order(text, keys[2:] + keys[:2])
     metadata = _scan_metadata(lines)
     if len(top) != 2 or not top["kind"] or metadata is None:
         return True
@@ -143,7 +140,7 @@ def _scan(text: str) -> Identity | bool:
 
 
 def _scan_metadata(lines: str) -> Mapping[str, str] | None:
-    """The fields that name the resource; None if they are not written as plain lines."""
+    """Return the naming fields, or None if they are not plain `key: value` lines."""
     match = _METADATA.search(lines)
     if match is None:
         return None if "metadata" in lines else {}
@@ -174,7 +171,7 @@ def _is_other_field(content: str) -> bool:
 
 
 def _is_typed(match: re.Match[str]) -> bool:
-    """Is the value a word that YAML reads as something else than a string?"""
+    """Return whether YAML reads a plain scalar as something other than a string."""
     return not isinstance(resolve_plain(match["v_p"] or "a"), str)
 
 
@@ -183,7 +180,7 @@ def _value(match: re.Match[str]) -> str:
 
 
 def _text(value: MaybeValue) -> str:
-    """Names that a YAML reader takes for a number are names all the same."""
+    """Return a name as a string, even if YAML reads it as a number or boolean."""
     if isinstance(value, str):
         return value
     plain = to_plain(value)

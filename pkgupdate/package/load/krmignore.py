@@ -1,12 +1,9 @@
-"""`.krmignore`: files that are not read as resources (syntax and scope of `.gitignore`).
+"""`.krmignore`: files that are merged as plain files instead of as resources.
 
-Ignored files stay part of the package: they are merged as plain text or binary files. A pattern is
-relative to the directory of its file, as in kpt.
-
-Patterns are matched as Git reads them (gitignore(5)), in bounded time, since they may come from
-upstream. The usual translation of a whole pattern into one regular expression can take exponential
-time (`*a*a*a*b`); here every `*` stops at the first place where what follows it fits, which
-suffices inside of one path segment, and `**` is counted out.
+Patterns follow gitignore(5) and are relative to their file's directory, as in kpt. They may come
+from upstream, so matching must take bounded time. One regular expression per pattern can take
+exponential time (`*a*a*a*b`). Instead, each `*` stops at the first position where the following
+text matches, which suffices within a path segment, and `**` is tracked as a set of states.
 """
 
 from __future__ import annotations
@@ -23,10 +20,9 @@ NAME = ".krmignore"
 
 
 class Ignore:
-    """The patterns of all `.krmignore` files of some trees together."""
+    """The combined patterns of all `.krmignore` files in some trees."""
 
     def __init__(self, *trees: Tree) -> None:
-        """Read the patterns; of a path that lies in several trees, all versions count."""
         self._rules: dict[str, list[Rules]] = {}
         for tree in trees:
             for path in tree.entries:
@@ -39,7 +35,7 @@ class Ignore:
         self._rules.setdefault(directory, []).append(Rules(lines))
 
     def covers(self, path: str) -> bool:
-        """Is the file left out when resources are read?"""
+        """Return whether a file is ignored."""
         if not self._rules:
             return False
         directory = path
@@ -52,7 +48,7 @@ class Ignore:
 
 
 _ANY_DEPTH: Final = None
-"""Stands for the segment `**`."""
+"""The segment `**`."""
 
 
 class Rule(NamedTuple):
@@ -63,7 +59,7 @@ class Rule(NamedTuple):
     only_directories: bool
 
     def matches(self, parts: tuple[str, ...], *, is_directory: bool) -> bool:
-        """Does the pattern name exactly this path?"""
+        """Return whether the pattern matches exactly this path."""
         if self.only_directories and not is_directory:
             return False
         end = len(self.segments)
@@ -90,7 +86,7 @@ class Rules:
         self._rules = [rule for line in lines if (rule := parse_rule(line))]
 
     def covers(self, path: str) -> bool:
-        """Is the file ignored? `path` is relative to the directory of the ignore file.
+        """Return whether a path, relative to the ignore file, is ignored.
 
         A file in an ignored directory is ignored, whatever a later rule says of the file.
         """
@@ -108,7 +104,7 @@ class Rules:
 
 
 def parse_rule(line: str) -> Rule | None:
-    """The rule of one line; None for a blank line, a comment, or a pattern that fits nothing."""
+    """Parse one line; return None for a blank line, a comment or an invalid pattern."""
     text = line.rstrip("\r\n")
     while text.endswith(" ") and not text.endswith("\\ "):
         text = text[:-1]
@@ -133,7 +129,7 @@ def parse_rule(line: str) -> Rule | None:
 def _past_any_depth(
     positions: set[int], segments: tuple[re.Pattern[str] | None, ...]
 ) -> Iterable[int]:
-    """The positions, and those behind a `**` that takes no segment."""
+    """Add the positions reached when `**` matches no segment."""
     found = set()
     for position in positions:
         found.add(position)
@@ -144,7 +140,7 @@ def _past_any_depth(
 
 
 def _segment(glob: str) -> re.Pattern[str]:
-    """A pattern of one path segment as a regular expression without backtracking over `*`."""
+    """Compile one path segment into a regular expression that does not backtrack over `*`."""
     chunks = [""]
     position = 0
     while position < len(glob):
@@ -171,7 +167,7 @@ def _segment(glob: str) -> re.Pattern[str]:
 
 
 def _class_end(glob: str, start: int) -> int:
-    """Where the `]` of a class is whose `[` is before `start`. Raises re.error without one."""
+    """Find the `]` that closes a character class. Raises re.error without one."""
     position = start + 1 if glob[start : start + 1] in ("!", "^") else start
     end = glob.find("]", position + 1)
     if end < 0:

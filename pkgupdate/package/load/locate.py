@@ -1,4 +1,4 @@
-"""The entry of a document that the path of a decision names."""
+"""Resolve a decision's field path to an entry of a document."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pkgupdate.paths import Keyed, Path, Segment
 
 
 def slot_at(document: Document, path: Path) -> Slot | None:
-    """Where the value is that a path names; None if the document has none there."""
+    """Return the slot at a path, or None if it is absent."""
     entry, around = entry_at(document.root, path), entry_at(document.root, path[:-1])
     collection = around.value if around else document.root
     if entry is None or not isinstance(collection, Mapping | Sequence):
@@ -23,7 +23,7 @@ def slot_at(document: Document, path: Path) -> Slot | None:
 
 
 def entry_at(node: Node | None, path: Path) -> Entry | None:
-    """The entry that a path names, or the text that what it names is in."""
+    """Return the entry at a path; for a path into embedded data, the enclosing string."""
     found = None
     for segment in path:
         if isinstance(node, Mapping):
@@ -32,7 +32,7 @@ def entry_at(node: Node | None, path: Path) -> Entry | None:
         elif isinstance(node, Sequence) and isinstance(node.data, list):
             place = place_of(node.data, segment)
             entry = None if place is None else node.entries[place]
-        else:  # what lies deeper is in a text
+        else:  # the path continues inside a string
             return found
         if entry is None:
             return None
@@ -41,7 +41,7 @@ def entry_at(node: Node | None, path: Path) -> Entry | None:
 
 
 def place_of(items: list[Value], segment: Segment) -> int | None:
-    """Where the item is that a path names."""
+    """Return the index of the list item that a path segment selects."""
     if isinstance(segment, int):
         return segment if segment < len(items) else None
     if not isinstance(segment, Keyed):
@@ -50,7 +50,7 @@ def place_of(items: list[Value], segment: Segment) -> int | None:
         identity = by_identity(item)
         if segment in (identity, by_value(item), by_image(item)):
             return place
-        if identity:  # resources of one kind differ in nothing but that
+        if identity:  # resources match by identity only
             continue
         fields = (
             {key_text(key): part for key, part in item.items()} if isinstance(item, dict) else {}

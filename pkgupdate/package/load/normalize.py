@@ -1,7 +1,7 @@
-"""Is a local file or document still as it was fetched?
+"""Decide whether a local file or document is unchanged since it was fetched.
 
-Layout does not count, nor does what `kpt pkg get` writes into every resource that it fetches: the
-merge comment and its own annotations. Values and all other comments do.
+Layout is ignored, and so are the fetch marks: the merge comment and the annotations that `kpt pkg
+get` writes into every resource.
 """
 
 from __future__ import annotations
@@ -47,16 +47,17 @@ IDENTIFIER: Final = "internal.kpt.dev/upstream-identifier"
 _BLUEPRINT: Final = "cnrm.cloud.google.com/blueprint"
 FETCH_ANNOTATIONS: Final = (IDENTIFIER, _BLUEPRINT)
 _KPT: Final = regex(r"(?:\A|,)kpt(?=-)(?:-pkg)?(?:-fn)?(?:-live)?\Z")
-"""What kpt adds to the blueprint annotation: the groups of its commands that wrote the resource."""
+"""The suffix that kpt appends to the blueprint annotation."""
 _ANNOTATIONS: Final = ("metadata", "annotations")
 
 
 class FetchMarks(NamedTuple):
-    """Where a local resource has what `kpt pkg get` wrote into it, and nobody else.
+    """The locations of fetch marks in a local resource.
 
-    ignored: places that upstream has no say in. as_fetched: places that count as they were before.
-    emptied: maps that are there for such marks alone, maybe. lacks_nulls: may kpt have dropped what
-    is null? It does so when it updates a resource.
+    ignored: paths that upstream cannot change.
+    as_fetched: paths that count as unchanged.
+    emptied: maps that may exist only to hold marks.
+    lacks_nulls: kpt may have dropped null values, as it does in an update.
     """
 
     ignored: frozenset[Path] = frozenset()
@@ -66,7 +67,7 @@ class FetchMarks(NamedTuple):
 
 
 def fetch_marks(original: MaybeValue, local: MaybeValue) -> FetchMarks:
-    """The marks of fetching by which a local resource differs from the original."""
+    """Find the fetch marks in which a local resource differs from the original."""
     before, now = _annotations(original), _annotations(local)
     marks = {key for key in FETCH_ANNOTATIONS if key in now and now[key] != before.get(key)}
     if not marks:
@@ -81,22 +82,19 @@ def fetch_marks(original: MaybeValue, local: MaybeValue) -> FetchMarks:
 
 
 def follow_identifier(text: str, before: Identity, after: Identity) -> str:
-    """The text of a resource with kpt's identifier of what it is called upstream now."""
+    """Update kpt's identifier annotation after upstream renamed the resource."""
     key, value = re.escape(IDENTIFIER), re.escape(before.identifier)
     pattern = rf"""({key}["']?:[ ]*["']?){value}(?=["'\s,}}]|\Z)"""
     return re.sub(pattern, lambda match: match[1] + after.identifier, text, count=1)
 
 
 def is_marked(text: str) -> bool:
-    """Did `kpt pkg get` write into this file?"""
+    """Return whether a text contains fetch marks."""
     return any(mark in text for mark in (MERGE_MARK, *FETCH_ANNOTATIONS))
 
 
 def as_kpt_writes(text: str) -> str:
-    """A file without the comments that `kpt pkg get` does not write back.
-
-    These are the ones above a ``---`` line, and documents without anything else.
-    """
+    """Drop the comments that `kpt pkg get` loses: above `---`, and in empty documents."""
     stream = Stream(text)
     notes = [i for i, part in enumerate(stream.parts) if part.is_empty]
     if len(notes) == len(stream.parts):
@@ -107,7 +105,7 @@ def as_kpt_writes(text: str) -> str:
 
 
 def is_unchanged(original: Part, local: Part) -> bool:
-    """Is the local document the original one, layout and marks of fetching aside?"""
+    """Return whether data and comments are equal, ignoring layout and fetch marks."""
     if core_text(original.text) == core_text(local.text):
         return True
     try:
@@ -123,10 +121,10 @@ def has_same_data(
     setters: Sequence[Setters] = (),
     ignoring: Iterable[EditFilter] = (),
 ) -> bool:
-    """The same, but that comments do not count, unless there is nothing else.
+    """Return whether the data is equal. Comments count only in otherwise empty documents.
 
-    setters: what these filled in here does not count, either.
-    ignoring: what gives the local data without the edits that do not count, either.
+    setters: values that these substituted locally are ignored.
+    ignoring: functions that remove further edits from the local data.
     """
     if original.is_empty or local.is_empty or core_text(original.text) == core_text(local.text):
         return is_unchanged(original, local)
@@ -142,13 +140,13 @@ def has_same_data(
 
 
 def _is_same(original: MaybeValue, local: MaybeValue) -> bool:
-    """Is the data the original one, apart from what kpt wrote into it, or dropped?"""
+    """Compare data, ignoring what kpt added or dropped."""
     before, now = without_fetch_marks(original), without_fetch_marks(local)
     return before == (with_nulls_of(before, now) if IDENTIFIER in _annotations(local) else now)
 
 
-def farewell_to(documents: Iterable[tuple[Part, Part]]) -> str:
-    """A note on the team's comments in documents, original and local, that upstream deleted."""
+def note_on_deleted_comments(documents: Iterable[tuple[Part, Part]]) -> str:
+    """Describe the local comments lost with deleted documents, given as (original, local)."""
     comments: Counter[str] = Counter()
     has_secret = False
     for original, local in documents:
@@ -167,9 +165,9 @@ def is_file_unchanged(
     with_comments: bool = True,
     ignoring: Sequence[EditFilter] = (),
 ) -> bool:
-    """Is the local file the original one in this sense? (It is there.)
+    """Return whether a local file exists and each of its documents is unchanged.
 
-    ignoring: as in `has_same_data`, where comments do not count.
+    ignoring: passed to `has_same_data`; used only without `with_comments`.
     """
     original, local = sources.original.entry(path), sources.local.entry(path)
     if original is None or local is None or original.kind is not local.kind:
@@ -191,7 +189,7 @@ def is_file_unchanged(
 
 
 def _is_same_kptfile(original: Part, local: Part) -> bool:
-    """Comments do not count: each fetch by kpt writes the Kptfile anew, without them."""
+    """Compare Kptfiles without comments, which kpt drops at each fetch."""
     try:
         one, other = original.document, local.document
     except DocumentError:
@@ -200,7 +198,7 @@ def _is_same_kptfile(original: Part, local: Part) -> bool:
 
 
 def without_fetch_marks(data: MaybeValue) -> MaybeValue:
-    """A resource's data without the annotations that `kpt pkg get` writes into it."""
+    """Remove kpt's fetch annotations from a resource's data."""
     if not isinstance(data, dict) or not isinstance(metadata := data.get("metadata"), dict):
         return data
     annotations = metadata.get("annotations", MISSING)
@@ -214,9 +212,9 @@ def without_fetch_marks(data: MaybeValue) -> MaybeValue:
 
 
 def unmarked(value: MaybeValue, path: Path) -> MaybeValue:
-    """What stands at a path of a resource, without the annotations that `kpt pkg get` writes.
+    """Remove kpt's fetch annotations from the value at a path.
 
-    Without any others there are none: it puts its own into a map that is empty, too.
+    Empty annotations count as missing: after a fetch, the two cannot be distinguished.
     """
     if path[:2] != _ANNOTATIONS:
         return value
@@ -232,7 +230,7 @@ def unmarked(value: MaybeValue, path: Path) -> MaybeValue:
 
 
 def _unmarked(key: object, value: MaybeValue) -> MaybeValue:
-    """One annotation as it was before it was fetched."""
+    """Return one annotation as it was before the fetch."""
     if key == IDENTIFIER:
         return MISSING
     return _before_fetch(value) if key == _BLUEPRINT else value
@@ -251,14 +249,14 @@ def _annotations(data: MaybeValue) -> dict[Value, Value]:
 
 
 def is_fetch_mark(decision: Decision) -> bool:
-    """Does the decision keep nothing but a difference in annotations of `kpt pkg get`?"""
+    """Return whether a decision only keeps a fetch annotation."""
     sides = (decision.original, decision.local)
     original, local = (unmarked(value, decision.path) for value in sides)
     return decision.kind is Kind.KEPT and original == local and (original, local) != sides
 
 
 def is_new_mark(decision: Decision) -> bool:
-    """Does upstream's value differ from the original one in annotations of `kpt pkg get` alone?"""
+    """Return whether upstream's change is only in fetch annotations."""
     sides = (decision.original, decision.upstream)
     original, upstream = (unmarked(value, decision.path) for value in sides)
     return original == upstream and (original, upstream) != sides

@@ -1,4 +1,4 @@
-"""Finding the packages inside a package."""
+"""Find the packages nested in a package."""
 
 from __future__ import annotations
 
@@ -12,10 +12,7 @@ from pkgupdate.package.tree import Tree
 
 
 def package_dirs(tree: Tree) -> dict[str, bool]:
-    """The directories of all subpackages (not the root), and whether each is independent.
-
-    Independent: its own Kptfile says what it follows (`upstream`).
-    """
+    """Map each subpackage directory to whether it is independent (has its own `upstream`)."""
     found = {}
     for directory in sorted(kptfile_dirs(tree.entries)):
         kptfile = kptfile_in(tree, directory)
@@ -24,7 +21,7 @@ def package_dirs(tree: Tree) -> dict[str, bool]:
 
 
 def kptfile_in(tree: Source | Tree, directory: str = "") -> Kptfile | None:
-    """The Kptfile of the package in a directory; None if there is none that can be read."""
+    """Read a directory's Kptfile; return None if it is absent or invalid."""
     path = path_in(directory, KPTFILE)
     entry = tree.entry(path) if isinstance(tree, Source) else tree.entries.get(path)
     if entry is None or not entry.kind.is_file:
@@ -36,7 +33,7 @@ def kptfile_in(tree: Source | Tree, directory: str = "") -> Kptfile | None:
 
 
 def without(tree: Tree, directories: Iterable[str]) -> Tree:
-    """The tree without everything in these directories."""
+    """Return a tree without the given directories."""
     left_out = frozenset(directories)
     if not left_out:
         return tree
@@ -44,11 +41,11 @@ def without(tree: Tree, directories: Iterable[str]) -> Tree:
 
 
 def kptfile_dirs(paths: Iterable[str]) -> set[str]:
-    """The directories, but the root, that have a Kptfile among these files."""
+    """Return the directories that contain a Kptfile, except the root."""
     return {path[: -len(KPTFILE) - 1] for path in paths if path.endswith("/" + KPTFILE)}
 
 
 def package_name(directory: str, tree: Tree) -> str:
-    """The name in the Kptfile of a subpackage, empty if there is none that can be read."""
+    """Return a subpackage's name, or an empty string without a valid Kptfile."""
     kptfile = kptfile_in(tree, directory)
     return kptfile.name if kptfile else ""

@@ -27,14 +27,16 @@ from pkgupdate.package.load.sources import (
     Source,
     Sources,
     ancestors,
-    are_variants,
-    clear_pairs,
     files_of,
     folders_of,
-    in_moved_folders,
-    in_renamed_folders,
     new_path,
     old_path,
+)
+from pkgupdate.package.match.paths import (
+    are_variants,
+    clear_pairs,
+    in_moved_folders,
+    in_renamed_folders,
     pairs_by_words,
 )
 from pkgupdate.package.match.resources import pairs_of

@@ -20,8 +20,8 @@ from pkgupdate.package.load.file_types import is_kustomization
 from pkgupdate.package.load.identity import Identity
 from pkgupdate.package.load.normalize import has_same_data, is_unchanged
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.load.sources import (
-    Source,
+from pkgupdate.package.load.sources import Source
+from pkgupdate.package.match.paths import (
     are_variants,
     in_moved_folders,
     in_renamed_folders,

@@ -22,8 +22,9 @@ from pkgupdate.merge.three_way import decide
 from pkgupdate.package.changes import FileChange, PackageMerge
 from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.identity import identity_of_part
-from pkgupdate.package.load.sources import ancestors, ends, files_of, new_path
+from pkgupdate.package.load.sources import ancestors, files_of, new_path
 from pkgupdate.package.load.subpackages import kptfile_dirs, package_name
+from pkgupdate.package.match.paths import ends
 from pkgupdate.package.tree import Entries, FileEntry, FileState, Tree, state_in
 
 

@@ -1,0 +1,80 @@
+"""Decide where the comment header of a file ends, consistently in all three versions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+
+from pkgupdate.document.document import BOM
+from pkgupdate.document.stream import Stream, cut_header, has_marker, without_marker
+from pkgupdate.errors import DocumentError
+from pkgupdate.lines import lines_of
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.load.sources import (
+    Sources,
+)
+
+
+def align_headers(sources: Sources, paths: Iterable[str]) -> None:
+    """Align the header boundaries of files that both sides changed."""
+    for path in paths:
+        if len({source.entry(path) for source in sources} - {None}) < len(sources):
+            continue
+        texts = [source.text(path) or "" for source in sources]
+        tops = [cut_header(text) for text in texts]
+        if not any("#" in header for header, _ in tops):
+            continue
+        if (is_first := _belongs_to_document(texts)) or _is_below_marker(tops):
+            for source, (header, rest) in zip(sources, tops, strict=True):
+                comments = without_marker(header.removeprefix(BOM))
+                if is_first or not has_marker(rest):
+                    source.end_header(path, len(header) - len(comments))
+            continue
+        if len({_opening(b) for _, b in tops}) == 1:
+            continue
+        from pkgupdate.merge.comments.headers import with_common_headers
+
+        with suppress(DocumentError):
+            documents = (Stream(text).parts[0].document for text in texts)
+            cut = with_common_headers(Sides(*documents))
+            for source, document in zip(sources, cut, strict=True):
+                if document and 0 in document.geometry.heads:
+                    source.end_header(path, document.geometry.heads[0] + len(BOM) * document.bom)
+
+
+def _belongs_to_document(texts: Sequence[str]) -> bool:
+    """Return whether the top comments describe the first document rather than the file.
+
+    They do if some version has them above a later document.
+    """
+    heads = [
+        [without_marker(cut_header(part.text)[0].removeprefix(BOM)).strip() for part in parts]
+        for parts in (Stream(text).parts for text in texts)
+    ]
+    further = {head for side in heads for head in side[1:]}
+    return any(side[0] and side[0] in further for side in heads if side)
+
+
+def _is_below_marker(tops: Sequence[tuple[str, str]]) -> bool:
+    """Return whether one version has the others' top comments below its first `---`.
+
+    tops: the header and the remaining text of each version.
+    """
+    above, below, others = set[str](), set[str](), set[str]()
+    for header, rest in tops:
+        if has_marker(rest):
+            above |= _comments(header)
+            below |= _comments(cut_header(rest)[0])
+        else:
+            others |= _comments(header)
+    return not below.isdisjoint(others) and above.isdisjoint(others)
+
+
+def _comments(header: str) -> set[str]:
+    return {line.strip() for line in lines_of(header) if line.lstrip().startswith("#")}
+
+
+def _opening(text: str) -> str:
+    """Return the first key or list item of a document."""
+    line = text.partition("\n")[0]
+    return line if line.startswith("-") else line.partition(":")[0]
