@@ -44,10 +44,11 @@ from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.unions import FUNCTION
+from pkgupdate.merge.rules.values import content_of
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import SlotSides, data_of, edits_for, freeze
 from pkgupdate.merge.three_way import decide
-from pkgupdate.merge.walk import Walk, content_of
+from pkgupdate.merge.walk import Walk
 from pkgupdate.paths import Foreign, Keyed, Path, Segment
 from pkgupdate.schema import ListRule, Schema
 from pkgupdate.schema.schema import Children

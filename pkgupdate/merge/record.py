@@ -18,6 +18,7 @@ from pkgupdate.merge.judge import (
     Verdict,
     choice_for,
     judge,
+    remark,
     restriction_at,
     ruling_on,
 )
@@ -64,7 +65,7 @@ class Record:
         self.lists: dict[Path, Sides[list[Value]]] = {}
         self._items_told: dict[Path, Sides[list[tuple[str, Keyed | None]]]] = {}
         self.documents = documents
-        self._present = [document for document in documents if document is not None]
+        self.present = [document for document in documents if document is not None]
         self._hiding = hiding
         self.is_restricted = bool(policy.protected or policy.scope)
 
@@ -76,7 +77,7 @@ class Record:
     def _comments(self) -> dict[str, str]:
         return {
             comment: document.text[start : document.geometry.line_end(start)].rstrip("\r\n")
-            for document in self._present
+            for document in self.present
             for start, comment in document.all_comments
         }
 
@@ -145,6 +146,10 @@ class Record:
         decision = verdict.decision(result=result, edits=edits, note=note)
         self.decisions.append(decision._replace(parts=parts) if parts else decision)
 
+    def note(self, path: Path, values: Sides[MaybeValue], rule: Rule, text: str) -> None:
+        """Record a note that changes nothing."""
+        self.decisions.append(remark(self.case(path, values), rule, text))
+
     def finished(self) -> list[Decision]:
         """All decisions; those about values of Secrets say so, others what items are called."""
         if not self.decisions or not (self._secrets or self.lists):
@@ -193,13 +198,13 @@ class Record:
     @cached_property
     def _secrets(self) -> Places:
         """Where Secrets lie in the documents."""
-        if not any("Secret" in d.text or "\\" in d.text for d in self._present):
+        if not any("Secret" in d.text or "\\" in d.text for d in self.present):
             return {}
         from pkgupdate.secrets import may_hold_secret, secret_places
 
-        if not any(may_hold_secret(document.text) for document in self._present):
+        if not any(may_hold_secret(document.text) for document in self.present):
             return {}
-        return secret_places(document.data for document in self._present)
+        return secret_places(document.data for document in self.present)
 
 
 def _open_note(decision: Decision) -> str:

@@ -121,6 +121,11 @@ def is_list(slot: Slot | Missing) -> TypeGuard[Slot]:
     return isinstance(slot.node, Sequence) and isinstance(slot.node.data, list)
 
 
+def is_alias(slot: Slot | Missing) -> TypeGuard[Slot]:
+    """Return whether the slot holds an alias."""
+    return isinstance(slot, Slot) and isinstance(slot.node, Alias)
+
+
 def as_spelled(slot: Slot | Missing) -> MaybeValue:
     """The value with the names of its aliases, which are what is written."""
     if isinstance(slot, Missing) or not slot.document.tree.aliases:

@@ -102,7 +102,7 @@ def _helm_images(value: MaybeValue) -> Iterator[str]:
     siblings = profiles.names("images", "repository_sibling")
     if isinstance(value, dict) and REPOSITORY in value and not value.keys().isdisjoint(siblings):
         image = parse_image(joined_name(value, (REPOSITORY,)))
-        if image and value.get(REGISTRY, True):
+        if image and (REGISTRY not in value or value[REGISTRY]):
             yield image.name
     if isinstance(value, dict | list):
         for part in value.values() if isinstance(value, dict) else value:

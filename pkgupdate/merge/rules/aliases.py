@@ -112,10 +112,13 @@ def merge_by_meaning(
     for spot in best.written_out if len(best.written_out) <= _FEW else ():
         less = merged([other for other in best.written_out if other is not spot])
         best = less if wanted.allows(less) else best
-    remarks = _remarks(shares, best.written_out, place)
-    paths = [d.path for d in best.decisions if d.subject is Subject.VALUE]
+    return _with_notes(best.decisions, _remarks(shares, best.written_out, place))
+
+
+def _with_notes(decisions: list[Decision], notes: Iterable[Decision]) -> list[Decision]:
+    paths = [d.path for d in decisions if d.subject is Subject.VALUE]
     told = {path[:length] for path in paths for length in range(len(path) + 1)}
-    return best.decisions + [remark for remark in remarks if remark.path not in told]
+    return decisions + [note for note in notes if note.path not in told]
 
 
 def _remarks(shares: Sides[Shares], written_out: list[_Spot], place: Place) -> Iterator[Decision]:

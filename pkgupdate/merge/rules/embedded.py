@@ -5,10 +5,16 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final, NamedTuple, TypeAlias
 
+from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Mapping, Node, Scalar, walk
-from pkgupdate.document.values import MISSING, MaybeValue, Typed, Value, key_text
+from pkgupdate.document.stream import Stream
+from pkgupdate.document.values import MISSING, MaybeValue, Typed, Value, key_text, to_plain
+from pkgupdate.document.write.apply import apply_edits
+from pkgupdate.document.write.intent import apply_to_data
+from pkgupdate.document.write.joined_check import check_text, documents_after
+from pkgupdate.document.write.verify import same_value
 from pkgupdate.errors import DocumentError, WriteCheckError
 from pkgupdate.merge.comments.attachment import comments_in_place
 from pkgupdate.merge.comments.by_line import with_comments_by_lines
@@ -25,10 +31,6 @@ from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import decide
 from pkgupdate.paths import Foreign, Path, format_path, positions_in
 from pkgupdate.regex import regex
-
-if TYPE_CHECKING:
-    from pkgupdate.document.document import Document
-    from pkgupdate.document.stream import Stream
 
 MergeData: TypeAlias = "Callable[[Sides[Document | None], Policy], list[Decision]]"
 """Merges three documents of which nothing is known; local is never None."""
@@ -71,9 +73,12 @@ def combine(values: Sides[MaybeValue], policy: Policy, merge_data: MergeData) ->
         return merged and merged._replace(value=Typed(min(tags), merged.value))
     if not all(isinstance(value, str) for value in values):
         return None
-    texts, refinements = values.map(str), policy.refinements
-    if any(map(is_encrypted, texts)):
-        return None
+    texts = values.map(str)
+    return None if any(map(is_encrypted, texts)) else _combine_strings(texts, policy, merge_data)
+
+
+def _combine_strings(texts: Sides[str], policy: Policy, merge_data: MergeData) -> Combined | None:
+    refinements = policy.refinements
     is_flow = all(_looks_like_json(text) for text in texts)
     if refinements.merges_json and is_flow:
         merged = _combine_json(texts, policy, merge_data)
@@ -120,11 +125,6 @@ def _looks_like_json(text: str) -> bool:
 
 def _combine_json(texts: Sides[str], policy: Policy, merge_data: MergeData) -> Combined | None:
     """Merge as YAML flow documents, which JSON texts are; the local layout stays."""
-    from pkgupdate.document.document import Document
-    from pkgupdate.document.values import to_plain
-    from pkgupdate.document.write.apply import apply_edits
-    from pkgupdate.document.write.intent import apply_to_data
-
     try:
         for text in texts:
             _load(text)
@@ -163,10 +163,6 @@ def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
     were reordered, or one deleted that the other side changed.
     Raises WriteCheckError if the text would not be made of what was merged.
     """
-    from pkgupdate.document.stream import Stream
-    from pkgupdate.document.write.apply import apply_edits
-    from pkgupdate.document.write.joined_check import check_text, documents_after
-
     if len(set(map(_end_of, texts))) == len(texts):
         return None
     try:
@@ -177,27 +173,7 @@ def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
         rows = _paired(documents)
         if rows is None:
             return None
-        decisions: list[Decision] = []
-        changed: dict[int, str | None] = {}
-        are_several = len(documents.local) > 1
-        for original, upstream, local in rows:
-            if original is None and upstream is not None and local is None:
-                new = documents.upstream[upstream].data
-                decisions += applied_parts(Place(""), MISSING, new, (Foreign("+", upstream),))
-            if local is None or (original is None and upstream is None):
-                continue
-            here, start = documents.local[local], (local,) if are_several else ()
-            if upstream is None:
-                changed[local] = None
-                decisions += applied_parts(Place(""), here.data, MISSING, start)
-                continue
-            before = None if original is None else documents.original[original]
-            versions = with_common_headers(Sides(before, documents.upstream[upstream], here))
-            found = merge_data(versions, choices_within(policy, Place(""), start))
-            if edits := [edit for decision in found for edit in decision.edits]:
-                assert versions.local is not None
-                changed[local] = apply_edits(versions.local, edits)
-            decisions += (below(decision, start) for decision in found)
+        decisions, changed = _merge_rows(rows, documents, policy, merge_data)
         added = [*_added(rows, streams.upstream)]
         merged = streams.local.render(changed, added)
         parts = [part.text for part in streams.local.parts]
@@ -213,11 +189,36 @@ def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
         return None
 
 
+def _merge_rows(
+    rows: list[Row], documents: Sides[list[Document]], policy: Policy, merge_data: MergeData
+) -> tuple[list[Decision], dict[int, str | None]]:
+    """Return the decisions, and the new text of each changed local document (None: deleted)."""
+    decisions: list[Decision] = []
+    changed: dict[int, str | None] = {}
+    are_several = len(documents.local) > 1
+    for original, upstream, local in rows:
+        if original is None and upstream is not None and local is None:
+            new = documents.upstream[upstream].data
+            decisions += applied_parts(Place(""), MISSING, new, (Foreign("+", upstream),))
+        if local is None or (original is None and upstream is None):
+            continue
+        here, start = documents.local[local], (local,) if are_several else ()
+        if upstream is None:
+            changed[local] = None
+            decisions += applied_parts(Place(""), here.data, MISSING, start)
+            continue
+        before = None if original is None else documents.original[original]
+        versions = with_common_headers(Sides(before, documents.upstream[upstream], here))
+        found = merge_data(versions, choices_within(policy, Place(""), start))
+        if edits := [edit for decision in found for edit in decision.edits]:
+            assert versions.local is not None
+            changed[local] = apply_edits(versions.local, edits)
+        decisions += (below(decision, start) for decision in found)
+    return decisions, changed
+
+
 def _mean_the_same(a: str, b: str) -> bool:
     """Do two texts hold the same documents, with keys and comments at the same places?"""
-    from pkgupdate.document.stream import Stream
-    from pkgupdate.document.write.verify import same_value
-
     try:
         one, other = ([part.document for part in Stream(text).parts] for text in (a, b))
         marks = [[[m for _, m in comments_in_place(d)] for d in side] for side in (one, other)]
@@ -241,14 +242,12 @@ def _paired(documents: Sides[list[Document]]) -> list[Row] | None:
         return None  # both sides put something else in the place of one
     if len({tuple(side) for side in orders(positions(rows)).common}) > 1:
         return None
+    return None if any(_is_deleted_and_edited(row, documents) for row in rows) else rows
 
-    for original, upstream, local in rows:
-        left = [documents.upstream[upstream]] if upstream is not None else []
-        left += [documents.local[local]] if local is not None else []
-        before = None if original is None else _contents(documents.original[original])
-        if before and len(left) == 1 and _contents(left[0]) != before:
-            return None  # one side deleted what the other one changed
-    return rows
+
+def _is_deleted_and_edited(row: Row, documents: Sides[list[Document]]) -> bool:
+    found = [_contents(side[i]) for side, i in zip(documents, row, strict=True) if i is not None]
+    return row.original is not None and len(found) == 2 and found[0] != found[1]
 
 
 def _contents(document: Document) -> tuple[Value, list[str]]:

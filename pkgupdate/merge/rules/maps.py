@@ -11,9 +11,11 @@ almost nothing.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from typing import Final
+import re
+from collections.abc import Iterator
+from functools import cache
 
+from pkgupdate import profiles
 from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Collection
 from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Value, key_text
@@ -23,10 +25,10 @@ from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.match.lists import Matching, positions, slots_of
 from pkgupdate.merge.match.maps import Fields, fields_of
 from pkgupdate.merge.record import Record
-from pkgupdate.merge.rules.setters import Filling
+from pkgupdate.merge.rules.context import Node
+from pkgupdate.merge.rules.setters import edited_by_upstream
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import (
-    InsertionPoint,
     Slot,
     SlotSides,
     collection_in,
@@ -39,81 +41,71 @@ from pkgupdate.merge.slots import (
 )
 from pkgupdate.merge.three_way import decide
 from pkgupdate.paths import Path, Segment
-from pkgupdate.regex import regex
-from pkgupdate.schema import Schema
-
-_MAPS: Final = frozenset(
-    (
-        *("labels", "annotations", "matchLabels", "nodeSelector"),
-        *("data", "stringData", "limits", "requests"),
-    )
-)
-_RESTRICTION: Final = regex(
-    r"ports|(?:from|to)(?:[A-Z]\w*)?|match\w*|allow\w*"
-    r"|\w*(?:[rR]anges|[bB]locks|[hH]osts|[nN]ames|[nN]amespaces|[pP]aths|[pP]rincipals|[sS]elector)"
-)
-"""Maps and lists of what is allowed or selected, such as `resourceNames`, `from`, `matchLabels`."""
-_CHART_VALUES: Final = frozenset(("values", "valuesObject", "valuesInline"))
-"""Where a resource of Flux or Argo CD, or a kustomization, has them."""
 
 
-def is_gone_and_grown(
-    sides: SlotSides, path: Path, schema: Schema, match: Callable[[], Matching | None]
-) -> bool:
-    """Did one side take a map of free keys away, and the other one add or change keys, or empty it?
+@cache
+def merged_last(type_name: str) -> tuple[str, ...]:
+    """Return the fields of a type whose merge depends on the decisions about its other fields."""
+    rows = profiles.rows("merge_rules", "merged_last")
+    return tuple(name for row in rows if type_name in row["types"] for name in row["names"])
 
-    Or a list with merge keys, to which the other one added items? match: pairs the items of a list.
-    """
-    original, upstream, local = sides
-    gone, grown = (local, upstream) if data_of(local) in (MISSING, NULL) else (upstream, local)
+
+def _is_open_map(node: Node) -> bool:
+    names = profiles.names("merge_rules", "open_map")
+    return bool(node.path) and node.path[-1] in names and node.schema.shape != "struct"
+
+
+def is_deleted_and_grown(node: Node) -> bool:
+    """Return whether one side deleted an open map or keyed list that the other side added to."""
+    original, upstream, local = node.sides
+    deleted, grown = (local, upstream) if data_of(local) in (MISSING, NULL) else (upstream, local)
     was_empty = data_of(original) == NULL
-    if data_of(gone) not in (MISSING, NULL) or data_of(gone) == data_of(original):
+    if data_of(deleted) not in (MISSING, NULL) or data_of(deleted) == data_of(original):
         return False
-    if (is_list(original) or was_empty) and is_list(grown) and schema.list_rule:
-        matching = match()
-        return (
-            matching is not None
-            and matching.has_keys
-            and any(row.original is None for row in matching.rows)
-        )
-    if not path or path[-1] not in _MAPS or schema.shape == "struct":
+    if (is_list(original) or was_empty) and is_list(grown) and node.schema.list_rule:
+        found = node.match_items()
+        return bool(found and found.has_keys and any(row.original is None for row in found.rows))
+    if not (_is_open_map(node) and (is_map(original) or was_empty) and is_map(grown)):
         return False
-    if not (is_map(original) or was_empty) or not is_map(grown):
+    if fields_of(grown) and deleted is MISSING and _is_chart_value(grown, node.path):
         return False
-    before, after = fields_of(original), fields_of(grown)
-    if after and data_of(gone) is MISSING and _is_chart_value(grown, path):
+    return _is_flat_and_edited(fields_of(original), fields_of(grown))
+
+
+def _is_flat_and_edited(before: dict[Value, Value], after: dict[Value, Value]) -> bool:
+    """Return whether a map of scalars gained a key, changed a value or became empty."""
+    if any(isinstance(v, dict | list) for v in (*before.values(), *after.values())):
         return False
-    has_parts = any(isinstance(v, dict | list) for v in (*before.values(), *after.values()))
-    is_changed = any(before.get(k, MISSING) != v for k, v in after.items())
-    return not has_parts and (is_changed or (not after and bool(before)))
+    return any(before.get(k, MISSING) != v for k, v in after.items()) if after else bool(before)
 
 
 def _is_chart_value(slot: Slot, path: Path) -> bool:
     """Is it in the values of a chart, rather than a field of a resource?"""
     data = slot.document.data
     is_resource = isinstance(data, dict) and "apiVersion" in data and "kind" in data
-    return not is_resource or not _CHART_VALUES.isdisjoint(path)
+    return not is_resource or any(
+        key in path for key in profiles.names("merge_rules", "helm_values")
+    )
 
 
-def is_gone_and_shorter(values: Sides[MaybeValue], path: Path, schema: Schema) -> bool:
+def is_deleted_and_shrunk(node: Node) -> bool:
     """Did one side take a map of free keys away, or a list with merge keys, the other one a part?
 
     Then nothing is left that anybody wants to keep.
     """
-    original, *changed = values
+    original, *changed = node.values
     if changed.count(MISSING) != 1:
         return False
     (rest,) = (value for value in changed if value is not MISSING)
     if isinstance(original, dict) and isinstance(rest, dict):
-        is_free = bool(path) and path[-1] in _MAPS and schema.shape != "struct"
-        return is_free and len(rest) < len(original) and rest.items() <= original.items()
+        return _is_open_map(node) and len(rest) < len(original) and rest.items() <= original.items()
     if isinstance(original, list) and isinstance(rest, list):
-        is_shorter = bool(schema.list_rule) and len(rest) < len(original)
+        is_shorter = bool(node.schema.list_rule) and len(rest) < len(original)
         return is_shorter and rest == [item for item in original if item in rest]
     return False
 
 
-def is_gone_and_edited(sides: SlotSides) -> bool:
+def is_deleted_and_edited(sides: SlotSides) -> bool:
     """Did upstream delete or clear a map or list that local changed?"""
     original, upstream, local = sides
     outcome = decide(*sides, same=same_value)
@@ -128,11 +120,11 @@ def is_gone_and_edited(sides: SlotSides) -> bool:
     )
 
 
-def is_gone_and_extended(sides: SlotSides) -> bool:
+def is_deleted_and_extended(sides: SlotSides) -> bool:
     """Did upstream delete a map to which local added something, at any depth?"""
     original, upstream, local = sides
-    is_gone = isinstance(upstream, Missing) and is_map(local)
-    return is_gone and _is_extended(data_of(original), data_of(local))
+    is_deleted = isinstance(upstream, Missing) and is_map(local)
+    return is_deleted and _is_extended(data_of(original), data_of(local))
 
 
 def _is_extended(original: MaybeValue, local: MaybeValue) -> bool:
@@ -141,7 +133,7 @@ def _is_extended(original: MaybeValue, local: MaybeValue) -> bool:
     return any(key not in original or _is_extended(original[key], local[key]) for key in local)
 
 
-def has_to_restrict(sides: SlotSides, path: Path) -> bool:
+def is_unsafe_to_mix(sides: SlotSides, path: Path) -> bool:
     """Would a mixture of both sides select everything, or almost nothing?"""
     return _is_emptied_selector(sides, path) or _leaves_nothing(sides, path)
 
@@ -152,7 +144,8 @@ def _is_emptied_selector(sides: SlotSides, path: Path) -> bool:
     Each condition on nodes makes sense without the others.
     """
     name = path[-1] if path else None
-    if not isinstance(name, str) or not name.lower().endswith("selector") or name == "nodeSelector":
+    is_selector = isinstance(name, str) and name.lower().endswith("selector")
+    if not is_selector or name in profiles.names("merge_rules", "open_map"):
         return False
     original, *changed = (data_of(side) for side in sides)
     return (
@@ -171,7 +164,7 @@ def _leaves_nothing(sides: SlotSides, path: Path) -> bool:
     Without anything in it, it allows or selects everything.
     """
     name = path[-1] if path else None
-    if not isinstance(name, str) or not _RESTRICTION.fullmatch(name):
+    if not isinstance(name, str) or not _allow_list().fullmatch(name):
         return False
     original, upstream, local = (_parts(data_of(side)) for side in sides)
     return (
@@ -181,50 +174,34 @@ def _leaves_nothing(sides: SlotSides, path: Path) -> bool:
     )
 
 
+@cache
+def _allow_list() -> re.Pattern[str]:
+    return re.compile("|".join(profiles.names("merge_rules", "allow_list")))
+
+
 def _parts(value: MaybeValue) -> list[Value]:
     if isinstance(value, dict):
         return [[key, value] for key, value in value.items()]
     return value if isinstance(value, list) else []
 
 
-def is_sealed_anew(sides: SlotSides, path: Path) -> bool:
-    """Are these the values of a SealedSecret, and none of them here is one that was fetched?
-
-    They are for one cluster, and that is another one here than upstream's.
-    """
-    if path[-1:] != ("encryptedData",):
-        return False
-    original, _, local = (data_of(side) for side in sides)
-    known = original.values() if isinstance(original, dict) else ()
-    return isinstance(local, dict) and bool(local) and not any(v in known for v in local.values())
-
-
-def name_rule(record: Record, first: int) -> None:
+def report_as_open(record: Record, first: int) -> None:
     """Say of the keys that go with upstream's map, decided from `first` on, by which rule."""
     for i, decision in enumerate(record.decisions[first:], first):
         if decision.rule is Rule.UPSTREAM_ONLY:
             record.decisions[i] = decision._replace(rule=Rule.FREE_KEYS)
 
 
-def bring_entries(
-    record: Record,
-    sides: SlotSides,
-    path: Path,
-    insertion_point: InsertionPoint | None,
-    matching: Matching | None,
-    filling: Filling,
-) -> None:
-    """Make the map or list that was deleted here again, out of what upstream added to it.
-
-    matching: the items of the list.
-    """
+def restore_entries(node: Node, matching: Matching | None) -> None:
+    """Recreate a locally deleted map or list from the entries that upstream added."""
+    (record, _, substitution, *_), sides, _, path, _, insertion_point = node
     _, upstream, local = sides
     assert isinstance(upstream, Slot)
     verdicts = []
     for key, old, slot in _entries(sides, matching):
-        value = filling.edited_by_upstream(old, slot)
+        value = edited_by_upstream(old, slot, node.setters)
         if value != data_of(old):
-            value = filling.arriving(slot).node.data
+            value = substitution.arriving(slot).node.data
         values = Sides[MaybeValue](data_of(old), value, MISSING)
         outcome = decide(*values)
         assert outcome is not None
@@ -234,7 +211,7 @@ def bring_entries(
     results = [verdict.result for verdict in verdicts]
     edits: tuple[Edit, ...] = ()
     if any(not isinstance(result, Missing) for result in results):
-        part = _part(filling.arriving(upstream), results)
+        part = _part(substitution.arriving(upstream), results)
         edits = edits_for(part, local, insertion_point)
     for verdict in verdicts:
         arrives = not isinstance(verdict.result, Missing)

@@ -8,11 +8,12 @@ from typing import NamedTuple, TypeAlias
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.document.write.edits import FromData
 from pkgupdate.merge.decisions import Kind
-from pkgupdate.merge.judge import ASKED, Allowed, Restriction
+from pkgupdate.merge.judge import ASKED, Allowed, Restriction, winner_of
 from pkgupdate.merge.match.lists import policy_names_of, segments_of
 from pkgupdate.merge.record import Record
+from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import InsertionPoint, SlotSides, data_of, edits_for
+from pkgupdate.merge.slots import edits_for, is_map
 from pkgupdate.merge.three_way import Outcome, decide
 from pkgupdate.paths import Path
 from pkgupdate.schema import Schema
@@ -81,19 +82,27 @@ def allowed_part(
     return kept_items or MISSING, withheld
 
 
-def take_allowed_part(
-    record: Record,
-    sides: SlotSides,
-    path: Path,
-    schema: Schema,
-    insertion_point: InsertionPoint | None,
-    outcome: Outcome,
-) -> bool:
-    """Take from upstream's value what the policy lets through; the rest is withheld.
+def takes_upstream(node: Node, outcome: Outcome) -> bool:
+    """Return whether upstream's value would win, without the user having chosen it."""
+    record = node.record
+    return (
+        outcome.kind in (Kind.APPLIED, Kind.COLLISION)
+        and record.choice(node.path) is None
+        and winner_of(outcome, record.policy, record.case(node.path, node.values)) == "upstream"
+    )
 
-    Returns False, with nothing decided, if no part is withheld.
-    """
-    values = sides.map(data_of)
+
+def deletes_withheld_field(node: Node, outcome: Outcome) -> bool:
+    """Return whether upstream deleted a map containing a field that it may not change."""
+    if node.values.upstream is not MISSING or not is_map(node.sides.local):
+        return False
+    part_of = deleted if outcome.kind is Kind.APPLIED else lambda _: node.values
+    return bool(allowed_part(node.record, node.values.local, node.path, node.schema, part_of)[1])
+
+
+def take_allowed_part(node: Node, outcome: Outcome) -> bool:
+    """Apply the allowed part of upstream's value. Return False, undecided, if all is allowed."""
+    (record, *_), sides, values, path, schema, insertion_point = node
     case = record.case(path, values)
     collides = outcome.kind is Kind.COLLISION
     old, new = (lambda _: values, lambda _: values) if collides else (deleted, added)

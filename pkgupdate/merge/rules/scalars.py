@@ -6,25 +6,21 @@ together from what each side changed. Of what one side deleted, only edits by ha
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from typing import Final
 
 from pkgupdate.document.nodes import Scalar
 from pkgupdate.document.values import (
     AS_WRITTEN,
-    MISSING,
     NULL,
-    MaybeValue,
     Missing,
     Typed,
     Value,
     resolve_plain,
 )
-from pkgupdate.merge.decisions import FreeValue, Kind, Rule
-from pkgupdate.merge.judge import Verdict
+from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.policy import OnConflict, Policy
-from pkgupdate.merge.record import Record
-from pkgupdate.merge.rules.embedded import Combined, MergeData, below, choices_within, combine
+from pkgupdate.merge.rules.context import Node, Proposal
+from pkgupdate.merge.rules.embedded import Combined, below, choices_within, combine
 from pkgupdate.merge.rules.images import (
     combine_images,
     combine_stated_images,
@@ -34,92 +30,79 @@ from pkgupdate.merge.rules.images import (
 )
 from pkgupdate.merge.rules.setters import (
     SUBSTITUTED,
-    Setters,
     edited_by_upstream,
     filled_again,
     has_new_pattern,
-    loses_setter,
     unsubstituted,
 )
-from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, SlotSides, data_of, written
 from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.merge.text.diff3 import merge_lines
-from pkgupdate.merge.three_way import Outcome, contested
+from pkgupdate.merge.three_way import Outcome
 from pkgupdate.paths import Path
 from pkgupdate.references.image_fields import count_images, image_keys, overrides_image
 
+_DERIVED: Final = Outcome(Kind.APPLIED, Rule.DERIVED, "upstream")
 _NUMBERS: Final = {"int", "float"}
 """Types that are one where a number belongs."""
 
 
-def look_closer(
-    outcome: Outcome | None,
-    sides: SlotSides,
-    path: Path,
-    record: Record,
-    setters: Sequence[Setters],
-    merge_data: MergeData,
-) -> tuple[Outcome | None, Combined | None]:
-    """The outcome for a value after a look at its parts, and the value put together from them.
+def new_setter_pattern(node: Node, proposal: Proposal) -> Proposal | None:
+    """Substitute the setters again if upstream changed the value's pattern."""
+    if proposal.rule is Rule.EDIT_EDIT or not (node.setters and has_new_pattern(node.sides)):
+        return None
+    value = filled_again(node.sides, node.setters)
+    present = getattr(node.values, proposal.outcome.winner if proposal.outcome else "local")
+    if isinstance(value, Missing) or value == present:
+        return None
+    return Proposal(_DERIVED, _filled(value), SUBSTITUTED)
 
-    outcome: None if no side changed it. merge_data: what merges data held in strings.
-    """
-    original, upstream, local = sides
-    if loses_setter(sides, setters):
-        return contested(Rule.EDIT_EDIT, "local"), None
-    if (
-        outcome
-        and isinstance(upstream, Slot)
-        and _is_gone(outcome, Rule.EDIT_DELETE, local)
-        and edited_by_upstream(original, upstream, setters) == data_of(original)
-    ):
-        return Outcome(Kind.KEPT, Rule.LOCAL_ONLY, "local"), None
-    if outcome and _is_gone(outcome, Rule.DELETE_EDIT, upstream):
-        rule = _rule_of_edits(sides, path, record, setters)
-        if rule or outcome.rule is Rule.DELETE_EDIT:
-            return (Outcome(Kind.APPLIED, rule, "upstream") if rule else outcome), None
-    if outcome is None or outcome.rule is not Rule.EDIT_EDIT:
-        filled = filled_again(sides, setters) if setters and has_new_pattern(sides) else MISSING
-        present = sides.upstream if outcome and outcome.winner == "upstream" else sides.local
-        if isinstance(filled, Missing) or filled == data_of(present):
-            return outcome, None
-        return Outcome(Kind.APPLIED, Rule.DERIVED, "upstream"), _filled(filled)
-    values = sides.map(data_of)
-    combined = _put_together(sides, values, path, record, setters, merge_data)
-    if combined is None and _rule_of_edits(sides, path, record, setters) is Rule.DERIVED:
-        return Outcome(Kind.APPLIED, Rule.DERIVED, "upstream"), None
+
+def deleted_locally(node: Node, proposal: Proposal) -> Proposal | None:
+    """Keep a local deletion if upstream's only edits come from its setters."""
+    original, upstream, local = node.sides
+    if isinstance(upstream, Missing) or not _is_gone(proposal, Rule.EDIT_DELETE, local):
+        return None
+    is_unedited = edited_by_upstream(original, upstream, node.setters) == node.values.original
+    return Proposal(Outcome(Kind.KEPT, Rule.LOCAL_ONLY, "local")) if is_unedited else None
+
+
+def deleted_upstream(node: Node, proposal: Proposal) -> Proposal | None:
+    """Apply upstream's deletion if all local edits are mechanical."""
+    if _is_gone(proposal, Rule.DELETE_EDIT, node.sides.upstream) and (rule := _rule_of_edits(node)):
+        return Proposal(Outcome(Kind.APPLIED, rule, "upstream"))
+    return None
+
+
+def combine_edits(node: Node, proposal: Proposal) -> Proposal | None:
+    """Combine both sides' edits of one value."""
+    if proposal.rule is not Rule.EDIT_EDIT:
+        return None
+    combined = _put_together(node)
     if combined is None:
-        return (outcome._replace(rule=Rule.WORDS) if _has_words(values, record) else outcome), None
-    if combined.kind is Kind.APPLIED and combined.value == values.local:
-        return Outcome(Kind.KEPT, combined.rule, "local"), combined
-    return Outcome(combined.kind, combined.rule, "upstream"), combined
+        return Proposal(_DERIVED) if _rule_of_edits(node) is Rule.DERIVED else None
+    if combined.kind is Kind.APPLIED and combined.value == node.values.local:
+        return Proposal(Outcome(Kind.KEPT, combined.rule, "local"), combined, combined.note)
+    return Proposal(Outcome(combined.kind, combined.rule, "upstream"), combined, combined.note)
 
 
-def stands(verdict: Verdict, combined: Combined) -> bool:
-    """Does the combined value stand, also after a person chose a side for what collides in it?"""
-    if verdict.rule is Rule.CHOICE:
-        return combined.collides and not isinstance(verdict.winner, FreeValue)
-    return verdict.rule is combined.rule
+def shared_words(node: Node, proposal: Proposal) -> Proposal | None:
+    """Label a collision of one-line strings that share words, so that reports highlight them."""
+    if proposal.outcome is None or proposal.rule is not Rule.EDIT_EDIT:
+        return None
+    lines = [v for v in node.values if isinstance(v, str) and "\n" not in v.rstrip("\n")]
+    has_words = len(lines) == len(node.values) and any(differing_words(*lines))
+    return Proposal(proposal.outcome._replace(rule=Rule.WORDS)) if has_words else None
 
 
 def _filled(value: Value) -> Combined:
     return Combined(value, Rule.DERIVED, False, SUBSTITUTED)
 
 
-def _put_together(
-    sides: SlotSides,
-    values: Sides[MaybeValue],
-    path: Path,
-    record: Record,
-    setters: Sequence[Setters],
-    merge_data: MergeData,
-) -> Combined | None:
-    """Find a value for what both sides changed: from its setters, or from its parts.
-
-    A person's choice is about no more than what collides within it, or a part of that.
-    """
-    filled = filled_again(sides, setters)
+def _put_together(node: Node) -> Combined | None:
+    """Try setters, then a type change, image parts, and finally embedded data or lines."""
+    sides, values, path, record = node.sides, node.values, node.path, node.record
+    filled = filled_again(sides, node.setters)
     if not isinstance(filled, Missing):
         return _filled(filled)
     choice = record.choice(path)
@@ -136,7 +119,7 @@ def _put_together(
             return combined
     policy = choices_within(record.policy, record.place, path)
     policy = Policy(winner, choices=policy.choices, kpt_compat=policy.kpt_compat)
-    merged = combine(values, policy, merge_data)
+    merged = combine(values, policy, node.context.options.merge_data)
     if record.policy.refinements.merges_lines and (merged is None or merged.collides):
         merged = _by_folds(sides) or merged
     if merged is None or not merged.parts:
@@ -163,7 +146,10 @@ def _retyped(sides: SlotSides) -> Value | None:
             isinstance(node.data, Typed) and node.data.tag in AS_WRITTEN for node in nodes
         )
         return nodes[0].text if is_same and has_to_be_text else None
-    original, upstream, local = nodes
+    return _with_new_type(*nodes)
+
+
+def _with_new_type(original: Scalar, upstream: Scalar, local: Scalar) -> Value | None:
     if _meaning(upstream.data) == _meaning(original.data):
         return local.data
     like, other = (upstream, local) if upstream.text == original.text else (local, upstream)
@@ -212,17 +198,15 @@ def _by_folds(sides: SlotSides) -> Combined | None:
     return None if value is None else Combined(value, Rule.TEXT, False, "")
 
 
-def _is_gone(outcome: Outcome, deletion: Rule, side: Slot | Missing) -> bool:
+def _is_gone(proposal: Proposal, deletion: Rule, side: Slot | Missing) -> bool:
     """Did one side delete what the other one edited, or all that was in it?"""
-    is_emptied = outcome.rule is Rule.EDIT_EDIT and data_of(side) in (NULL, [], {})
-    return outcome.rule is deletion or is_emptied
+    is_emptied = proposal.rule is Rule.EDIT_EDIT and data_of(side) in (NULL, [], {})
+    return proposal.rule is deletion or is_emptied
 
 
-def _rule_of_edits(
-    sides: SlotSides, path: Path, record: Record, setters: Sequence[Setters]
-) -> Rule | None:
-    """The rule that explains all that is not as the original has it, if one does."""
-    original, _, local = sides
+def _rule_of_edits(node: Node) -> Rule | None:
+    """Return the rule that explains all local edits: setters, bulk edits or a registry mirror."""
+    (original, _, local), path, record, setters = node.sides, node.path, node.record, node.setters
     if isinstance(original, Missing) or isinstance(local, Missing):
         return None
     before, now = original.node.data, unsubstituted(original, local, setters)
@@ -243,10 +227,3 @@ def _rule_of_edits(
         count_images([] if there is None else [there.data]),
     )
     return None if has_moved(before, *images, key) else Rule.IMAGE_PARTS
-
-
-def _has_words(values: Sides[MaybeValue], record: Record) -> bool:
-    """Are these texts of one line that have some of their words in common?"""
-    texts = [value for value in values if isinstance(value, str) and "\n" not in value.rstrip("\n")]
-    is_text = record.policy.refinements.marks_words and len(texts) == len(values)
-    return is_text and any(differing_words(*texts))

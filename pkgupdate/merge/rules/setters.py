@@ -16,9 +16,10 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeAlias
+from typing import Final, Literal, NamedTuple, TypeAlias
 
 from pkgupdate.document import nodes
+from pkgupdate.document.document import Document
 from pkgupdate.document.values import (
     MISSING,
     NULL,
@@ -56,11 +57,9 @@ from pkgupdate.merge.slots import (
     data_of,
     is_list,
     is_map,
+    same_value,
 )
 from pkgupdate.merge.three_way import decide
-
-if TYPE_CHECKING:
-    from pkgupdate.document.document import Document
 
 SUBSTITUTED: Final = "filled in from the setters"
 """What reports say of such values."""
@@ -180,6 +179,20 @@ def loses_setter(sides: SlotSides, runs: Sequence[Setters]) -> bool:
     return any(before.get(name, now[name]) != now[name] for name in set_here)
 
 
+def is_setter_list(sides: SlotSides, runs: Sequence[Setters]) -> bool:
+    """Return whether a setter supplies this whole list, and upstream changed it or its pattern."""
+    if not runs or isinstance(sides.local, Missing):
+        return False
+    outcome = decide(*sides, same=same_value)
+    is_changed = outcome is not None and outcome.rule in (Rule.EDIT_EDIT, Rule.UPSTREAM_ONLY)
+    return (is_changed or has_new_pattern(sides)) and (
+        filled_again(sides, runs) is not MISSING
+        or is_substituted(sides.original, sides.local, runs)
+        or (has_new_pattern(sides) and loses_setter(sides, runs))
+        or would_undo(sides, data_of(sides.local), runs)
+    )
+
+
 def _setters_at(slot: Slot | Missing) -> set[str]:
     """The setters in the pattern of a value, or in those of its parts."""
     if isinstance(slot, Missing):
@@ -227,7 +240,6 @@ def _filled(
 
     stays: is a value with this pattern left as it is?
     """
-    from pkgupdate.document.document import Document
     from pkgupdate.document.write.apply import apply_edits
 
     if MARK not in document.text:
@@ -274,10 +286,6 @@ class Filling:
             return Sides(*copies)
 
         return filled("merged"), filled("alike")
-
-    def edited_by_upstream(self, original: Slot | Missing, upstream: Slot) -> Value:
-        """Upstream's value, but what its setters filled in is as the original has it."""
-        return edited_by_upstream(original, upstream, self._runs)
 
     def arriving(self, slot: Slot) -> Slot:
         """A value of upstream as it comes here."""
@@ -445,7 +453,7 @@ def edited_by_upstream(original: Slot | Missing, upstream: Slot, runs: Sequence[
 
 
 def upstream_setters(runs: Sequence[Setters]) -> list[Setters]:
-    """What may have filled in upstream's version."""
+    """Return the setter values that may have been substituted into upstream's version."""
     return [Setters(values.upstream, {}) for values in runs]
 
 

@@ -13,9 +13,11 @@ that is new here and a resource that is new there would allow what nobody grante
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Set
+from functools import cache
 from itertools import chain
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
+from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, MaybeValue, Value, key_text
 from pkgupdate.document.write.edits import (
     Content,
@@ -29,18 +31,14 @@ from pkgupdate.merge.decisions import FreeValue, Kind, Rule
 from pkgupdate.merge.judge import ASKED, Restriction
 from pkgupdate.merge.match.cli_flags import has_script
 from pkgupdate.merge.match.maps import Fields
-from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.images import fields_of_one_image
 from pkgupdate.merge.rules.partial_policy import allowed_part
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, collection_in
-from pkgupdate.merge.three_way import Outcome, Winner, decide, includes
+from pkgupdate.merge.three_way import Outcome, Winner, contested, decide, includes
 from pkgupdate.paths import Path
 from pkgupdate.schema import Schema
-
-if TYPE_CHECKING:
-    from pkgupdate.document.document import Document
 
 
 class Group(NamedTuple):
@@ -67,54 +65,23 @@ class Group(NamedTuple):
         return key not in self.besides if self.besides else key in self.fields
 
 
-def _one_of(*fields: str) -> Group:
-    return Group(fields=frozenset(fields))
-
-
-def _by_type(*fields: str, default: str = "") -> Group:
-    return Group(fields=frozenset({"type", *fields}), default_type=default)
-
-
 FUNCTION: Final = "KptFunction"
 """Type name of a function in a Kptfile's pipeline."""
 
-_CONDITION: Final = Group(frozenset({"operator", "value", "values"}), is_one=True)
-"""`Exists` has no value."""
-_ROLLOUT: Final = (_by_type("rollingUpdate", default="RollingUpdate"),)
 
-GROUPS: Final[dict[str, tuple[Group, ...]]] = {
-    "AppArmorProfile": (_by_type("localhostProfile"),),
-    "DaemonSetUpdateStrategy": _ROLLOUT,
-    "DeploymentStrategy": _ROLLOUT,
-    "EnvFromSource": (_one_of("configMapRef", "secretRef"),),
-    "EnvVar": (_one_of("value", "valueFrom"),),
-    "EnvVarSource": (
-        _one_of("configMapKeyRef", "fieldRef", "fileKeyRef", "resourceFieldRef", "secretKeyRef"),
-    ),
-    "IngressBackend": (_one_of("resource", "service"),),
-    "LabelSelectorRequirement": (_CONDITION,),
-    "LifecycleHandler": (_one_of("exec", "httpGet", "sleep", "tcpSocket"),),
-    "MetricTarget": (_by_type("averageUtilization", "averageValue", "value"),),
-    "NodeSelectorRequirement": (_CONDITION,),
-    "PodDisruptionBudgetSpec": (_one_of("maxUnavailable", "minAvailable"),),
-    "Probe": (_one_of("exec", "grpc", "httpGet", "tcpSocket"),),
-    "RoleRef": (Group(frozenset({"kind", "name"}), is_one=True),),
-    "SeccompProfile": (_by_type("localhostProfile"),),
-    "ServiceBackendPort": (_one_of("name", "number"),),
-    "StatefulSetUpdateStrategy": _ROLLOUT,
-    "Toleration": (_CONDITION,),
-    "Volume": (Group(besides=frozenset({"name"})),),
-    "WebhookClientConfig": (_one_of("service", "url"),),
-    FUNCTION: (_one_of("configMap", "configPath"), _one_of("image", "exec")),
-}
-"""The unions of Kubernetes' core types (API reference: "one and only one of the following") and of
-Kptfile functions, by the name of the struct. Kind and name of a role mean nothing apart, either."""
-
-_ACCESS: Final = ("resources", "resourceNames", "nonResourceURLs", "verbs")
-"""The lists of an RBAC rule: each item of one holds for each of the others."""
-_READING: Final = ("get", "list", "watch")
-_PROGRAM: Final = ("command", "args")
-"""What a container runs. Options of a program say nothing to a shell, nor a script to that."""
+@cache
+def unions_of(type_name: str) -> tuple[Group, ...]:
+    """Return the field groups that the profile declares for a type."""
+    return tuple(
+        Group(
+            frozenset(row.get("fields", ())),
+            frozenset(row.get("except", ())),
+            row.get("default_type"),
+            row.get("together", False),
+        )
+        for row in profiles.rows("merge_rules", "union")
+        if type_name in row["types"]
+    )
 
 
 def merge_exclusive(
@@ -128,42 +95,33 @@ def merge_exclusive(
     if not record.policy.refinements.joins_alternatives:
         return decided
     for group in _groups(fields, schema):
-        if _merge_group(record, fields, path, schema, group, as_fetched):
-            decided |= {key for key in fields.keys if group.has(key)}
+        parts = Sides(*({k: v for k, v in data.items() if group.has(k)} for data in fields.data))
+        if (proposal := _propose(group, parts)) is None:
+            continue
+        outcome, note = proposal
+        if any((*path, key_text(key)) in as_fetched for key in parts.local):
+            outcome = Outcome(Kind.APPLIED, Rule.DERIVED, "upstream")
+            note = "the values of the setters go there, too"
+        values: Sides[MaybeValue] = parts.map(lambda part: part or MISSING)
+        restriction = _restriction_at(record, values, path, schema)
+        verdict = record.judge(outcome, record.case(path, values), restriction)
+        result, is_free = verdict.result, isinstance(verdict.winner, FreeValue)
+        if group.result is not None and verdict.winner == group.winner:
+            result, is_free = dict(group.result), True
+        record.add(verdict, _edits(fields, group, result, is_free), result=result, note=note)
+        decided.update(filter(group.has, fields.keys))
     return decided
-
-
-def hiding_places(documents: Sides[Document | None], policy: Policy) -> frozenset[Path]:
-    """Where upstream's placeholder would hide the value that a Secret has here.
-
-    Kubernetes takes a key of `stringData` before the same one of `data`.
-    """
-    is_local_kept = policy.ends_collision(in_secret=True) is OnConflict.LOCAL
-    if not is_local_kept or not documents.local or not documents.upstream:
-        return frozenset()
-    data = documents.map(lambda document: _keys_in(document, "data"))
-    texts = documents.map(lambda document: _keys_in(document, "stringData"))
-    return frozenset(
-        ("stringData", key_text(key))
-        for key in (data.local.keys() & texts.upstream.keys()) - texts.local.keys()
-        if data.local[key] != data.original.get(key)
-    )
-
-
-def _keys_in(document: Document | None, name: str) -> dict[Value, Value]:
-    """A map at the top of a Secret; empty if there is none."""
-    data = document.data if document else None
-    found = data.get(name) if isinstance(data, dict) and data.get("kind") == "Secret" else None
-    return found if isinstance(found, dict) else {}
 
 
 def _groups(fields: Fields, schema: Schema) -> tuple[Group, ...]:
     if widened := _widened(fields.data):
         return (Group(widened, is_one=True, about="one rule"),)
     runs_scripts = {has_script([*_words_of(data)]) for data in fields.data[1:]}
-    program = (Group(frozenset(_PROGRAM), is_one=True),) if len(runs_scripts) > 1 else ()
+    command = frozenset(profiles.names("merge_rules", "command_line"))
+    # A shell script and the flags of a program cannot be mixed.
+    program = (Group(command, is_one=True),) if len(runs_scripts) > 1 else ()
     if schema.shape == "struct":
-        return program + GROUPS.get(schema.type_name, ())
+        return program + unions_of(schema.type_name)
     return program + tuple(
         Group(present, is_one=True, winner=winner, about=about, result=result)
         for names, winner, about, result in fields_of_one_image(fields.data)
@@ -173,7 +131,7 @@ def _groups(fields: Fields, schema: Schema) -> tuple[Group, ...]:
 
 def _words_of(container: dict[Value, Value]) -> Iterator[Value]:
     """What a container runs, word by word."""
-    for name in _PROGRAM:
+    for name in profiles.names("merge_rules", "command_line"):
         words = container.get(name)
         yield from words if isinstance(words, list) else ()
 
@@ -183,8 +141,9 @@ def _widened(maps: Sides[dict[Value, Value]]) -> frozenset[str]:
     original, upstream, local = maps
     if "verbs" not in original:
         return frozenset()
+    lists = profiles.names("merge_rules", "rbac_list")
     theirs, ours = (
-        {name for name in _ACCESS if _allows_more(*(m.get(name) for m in (side, original, other)))}
+        {name for name in lists if _allows_more(*(m.get(name) for m in (side, original, other)))}
         for side, other in ((upstream, local), (local, upstream))
     )
     is_mixed = theirs and ours and len(theirs | ours) > 1
@@ -193,7 +152,7 @@ def _widened(maps: Sides[dict[Value, Value]]) -> frozenset[str]:
 
 def _allows_more(new: Value | None, *others: Value | None) -> bool:
     """Does a list allow more than the others, and not just to read? Without items, it does."""
-    known: list[Value] = [*_READING]
+    known: list[Value] = [*profiles.names("merge_rules", "read_verb")]
     for other in others:
         if not isinstance(other, list) or not other:
             return False
@@ -202,61 +161,32 @@ def _allows_more(new: Value | None, *others: Value | None) -> bool:
     return "*" not in known and (not items or any(item not in known for item in items))
 
 
-def _merge_group(
-    record: Record,
-    fields: Fields,
-    path: Path,
-    schema: Schema,
-    group: Group,
-    as_fetched: Set[Path],
-) -> bool:
-    parts = fields.data.map(lambda data: {k: v for k, v in data.items() if group.has(k)})
+def _propose(group: Group, parts: Sides[dict[Value, Value]]) -> tuple[Outcome, str] | None:
+    """Return the outcome and note for a group; None if its fields can be merged one by one."""
     is_typed = group.default_type is not None
     types = parts.map(lambda part: key_text(part.get("type", group.default_type or "")))
-    if is_typed:
-        if types.upstream == types.local:
-            return False
-    elif not group.about and (
-        _holds_the_other(parts)
-        or (
-            not group.winner
-            and parts.upstream.keys() == parts.local.keys()
-            and not _differ_in_several(parts)
-        )
-    ):
-        return False
-    values: Sides[MaybeValue] = parts.map(lambda part: part or MISSING)
-    outcome = decide(*values)
-    if group.about and outcome and outcome.kind is Kind.APPLIED:
-        outcome = outcome._replace(kind=Kind.COLLISION)
-    if outcome is None or outcome.kind is not Kind.COLLISION:
-        return False
-    outcome = outcome._replace(rule=Rule.EXCLUSIVE)
+    if types.upstream == types.local if is_typed else _can_mix(group, parts):
+        return None
+    outcome = decide(*(part or MISSING for part in parts))
+    colliding = (Kind.COLLISION, Kind.APPLIED) if group.about else (Kind.COLLISION,)
+    if outcome is None or outcome.kind not in colliding:
+        return None
+    is_retyped_locally = is_typed and types.upstream == types.original
+    outcome = contested(Rule.EXCLUSIVE, "local" if is_retyped_locally else outcome.winner)
     if group.winner:
         kind = Kind.KEPT if group.winner == "local" else Kind.APPLIED
         outcome = Outcome(kind, Rule.IMAGE_PARTS, group.winner)
-    if is_typed and types.upstream == types.original:
-        outcome = outcome._replace(winner="local")
     names = types.map(lambda name: [name] if name else []) if is_typed else parts.map(_names)
-    note = (" and " if group.is_one else " vs ").join(
-        dict.fromkeys(chain(names.original, names.local, names.upstream))
-    ) + f" of {group.about}" * bool(group.about)
-    if any((*path, key_text(key)) in as_fetched for key in parts.local):
-        outcome = Outcome(Kind.APPLIED, Rule.DERIVED, "upstream")
-        note = "the values of the setters go there, too"
-    at = _restriction_at(record, values, path, schema)
-    verdict = record.judge(outcome, record.case(path, values), at)
-    is_free = isinstance(verdict.winner, FreeValue)
-    result = verdict.result
-    if group.result is not None and verdict.winner == group.winner:
-        result, is_free = dict(group.result), True
-    record.add(verdict, _edits(fields, group, result, is_free), result=result, note=note)
-    return True
+    listed = dict.fromkeys(chain(names.original, names.local, names.upstream))
+    note = (" and " if group.is_one else " vs ").join(listed)
+    return outcome, f"{note} of {group.about}" if group.about else note
 
 
-def _differ_in_several(parts: Sides[dict[Value, Value]]) -> bool:
-    """Would a mixture have fields of both sides (the digest of one beside the tag of the other)?"""
-    return sum(value != parts.local[key] for key, value in parts.upstream.items()) > 1
+def _can_mix(group: Group, parts: Sides[dict[Value, Value]]) -> bool:
+    """Return whether a merge by field is certain to give one side's version of the group."""
+    _, upstream, local = parts
+    is_close = upstream.keys() == local.keys() and sum(upstream[k] != local[k] for k in local) < 2
+    return not group.about and (_holds_the_other(parts) or (is_close and not group.winner))
 
 
 def _holds_the_other(parts: Sides[dict[Value, Value]]) -> bool:

@@ -111,23 +111,22 @@ def merge_lines(
         if has_end or (markers and merged.collisions):
             return merged
         return merged._replace(text=merged.text.removesuffix("\n").removesuffix("\r"))
-    foreign = [t for t in (original, upstream) if t and ("\r\n" in t) != (newline == "\r\n")]
-    if foreign and local.count("\n") == local.count(newline):
-        merged = _merge(
-            *(lines_of(t.replace("\r\n", "\n")) for t in (original, upstream, local)),
-            on_conflict=on_conflict,
-            markers=_Markers(markers, labels, marker_size, "\n") if markers else None,
-            adds_beside=adds_beside,
-        )
-        return TextMerge(merged.text.replace("\n", newline), merged.collisions)
-    return _merge(
-        lines_of(original),
-        lines_of(upstream),
-        lines_of(local),
+    converts = _has_other_line_endings(original, upstream, local)
+    texts = Sides(original, upstream, local)
+    merged = _merge(
+        *texts.map(lambda text: lines_of(text.replace("\r\n", "\n") if converts else text)),
         on_conflict=on_conflict,
-        markers=_Markers(markers, labels, marker_size, newline) if markers else None,
+        markers=markers and _Markers(markers, labels, marker_size, "\n" if converts else newline),
         adds_beside=adds_beside,
     )
+    return merged._replace(text=merged.text.replace("\n", newline)) if converts else merged
+
+
+def _has_other_line_endings(original: str, upstream: str, local: str) -> bool:
+    """Return whether local uses one line ending throughout, and another version differs."""
+    newline = newline_of(local)
+    differs = any(t and ("\r\n" in t) != (newline == "\r\n") for t in (original, upstream))
+    return differs and local.count("\n") == local.count(newline)
 
 
 def _merge(

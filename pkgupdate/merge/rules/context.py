@@ -1,0 +1,113 @@
+"""What merge rules can see: the state of one document's merge, and the node being merged."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence, Set
+from typing import NamedTuple
+
+from pkgupdate import profiles
+from pkgupdate.document.values import MISSING, MaybeValue
+from pkgupdate.merge.comments.attachment import EntryId
+from pkgupdate.merge.decisions import Rule, Subject
+from pkgupdate.merge.match.lists import Matching, match, match_filled
+from pkgupdate.merge.record import Record
+from pkgupdate.merge.rules.embedded import Combined, MergeData
+from pkgupdate.merge.rules.in_use import mounts_in
+from pkgupdate.merge.rules.setters import Filling, Setters
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.slots import InsertionPoint, SlotSides
+from pkgupdate.merge.three_way import Outcome
+from pkgupdate.paths import Keyed, Path
+from pkgupdate.schema import Schema
+
+
+class Options(NamedTuple):
+    """What the caller knows about the document. See `Walk` for the fields."""
+
+    setters: Sequence[Setters]
+    custom_lists: Set[Path]
+    emptied: Set[Path]
+    as_fetched: Set[Path]
+    lacks_nulls: bool
+    merge_data: MergeData
+
+
+class Context(NamedTuple):
+    """The state of one document's merge.
+
+    commented: entries whose comments may differ between the sides.
+    renamed_keys: merge key fields of the list items that one side renamed.
+    edited_flags: command-line flags that one side deleted while the other changed their value.
+    """
+
+    record: Record
+    options: Options
+    substitution: Filling
+    commented: set[EntryId]
+    renamed_keys: set[Path]
+    edited_flags: set[Path]
+
+
+class Node(NamedTuple):
+    """The three versions of one value. `insertion_point` is its position if local lacks it."""
+
+    context: Context
+    sides: SlotSides
+    values: Sides[MaybeValue]
+    path: Path
+    schema: Schema
+    insertion_point: InsertionPoint | None
+
+    @property
+    def record(self) -> Record:
+        """The decisions so far."""
+        return self.context.record
+
+    @property
+    def setters(self) -> Sequence[Setters]:
+        """The setter values that apply to the document."""
+        return self.context.options.setters
+
+    @property
+    def has_parts(self) -> bool:
+        """Whether upstream or local has a map or list here."""
+        return any(isinstance(value, dict | list) for value in self.values[1:])
+
+    @property
+    def is_volume(self) -> bool:
+        """Whether this is a volume or a list of volumes."""
+        return self.schema.type_name in profiles.names("merge_rules", "volume_type")
+
+    def retained_mounts(self) -> frozenset[Keyed]:
+        """Return the volumes mounted by values that one side deleted but the merge retained."""
+        retained = (
+            d.result
+            for d in (self.record.decisions if self.is_volume else ())
+            if d.original is not MISSING and MISSING in (d.upstream, d.local)
+            if d.subject is Subject.VALUE
+        )
+        return frozenset(name for value in retained for name in mounts_in(value))
+
+    def match_items(self) -> Matching | None:
+        """Match list items, retrying with setters substituted if some remain unmatched."""
+        how = self.schema, self.record.policy.refinements, self.retained_mounts()
+        matching = match(self.sides, *how)
+        if not matching or not (matching.is_replaced or any(None in row for row in matching.rows)):
+            return matching
+        substituted = self.context.substitution.lists(self.sides)
+        if substituted == (self.sides, self.sides):
+            return matching
+        return match_filled(matching, *(match(lists, *how) for lists in substituted))
+
+
+class Proposal(NamedTuple):
+    """The proposed outcome for an atomic value (None: unchanged), before the policy applies."""
+
+    outcome: Outcome | None
+    combined: Combined | None = None
+    note: str = ""
+
+    @property
+    def rule(self) -> Rule | None:
+        """The rule of the outcome."""
+        return self.outcome.rule if self.outcome else None

@@ -1,0 +1,132 @@
+"""Shape rules: choose whether a node is merged by field, by item or as one atomic value."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Final, Literal, NamedTuple
+
+from pkgupdate.merge.decisions import Kind, Rule
+from pkgupdate.merge.judge import Allowed
+from pkgupdate.merge.match.lists import Matching
+from pkgupdate.merge.match.maps import repeated_key_error, repeats_key
+from pkgupdate.merge.policy import OnConflict
+from pkgupdate.merge.rules import maps
+from pkgupdate.merge.rules.context import Node
+from pkgupdate.merge.rules.secrets import is_resealed
+from pkgupdate.merge.rules.setters import is_setter_list
+from pkgupdate.merge.slots import is_alias, is_list, is_map, same_value
+from pkgupdate.merge.three_way import decide
+
+
+class Shape(NamedTuple):
+    """How the walk merges a node.
+
+    by: `restore` recreates a locally deleted collection from upstream's additions. `remnant` is
+        `fields` for an item that upstream deleted, except that its merge keys stay.
+    collision: the rule to report if both sides edited an atomic value.
+    is_open: report upstream's deletions under the rule `free-keys`.
+    """
+
+    by: Literal["skip", "atomic", "fields", "remnant", "items", "custom", "restore"]
+    matching: Matching | None = None
+    collision: Rule = Rule.EDIT_EDIT
+    is_open: bool = False
+
+
+_SKIP, _ATOMIC, _FIELDS = Shape("skip"), Shape("atomic"), Shape("fields")
+
+
+def _shared_alias(node: Node) -> Shape | None:
+    """Skip an alias that all sides have; its value is merged at the anchor."""
+    local = node.sides.local
+    is_shared = is_alias(local) and all(is_alias(s) and same_value(s, local) for s in node.sides)
+    return _SKIP if is_shared else None
+
+
+def _sealed_secret(node: Node) -> Shape | None:
+    return _ATOMIC if is_resealed(node.values, node.path) else None
+
+
+def _selector(node: Node) -> Shape | None:
+    return _ATOMIC if maps.is_unsafe_to_mix(node.sides, node.path) else None
+
+
+def _map(node: Node) -> Shape | None:
+    """Merge two maps by field. A duplicate key is an error only if both sides changed the map."""
+    sides, documents = node.sides, node.record.present
+    if not (is_map(sides.upstream) and is_map(sides.local)):
+        return None
+    if not any(is_map(s) and s.document.tree.repeated and repeats_key(s) for s in sides):
+        return _FIELDS
+    outcome = decide(*sides, same=same_value)
+    if outcome and outcome.kind is Kind.COLLISION:
+        raise repeated_key_error(documents, node.record.place, node.path)
+    return None
+
+
+def _list(node: Node) -> Shape | None:
+    """Merge two lists by item, unless a setter supplies the whole list."""
+    if not (is_list(node.sides.upstream) and is_list(node.sides.local)):
+        return None
+    return _ATOMIC if is_setter_list(node.sides, node.setters) else _by_entries(node)
+
+
+def _emptied(node: Node) -> Shape | None:
+    """Keep only the locally edited entries of a deleted collection, where the caller asks to."""
+    applies = node.path in node.context.options.emptied and maps.is_deleted_and_edited(node.sides)
+    return (_by_entries(node) or _SKIP) if applies else None
+
+
+def _open_collection(node: Node) -> Shape | None:
+    """Treat a deleted open map or keyed list as empty if the other side added entries."""
+    _, upstream, local = node.sides
+    if not maps.is_deleted_and_grown(node):
+        return None
+    is_allowed = node.record.restriction_at(node.path, is_leaf=False).allowed is Allowed.ALL
+    if not (is_map(upstream) or is_list(local) or is_allowed):
+        return None
+    if is_map(local) or is_list(local):
+        return (_by_entries(node) or _SKIP)._replace(is_open=True)
+    return Shape("restore", node.match_items() if is_list(upstream) else None)
+
+
+def _kpt_remnant(node: Node) -> Shape | None:
+    """Like kpt, keep only the local additions to a map that upstream deleted."""
+    policy = node.record.policy
+    like_kpt = not policy.refinements.spares_edits and policy.on_conflict is OnConflict.RULES
+    return Shape("remnant") if like_kpt and maps.is_deleted_and_extended(node.sides) else None
+
+
+def _by_entries(node: Node) -> Shape | None:
+    if is_map(node.sides.local):
+        return _FIELDS
+    if node.path in node.context.options.custom_lists:
+        return Shape("custom")
+    matching = node.match_items()
+    if matching is None:
+        return None
+    if matching.is_replaced or matching.replaces_references(node.path):
+        return Shape("atomic", collision=Rule.LIST_REPLACED)
+    return Shape("items", matching)
+
+
+SHAPE_RULES: Final[tuple[tuple[Callable[[Node], Shape | None], str | None], ...]] = (
+    (_shared_alias, None),
+    (_sealed_secret, None),
+    (_selector, "frees_keys"),
+    (_map, None),
+    (_list, None),
+    (_emptied, None),
+    (_open_collection, "frees_keys"),
+    (_kpt_remnant, None),
+)
+"""Each rule, with the field of `Refinements` that enables it. The first answer wins."""
+
+
+def shape_of(node: Node) -> Shape:
+    """Return how to merge the node; atomic if no rule applies."""
+    refinements = node.record.policy.refinements
+    for rule, feature in SHAPE_RULES:
+        if (feature is None or getattr(refinements, feature)) and (shape := rule(node)):
+            return shape
+    return _ATOMIC

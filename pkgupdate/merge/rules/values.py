@@ -1,0 +1,174 @@
+"""Value rules: refine the three-way outcome of an atomic value, then record the decision."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Final
+
+from pkgupdate.document.values import MISSING, NULL, Missing, with_nulls_of
+from pkgupdate.document.write.edits import Content, FromData, FromEntry
+from pkgupdate.merge.comments.by_node import kept_out, left_behind, taken_along
+from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule
+from pkgupdate.merge.judge import Restriction, Verdict
+from pkgupdate.merge.rules import scalars
+from pkgupdate.merge.rules.context import Node, Proposal
+from pkgupdate.merge.rules.embedded import Combined
+from pkgupdate.merge.rules.in_use import why_mounted, why_port_used
+from pkgupdate.merge.rules.maps import is_deleted_and_shrunk
+from pkgupdate.merge.rules.setters import loses_setter, would_undo
+from pkgupdate.merge.slots import Slot, as_spelled, as_spelled_here, edits_for, is_alias, same_value
+from pkgupdate.merge.three_way import Outcome, contested, decide
+
+
+def _compare(node: Node) -> Outcome | None:
+    """Compare the three versions, discounting differences that are not edits."""
+    original, upstream, local = values = node.values
+    options = node.context.options
+    lacks_nulls = options.lacks_nulls and original != local
+    if node.path in options.as_fetched or (
+        lacks_nulls and with_nulls_of(original, local) == original
+    ):
+        return decide(original, upstream, original)
+    if node.record.policy.refinements.frees_keys and is_deleted_and_shrunk(node):
+        outcome = decide(original, *(MISSING if v is MISSING else original for v in values[1:]))
+        return outcome and outcome._replace(rule=Rule.FREE_KEYS)
+    is_expanded = is_alias(node.sides.original) and not is_alias(node.sides.local)
+    if (original is MISSING and upstream == local) or (is_expanded and original == local):
+        return decide(*values)
+    return decide(*node.sides, same=same_value)
+
+
+def _emptied(node: Node, proposal: Proposal) -> Proposal | None:
+    """Treat emptying a collection like deleting it: local wins the collision."""
+    values = node.values
+    if proposal.rule is not Rule.EDIT_EDIT and proposal.rule is not Rule.LIST_REPLACED:
+        return None
+    is_emptied = [] in values or {} in values or (node.has_parts and NULL in values[1:])
+    return Proposal(contested(proposal.rule, "local")) if is_emptied else None
+
+
+def _renamed_item(node: Node, proposal: Proposal) -> Proposal | None:
+    """Report a changed merge key as a rename."""
+    outcome = proposal.outcome if node.path in node.context.renamed_keys else None
+    if outcome and outcome.kind in (Kind.APPLIED, Kind.KEPT):
+        return Proposal(outcome._replace(rule=Rule.ITEM_RENAMED))
+    return None
+
+
+def _lost_setter(node: Node, _: Proposal) -> Proposal | None:
+    """Collide if upstream drops a setter that has a local value."""
+    is_lost = loses_setter(node.sides, node.setters)
+    return Proposal(contested(Rule.EDIT_EDIT, "local")) if is_lost else None
+
+
+def _edited_flag(node: Node, proposal: Proposal) -> Proposal | None:
+    """Collide if one side deleted a flag whose separate value the other side changed."""
+    is_edited = node.path in node.context.edited_flags
+    return _collide(node, proposal, "the other side changed its value" if is_edited else "")
+
+
+def _in_use(node: Node, proposal: Proposal) -> Proposal | None:
+    """Collide if one side removed a volume or port that the merged document still uses."""
+    if node.is_volume:
+        return _collide(node, proposal, why_mounted(node.sides, node.retained_mounts()))
+    return _collide(node, proposal, why_port_used(node.sides, node.path))
+
+
+def _collide(node: Node, proposal: Proposal, reason: str) -> Proposal | None:
+    if not reason or proposal.outcome is None:
+        return None
+    if MISSING not in node.values:
+        return Proposal(
+            contested(Rule.EDIT_EDIT, proposal.outcome.winner), proposal.combined, reason
+        )
+    rule = Rule.DELETE_EDIT if node.values.upstream is MISSING else Rule.EDIT_DELETE
+    return Proposal(contested(rule, "local"), proposal.combined, reason)
+
+
+def _undone_by_setter(node: Node, proposal: Proposal) -> Proposal | None:
+    """Collide if rendering with a newly added setter would overwrite the merged value."""
+    outcome, combined, _ = proposal
+    if outcome is None:
+        return None
+    result = combined.value if combined else getattr(node.values, outcome.winner)
+    if not would_undo(node.sides, result, node.setters):
+        return None
+    return Proposal(contested(Rule.EDIT_EDIT, "local"), note="its new setter has another value")
+
+
+VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str | None], ...]] = (
+    (_emptied, None),
+    (_renamed_item, None),
+    (scalars.new_setter_pattern, None),
+    (scalars.deleted_locally, None),
+    (scalars.deleted_upstream, None),
+    (scalars.combine_edits, None),
+    (scalars.shared_words, "marks_words"),
+    (_lost_setter, None),
+    (_edited_flag, None),
+    (_in_use, "follows_contents"),
+    (_undone_by_setter, None),
+)
+"""Each rule, with the field of `Refinements` that enables it. Each sees the previous proposal."""
+
+
+def propose(node: Node, collision: Rule) -> Proposal:
+    """Run the value rules. `collision` is the rule to report if both sides edited the value."""
+    proposal = Proposal(_compare(node))
+    if proposal.outcome is None and not node.setters:
+        return proposal
+    if proposal.rule is Rule.EDIT_EDIT:
+        proposal = Proposal(contested(collision, "upstream"))
+    refinements = node.record.policy.refinements
+    for rule, feature in VALUE_RULES:
+        if feature is None or getattr(refinements, feature):
+            proposal = rule(node, proposal) or proposal
+    return proposal
+
+
+def record_value(node: Node, proposal: Proposal, restriction: Restriction) -> bool:
+    """Judge a proposal and record the decision. Return False if the local value is deleted."""
+    (outcome, combined, note), sides, record = proposal, node.sides, node.record
+    assert outcome is not None
+    verdict = record.judge(outcome, record.case(node.path, sides.map(as_spelled)), restriction)
+    parts: tuple[Decision, ...] = ()
+    if combined and _accepts(verdict, combined):
+        verdict = verdict._replace(rule=combined.rule, winner=FreeValue(combined.value))
+        parts = combined.parts
+    is_free = isinstance(verdict.winner, FreeValue)
+    is_kept = verdict.winner == "local" or (is_free and verdict.result == node.values.local)
+    content = as_spelled_here(content_of(verdict, sides.upstream), sides)
+    edits = () if is_kept else edits_for(content, sides.local, node.insertion_point)
+    note = note or _comment_note(node, verdict, content, is_kept=is_kept)
+    record.add(verdict, edits, note=note, parts=parts)
+    return verdict.result is not MISSING or node.values.local is MISSING
+
+
+def _accepts(verdict: Verdict, combined: Combined) -> bool:
+    """Return whether to use the combined value. Choosing a side settles only its collisions."""
+    if verdict.rule is Rule.CHOICE:
+        return combined.collides and not isinstance(verdict.winner, FreeValue)
+    return verdict.rule is combined.rule
+
+
+def _comment_note(node: Node, verdict: Verdict, content: Content | None, *, is_kept: bool) -> str:
+    """Describe the comments that the verdict loses."""
+    (original, _, local), note = node.sides, ""
+    is_manual = isinstance(verdict.winner, FreeValue) and bool(verdict.winner.text)
+    if node.context.commented:
+        if is_kept:
+            note = kept_out(node.sides)
+        elif isinstance(local, Slot) and not is_manual and (content is None or node.has_parts):
+            note = taken_along(original, local, is_deleted=content is None)
+    if not note and node.insertion_point is not None and isinstance(content, FromEntry):
+        return left_behind(content, node.record.documents.local, node.insertion_point)
+    return note
+
+
+def content_of(verdict: Verdict, upstream: Slot | Missing) -> Content | None:
+    """Return the content that replaces the local value; None deletes it."""
+    content = None if isinstance(upstream, Missing) else upstream.content()
+    if not isinstance(verdict.winner, FreeValue):
+        return content
+    value = verdict.winner.value
+    return None if isinstance(value, Missing) else FromData(value, content)
