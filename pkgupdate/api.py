@@ -129,13 +129,12 @@ def update(
     Without a policy, collisions are refused (PkgUpdateError `collisions`) where the settings say
     `fail` or `ask`. Raises what `plan` raises, and ApplyError.
     """
-    from pkgupdate.planning.plan import apply_plan, exclusive
-    from pkgupdate.planning.refusals import refused_for
+    from pkgupdate.planning.refusals import check_package, refused_for
+    from pkgupdate.planning.update import run_update
     from pkgupdate.settings.config import load_config
 
-    root = Path(package)
-    with exclusive(root) as notes:
-        found = plan(
+    def merge(_choices: object) -> Plan:
+        return plan(
             root,
             ref,
             policy=policy,
@@ -144,12 +143,15 @@ def update(
             accept_upstream=accept_upstream,
             allow_dirty=allow_dirty,
         )
-        found.notes[:0] = notes
-        refuses = policy is None and load_config(root)["on_conflict"] in ("fail", "ask")
-        if refuses and found.collisions:
-            raise refused_for(found.collisions)
-        apply_plan(found)
-    return found
+
+    root = Path(package)
+    check_package(root)
+    config = load_config(root)
+    refuses = policy is None and config["on_conflict"] in ("fail", "ask")
+    done = run_update(root, config, merge, on_collisions=refused_for if refuses else lambda _: None)
+    if done.error:
+        raise done.error
+    return done.plan
 
 
 def _tree(files: Files) -> Tree:

@@ -10,7 +10,7 @@ from contextlib import suppress
 from importlib import import_module
 from typing import Final, Literal, TypeAlias
 
-Step: TypeAlias = Literal["ask upstream", "merge", "report"]
+Step: TypeAlias = Literal["ask upstream", "merge"]
 
 MODULES: Final[dict[Step, tuple[str, ...]]] = {
     "ask upstream": (
@@ -27,7 +27,6 @@ MODULES: Final[dict[Step, tuple[str, ...]]] = {
         "pkgupdate.package.package_merge",
         "pkgupdate.journal.journal",
     ),
-    "report": ("pkgupdate.report.report",),  # often there is no more to tell than a line
 }
 _wanted: list[str] = []
 

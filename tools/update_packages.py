@@ -21,7 +21,7 @@ from hashlib import sha256
 from pathlib import Path, PurePosixPath
 from typing import Any
 
-from pkgupdate.cli.target import split_at
+from pkgupdate.operations.target import split_at
 from pkgupdate.upstream.refs import may_be_locked_as
 from pkgupdate.upstream.versions import parse_version
 

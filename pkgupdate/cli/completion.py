@@ -9,6 +9,8 @@ import os
 from collections.abc import Iterator
 from pathlib import Path
 
+from pkgupdate.errors import PkgUpdateError, UpstreamError
+
 _SKIPPED = (".git", "node_modules")
 _MAX_DEPTH = 4
 _MAX_FOLDERS = 2000
@@ -23,7 +25,7 @@ def complete_package(incomplete: str) -> list[str]:
 
 def complete_target(incomplete: str) -> list[str]:
     """The same; after an `@`, the tags and branches of the package's upstream, as last seen."""
-    from pkgupdate.cli.target import split_at
+    from pkgupdate.operations.target import split_at
 
     folder, ref = split_at(incomplete)
     if ref is None:
@@ -53,7 +55,6 @@ def _packages(incomplete: str) -> Iterator[str]:
 
 
 def _refs(root: Path) -> list[str]:
-    from pkgupdate.errors import PkgUpdateError
     from pkgupdate.settings.config import load_config
 
     try:
@@ -69,7 +70,6 @@ def _known_refs(root: Path, cache_dir: Path | None) -> list[str]:
     As they were last seen: after a `get` that is its ref alone, after a `status` all of them.
     Raises PackageError, UpstreamError, OSError.
     """
-    from pkgupdate.errors import UpstreamError
     from pkgupdate.kptfile.kptfile import kptfile_of
     from pkgupdate.upstream.address import normal_directory
     from pkgupdate.upstream.cache import Cache, cache_name, default_cache_dir

@@ -311,12 +311,12 @@ def common_options(
 
 
 def target_argument(help_text: str) -> Any:
-    """The argument that `pkgupdate.cli.target.split_target` reads."""
+    """The argument that `pkgupdate.operations.target.split_target` reads."""
     return typer.Argument(metavar="PKG@REF", help=help_text, autocompletion=complete_target)
 
 
 def targets_argument(help_text: str) -> Any:
-    """The arguments that `pkgupdate.cli.target.find_targets` reads."""
+    """The arguments that `pkgupdate.operations.target.find_targets` reads."""
     return typer.Argument(metavar="PKG@REF", help=help_text, autocompletion=complete_target)
 
 
@@ -367,7 +367,7 @@ def load(
     flags = dict(flags_of(context) if flags is None else flags)
     protect, scope = flags.pop("protect", None) or (), flags.pop("scope", None) or ()
     if (package or tree) and any(" " in text for text in (*protect, *scope)):
-        from pkgupdate.cli.named_places import NamedPlaces
+        from pkgupdate.operations.named_places import NamedPlaces
 
         places = NamedPlaces(package or Path(), tree)
         protect, scope = ([places.as_typed(text) for text in texts] for texts in (protect, scope))
@@ -408,3 +408,11 @@ def update_settings(
 
 def _plain(value: Any) -> Any:
     return value.value if isinstance(value, StrEnum) else value
+
+
+def note_interruption(root: Path) -> None:
+    """Say so if an update of the package at `root` broke off: its files are a mixture."""
+    from pkgupdate.journal.state import pending, recovery_of
+
+    if root.is_dir() and pending(root):
+        console.note(f"warning: an update of {root} broke off; run: {recovery_of(root)}")

@@ -3,27 +3,37 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from pkgupdate.cli import console
+from pkgupdate.cli.exit_codes import render_error
+from pkgupdate.cli.options import Format
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.policy import Policy
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.plan import Plan
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.printable import printable
+from pkgupdate.report.display import some
+from pkgupdate.report.report import (
+    Changelog,
+    PackageLine,
+    PackageReport,
+    Report,
+    package_line,
+    summary,
+)
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from pkgupdate.cli.options import Format
-    from pkgupdate.merge.policy import Policy
-    from pkgupdate.package.tree import Tree
-    from pkgupdate.planning.plan import Plan
     from pkgupdate.planning.planner import PackagePlan
-    from pkgupdate.planning.update_options import UpdateOptions
-    from pkgupdate.report.report import Changelog, PackageLine, PackageReport, Report
 
 
 def print_report(report: Report, form: Format, policy: Policy | None = None, **extra: Any) -> None:
     """The report on stdout; `extra` members go into JSON only."""
     if form == "html":
-        from pkgupdate.report.report import PackageReport
-
         print_page([PackageReport("", report)])
         return
     console.result(rendered(report, form, policy, **extra), paged=form != "json")
@@ -47,12 +57,9 @@ def rendered(report: Report, form: Format, policy: Policy | None = None, **extra
             console.note(f"{REFUSED}; to hand the update on, store a plan: pkgupdate plan -o FILE")
         return painted(diff, console.style)
     if form == "mutations":
-        from pkgupdate.merge.policy import Policy
         from pkgupdate.report.mutations import render_mutations
 
         return render_mutations(report, policy or Policy(), style=console.style)
-    from pkgupdate.report.report import package_line, summary
-
     end = f"{console.style(summary(report), 'title')}\n"
     if console.is_quiet():
         return end
@@ -85,7 +92,6 @@ def upstream_texts(
     """Both versions of upstream, for the one form that shows their texts."""
     if form != "html":
         return {}
-    from pkgupdate.planning.repositories import Repositories
     from pkgupdate.review.package_texts import upstream_versions
 
     with Repositories(settings) as repositories:
@@ -103,9 +109,89 @@ def changelog(
     return read_changelog(packages, settings)
 
 
-def exit_code(report: Report, *, wanted: bool) -> int:
+def report_exit_code(report: Report, *, wanted: bool) -> int:
     """1 if `--exit-code` is given and there are collisions or, in a dry run, changes."""
-    from pkgupdate.merge.decisions import Kind
-
     found = report.counts[Kind.COLLISION] or (report.dry_run and report.changes)
     return 1 if wanted and found else 0
+
+
+_MOST = 10
+"""Maximum number of packages listed under one error."""
+
+
+def conclude(
+    done: Sequence[PackageReport],
+    form: Format,
+    *,
+    are_many: bool,
+    exit_code: bool,
+    next_steps: Iterable[str] = (),
+) -> int:
+    """Print what was done, and the errors; gives the exit code, of many packages the highest.
+
+    Raises the error of a package that is alone.
+    """
+    if not are_many:
+        (package,) = done
+        assert package.report
+        if form == "html":
+            print_page(done)
+        else:
+            print_report(package.report, form, package.policy)
+        if package.error:
+            raise package.error
+        return report_exit_code(package.report, wanted=exit_code)
+    print_reports(done, form, next_steps)
+    tell_errors((package.folder, package.error) for package in done)
+    return max(
+        error.exit_code if error else report_exit_code(report, wanted=exit_code) if report else 0
+        for _, report, error, _ in done
+    )
+
+
+def print_reports(
+    done: Sequence[PackageReport], form: Format, next_steps: Iterable[str] = ()
+) -> None:
+    """The report of many packages on stdout."""
+    if form == "html":
+        print_page(done)
+        return
+    from pkgupdate.report import several
+
+    if form == "json":
+        text = several.render_json(done)
+    elif form == "markdown":
+        text = several.render_markdown(done)
+    elif form == "diff":
+        text = "".join(rendered(p.report, form) for p in done if p.report)
+    elif form == "mutations":
+        text = "\n".join(
+            f"{several.heading([p.folder])}\n\n{rendered(p.report, form, p.policy)}"
+            for p in done
+            if p.report
+        )
+    elif console.is_quiet():
+        text = f"{console.style(several.summary(done), 'title')}\n"
+    else:
+        steps = [*next_steps, *(step for p in done if p.report for step in p.report.next_steps)]
+        text = several.render_text(
+            done,
+            steps,
+            color=console.has_color(sys.stdout),
+            verbose=console.is_verbose(),
+            width=console.width(sys.stdout),
+            table_width=console.table_width(),
+        )
+        text = console.fitted(text)
+    console.result(text, paged=form != "json")
+
+
+def tell_errors(failed: Iterable[tuple[str, PkgUpdateError | None]]) -> None:
+    """Errors on stderr, each once, with the packages that it was met in; with -v, all of them."""
+    folders: dict[str, list[str]] = {}
+    for folder, error in failed:
+        if error:
+            folders.setdefault(render_error(error), []).append(printable(folder))
+    for text, names in folders.items():
+        told = some(names, everybody=console.is_verbose(), most=_MOST)
+        console.say(f"{text}\n  in: {told}")

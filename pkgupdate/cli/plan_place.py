@@ -2,42 +2,21 @@
 
 from __future__ import annotations
 
-import os
 from pathlib import Path
-from shlex import quote
 from typing import Annotated
 
 import typer
 
 from pkgupdate.cli.options import Format
-from pkgupdate.cli.target import package_around
 from pkgupdate.errors import UsageError
+from pkgupdate.operations.target import default_plan_path
 
 PLAN_FILE = Path("plan.json")
 
 
-def own_place() -> Path | None:
-    """Where the plans made inside of a package are kept; None outside of any.
-
-    In the package they would be files of it, and end in a commit with the Secrets that they hold.
-    """
-    from pkgupdate.journal.state import state_directory
-    from pkgupdate.kptfile import KPTFILE
-
-    package = package_around(Path())
-    if not (package / KPTFILE).is_file():
-        return None
-    return Path(os.path.relpath(state_directory(package) / "plan.json", Path.cwd().resolve()))
-
-
 def named_plan(path: Path) -> Path:
     """The plan that somebody names: `plan.json` is also the one that is kept for a package."""
-    return own_place() or path if path == PLAN_FILE and not path.exists() else path
-
-
-def command_for(path: Path) -> str:
-    """What carries out the plan that is stored there."""
-    return "pkgupdate apply" if path == own_place() else f"pkgupdate apply {quote(str(path))}"
+    return default_plan_path() or path if path == PLAN_FILE and not path.exists() else path
 
 
 def _new_plan(context: typer.Context, param: typer.CallbackParam, value: Path) -> Path:
@@ -49,7 +28,7 @@ def _new_plan(context: typer.Context, param: typer.CallbackParam, value: Path) -
             hint=f"for the report: --format {value}; for the plan: -o plan.json",
         )
     source = context.get_parameter_source(param.name or "")
-    return own_place() or value if source and source.name == "DEFAULT" else value
+    return default_plan_path() or value if source and source.name == "DEFAULT" else value
 
 
 PlanArgument = Annotated[

@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import sys
 from pathlib import Path
-from typing import TYPE_CHECKING
 
+from pkgupdate.document.encoding import decode
 from pkgupdate.errors import DocumentError, Location, UsageError
 from pkgupdate.limits import read_limited
-
-if TYPE_CHECKING:
-    from pkgupdate.patch.json_values import Map
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.tree import DiskTree
+from pkgupdate.patch.json_values import Map
+from pkgupdate.patch.kubernetes_data import resources_of
+from pkgupdate.settings.config import load_config
 
 
 def read_text(name: str) -> str:
@@ -18,9 +21,6 @@ def read_text(name: str) -> str:
 
     Raises UsageError (`no-such-file`), DocumentError (`not-text`), PkgUpdateError (`too-large`).
     """
-    from pkgupdate.document.encoding import decode
-    from pkgupdate.settings.config import load_config
-
     load_config()  # for the limits that the user has set
     try:
         if name == "-":
@@ -41,11 +41,6 @@ def read_files(path: Path) -> dict[str, str]:
 
     Ignored files are left out, and links, and what is no text. Raises UsageError (`no-such-file`).
     """
-    from pkgupdate.document.encoding import decode
-    from pkgupdate.package.load.file_types import Route, route_of
-    from pkgupdate.package.load.krmignore import Ignore
-    from pkgupdate.package.tree import DiskTree
-
     if not path.is_dir():
         return {str(path): read_text(str(path))}
     tree = DiskTree(path)
@@ -67,8 +62,6 @@ def readable_files(path: Path) -> tuple[dict[str, str], list[str]]:
 
     A single file that is no YAML raises DocumentError.
     """
-    from pkgupdate.patch.kubernetes_data import resources_of
-
     files = read_files(path)
     good, notes = {}, []
     for name, text in files.items():
@@ -85,6 +78,4 @@ def readable_files(path: Path) -> tuple[dict[str, str], list[str]]:
 
 def resources_in(files: dict[str, str]) -> list[Map]:
     """The resources of the files, in order."""
-    from pkgupdate.patch.kubernetes_data import resources_of
-
     return [resource for name, text in files.items() for resource in resources_of(text, name=name)]

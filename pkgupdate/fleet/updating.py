@@ -22,7 +22,7 @@ from pkgupdate.fleet.overview import text_details
 from pkgupdate.fleet.requests import described
 from pkgupdate.fleet.survey import open_member
 from pkgupdate.git.commit import commit_message, step_message
-from pkgupdate.history.stepwise import StepPlan, Walk
+from pkgupdate.history.stepwise import Walk
 from pkgupdate.history.upstream_steps import Pace, route
 from pkgupdate.journal.stopped_walk import StoppedWalk
 from pkgupdate.kptfile import KPTFILE
@@ -35,6 +35,7 @@ from pkgupdate.planning.plan import Plan, plan_tree
 from pkgupdate.planning.refusals import refused_for
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.trees import CommitTree
+from pkgupdate.planning.update import UpdateResult
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.report.report import Changelog, PackageReport, Report, report_plan
 from pkgupdate.settings.config import load_config
@@ -187,9 +188,11 @@ def _walk(
 ) -> Made:
     """The update as a commit for each step of upstream's history."""
 
-    def decide(merge: Callable[[Policy], Plan]) -> StepPlan:
+    def decide(merge: Callable[[Policy], Plan]) -> UpdateResult:
         plan = merge(options.policy)
-        return StepPlan(plan, _is_refused(plan, config))
+        return UpdateResult(
+            plan, refused_for(plan.collisions) if _is_refused(plan, config) else None
+        )
 
     kptfile = read_kptfile(tree.read(KPTFILE))
     way = route(kptfile, None, order.target.ref, Pace(config["walk"]), upstreams, options)

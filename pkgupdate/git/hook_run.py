@@ -11,6 +11,7 @@ from pkgupdate.git.checks import check_merge, placed
 from pkgupdate.git.findings import Code, Finding
 from pkgupdate.git.merge_state import MergeState, read_merge_state
 from pkgupdate.git.process import Git, top_level
+from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.tree import Tree
@@ -112,24 +113,25 @@ def _update_asked_for(git: Git, root: Path, state: MergeState) -> list[str]:
 
 
 def _update(git: Git, root: Path, package: str, config: Config) -> bool:
-    """Was there anything to update?
-
-    Raises PkgUpdateError `collisions` rather than decide any, and what an update raises.
-    """
-    from pkgupdate.planning.plan import apply_plan, exclusive, plan_update
+    """Update and stage a package; return whether it changed. Undecided collisions raise."""
+    from pkgupdate.planning.plan import plan_update
+    from pkgupdate.planning.update import run_update
     from pkgupdate.planning.update_options import UpdateOptions
+
+    def refuse(collisions: list[Decision]) -> PkgUpdateError | None:
+        if config["on_conflict"] not in ("rules", "fail", "ask"):
+            return None
+        return PkgUpdateError(
+            "collisions",
+            f"updating {package or 'the package'} during the merge collides with local changes",
+            where=Location(collisions[0].file),
+            hint="commit the merge with --no-verify, then run `pkgupdate update`",
+        )
 
     folder = root / package
     options = UpdateOptions.of(config)._replace(allow_dirty=True)
-    with exclusive(folder):
-        plan = plan_update(folder, options)
-        if plan.collisions and config["on_conflict"] in ("rules", "fail", "ask"):
-            raise PkgUpdateError(
-                "collisions",
-                f"updating {package or 'the package'} during the merge collides with local changes",
-                where=Location(plan.collisions[0].file),
-                hint="commit the merge with --no-verify, then run `pkgupdate update`",
-            )
-        apply_plan(plan)
-    git.stage(path_in(package, change.path) for change in plan.changes)
-    return bool(plan.changes)
+    done = run_update(folder, config, lambda _: plan_update(folder, options), on_collisions=refuse)
+    if done.error:
+        raise done.error
+    git.stage(path_in(package, change.path) for change in done.plan.changes)
+    return bool(done.plan.changes)

@@ -56,7 +56,7 @@ def replay_commits(commits: Sequence[str], onto: Path, options: UpdateOptions) -
     check_clean(checkout, allow_dirty=options.allow_dirty)
     git = Git(top_level())
     target = kptfile_of(onto)
-    own_place = place_in_repository(onto) if top_level(onto) == top_level() else None
+    default_plan_path = place_in_repository(onto) if top_level(onto) == top_level() else None
     workspace = Workspace(checkout.files)
     result = Replay()
     for name in commits:
@@ -64,7 +64,7 @@ def replay_commits(commits: Sequence[str], onto: Path, options: UpdateOptions) -
         for commit, parent, subject in _commits(git, name):
             before, after = commit_tree(git, parent), commit_tree(git, commit)
             for fork in _changed_packages(before, after):
-                if fork == own_place or not _is_fork(after, fork, target):
+                if fork == default_plan_path or not _is_fork(after, fork, target):
                     continue
                 sides: Sides[Tree] = Sides(
                     before.below(fork), after.below(fork), workspace.tree("")

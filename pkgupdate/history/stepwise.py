@@ -41,8 +41,9 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, Tree
-from pkgupdate.planning.plan import Plan, apply_plan, plan_tree, plan_update
+from pkgupdate.planning.plan import Plan, plan_tree, plan_update
 from pkgupdate.planning.trees import changed_tree
+from pkgupdate.planning.update import UpdateResult, write
 from pkgupdate.printable import printable
 from pkgupdate.report.message import path_text
 from pkgupdate.report.report import Report, StepLine, over_steps, report_plan
@@ -70,13 +71,6 @@ _STOPS: Final = (StepOutcome.COLLIDED, StepOutcome.RENDER_FAILED)
 _WITHOUT_CHANGES: Final = (StepOutcome.NO_EFFECT, *_STOPS)
 
 
-class StepPlan(NamedTuple):
-    """The merge of a step. is_refused: it has collisions, and they are to be decided first."""
-
-    plan: Plan
-    is_refused: bool = False
-
-
 @dataclass(slots=True)
 class Walk:
     """A walk of the package at `root`; call `run` under the package's lock.
@@ -89,7 +83,7 @@ class Walk:
     way: Route
     options: UpdateOptions
     repositories: Repositories
-    decide: Callable[[Callable[[Policy], Plan]], StepPlan]
+    decide: Callable[[Callable[[Policy], Plan]], UpdateResult]
     state: StoppedWalk
     most: int | None = None
     skips: bool = False
@@ -126,12 +120,13 @@ class Walk:
             base = step.commit.commit if skipped else step.base or self.state.base
             options = self.way.options_for(step, self.options, base)
             try:
-                plan, is_refused = self.decide(partial(self._plan, options))
+                result = self.decide(partial(self._plan, options))
             except PkgUpdateError as error:
                 if error.code in FAILURES:
                     self._take(step, StepOutcome.RENDER_FAILED, Plan(self.root))
                 raise
-            if is_refused:
+            plan = result.plan
+            if result.error:
                 self._take(step, StepOutcome.COLLIDED, plan)
                 self.state = self.state._replace(has_collided=True)
                 self._remember(left=len(steps) - number, at=step)
@@ -143,7 +138,7 @@ class Walk:
             if skipped:
                 outcome = StepOutcome.SKIPPED
             if has_effect or (step is steps[-1] and plan.changes):
-                self._commit(step, outcome, plan)
+                self._commit(step, outcome, result)
                 made += 1
             else:
                 self._take(step, outcome, plan)
@@ -161,14 +156,15 @@ class Walk:
         plan.root = self.root
         return plan
 
-    def _commit(self, step: UpstreamStep, outcome: StepOutcome, plan: Plan) -> None:
+    def _commit(self, step: UpstreamStep, outcome: StepOutcome, result: UpdateResult) -> None:
+        plan = result.plan
         if self.dry_run:
             self.tree = changed_tree(self.tree or DiskTree(self.root), plan.changes)
             self.merged.append((step, plan))
             self._take(step, outcome, plan)
             self.state = self.state._replace(base="")
             return
-        apply_plan(plan, is_step=True)
+        write(result, is_step=True)
         message = step_message(report_plan("update", plan), step.commit, step.ref)
         commit = commit_updates({plan.root: plan.changes}, message, date=step.commit.date)
         self._take(step, outcome, plan, commit)

@@ -11,9 +11,9 @@ import pytest
 from program import Run, run_alone
 
 from pkgupdate import PkgUpdateError, merge_package, merge_yaml
-from pkgupdate.cli import ask, collisions
+from pkgupdate.cli import ask
 from pkgupdate.cli.ask import Dialog
-from pkgupdate.merge.decisions import FreeValue
+from pkgupdate.merge.decisions import FreeValue, Kind
 
 HEAD = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: c\n"
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: shop\n"
@@ -215,7 +215,7 @@ said: list[str] = []
 
 
 def collided() -> list:
-    return collisions.collisions_of(merge_yaml(ORIGINAL, UPSTREAM, LOCAL))
+    return [d for d in merge_yaml(ORIGINAL, UPSTREAM, LOCAL).decisions if d.kind is Kind.COLLISION]
 
 
 @pytest.mark.parametrize(

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from shlex import quote
+from typing import Annotated
 
 import typer
 
+from pkgupdate.cli import output
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import (
     Format,
@@ -15,16 +18,17 @@ from pkgupdate.cli.options import (
     load,
     update_settings,
 )
+from pkgupdate.cli.output import conclude
 from pkgupdate.cli.plan_place import PLAN_FILE, PlanArgument
-from pkgupdate.errors import UsageError
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pkgupdate.package.changes import FileChange
-    from pkgupdate.package.tree import Tree
-    from pkgupdate.planning.update_options import UpdateOptions
-    from pkgupdate.report.report import Report
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.merge.decisions import Kind
+from pkgupdate.operations.next_steps import next_steps
+from pkgupdate.operations.plan import apply_stored
+from pkgupdate.operations.plan_file import read_plans
+from pkgupdate.operations.target import command_for
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.tree import Tree
+from pkgupdate.report.report import PackageReport
 
 
 def apply(
@@ -48,17 +52,6 @@ def apply(
     form: FormatOption = Format.TEXT,
 ) -> int:
     """Carry out a stored plan, exactly; refused if a package changed since it was made."""
-    from shlex import quote
-
-    from pkgupdate.cli import output
-    from pkgupdate.cli.batch import conclude
-    from pkgupdate.cli.commands.update import next_steps
-    from pkgupdate.cli.plan_file import read_plans
-    from pkgupdate.cli.plan_place import command_for
-    from pkgupdate.errors import PkgUpdateError
-    from pkgupdate.merge.decisions import Kind
-    from pkgupdate.report.report import PackageReport
-
     stored, are_many = read_plans(plan, package)
     done: list[PackageReport] = []
     written: dict[Path, Sequence[FileChange]] = {}
@@ -73,7 +66,7 @@ def apply(
         policy = config.policy()
         if not dry_run:
             try:
-                made = _carry_out(folder, report, update_settings(config) if commit else None)
+                made = apply_stored(folder, report, update_settings(config) if commit else None)
                 report = report._replace(notes=(*report.notes, *made))
                 if report.changes:
                     written[folder] = report.changes
@@ -98,48 +91,3 @@ def apply(
         )
         done.append(PackageReport(str(folder), report, error, policy))
     return conclude(done, form, are_many=are_many, exit_code=False, next_steps=steps)
-
-
-def _carry_out(folder: Path, report: Report, commits: UpdateOptions | None) -> tuple[str, ...]:
-    """Write the files of a plan; a note about the commit that was made of them, if one was.
-
-    commits: how upstream is reached for the words of the commit; None: make none. Raises what
-    `apply_changes`, `check_commit` and `commit_updates` raise.
-    """
-    from pkgupdate.cli.write_file import store_schema
-    from pkgupdate.journal.journal import apply_changes
-    from pkgupdate.planning.policies import makes_policy
-
-    if commits:
-        from pkgupdate.git.commit import (
-            check_commit,
-            commit_message,
-            commit_updates,
-            read_changelog,
-        )
-
-        check_commit(folder)
-        if marked := [change.path for change in report.changes if _brings_markers(change)]:
-            raise UsageError(
-                "usage",
-                "--commit would commit conflict markers",
-                why=f"the plan leaves them in {', '.join(marked)}",
-                hint="leave --commit out, and decide them first: pkgupdate resolve",
-            )
-    apply_changes(folder, report.changes)
-    if makes_policy(report.changes):
-        store_schema(folder)
-    if not (commits and report.changes):
-        return ()
-    done = report._replace(command="update", dry_run=False)
-    message = commit_message([done], [read_changelog(report.packages, commits)])
-    return (f"committed as {commit_updates({folder: report.changes}, message)[:12]}",)
-
-
-def _brings_markers(change: FileChange) -> bool:
-    """Does a text get conflict markers?"""
-    from pkgupdate.document.encoding import decode
-    from pkgupdate.git.markers import has_markers
-
-    had, has = (has_markers(decode(s.content) or "") if s else False for s in change[1:])
-    return has and not had

@@ -5,16 +5,19 @@ from __future__ import annotations
 import json
 from enum import StrEnum
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
+from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import load, update_settings
-
-if TYPE_CHECKING:
-    from pkgupdate.history.bisect import Bisection, Trial
-    from pkgupdate.upstream.commits import Commit
+from pkgupdate.history.bisect import Bisection, Trial, bisect_package
+from pkgupdate.planning.refusals import check_package
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.printable import clean, printable
+from pkgupdate.report.as_json import API_VERSION
+from pkgupdate.upstream.commits import Commit
 
 _COMMIT = 7
 
@@ -49,11 +52,6 @@ def bisect(
     Each version that is tried is merged into a copy of the package, and the command runs there.
     Exit code 0 means good, 125 that it cannot be judged, any other up to 127 bad.
     """
-    from pkgupdate.cli import console
-    from pkgupdate.history.bisect import bisect_package
-    from pkgupdate.planning.refusals import check_package
-    from pkgupdate.planning.repositories import Repositories
-
     check_package(package)
     options = update_settings(load(context, package))._replace(allow_dirty=True)
     with Repositories(options) as repositories:
@@ -64,16 +62,12 @@ def bisect(
 
 
 def _line(trial: Trial) -> str:
-    from pkgupdate.printable import printable
-
     if trial.commit is None:
         return printable(f"{trial.verdict}: {trial.ref}")
     return printable(f"{trial.verdict}: {trial.commit.commit[:_COMMIT]} {trial.commit.subject}")
 
 
 def _as_text(found: Bisection) -> str:
-    from pkgupdate.printable import printable
-
     if len(found.culprits) == 1:
         (commit,) = found.culprits
         head = f"the package breaks with {commit.commit}"
@@ -87,8 +81,6 @@ def _as_text(found: Bisection) -> str:
 
 
 def _as_json(found: Bisection) -> str:
-    from pkgupdate.report.as_json import API_VERSION
-
     data = {
         "apiVersion": API_VERSION,
         "kind": "PackageBisection",
@@ -106,8 +98,6 @@ def _as_json(found: Bisection) -> str:
 
 
 def _commit(commit: Commit) -> dict[str, str]:
-    from pkgupdate.printable import clean
-
     return {
         "commit": commit.commit,
         "subject": clean(commit.subject),

@@ -8,9 +8,12 @@ from typing import Annotated
 
 import typer
 
+from pkgupdate import __version__
+from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.cli.options import load, update_settings
+from pkgupdate.cli.options import load, note_interruption, update_settings
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.operations.target import package_around
 
 
 class BlameFormat(StrEnum):
@@ -46,9 +49,6 @@ def blame(
     from upstream with an update, was set here in a commit, was written by a setter or a function,
     or is not committed yet. Inside of the package, PKG may be left out.
     """
-    from pkgupdate.cli import console
-    from pkgupdate.cli.target import note_interruption, package_around
-
     around = package_around(Path())
     words = place or []
     if not package.is_dir() and (around / KPTFILE).is_file():
@@ -64,7 +64,6 @@ def blame(
         text = console.fitted(render_file_blame(files, style=console.style))
         console.result(text, paged=True)
         return
-    from pkgupdate import __version__
     from pkgupdate.inspect.packages import readable
     from pkgupdate.planning.checkout import Checkout
     from pkgupdate.provenance.kept import answer_once
@@ -75,7 +74,7 @@ def blame(
 
         wanted = parse_target(target) if target else None
         if " " in target:
-            from pkgupdate.cli.named_places import NamedPlaces
+            from pkgupdate.operations.named_places import NamedPlaces
 
             wanted, _ = NamedPlaces(package).meant(words, anyway=True)
         found = forms.blame_package(package, settings, wanted, deep=deep)

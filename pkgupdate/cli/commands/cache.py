@@ -2,10 +2,17 @@
 
 from __future__ import annotations
 
+import time
 from pathlib import Path
 from typing import Annotated
 
 import typer
+
+from pkgupdate.cli import console
+from pkgupdate.printable import printable
+from pkgupdate.report.display import count
+from pkgupdate.settings.config import load_config
+from pkgupdate.upstream.cache import cache_entries, default_cache_dir, remove_entries
 
 CacheDir = Annotated[
     Path | None,
@@ -20,13 +27,6 @@ _DAY = 24 * 60 * 60
 
 def info(cache_dir: CacheDir = None) -> None:
     """List the fetched repositories, their sizes, and when each was last used."""
-    import time
-
-    from pkgupdate.cli import console
-    from pkgupdate.printable import printable
-    from pkgupdate.report.display import count
-    from pkgupdate.upstream.cache import cache_entries
-
     root = _root(cache_dir)
     entries = cache_entries(root)
     total = _size(sum(entry.size for entry in entries))
@@ -59,10 +59,6 @@ def clear(cache_dir: CacheDir = None) -> None:
 
 
 def _remove(cache_dir: Path | None, unused_for: float) -> None:
-    from pkgupdate.cli import console
-    from pkgupdate.report.display import count
-    from pkgupdate.upstream.cache import remove_entries
-
     removed = []
     for entry, is_gone in remove_entries(_root(cache_dir), unused_for=unused_for):
         if is_gone:
@@ -74,9 +70,6 @@ def _remove(cache_dir: Path | None, unused_for: float) -> None:
 
 
 def _root(cache_dir: Path | None) -> Path:
-    from pkgupdate.settings.config import load_config
-    from pkgupdate.upstream.cache import default_cache_dir
-
     chosen = cache_dir or load_config()["cache_dir"]
     return Path(chosen).absolute() if chosen else default_cache_dir()
 

@@ -9,6 +9,7 @@ from typing import Annotated
 import typer
 
 from pkgupdate.cli import console
+from pkgupdate.cli.options import note_interruption
 
 
 class Format(StrEnum):
@@ -31,7 +32,6 @@ def check(
     ] = False,
 ) -> int:
     """Look for conflict markers, broken YAML, duplicates and locks that do not fit; exit 1."""
-    from pkgupdate.cli.target import note_interruption
     from pkgupdate.git import findings
     from pkgupdate.git.checks import check_packages, find_packages
     from pkgupdate.journal.state import find_repository

@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
+import json
 from enum import StrEnum
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
+from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
+from pkgupdate.cli.exit_codes import render_error
+from pkgupdate.cli.options import load
+from pkgupdate.errors import PkgUpdateError, UsageError
+from pkgupdate.operations.target import package_around
 
 _KEY = 17
 
@@ -37,11 +43,6 @@ def show(
     ] = SettingsFormat.TEXT,
 ) -> None:
     """Show each setting and where its value comes from."""
-    import json
-
-    from pkgupdate.cli import console
-    from pkgupdate.cli.options import load
-    from pkgupdate.cli.target import package_around
     from pkgupdate.paths import format_path
     from pkgupdate.report.as_json import API_VERSION
     from pkgupdate.settings.config import user_file
@@ -98,10 +99,7 @@ def validate(
     ] = None,
 ) -> int:
     """Read every policy file, and say which are wrong, or protect what is not there."""
-    from pkgupdate.cli import console
-    from pkgupdate.cli.exit_codes import render_error
-    from pkgupdate.cli.named_places import unknown_protections
-    from pkgupdate.errors import PkgUpdateError
+    from pkgupdate.operations.named_places import unknown_protections
     from pkgupdate.settings.policy_file import policy_files_at, read_policy
 
     files = dict.fromkeys(file for path in paths or [Path()] for file in policy_files_at(path))
@@ -128,9 +126,6 @@ def schema(
 ) -> None:
     """Print the JSON Schema of a kind of file or report, for editors and programs."""
     from importlib.resources import files
-
-    from pkgupdate.cli import console
-    from pkgupdate.errors import UsageError
 
     known = {
         file.name.removesuffix(".json"): file

@@ -4,17 +4,26 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Mapping, Sequence
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
 
 import typer
 
-from pkgupdate.cli.options import AllOption, check_form, load, targets_argument, update_settings
+from pkgupdate.cli import console
+from pkgupdate.cli.options import (
+    AllOption,
+    check_form,
+    load,
+    note_interruption,
+    targets_argument,
+    update_settings,
+)
+from pkgupdate.errors import PkgUpdateError, UsageError
+from pkgupdate.operations.target import Target, find_targets
+from pkgupdate.printable import printable
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pkgupdate.errors import PkgUpdateError
     from pkgupdate.inspect.compared_versions import DiffType, Versions
     from pkgupdate.inspect.differences import Found
     from pkgupdate.review.page import PackagePage
@@ -90,10 +99,7 @@ def diff(
 
     Without REF, the ref in the Kptfile is taken where one is needed.
     """
-    from pkgupdate.cli import console
-    from pkgupdate.cli.batch import tell_errors
-    from pkgupdate.cli.target import Target, find_targets, note_interruption
-    from pkgupdate.errors import PkgUpdateError, UsageError
+    from pkgupdate.cli.output import tell_errors
     from pkgupdate.inspect.compared_versions import DiffType, open_versions
     from pkgupdate.inspect.diff_tool import OPTIONS_VARIABLE, TOOL_VARIABLE, run_diff_tool
     from pkgupdate.planning.repositories import Repositories
@@ -180,9 +186,6 @@ def _in_one_line(found: Sequence[Compared | PkgUpdateError]) -> str:
 
 def _joined(found: Mapping[str, Compared | PkgUpdateError], form: DiffFormat) -> str:
     """The differences of many packages, with a table where they are for people."""
-    from pkgupdate.cli import console
-    from pkgupdate.errors import PkgUpdateError
-    from pkgupdate.printable import printable
     from pkgupdate.report.display import columns
     from pkgupdate.report.markdown import code, escape, table
     from pkgupdate.report.several import heading, list_data
@@ -231,7 +234,6 @@ def _dropped(versions: Versions, form: DiffFormat) -> Compared:
 
 def _by_path(versions: Versions, kind: DiffType, form: DiffFormat, changes: Found) -> Compared:
     """The differences path by path."""
-    from pkgupdate.cli import console
     from pkgupdate.inspect.differences import (
         extent,
         extent_text,
@@ -254,8 +256,6 @@ def _rendered(
     versions: Versions, kind: DiffType, form: DiffFormat, *, show_secrets: bool
 ) -> Compared:
     """The differences in a form."""
-    from pkgupdate.cli import console
-    from pkgupdate.errors import UsageError
     from pkgupdate.inspect.differences import file_changes
     from pkgupdate.package.comparison import differences
 

@@ -4,31 +4,38 @@ from __future__ import annotations
 
 import json
 import sys
-from contextlib import contextmanager, nullcontext
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from enum import StrEnum
+from functools import partial
 from itertools import chain
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, NamedTuple, TextIO
+from typing import Annotated, Any, NamedTuple, TextIO
 
 import typer
 
+from pkgupdate.cli import console
 from pkgupdate.cli.options import flags_of, load, update_settings
-from pkgupdate.errors import PkgUpdateError
+from pkgupdate.cli.output import tell_errors
+from pkgupdate.errors import ApplyError, Location, PkgUpdateError
+from pkgupdate.fleet.discover import with_repositories
+from pkgupdate.fleet.engine import Engine, open_engine
+from pkgupdate.fleet.inventory import Member, read_fleet
+from pkgupdate.fleet.orders import Detail
+from pkgupdate.fleet.outcome import Outcome, exit_code, outcome_data, place_of
+from pkgupdate.fleet.overview import place, render_outcomes, short_names, summary, who
+from pkgupdate.fleet.rollout import Deletion, Rollout, delete_branches
+from pkgupdate.fleet.standing import render_standing, standing_data, standing_of, standing_summary
+from pkgupdate.fleet.survey import Survey, survey
+from pkgupdate.fleet.targets import Package, find_packages_of, missing_packages
+from pkgupdate.git.commit import identity
+from pkgupdate.package.tree import FileKind, FileState
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.planning.write_file import write_file
 from pkgupdate.printable import printable
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-    from contextlib import AbstractContextManager
-
-    from pkgupdate.fleet.engine import Engine
-    from pkgupdate.fleet.inventory import Member
-    from pkgupdate.fleet.orders import Detail
-    from pkgupdate.fleet.outcome import Outcome
-    from pkgupdate.fleet.rollout import Rollout
-    from pkgupdate.fleet.survey import Survey
-    from pkgupdate.fleet.targets import Package
-    from pkgupdate.planning.repositories import Repositories
-    from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.report.as_json import API_VERSION
+from pkgupdate.report.display import count, some
 
 FleetOption = Annotated[
     Path, typer.Option("--fleet", metavar="FILE", help="The inventory of the fleet.")
@@ -82,14 +89,6 @@ def discover(
 
     Nothing is checked out. What the inventory says already stays as it is.
     """
-    from pkgupdate.cli import console
-    from pkgupdate.cli.write_file import write_file
-    from pkgupdate.fleet.discover import with_repositories
-    from pkgupdate.fleet.inventory import Member, read_fleet
-    from pkgupdate.fleet.overview import place, short_names
-    from pkgupdate.package.tree import FileKind, FileState
-    from pkgupdate.report.display import count
-
     before = ""
     if fleet.exists():
         read_fleet(fleet)  # refuses what is no inventory
@@ -121,14 +120,6 @@ def status(
     workers: WorkersOption = None,
 ) -> int:
     """Show how many forks are at which version, who is behind, and who follows nothing."""
-    from pkgupdate.cli import console
-    from pkgupdate.fleet.standing import (
-        render_standing,
-        standing_data,
-        standing_of,
-        standing_summary,
-    )
-
     with _opened(context, fleet, engine, workers) as run:
         standing = standing_of(run.surveys, run.packages, run.repositories)
     if form is TableFormat.JSON:
@@ -149,8 +140,6 @@ def plan(
     workers: WorkersOption = None,
 ) -> int:
     """Show what would arrive and collide in each package. Nothing is pushed."""
-    from pkgupdate.fleet.orders import Detail
-
     detail = Detail.TEXT if form is TableFormat.TEXT else Detail.NOTHING
     return _roll_out(context, fleet, form, engine, workers, dry_run=True, detail=detail)
 
@@ -197,14 +186,7 @@ def report(
     workers: WorkersOption = None,
 ) -> int:
     """Write what is where, and what would arrive, into one HTML and one Markdown file."""
-    from pkgupdate.cli import console
-    from pkgupdate.cli.write_file import write_file
     from pkgupdate.fleet.fleet_page import fleet_html, fleet_markdown, fleet_page
-    from pkgupdate.fleet.orders import Detail
-    from pkgupdate.fleet.outcome import place_of
-    from pkgupdate.fleet.overview import summary
-    from pkgupdate.fleet.standing import standing_of
-    from pkgupdate.package.tree import FileKind, FileState
     from pkgupdate.review.page import check_available
 
     if form is not PageFormat.MARKDOWN:
@@ -244,12 +226,6 @@ def _roll_out(
     log: Path | None = None,
     detail: Detail | None = None,
 ) -> int:
-    from pkgupdate.cli import console
-    from pkgupdate.fleet.outcome import outcome_data, place_of
-    from pkgupdate.fleet.overview import render_outcomes, summary
-    from pkgupdate.report.as_json import API_VERSION
-    from pkgupdate.report.display import count
-
     interrupted, code = "", 0
     with _log_file(log) as lines, _opened(context, fleet, engine, workers) as run:
         rollout = run.rollout(detail, commits=not dry_run)
@@ -295,8 +271,6 @@ def _roll_out(
 
 def _log_file(path: Path | None) -> AbstractContextManager[TextIO | None]:
     """The file, open before anything is done. Raises ApplyError `write-failed`."""
-    from pkgupdate.errors import ApplyError, Location
-
     try:
         return path.open("w", encoding="utf-8") if path else nullcontext()
     except OSError as error:
@@ -318,18 +292,12 @@ class _Run(NamedTuple):
     @property
     def short(self) -> Mapping[str, str]:
         """The names of the repositories."""
-        from pkgupdate.fleet.overview import short_names
-
         return short_names(survey.member.name for survey in self.surveys)
 
     def rollout(
         self, detail: Detail | None = None, *, again: bool = False, commits: bool = False
     ) -> Rollout:
         """See `Rollout`. commits: it is to make some."""
-        from pkgupdate.fleet.orders import Detail
-        from pkgupdate.fleet.rollout import Rollout
-        from pkgupdate.git.commit import identity
-
         who = identity() if commits else ("pkgupdate <> 0 +0000",) * 2
         detail = detail or Detail.NOTHING
         rollout = Rollout(
@@ -340,15 +308,11 @@ class _Run(NamedTuple):
 
     def failures(self, outcomes: Iterable[Outcome]) -> list[tuple[str, PkgUpdateError | None]]:
         """What went wrong, and where."""
-        from pkgupdate.fleet.overview import who
-
         short = self.short
         return [(who(outcome, short), outcome.error) for outcome in outcomes]
 
     def tell_errors(self, outcomes: Sequence[Outcome]) -> int:
         """Say what went wrong, and give the exit code of the worst."""
-        from pkgupdate.fleet.outcome import exit_code
-
         _tell_errors(self.failures(outcomes))
         return exit_code(outcomes)
 
@@ -358,11 +322,6 @@ def _opened(
     context: typer.Context, fleet: Path, engine: str, workers: int | None
 ) -> Iterator[_Run]:
     """Look at all repositories, and find out where their packages are to go."""
-    from pkgupdate.cli import console
-    from pkgupdate.fleet.inventory import read_fleet
-    from pkgupdate.fleet.targets import find_packages_of, missing_packages
-    from pkgupdate.planning.repositories import Repositories
-
     inventory, options, flags = read_fleet(fleet), _options(context), flags_of(context)
     reviews = any(group.hand_in.for_review for group in inventory.groups)
     with (
@@ -379,11 +338,6 @@ def _opened(
 
 def _prune(run: _Run, rollout: Rollout) -> int:
     """Delete the branches that nobody needs any more; the exit code."""
-    from pkgupdate.cli import console
-    from pkgupdate.fleet.overview import place
-    from pkgupdate.fleet.rollout import Deletion, delete_branches
-    from pkgupdate.report.display import count, some
-
     unneeded = rollout.unneeded(run.surveys).items()
     deletions = [Deletion(member, changes, run.flags) for member, changes in unneeded]
     number, failed = 0, []
@@ -438,9 +392,6 @@ class _Progress:
 @contextmanager
 def _engine(name: str, workers: int | None) -> Iterator[tuple[Engine, Callable[[int, str], None]]]:
     """The engine, and what is to be told how much comes next."""
-    from pkgupdate.cli import console
-    from pkgupdate.fleet.engine import open_engine
-
     if console.shows_progress():
         progress = _Progress()
         with progress.lines, open_engine(name, workers, progress.listen) as engine:
@@ -458,10 +409,6 @@ def _survey(
     members: Sequence[Member], engine: Engine, flags: Mapping[str, Any], *, reviews: bool = False
 ) -> list[Survey]:
     """What is in the repositories, in their order."""
-    from functools import partial
-
-    from pkgupdate.fleet.survey import Survey, survey
-
     look = partial(survey, flags=flags, reviews=reviews)
     found = {
         member: Survey(member, error=result) if isinstance(result, PkgUpdateError) else result
@@ -472,8 +419,6 @@ def _survey(
 
 def _tell_errors(failed: Iterable[tuple[str, PkgUpdateError | None]]) -> int:
     """Say what went wrong, and give the exit code for it."""
-    from pkgupdate.cli.batch import tell_errors
-
     found = [(place, error) for place, error in failed if error]
     tell_errors(found)
     return max((error.exit_code for _, error in found), default=0)

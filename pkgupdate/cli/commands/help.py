@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import re
+import sys
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
+from pkgupdate.cli import console
+from pkgupdate.errors import UsageError
+from pkgupdate.lines import bare_lines
 from pkgupdate.regex import regex
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from rich.console import RenderableType
 
 _PAGES: Final = ("errors.md", "merge-rules.md")
@@ -58,13 +61,8 @@ def explain(
 
     Rules have examples: the three versions of a file, and what becomes of them.
     """
-    import sys
-
     from rich.console import Console, Group
 
-    from pkgupdate.cli import console
-    from pkgupdate.errors import UsageError
-    from pkgupdate.lines import bare_lines
     from pkgupdate.settings.table import near_match
 
     sections = _sections()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated
 
@@ -10,8 +11,6 @@ import typer
 from pkgupdate.cli import console
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from pkgupdate.git.findings import Finding
 
 

@@ -7,6 +7,11 @@ from typing import Annotated
 
 import typer
 
+from pkgupdate.cli import console
+from pkgupdate.inspect.create import create_package
+from pkgupdate.printable import printable
+from pkgupdate.report.display import count
+
 
 def init(
     folder: Annotated[
@@ -25,11 +30,6 @@ def init(
 
     Files that are there already stay as they are.
     """
-    from pkgupdate.cli import console
-    from pkgupdate.inspect.create import create_package
-    from pkgupdate.printable import printable
-    from pkgupdate.report.display import count
-
     words = [word.strip() for text in keywords or () for word in text.split(",") if word.strip()]
     written = create_package(folder, description=description, keywords=words, site=site)
     if console.is_quiet():

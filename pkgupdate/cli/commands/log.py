@@ -7,7 +7,9 @@ from typing import Annotated
 
 import typer
 
-from pkgupdate.cli.options import load, target_argument, update_settings
+from pkgupdate.cli import console
+from pkgupdate.cli.options import load, note_interruption, target_argument, update_settings
+from pkgupdate.operations.target import split_target
 
 
 class LogFormat(StrEnum):
@@ -34,8 +36,6 @@ def log(
 
     Without REF, the log ends at the newest version, as `pkgupdate status` names it.
     """
-    from pkgupdate.cli import console
-    from pkgupdate.cli.target import note_interruption, split_target
     from pkgupdate.inspect.log import package_log, render_log, render_log_json, render_log_markdown
 
     root, ref = split_target(package)

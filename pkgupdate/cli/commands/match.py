@@ -2,18 +2,32 @@
 
 from __future__ import annotations
 
+import json
 from enum import StrEnum
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
 
 from pkgupdate.cli import console
-
-if TYPE_CHECKING:
-    from pkgupdate.patch.drift import Match
-    from pkgupdate.patch.field_changes import Change
-    from pkgupdate.patch.json_values import Data
+from pkgupdate.cli.options import note_interruption
+from pkgupdate.cli.resource_files import read_text, readable_files, resources_in
+from pkgupdate.document.values import MISSING
+from pkgupdate.patch import drift
+from pkgupdate.patch.drift import Match, State
+from pkgupdate.patch.field_changes import Change
+from pkgupdate.patch.ignore_options import ignore_path
+from pkgupdate.patch.json_values import Data
+from pkgupdate.patch.kubernetes_data import is_local_config, resources_of
+from pkgupdate.patch.last_applied import Annotator
+from pkgupdate.patch.maker import PatchMaker
+from pkgupdate.printable import printable
+from pkgupdate.report.as_json import API_VERSION
+from pkgupdate.report.display import count
+from pkgupdate.report.markdown import code, escape, table
+from pkgupdate.report.message import path_text
+from pkgupdate.schema import SchemaSet
+from pkgupdate.secrets import hidden
 
 _WIDTH = 60
 
@@ -61,17 +75,6 @@ def match(
     What the server adds by itself (defaults, status, managed fields) is no difference, nor is
     another spelling of the same quantity.
     """
-    import json
-
-    from pkgupdate.cli.resource_files import read_text, readable_files, resources_in
-    from pkgupdate.cli.target import note_interruption
-    from pkgupdate.patch import drift
-    from pkgupdate.patch.ignore_options import ignore_path
-    from pkgupdate.patch.kubernetes_data import is_local_config, resources_of
-    from pkgupdate.patch.last_applied import Annotator
-    from pkgupdate.patch.maker import PatchMaker
-    from pkgupdate.schema import SchemaSet
-
     note_interruption(desired)
     files, notes = readable_files(desired)
     for note in notes:
@@ -100,9 +103,6 @@ def _is_kptfile(resource: dict[str, Any]) -> bool:
 
 
 def _report(found: list[Match], show_secrets: bool) -> dict[str, Any]:
-    from pkgupdate.patch.drift import State
-    from pkgupdate.report.as_json import API_VERSION
-
     return {
         "apiVersion": API_VERSION,
         "kind": "MatchReport",
@@ -121,9 +121,6 @@ def _report(found: list[Match], show_secrets: bool) -> dict[str, Any]:
 
 def _change(m: Match, change: Change, show_secrets: bool) -> dict[str, Any]:
     """`absent` names the sides that have nothing there, as null is a value too."""
-    from pkgupdate.document.values import MISSING
-    from pkgupdate.report.message import path_text
-
     sides = {"live": change.before, "desired": change.after}
     return {
         "path": path_text(change.path),
@@ -137,15 +134,10 @@ def _change(m: Match, change: Change, show_secrets: bool) -> dict[str, Any]:
 
 
 def _shown(m: Match, data: Data, path: Any, show_secrets: bool) -> Data:
-    from pkgupdate.secrets import hidden
-
     return data if show_secrets else hidden(data, path, m.secrets)
 
 
 def _text(found: list[Match], show_secrets: bool) -> str:
-    from pkgupdate.patch.drift import State
-    from pkgupdate.printable import printable
-
     lines = []
     for m in found:
         style = "applied" if m.state is State.IN_SYNC else "collision"
@@ -156,10 +148,6 @@ def _text(found: list[Match], show_secrets: bool) -> str:
 
 
 def _markdown(found: list[Match], show_secrets: bool) -> str:
-    from pkgupdate.patch.drift import State
-    from pkgupdate.report.display import count
-    from pkgupdate.report.markdown import code, escape, table
-
     open_ones = [m for m in found if m.state is not State.IN_SYNC]
     head = f"## ⚠ {len(open_ones)} of {count(len(found), 'resource')} not as the package says"
     if not open_ones:
@@ -173,11 +161,6 @@ def _markdown(found: list[Match], show_secrets: bool) -> str:
 
 
 def _line(m: Match, change: Change, show_secrets: bool) -> str:
-    import json
-
-    from pkgupdate.document.values import MISSING
-    from pkgupdate.report.message import path_text
-
     if change.order:
         return f"{path_text(change.path)}: the items stand in another order"
     sides = []

@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
+from pkgupdate.cli import console
 from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load
-
-if TYPE_CHECKING:
-    from pkgupdate.merge.decisions import Choices
-    from pkgupdate.package.changes import PackageMerge
+from pkgupdate.cli.output import print_report, rendered, report_exit_code
+from pkgupdate.cli.terminal import merge_with_answers
+from pkgupdate.merge.decisions import Choices
+from pkgupdate.operations.three_sides import ThreeSides
+from pkgupdate.package.changes import PackageMerge
+from pkgupdate.package.package_merge import merge_trees
+from pkgupdate.planning.update import refusal
+from pkgupdate.report.report import make_report
 
 _ABSENT = "; left out, it is taken as empty"
 
@@ -54,13 +59,6 @@ def merge(
 
     The result is the local version with upstream's changes since the original.
     """
-    from pkgupdate.cli import collisions, console
-    from pkgupdate.cli.output import exit_code as code
-    from pkgupdate.cli.output import print_report, rendered
-    from pkgupdate.cli.three_sides import ThreeSides
-    from pkgupdate.package.package_merge import merge_trees
-    from pkgupdate.report.report import make_report
-
     sides = ThreeSides(original, upstream, local, output, path)
     package = local if local and local.is_dir() else None
     config = load(context, package, tree=None if package else sides.trees.local)
@@ -73,14 +71,14 @@ def merge(
             merge_comments=merge_comments,
         )
 
-    merged = collisions.merge_with_answers(config, run)
-    refused = collisions.is_refused(config, merged)
+    merged = merge_with_answers(config, None, run)
+    refused = refusal(config, merged.decisions)
     report = make_report(
         "merge",
         merged.decisions,
         merged.changes,
         notes=sides.notes,
-        dry_run=refused or output is None,
+        dry_run=bool(refused) or output is None,
     )
     if not refused:
         sides.write(merged)
@@ -91,5 +89,6 @@ def merge(
     else:
         console.data(sides.result_text(merged))
         console.note(rendered(report, form, config.policy()).rstrip("\n"))
-    collisions.refuse_collisions(config, merged)
-    return code(report, wanted=exit_code)
+    if refused:
+        raise refused
+    return report_exit_code(report, wanted=exit_code)

@@ -4,15 +4,25 @@ from __future__ import annotations
 
 from enum import StrEnum
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
 
 from pkgupdate.cli import console
-
-if TYPE_CHECKING:
-    from pkgupdate.patch.json_values import Map
-    from pkgupdate.schema import SchemaSet
+from pkgupdate.cli.resource_files import read_text, readable_files, resources_in
+from pkgupdate.document.encoding import encode_for
+from pkgupdate.document.stream import Stream
+from pkgupdate.errors import Location, PatchError, UsageError
+from pkgupdate.journal.journal import apply_changes
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.tree import DiskTree, FileKind, FileState, state_in
+from pkgupdate.patch import json_merge, json_patch, strategic
+from pkgupdate.patch.json_values import Map, to_json
+from pkgupdate.patch.kubernetes_data import kubernetes_data
+from pkgupdate.patch.local import to_yaml
+from pkgupdate.patch.patched_files import apply_patches, read_patches
+from pkgupdate.planning.write_file import write_file
+from pkgupdate.schema import SchemaSet
 
 
 class PatchType(StrEnum):
@@ -58,10 +68,6 @@ def create(
 
     The patch is printed in full, a Secret's values included.
     """
-    from pkgupdate.patch.json_values import to_json
-    from pkgupdate.patch.local import to_yaml
-    from pkgupdate.schema import SchemaSet
-
     sides = [_resource(original), _resource(modified)]
     if current is not None:
         sides.append(_resource(current))
@@ -101,11 +107,6 @@ def apply(
 
     Comments and layout stay as they are. Either all patches are applied, or none.
     """
-    from pkgupdate.cli.resource_files import read_text, readable_files
-    from pkgupdate.errors import UsageError
-    from pkgupdate.patch.patched_files import apply_patches, read_patches
-    from pkgupdate.schema import SchemaSet
-
     if output not in (None, "-") or (output and file.is_dir()):
         raise UsageError("usage", "--output takes `-` only, and prints a single file")
     files, notes = readable_files(file)
@@ -128,11 +129,6 @@ def apply(
 
 def _resource(name: str) -> Map:
     """The one resource of a file; a document without kind will do, for JSON patches of any data."""
-    from pkgupdate.cli.resource_files import read_text
-    from pkgupdate.document.stream import Stream
-    from pkgupdate.errors import Location, UsageError
-    from pkgupdate.patch.kubernetes_data import kubernetes_data
-
     parts = [part for part in Stream(read_text(name), name=name).parts if not part.is_empty]
     data = kubernetes_data(parts[0].document.data) if len(parts) == 1 else None
     if not isinstance(data, dict):
@@ -148,9 +144,6 @@ def _resource(name: str) -> Map:
 def _created(
     sides: list[Map], patch_type: PatchType, schemas: SchemaSet, *, overwrite: bool
 ) -> Any:
-    from pkgupdate.errors import PatchError, UsageError
-    from pkgupdate.patch import json_merge, json_patch, strategic
-
     original, modified, *current = sides
     if patch_type is PatchType.MERGE:
         if current:
@@ -180,20 +173,13 @@ def _created(
 
 def _crds(files: dict[str, str]) -> list[Map]:
     """The definitions among the resources: they tell which items of a list belong together."""
-    from pkgupdate.cli.resource_files import resources_in
-
     return [r for r in resources_in(files) if r.get("kind") == "CustomResourceDefinition"]
 
 
 def _write(file: Path, texts: dict[str, str | None]) -> None:
     """Write a file, or the files of a package, these all or none."""
-    from pkgupdate.cli.write_file import write_file
-    from pkgupdate.package.changes import FileChange
-    from pkgupdate.package.tree import DiskTree, FileKind, FileState, state_in
 
     def patched(name: str, kind: FileKind) -> FileState | None:
-        from pkgupdate.document.encoding import encode_for
-
         text = texts[name]
         return (
             FileState.whole(kind, encode_for(file / name if file.is_dir() else Path(name), text))
@@ -205,8 +191,6 @@ def _write(file: Path, texts: dict[str, str | None]) -> None:
         for name in texts:
             write_file(Path(name), patched(name, FileKind.FILE))
         return
-    from pkgupdate.journal.journal import apply_changes
-
     tree = DiskTree(file)
     changes = []
     for name in texts:

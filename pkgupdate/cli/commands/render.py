@@ -7,8 +7,16 @@ from typing import Annotated
 
 import typer
 
+from pkgupdate.cli import output
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load
+from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
+from pkgupdate.journal.journal import apply_changes
+from pkgupdate.operations.next_steps import next_steps
+from pkgupdate.operations.target import package_around
+from pkgupdate.package.tree import DiskTree
+from pkgupdate.planning.plan import exclusive
+from pkgupdate.report.report import make_report
 
 
 def render(
@@ -29,15 +37,6 @@ def render(
 
     Values that do not change keep their bytes. `undo` takes it back.
     """
-    from pkgupdate.cli import output
-    from pkgupdate.cli.commands.update import next_steps
-    from pkgupdate.cli.target import package_around
-    from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
-    from pkgupdate.journal.journal import apply_changes
-    from pkgupdate.package.tree import DiskTree
-    from pkgupdate.planning.plan import exclusive
-    from pkgupdate.report.report import make_report
-
     root = package_around(package)
     config = load(context, root)
     settings = RenderSettings(best_effort=best_effort, allow_exec=config["allow_exec"])
@@ -55,4 +54,4 @@ def render(
         standing="the package is as its functions leave it.",
     )
     output.print_report(report, form, config.policy())
-    return output.exit_code(report, wanted=exit_code)
+    return output.report_exit_code(report, wanted=exit_code)

@@ -3,16 +3,21 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
+from pkgupdate.cli import output
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load, update_settings
-
-if TYPE_CHECKING:
-    from pkgupdate.history.replay import Replay
-    from pkgupdate.merge.decisions import Choices
+from pkgupdate.cli.terminal import merge_with_answers
+from pkgupdate.history.replay import Replay, replay_commits
+from pkgupdate.journal.journal import apply_changes
+from pkgupdate.merge.decisions import Choices
+from pkgupdate.operations.next_steps import next_steps
+from pkgupdate.planning.plan import exclusive
+from pkgupdate.planning.update import refusal
+from pkgupdate.report.report import make_report
 
 
 def replay(
@@ -36,21 +41,15 @@ def replay(
 
     Each commit is merged by structure, as an update is: its parent is the original.
     """
-    from pkgupdate.cli import collisions, output
-    from pkgupdate.cli.commands.update import next_steps
-    from pkgupdate.history.replay import replay_commits
-    from pkgupdate.journal.journal import apply_changes
-    from pkgupdate.planning.plan import exclusive
-    from pkgupdate.report.report import make_report
-
     config = load(context, onto)
 
     def merge(choices: Choices) -> Replay:
         return replay_commits(commits, onto, update_settings(config, None, choices))
 
     with exclusive(onto) as notes:
-        done = collisions.merge_with_answers(config, merge)
-        collisions.refuse_collisions(config, done)
+        done = merge_with_answers(config, None, merge)
+        if refused := refusal(config, done.decisions):
+            raise refused
         if not dry_run:
             apply_changes(onto, done.changes)
     report = make_report(
@@ -63,4 +62,4 @@ def replay(
         standing="the package has all of it.",
     )
     output.print_report(report, form, config.policy())
-    return output.exit_code(report, wanted=exit_code)
+    return output.report_exit_code(report, wanted=exit_code)

@@ -9,6 +9,15 @@ from typing import Annotated
 import typer
 
 from pkgupdate.cli import console
+from pkgupdate.cli.ask import ask, terminal_dialog
+from pkgupdate.cli.commands.hook import advice_on
+from pkgupdate.git.findings import as_text
+from pkgupdate.git.hook_run import run_hook
+from pkgupdate.git.merge_state import about_sides, how_to_go_on
+from pkgupdate.git.open_files import open_files, resolve_files
+from pkgupdate.git.process import Git, top_level
+from pkgupdate.printable import printable
+from pkgupdate.settings.config import load_config
 
 
 def resolve(
@@ -17,16 +26,6 @@ def resolve(
     ] = Path(),
 ) -> None:
     """Show each conflict, ask for a side or a value, then write and stage the files."""
-    from pkgupdate.cli.ask import ask, terminal_dialog
-    from pkgupdate.cli.commands.hook import advice_on
-    from pkgupdate.git.findings import as_text
-    from pkgupdate.git.hook_run import run_hook
-    from pkgupdate.git.merge_state import about_sides, how_to_go_on
-    from pkgupdate.git.open_files import open_files, resolve_files
-    from pkgupdate.git.process import Git, top_level
-    from pkgupdate.printable import printable
-    from pkgupdate.settings.config import load_config
-
     load_config()  # for the limits that the user has set
     files = open_files(directory)
     if not files:

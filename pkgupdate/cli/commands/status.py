@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from enum import StrEnum
 from pathlib import Path
+from shlex import join
 from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.cli.options import AllOption, load, update_settings
+from pkgupdate.cli.options import AllOption, load, note_interruption, update_settings
+from pkgupdate.operations.target import folders
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from pkgupdate.inspect.status import PackageStatus
 
 _UNKNOWN = 3
@@ -52,7 +54,6 @@ def status(
     Exits 3 if something could not be found out for a package; the others are still shown. With -v,
     each local change is listed.
     """
-    from pkgupdate.cli import console
     from pkgupdate.inspect.status import render_status, status_line
 
     found = _statuses(context, paths, everywhere=everywhere)
@@ -77,8 +78,6 @@ def outdated(
     ] = False,
 ) -> int:
     """List the packages that are behind: upstream has newer commits in their directory."""
-    from pkgupdate.cli import console
-    from pkgupdate.cli.target import note_interruption
     from pkgupdate.inspect.status import render_outdated
 
     statuses = _statuses(context, paths, everywhere=everywhere, local=False)
@@ -96,9 +95,7 @@ def outdated(
 
 def _update_of(behind: Sequence[PackageStatus]) -> str:
     """The command that updates these packages to what is newest for them."""
-    from shlex import join
-
-    from pkgupdate.cli.commands.update import FEW
+    from pkgupdate.operations.next_steps import FEW
 
     roots = [status.root if len(behind) <= FEW else Path("PKG") for status in behind]
     words = [
@@ -111,7 +108,6 @@ def _update_of(behind: Sequence[PackageStatus]) -> str:
 def _statuses(
     context: typer.Context, paths: list[Path] | None, *, everywhere: bool, local: bool = True
 ) -> list[PackageStatus]:
-    from pkgupdate.cli.target import folders
     from pkgupdate.inspect.packages import find_packages
     from pkgupdate.inspect.status import package_statuses
 
@@ -131,8 +127,6 @@ def _rendered(found: list[PackageStatus], form: StatusFormat) -> str | None:
 
 def _exit_code(found: list[PackageStatus], *, wanted: bool) -> int:
     """3 if something is not known, else 1 if it is wanted; hints about errors go to stderr."""
-    from pkgupdate.cli import console
-
     hints = dict.fromkeys(s.error.hint for s in found if s.error and s.error.hint)
     for hint in hints:
         console.note(f"hint: {hint}")

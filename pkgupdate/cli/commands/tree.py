@@ -8,7 +8,9 @@ from typing import Annotated
 
 import typer
 
+from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
+from pkgupdate.cli.options import note_interruption
 
 
 class TreeFormat(StrEnum):
@@ -30,8 +32,6 @@ def tree(
     ] = TreeFormat.TEXT,
 ) -> None:
     """List the resources of a package by file, subpackages included."""
-    from pkgupdate.cli import console
-    from pkgupdate.cli.target import note_interruption
     from pkgupdate.inspect.resource_tree import render_tree, render_tree_json, resource_tree
     from pkgupdate.settings.config import load_config
 

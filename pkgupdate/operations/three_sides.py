@@ -1,4 +1,4 @@
-"""The three files or folders of a merge without Git, and where its result goes."""
+"""Read the inputs and write the output of `pkgupdate merge`."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ import stat
 from collections.abc import Iterator
 from pathlib import Path
 
-from pkgupdate.cli.write_file import write_file
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import ApplyError, Location, PackageError, UsageError
 from pkgupdate.limits import read_limited
@@ -22,6 +21,7 @@ from pkgupdate.package.tree import (
     Tree,
     state_in,
 )
+from pkgupdate.planning.write_file import write_file
 
 STDOUT = "-"
 _PIPED = "stdin.yaml"
@@ -29,13 +29,9 @@ _PIPED = "stdin.yaml"
 
 
 class ThreeSides:
-    """Three files of one name, or three folders; any may be absent.
+    """Three versions of a file or folder; any may be absent. `path` overrides the file name.
 
-    path: what the file is called, if none of the names given tells.
-    trees: the sides to merge. notes: what a reader of the report should know about them.
-
-    Raises UsageError `mixed-sides` (files beside folders, or `-` with folders), `no-sides`,
-    PackageError `unreadable`.
+    Raises UsageError `mixed-sides` or `no-sides`, and PackageError `unreadable`.
     """
 
     def __init__(
@@ -76,7 +72,7 @@ class ThreeSides:
         self.trees: Sides[Tree] = here.map(self._tree)
 
     def result_text(self, merged: PackageMerge) -> str:
-        """The merged file as text. Raises UsageError `binary-to-stdout`."""
+        """Return the merged file as text. Raises UsageError `binary-to-stdout`."""
         state = self._result(merged)
         text = decode(state.content) if state else ""
         if text is None:
@@ -86,10 +82,7 @@ class ThreeSides:
         return text
 
     def write(self, merged: PackageMerge) -> None:
-        """Put the result where it goes; nothing for stdout, or for no output at all.
-
-        Files of an output folder that the merge knows nothing of stay. Raises ApplyError.
-        """
+        """Write the result to the output path, if any. Unrelated files there are kept."""
         if self._output is None or self._output == STDOUT:
             return
         target = Path(self._output)
@@ -110,7 +103,7 @@ class ThreeSides:
         apply_changes(target, self._changes(DiskTree(target), merged))
 
     def _file_name(self, given: Sides[Path | None]) -> str:
-        """The name that tells what kind of file it is."""
+        """Choose the name that determines the file type."""
         output = Path(self._output) if self._output and self._output != STDOUT else None
         named = [path for path in (given.local, output, given.upstream, given.original) if path]
         files = [path for path in named if path.is_file() or not path.exists()]
@@ -135,7 +128,7 @@ class ThreeSides:
         return merged.result(self._name, state_in(self.trees.local, self._name))
 
     def _changes(self, target: Tree, merged: PackageMerge) -> Iterator[FileChange]:
-        """What turns the output folder into the local one with the merge's changes."""
+        """Yield the changes that turn the output folder into the merge result."""
         wanted = {change.path: change.after for change in merged.changes}
         for path in [p for p in self.trees.local.entries if p not in wanted]:
             if target.entries.get(path) != self.trees.local.entries[path]:
@@ -147,12 +140,12 @@ class ThreeSides:
 
 
 def _is_null(path: Path) -> bool:
-    """Is it what Git and diff name for a file that is not there?"""
+    """Return whether the path is Git's placeholder for a missing file."""
     return str(path) == os.devnull
 
 
 def _file_state(path: Path) -> FileState:
-    """The file, through links (the path was given by hand), or what comes out of a pipe."""
+    """Read a file or pipe, following symbolic links."""
     mode = path.stat().st_mode
     kind = FileKind.EXEC if stat.S_ISREG(mode) and mode & 0o111 else FileKind.FILE
     with path.open("rb") as file:

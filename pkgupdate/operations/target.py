@@ -1,40 +1,38 @@
-"""What a user types for local packages: ``PKG``, ``PKG@REF``, ``@REF``, folders that hold some."""
+"""Resolve command-line targets: ``PKG``, ``PKG@REF``, ``@REF``, and folders of packages."""
 
 from __future__ import annotations
 
 import os
 from collections.abc import Sequence
 from pathlib import Path
+from shlex import quote
 from typing import NamedTuple
 
 from pkgupdate.errors import PackageError, UsageError
+from pkgupdate.kptfile import KPTFILE
 
 
 class Target(NamedTuple):
-    """A package, and the ref that was named for it, None if there was none."""
+    """A package and the requested ref, if any."""
 
     root: Path
     ref: str | None
 
 
 class Targets(NamedTuple):
-    """The packages that a command is for. are_many: were several asked for, however many it is?"""
+    """The packages of a command. are_many: report them as a list, even if there is only one."""
 
     packages: tuple[Target, ...]
     are_many: bool
 
 
 def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
-    """The packages that these words name.
+    """Resolve arguments to packages; `everywhere` selects the whole repository.
 
-    A folder that is no package stands for the packages in it that follow an upstream; those inside
-    of another one are updated with that. everywhere: all of the repository; a word can only name
-    the ref. Of several words, one that names no package keeps none of the others from being worked
-    on: it is among the packages, and fails as one of them.
-    Raises UsageError `bad-target`, `usage`, PackageError as `check_package` does.
+    A folder without a Kptfile expands to its outermost packages that have an upstream. Among
+    several arguments, an invalid one is kept, so that it fails without stopping the others.
     """
     from pkgupdate.inspect.packages import packages_in
-    from pkgupdate.kptfile import KPTFILE
     from pkgupdate.planning.refusals import check_package
 
     if everywhere:
@@ -72,7 +70,7 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
 
 
 def folders(paths: Sequence[Path], *, everywhere: bool) -> Sequence[Path]:
-    """Where to look for packages. Raises UsageError `usage`."""
+    """Return the folders to search for packages."""
     if everywhere:
         if paths:
             raise _all_alone()
@@ -85,12 +83,7 @@ def _all_alone() -> UsageError:
 
 
 def split_target(text: str) -> tuple[Path, str | None]:
-    """The package's folder and the ref, None if no ref is given.
-
-    Both may hold an ``@``: the longest folder that is there is meant, else what stands before the
-    first ``@``. In a folder of a package, that package is meant by the working directory. Raises
-    UsageError `bad-target`.
-    """
+    """Split ``PKG@REF`` into the package and the optional ref. Raises `bad-target`."""
     folder, ref = split_at(text)
     if ref == "":
         raise UsageError(
@@ -103,12 +96,7 @@ def split_target(text: str) -> tuple[Path, str | None]:
 
 
 def package_around(folder: Path) -> Path:
-    """The package that the working directory is in, if that is the folder; else the folder.
-
-    Looked for up to the top of the repository.
-    """
-    from pkgupdate.kptfile import KPTFILE
-
+    """Resolve ``.`` to the enclosing package in this repository; keep any other folder."""
     here = Path.cwd()
     for around in (here, *here.parents) if folder == Path() else ():
         if (around / KPTFILE).is_file():
@@ -119,7 +107,7 @@ def package_around(folder: Path) -> Path:
 
 
 def split_at(text: str) -> tuple[str, str | None]:
-    """The same as it is written, whatever the ref is."""
+    """Split at the ``@`` after the longest existing folder, or else at the first one."""
     if "@" not in text or Path(text).is_dir():
         return text, None
     cuts = [place for place, char in enumerate(text) if char == "@"]
@@ -127,18 +115,29 @@ def split_at(text: str) -> tuple[str, str | None]:
     return text[:cut], text[cut + 1 :]
 
 
-def note_interruption(root: Path) -> None:
-    """Say so if an update of the package at `root` broke off: its files are a mixture."""
-    from pkgupdate.cli import console
-    from pkgupdate.journal.state import pending, recovery_of
-
-    if root.is_dir() and pending(root):
-        console.note(f"warning: an update of {root} broke off; run: {recovery_of(root)}")
-
-
 def _top() -> Path:
-    """The top of the repository around the working directory, as seen from there."""
+    """Return the relative path of the repository root."""
     from pkgupdate.journal.state import find_repository
 
     found = find_repository(Path())
     return Path(os.path.relpath(found[0])) if found else Path()
+
+
+def default_plan_path() -> Path | None:
+    """Return the plan path for the enclosing package, or None outside a package.
+
+    Plans may contain Secrets, so they are kept where they cannot be committed by accident.
+    """
+    from pkgupdate.journal.state import state_directory
+
+    package = package_around(Path())
+    if not (package / KPTFILE).is_file():
+        return None
+    return Path(os.path.relpath(state_directory(package) / "plan.json", Path.cwd().resolve()))
+
+
+def command_for(path: Path) -> str:
+    """Return the command that applies a stored plan."""
+    return (
+        "pkgupdate apply" if path == default_plan_path() else f"pkgupdate apply {quote(str(path))}"
+    )

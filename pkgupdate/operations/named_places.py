@@ -1,4 +1,4 @@
-"""Places of a package by the names that people know: those of policies, and those of reports."""
+"""Resolve a location in a package from policy syntax or from its name in a report."""
 
 from __future__ import annotations
 
@@ -45,8 +45,8 @@ _USUAL_TOPS: Final = frozenset({"metadata", "spec", "data", "stringData"})
 _NEAR: Final = "; did you mean"
 
 
-class _Thing(NamedTuple):
-    """A file, or a resource in it. name: of the resource, also where policies go by the file."""
+class _Entry(NamedTuple):
+    """A file, or a resource in a file."""
 
     file: str
     name: str = ""
@@ -54,12 +54,12 @@ class _Thing(NamedTuple):
 
     @property
     def known_as(self) -> str:
-        """The name of the resource, if policies go by it."""
+        """Return the resource name that policies use, if any."""
         return "" if is_kptfile(self.file) else self.name
 
     @property
     def shown_as(self) -> set[str]:
-        """What reports call it."""
+        """Return every name that reports use."""
         if not self.name:
             return {self.file}
         kind, namespace, name = kind_and_name(self.name)
@@ -75,10 +75,7 @@ class _Thing(NamedTuple):
 
 
 class _Place(NamedTuple):
-    """A value in a resource or file. about: has its path, and names it in reports.
-
-    positions: the path without keys of lists. fields: with all fields of items that have no key.
-    """
+    """A value and its paths: by merge key (`about`), by index, and by all fields of an item."""
 
     about: Decision
     value: Value
@@ -87,7 +84,7 @@ class _Place(NamedTuple):
 
 
 class NamedPlaces:
-    """The places of the package on disk, or of a tree. Raises PackageError `unreadable`."""
+    """An index of the locations in a package. Raises PackageError `unreadable`."""
 
     def __init__(self, package: Path, tree: Tree | None = None) -> None:
         self._package = package
@@ -97,26 +94,26 @@ class NamedPlaces:
             files, ignore = Source(tree, Stats()), Ignore(tree)
             entries = own.schema if own else ()
             self._schemas = PackageSchemas(Sides(files, files, files), (), ignore, entries)
-            self._things = [_Thing(path) for path in sorted(files.paths)]
-            for path, *_ in self._things.copy():
+            self._entries = [_Entry(path) for path in sorted(files.paths)]
+            for path, *_ in self._entries.copy():
                 is_link = tree.entries[path].kind is FileKind.LINK
                 if not (is_link or route_of(path) is Route.PLAIN or ignore.covers(path)):
-                    self._things += (
-                        _Thing(path, str(resource.identity or ""), resource)
+                    self._entries += (
+                        _Entry(path, str(resource.identity or ""), resource)
                         for resource in resources_of(files, path)
                         if not resource.part.is_empty
                     )
 
     def unknown(self, target: Target) -> str:
-        """A sentence if nothing in the package is called so, or has that path; else nothing."""
-        found = [thing for thing in self._things if target.names(thing.known_as, thing.file)]
+        """Explain why the target matches nothing; return an empty string if it matches."""
+        found = [entry for entry in self._entries if target.names(entry.known_as, entry.file)]
         if not found:
-            names = {n for t in self._things for n in (t.file, t.known_as, in_short(t.known_as))}
+            names = {n for t in self._entries for n in (t.file, t.known_as, in_short(t.known_as))}
             hint = _near(target.resource, names)
             return f"nothing in the package is called {printable(target.resource)} now{hint}"
         if not target.path:
             return ""
-        places = [place for thing in found for place in self._places(thing)]
+        places = [place for entry in found for place in self._places(entry)]
         if any(matches(target.path, path) for p in places for path in (p.about.path, p.fields)):
             return ""
         paths = {place.about.path for place in places}
@@ -129,15 +126,14 @@ class NamedPlaces:
     def meant(
         self, words: Sequence[str], known: Collection[Target] = (), *, anyway: bool = False
     ) -> tuple[Target, bool]:
-        """The place that is meant by these words: as policies name it, else as reports do.
+        """Resolve words to a target, and return whether it was widened to an entire string.
 
-        Beside it: is it a whole text of which the words name a part, as reports do? known: places
-        that may be gone. anyway: so may any that can come. Raises UsageError `path-syntax`,
-        `unknown-place`.
+        known: targets accepted even if absent. anyway: accept any plausible future location. Raises
+        UsageError `path-syntax` or `unknown-place`.
         """
         text = " ".join(words).removesuffix(":")
         is_kind = words[0].isalnum() and words[0][0].isupper() and len(words) > 1
-        if is_kind and not any(thing.file == words[0] for thing in self._things):
+        if is_kind and not any(entry.file == words[0] for entry in self._entries):
             words = [f"{words[0]}/{words[1]}", *words[2:]]
         is_path = len(words) < 3 and not any(map(str.isspace, "".join(words)))
         what = f"nothing in the package is called {printable(text)} now"
@@ -157,69 +153,66 @@ class NamedPlaces:
             raise UsageError("unknown-place", what, hint="\n".join(str(each) for each, _ in found))
         if found:
             return found[0]
-        if anyway and targets and self._can_come(targets[-1]):
+        if anyway and targets and self._is_plausible(targets[-1]):
             return targets[-1], False
         near = "" if _NEAR in what else self._near_shown(text)
         raise UsageError("unknown-place", what + near)
 
     def lasting(self, target: Target) -> Target:
-        """The place with items of lists named by what tells them, not by where they are now."""
-        for thing in self._things if positions_in(target.path) else ():
-            if target.names(thing.known_as, thing.file):
-                for place in self._places(thing):
+        """Replace list indexes in the target with identifying fields."""
+        for entry in self._entries if positions_in(target.path) else ():
+            if target.names(entry.known_as, entry.file):
+                for place in self._places(entry):
                     if place.about.path == target.path:
                         return target._replace(path=place_to_protect(place.about).path)
         return target
 
     def as_typed(self, text: str) -> str:
-        """A place as the flags of an update take it: ``RESOURCE:PATH``. Raises as `meant`."""
+        """Convert a location's name to ``RESOURCE:PATH``."""
         target = self.lasting(self.meant([text])[0])
         return f"{target.resource}:{format_path(target.path)}" if target.path else target.resource
 
     def command_for(self, words: Sequence[str]) -> str:
-        """How to protect a place before it is there; empty if the words can name none."""
+        """Return the command that protects a future location, if the words can name one."""
         with suppress(UsageError):
             target, _ = self.meant(words, anyway=True)
             return self.command(target, "--anyway")
         return ""
 
     def command(self, target: Target, *options: str) -> str:
-        """What protects the place."""
+        """Return the command that protects the target."""
         package = [] if self._package == Path() else ["--package", str(self._package)]
         path = [format_path(target.path)] if target.path else []
         return shlex.join(["pkgupdate", "protect", *package, *options, target.resource, *path])
 
-    def _can_come(self, target: Target) -> bool:
-        """May something in the package be called so one day? No resource has an `image` at its top.
-
-        What reports call a place is no path, and a protection of that would be about nothing.
-        """
+    def _is_plausible(self, target: Target) -> bool:
+        """Return whether the target is a plausible path, unlike a report's shorthand `image`."""
         if not target.path:
             return not any(map(str.isspace, target.resource))
-        named = [t for t in self._things if target.names(t.known_as, t.file)]
+        named = [t for t in self._entries if target.names(t.known_as, t.file)]
         tops = {
             place.about.path[0]
-            for thing in named or self._things
-            for place in self._places(thing)
+            for entry in named or self._entries
+            for place in self._places(entry)
             if place.about.path
         }
         return isinstance(target.path[0], Wildcard) or target.path[0] in tops | _USUAL_TOPS
 
     def _shown_as(self, text: str) -> list[tuple[Target, bool]]:
-        """The places that some report calls so, else those whose name ends so; see `meant`."""
+        """Find locations by their name in reports, falling back to a suffix match."""
         found: dict[Target, bool] = {}
         around: dict[Target, bool] = {}
         longer: dict[Target, bool] = {}
-        for thing, shown_as, start in self._resources():
+        for entry, shown_as, start in self._resources():
             names = [n for n in shown_as if text == n or text.startswith((f"{n} ", f"{n}:"))]
             if not names:
                 continue
             rest = text[len(max(names, key=len)) :].lstrip(" :")
-            resource = thing.known_as or thing.file
+            resource = entry.known_as or entry.file
             if not rest:
                 found[Target(resource, start)] = False
                 continue
-            for place in self._places(thing):
+            for place in self._places(entry):
                 path = place.about.path
                 short = short_place(place.about) if path else ""
                 if path[: len(start)] != start:
@@ -237,30 +230,30 @@ class NamedPlaces:
         return [(each, found[each]) for each in _outermost(found)]
 
     def _near_shown(self, text: str) -> str:
-        """What a report might have called the place, if it is much like the text."""
-        for thing in self._things:
-            for name in sorted(thing.shown_as, key=len, reverse=True):
+        """Suggest a similar name from reports."""
+        for entry in self._entries:
+            for name in sorted(entry.shown_as, key=len, reverse=True):
                 if text.startswith(f"{name} "):
-                    places = {short_place(p.about) for p in self._places(thing) if p.about.path}
+                    places = {short_place(p.about) for p in self._places(entry) if p.about.path}
                     if near := get_close_matches(text[len(name) + 1 :], sorted(places), n=1):
                         return f"{_NEAR} {name} {printable(near[0])}?"
         return ""
 
-    def _resources(self) -> Iterator[tuple[_Thing, set[str], FieldPath]]:
-        """All files and resources, and what reports call them; of those in a `List`, the path."""
-        for thing in self._things:
-            yield thing, thing.shown_as, ()
-            for place in self._places(thing) if thing.name.endswith("List") else ():
+    def _resources(self) -> Iterator[tuple[_Entry, set[str], FieldPath]]:
+        """Yield each file and resource with its report names and its path within a `List`."""
+        for entry in self._entries:
+            yield entry, entry.shown_as, ()
+            for place in self._places(entry) if entry.name.endswith("List") else ():
                 _, name, path = resource_of(place.about)
-                if path == ("kind",) and name != thing.name:  # which each of them has once
-                    yield thing, _Thing(thing.file, name).shown_as, place.about.path[:2]
+                if path == ("kind",) and name != entry.name:  # which each of them has once
+                    yield entry, _Entry(entry.file, name).shown_as, place.about.path[:2]
 
-    def _places(self, thing: _Thing) -> Iterator[_Place]:
-        """Every value of a resource, the whole of it first; none of what is no YAML."""
-        file, _, resource = thing
+    def _places(self, entry: _Entry) -> Iterator[_Place]:
+        """Yield every value of a resource, root first. Invalid YAML yields nothing."""
+        file, _, resource = entry
         with suppress(DocumentError):
             data = resource.part.document.data if resource else NULL
-            about = remark(Case(Place(file, thing.known_as)), Rule.LOCAL_ONLY, "")
+            about = remark(Case(Place(file, entry.known_as)), Rule.LOCAL_ONLY, "")
             root = _Place(about, data)
             if not isinstance(data, dict):
                 yield root
@@ -273,7 +266,7 @@ class NamedPlaces:
 
 
 def unknown_protections(policy: SettingsFile) -> Iterator[str]:
-    """A sentence on each protection that is about nothing in the packages where it counts."""
+    """Yield a message for each protection that matches nothing in any package."""
     folder = policy.path.parent
     packages = [folder] if (folder / KPTFILE).is_file() else packages_in(folder)
     places = {package: NamedPlaces(package) for package in packages if policy.protected}
@@ -292,7 +285,7 @@ def unknown_protections(policy: SettingsFile) -> Iterator[str]:
 
 
 def _below(place: _Place, schema: Schema, functions: KeyOf | None) -> Iterator[_Place]:
-    """A value and all that is in it. functions: what tells those of a pipeline apart."""
+    """Yield a value and its descendants. functions: the merge key of pipeline functions."""
     yield place
     about, value, positions, fields = place
     if isinstance(value, dict):
@@ -325,7 +318,7 @@ def _below(place: _Place, schema: Schema, functions: KeyOf | None) -> Iterator[_
 
 
 def _outermost(targets: Collection[Target]) -> list[Target]:
-    """Those that are not within another one: `env REGION` names an item, and its value."""
+    """Drop the targets that lie within another target."""
 
     def is_around(outer: Target, inner: Target) -> bool:
         is_start = inner.path[: len(outer.path)] == outer.path
@@ -340,17 +333,17 @@ def _near(word: str, known: Iterable[str]) -> str:
 
 
 def _names_of(target: Target) -> set[str]:
-    """What reports call a place that a policy names, with nothing but that to go by."""
+    """Derive a target's report names without reading the package."""
     path = tuple(segment for segment in target.path if not isinstance(segment, Wildcard))
     if path != target.path:
         return set()
     about = remark(Case(Place("", target.resource), path), Rule.LOCAL_ONLY, "")
     place = short_place(about) if path else ""
-    return {f"{name} {place}".rstrip() for name in _Thing("", target.resource).shown_as}
+    return {f"{name} {place}".rstrip() for name in _Entry("", target.resource).shown_as}
 
 
 def _typed(words: Sequence[str]) -> list[Target]:
-    """What the words mean where policies name places so: ``RESOURCE PATH``, ``RESOURCE:PATH``."""
+    """Parse policy syntax: ``RESOURCE PATH`` or ``RESOURCE:PATH``."""
     if len(words) == 1:
         return [Target(words[0]), parse_target(words[0])]
     if len(words) == 2:

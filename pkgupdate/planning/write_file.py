@@ -1,26 +1,23 @@
-"""Writing single files for commands that work on files alone."""
+"""Write single files outside the journal."""
 
 from __future__ import annotations
 
 import os
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pkgupdate.errors import ApplyError, Location
 from pkgupdate.locks import replacing
+from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.write_check import check_write
-
-if TYPE_CHECKING:
-    from pkgupdate.package.tree import FileState
+from pkgupdate.settings.policy_file import schema_place
 
 
 def write_file(path: Path, state: FileState | None, *, private: bool = False) -> None:
-    """Put an ordinary file at `path`, at once and whole; None removes it. A link is replaced.
+    """Replace a file or link atomically, keeping its permissions; None deletes it.
 
-    The permissions of a file that is replaced stay, but for what its kind asks. What is no ordinary
-    file (a device, a pipe) is written to and never replaced. private: the file is for its owner
-    alone. Raises ApplyError `write-failed`, WriteCheckError `write-check`.
+    Devices and pipes are written in place. private: use mode 0600. Raises `write-failed` or
+    `write-check`.
     """
     check_write(str(path), state)
     try:
@@ -44,14 +41,8 @@ def write_file(path: Path, state: FileState | None, *, private: bool = False) ->
 
 
 def store_schema(package: Path) -> None:
-    """Write the schema of policy files, which those that are made here name.
-
-    Raises ApplyError `write-failed`.
-    """
+    """Write the JSON Schema that generated policy files reference."""
     from importlib.resources import files
-
-    from pkgupdate.package.tree import FileKind, FileState
-    from pkgupdate.settings.policy_file import schema_place
 
     place = schema_place(package)
     with suppress(OSError):  # what is wrong, the next step tells
@@ -64,7 +55,7 @@ def store_schema(package: Path) -> None:
 
 
 def _is_special(path: Path) -> bool:
-    """Is something there that is neither a file nor a folder?"""
+    """Return whether the path is a device, pipe or socket."""
     return path.exists() and not path.is_file() and not path.is_dir()
 
 

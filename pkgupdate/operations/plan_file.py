@@ -1,7 +1,6 @@
-"""A plan as a file: what an update started from, what it decided, what the files become.
+"""Read and write plan files.
 
-The decisions are the redacted ones of a report; the files are whole, since `apply` needs no more
-than the plan. So a plan is as secret as the package it is for.
+Decisions are redacted, but file contents are complete: a plan is as sensitive as its package.
 """
 
 from __future__ import annotations
@@ -16,16 +15,15 @@ from pathlib import Path
 from shlex import quote
 from typing import TYPE_CHECKING, Any, Final
 
-from pkgupdate.cli.plan_place import own_place
-from pkgupdate.cli.target import package_around
-from pkgupdate.cli.write_file import write_file
 from pkgupdate.document.encoding import decode_utf8
 from pkgupdate.errors import DocumentError, Location, PackageError, UsageError, newer_format
 from pkgupdate.journal.state import make_state_directory, place_in_repository
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.operations.target import default_plan_path, package_around
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, blob_id, state_in
 from pkgupdate.package.write_check import check_write
+from pkgupdate.planning.write_file import write_file
 from pkgupdate.report.as_json import API_VERSION, report_data
 from pkgupdate.report.stored import odd_values, read_report
 
@@ -38,11 +36,7 @@ LIST: Final = "UpdatePlanList"
 
 @dataclass(frozen=True, slots=True)
 class StoredPlan:
-    """A plan that was read back.
-
-    folder: the package, as seen from the working directory. changes: with the contents before
-    as they are in the package now. report: as it was when the plan was made.
-    """
+    """A plan read from a file. `folder` is relative to the working directory."""
 
     folder: Path
     changes: list[FileChange]
@@ -50,10 +44,7 @@ class StoredPlan:
 
 
 def package_hash(root: Path, plan: Path) -> str:
-    """A hash of the paths, kinds and contents of all files of a package.
-
-    plan: where the plan is stored; it does not count if that is in the package.
-    """
+    """Hash the paths, kinds and contents of a package's files, except the plan file."""
     digest = hashlib.sha256()
     own = os.path.relpath(plan, root)
     for path, entry in sorted(DiskTree(root).entries.items()):
@@ -64,7 +55,7 @@ def package_hash(root: Path, plan: Path) -> str:
 
 
 def plan_data(root: Path, report: Report, plan: Path) -> dict[str, Any]:
-    """The plan of an update of the package at `root`, as data to be stored at `plan`."""
+    """Serialize an update for storage at `plan`."""
     data = report_data(report)
     del data["command"], data["dryRun"]
     for item, decision in zip(report.items, data["decisions"], strict=True):
@@ -82,28 +73,24 @@ def plan_data(root: Path, report: Report, plan: Path) -> dict[str, Any]:
 
 
 def _place_for(root: Path, plan: Path) -> str:
-    """How the plan names the package: from the plan's own folder if it is in there, else fully.
-
-    So a plan beside its packages can be moved with them, to another machine, say.
-    """
+    """Return the package's path, relative if it is below the plan, so both can move together."""
     folder, around = root.resolve(), plan.parent.resolve()
     return str(folder.relative_to(around) if folder.is_relative_to(around) else folder)
 
 
 def store_plans(path: Path, plans: Sequence[dict[str, Any]], *, are_many: bool) -> None:
-    """Write one plan, or a list of them, for its owner alone. Raises as `write_file`."""
+    """Write one plan or a list of plans, readable only by the owner."""
     data = {"apiVersion": API_VERSION, "kind": LIST, "plans": plans} if are_many else plans[0]
     text = json.dumps(data, indent=2) + "\n"
-    if path == own_place():
+    if path == default_plan_path():
         make_state_directory(package_around(Path()))
     write_file(path, FileState.whole(FileKind.FILE, text.encode("utf-8")), private=True)
 
 
 def read_plans(path: Path, root: Path | None) -> tuple[list[StoredPlan], bool]:
-    """Read a plan for the package at `root` (None: where it was made), or a list of plans.
+    """Return the plans in a file and whether it is a list. `root` relocates a single plan.
 
-    Also tells whether it is a list. Raises UsageError `usage` for a list and a `root`, PackageError
-    `plan-unreadable`, `plan-outdated` if anything in a package changed.
+    Raises PackageError `plan-unreadable`, or `plan-outdated` if a package has changed.
     """
     try:
         data = json.loads(path.read_bytes())
@@ -167,7 +154,7 @@ def _stored(path: Path, data: dict[str, Any], root: Path | None) -> StoredPlan:
 def _outdated(
     folder: Path, tree: DiskTree, files: list[tuple[str, Any, FileState | None]]
 ) -> tuple[str, str]:
-    """Why the plan cannot be carried out, and which of its own files changed, if one did."""
+    """Return the message and the cause for a plan that no longer applies."""
     what = "the package is not what the plan was made for"
     if not (folder / KPTFILE).is_file():
         return what, f"it has no {KPTFILE}" if folder.is_dir() else "there is no such folder"

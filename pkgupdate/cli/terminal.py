@@ -1,0 +1,94 @@
+"""The command line as the frontend of an operation: settings, prompts and progress."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import typer
+
+from pkgupdate.cli import console, output
+from pkgupdate.cli.options import Format, flags_of, load, update_settings
+from pkgupdate.cli.output import print_reports
+from pkgupdate.merge.decisions import Choice, Choices, DecisionKey, Kind
+from pkgupdate.merge.policy import Target
+from pkgupdate.planning.plan import Plan
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.report.report import Report
+from pkgupdate.settings.config import Config
+
+if TYPE_CHECKING:
+    from pkgupdate.cli.ask import Outcome
+
+
+class Terminal:
+    """Implements `Frontend`. extra: keyword arguments for `update_settings`."""
+
+    def __init__(self, context: typer.Context, form: Format = Format.TEXT, **extra: Any) -> None:
+        self.flags, self._form = flags_of(context), form
+        self.is_interactive, self.is_tracing = console.is_interactive(), console.is_verbose(2)
+        self.config = partial(load, context)
+        self.options = partial(update_settings, form=form, **extra)
+        self.interrupted = partial(print_reports, form=Format.TEXT)
+        self.ask, self.task, self.note = merge_with_answers, console.task, console.note
+
+    def enrich(self, report: Report, plan: Plan, options: UpdateOptions) -> Report:
+        """Add the upstream data that the output format shows."""
+        return report._replace(
+            changelog=output.changelog(self._form, plan.packages, options),
+            versions=output.upstream_texts(self._form, plan, options),
+        )
+
+
+def merge_with_answers(
+    config: Config,
+    root: Path | None,
+    merge: Callable[[Choices], Outcome],
+    protected: list[Target] | None = None,
+) -> Outcome:
+    """Merge, prompt for the collisions that the settings or a rule mark `ask`, and merge again.
+
+    Raises UsageError `not-a-terminal` and PkgUpdateError `stopped`.
+    """
+    asks_all = config["on_conflict"] == "ask"
+    if asks_all:
+        from pkgupdate.cli.ask import terminal_dialog
+
+        terminal_dialog()  # fails before anything is fetched
+    answers: dict[DecisionKey, Choice] = {}
+    asked: set[DecisionKey] = set()
+    outcome = merge(answers)
+    if not (asks_all or console.is_interactive()):
+        return outcome
+    while new := [
+        d
+        for d in outcome.decisions
+        if d.kind is Kind.COLLISION
+        and d.key not in asked
+        and (asks_all or (d.ruling and d.ruling.then == "ask"))
+    ]:
+        from pkgupdate.cli.ask import ask, terminal_dialog
+
+        answers |= ask(new, terminal_dialog(), protected, read=partial(read_local, root))
+        asked |= {decision.key for decision in new} | answers.keys()
+        outcome = merge(answers)
+    return outcome
+
+
+def read_local(root: Path | None, file: str) -> str:
+    """Return the text of a local file, or an empty string if it is unreadable."""
+    try:
+        return (root / file).read_text("utf-8") if root else ""
+    except (OSError, ValueError):
+        return ""
+
+
+def edit_decisions(
+    root: Path, merge: Callable[[Choices], Outcome], protected: dict[DecisionKey, Target]
+) -> Choices:
+    """Let the user revise any decision of a plan, and return the answers."""
+    from pkgupdate.cli.ask import flip, terminal_dialog
+
+    return flip(merge, terminal_dialog(), protected, read=partial(read_local, root))[1]

@@ -1,0 +1,80 @@
+"""Run an operation on many packages, fetching each upstream once and planning in parallel."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.operations.frontend import Frontend
+from pkgupdate.operations.target import Target, Targets
+from pkgupdate.planning.plan import Plan, plan_update
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.report.display import count
+from pkgupdate.report.report import PackageReport
+
+
+def each_of(
+    ui: Frontend,
+    targets: Targets,
+    work: Callable[[Target, Repositories | None, Plan | None], PackageReport],
+    settings: Callable[[Target], UpdateOptions | None],
+) -> list[PackageReport]:
+    """Call `work` on each package. Among several, an error is recorded instead of raised.
+
+    `work` receives a precomputed plan if `settings` returned options for the package.
+    """
+    if not targets.are_many:
+        return [work(targets.packages[0], None, None)]
+    done: list[PackageReport] = []
+    with Repositories(ui.options(ui.config(None))) as repositories:
+        number = count(len(targets.packages), "package")
+        ui.task(f"asking the upstreams of {number}")
+        repositories.fetch_in_advance(targets.packages)
+        ui.task(f"merging {number}")
+        plans = _plan_in_parallel(ui, targets.packages, settings)
+        try:
+            for target in targets.packages:
+                if target not in plans:
+                    ui.task(_merging(target, targets.packages))
+                try:
+                    done.append(work(target, repositories, plans.pop(target, None)))
+                except PkgUpdateError as error:
+                    done.append(PackageReport(str(target.root), error=error))
+        except BaseException:  # report the packages that were already written
+            if done:
+                ui.interrupted(done)
+            raise
+    return done
+
+
+def _plan_in_parallel(
+    ui: Frontend, targets: Sequence[Target], settings: Callable[[Target], UpdateOptions | None]
+) -> dict[Target, Plan]:
+    """Plan packages from the cache in workers, unless they are nested or Git is traced."""
+    from pkgupdate.package.workers import OnlyInParent, processes, shared_out
+
+    def refuse(_note: str) -> None:
+        raise OnlyInParent
+
+    def plan(target: Target) -> Plan:
+        options = settings(target)
+        if options is None or options.render:  # functions may be anything
+            raise OnlyInParent
+        quiet = options._replace(offline=True, log=None, progress=None, note=refuse)
+        ui.task(_merging(target, targets))
+        try:
+            return plan_update(target.root, quiet)
+        finally:  # others may still be in work, of which nothing is heard
+            ui.task(f"merging {count(len(targets), 'package')}")
+
+    roots = {target.root.resolve() for target in targets}
+    is_nested = any(not roots.isdisjoint(root.parents) for root in roots)
+    if is_nested or ui.is_tracing or (number := processes()) == 1:
+        return {}
+    return shared_out(plan, targets, number, is_apart=True)
+
+
+def _merging(target: Target, targets: Sequence[Target]) -> str:
+    """Return the progress message for one package."""
+    return f"merging {target.root} ({targets.index(target) + 1} of {len(targets)})"

@@ -1,0 +1,46 @@
+"""Revise the decisions of the last update."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+from shlex import quote
+
+from pkgupdate.journal.journal import apply_changes
+from pkgupdate.merge.policy import Target
+from pkgupdate.package.changes import FileChange
+from pkgupdate.paths import format_path
+from pkgupdate.planning.last_update import LastUpdate
+from pkgupdate.planning.policies import with_protections
+from pkgupdate.planning.write_file import store_schema
+from pkgupdate.report.report import Report, make_report
+from pkgupdate.review.answers import place_to_protect
+
+
+def amend(
+    root: Path, changes: Sequence[FileChange], protected: Sequence[Target]
+) -> list[FileChange]:
+    """Write changes and protections as part of the last update, so that one `undo` reverts both."""
+    changes = with_protections(root, changes, protected)
+    apply_changes(root, changes, amends=True)
+    if protected:
+        store_schema(root)
+    return changes
+
+
+def list_collisions(last: LastUpdate, root: Path) -> Report:
+    """Report the current state of each collision, and the options that change it."""
+    plan = last.as_it_stands({})
+    last.name_commits(plan)
+    questions = [place for decision in plan.collisions for place in decision.questions]
+    lost = [place for place in questions if place.result != place.local]
+    command, steps = f"pkgupdate choose {quote(str(root))}", []
+    if lost:
+        resource, path, _ = place_to_protect(lost[0])
+        place = quote(f"{resource}:{format_path(path)}" if path else resource)
+        steps.append(f"{command} --protect {place}   # your side wins there")
+        steps.append(f"{command} --on-conflict local   # your side wins everywhere")
+    if len(lost) < len(questions):
+        steps.append(f"{command} --on-conflict upstream   # upstream wins everywhere")
+    standing = "nothing collided in the last update"
+    return make_report("choose", plan.collisions, [], next_steps=steps, standing=standing)

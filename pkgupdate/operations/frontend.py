@@ -1,0 +1,46 @@
+"""The callbacks through which an operation reads settings and talks to the user."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any, Protocol
+
+from pkgupdate.merge.decisions import Choices
+from pkgupdate.merge.policy import Target
+from pkgupdate.planning.plan import Plan
+from pkgupdate.planning.update import Merge
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.report.report import PackageReport, Report
+from pkgupdate.settings.config import Config
+
+
+class Frontend(Protocol):
+    """A user interface. flags: the settings given for this run, by name."""
+
+    flags: dict[str, Any]
+    is_interactive: bool
+    is_tracing: bool
+
+    def config(self, root: Path | None, flags: Mapping[str, Any] | None = None) -> Config:
+        """Load the settings of a package, optionally with different flags."""
+
+    def options(
+        self, config: Config, ref: str | None = None, choices: Choices | None = None
+    ) -> UpdateOptions:
+        """Convert settings to planner options."""
+
+    def ask(self, config: Config, root: Path, merge: Merge, protected: list[Target]) -> Plan:
+        """Merge, prompting for collisions if the settings say so."""
+
+    def enrich(self, report: Report, plan: Plan, options: UpdateOptions) -> Report:
+        """Add the upstream data that the output format shows."""
+
+    def task(self, text: str) -> None:
+        """Show the work in progress."""
+
+    def note(self, text: str) -> None:
+        """Show a message that is not part of the result."""
+
+    def interrupted(self, done: Sequence[PackageReport]) -> None:
+        """Show the packages that were finished before an interruption."""

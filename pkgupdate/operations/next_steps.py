@@ -1,0 +1,107 @@
+"""Suggest the commands to run after an operation."""
+
+from __future__ import annotations
+
+import os
+import shlex
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
+
+from pkgupdate.journal.state import find_repository
+from pkgupdate.merge.decisions import Decision
+from pkgupdate.package.changes import FileChange
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.plan import Plan
+from pkgupdate.planning.policies import makes_policy
+from pkgupdate.report.report import PackageReport, short_ref
+from pkgupdate.settings.policy_file import schema_place
+
+FEW = 4
+"""Maximum number of packages that a suggested command lists individually."""
+
+
+def keeping_functions(
+    root: Path, ref: str | None, collisions: Iterable[Decision], *, is_written: bool
+) -> tuple[str, ...]:
+    """Suggest how to keep local functions that upstream's pipeline replaced."""
+    if all(decision.rule != "pipeline-replaced" for decision in collisions):
+        return ()
+    target = shlex.quote(f"{root}@{ref}" if ref else str(root))
+    again = f"pkgupdate update {target} --pipeline-fallback align   # keeps the replaced functions"
+    return (f"pkgupdate undo {shlex.quote(str(root))} && {again}" if is_written else again,)
+
+
+def git_from_here(roots: Iterable[Path]) -> tuple[str, dict[Path, str]]:
+    """Return a `git` prefix and each package's path; both empty without a common repository."""
+    places = {root: str(root) for root in roots}
+    repositories = {find_repository(root) for root in places}
+    repository = repositories.pop()
+    if repository is None or repositories:
+        return "", {}
+    if repository == find_repository(Path()):
+        return "git", places
+    top = repository[0]
+    places = {root: os.path.relpath(root.resolve(), top) for root in places}
+    return f"git -C {shlex.quote(os.path.relpath(top))}", places
+
+
+def next_steps(
+    written: Mapping[Path, Iterable[FileChange]],
+    *,
+    commits: int = 0,
+    collided: Sequence[Path] = (),
+    has_undo: bool = True,
+) -> tuple[str, ...]:
+    """Suggest how to inspect, revise and revert the updates that were written."""
+    written = {root: list(changes) for root, changes in written.items()}
+    takes = "takes the update back" if len(written) == 1 else "takes the updates back"
+    names = shlex.join(map(str, written))
+    each = [shlex.quote(str(root)) for root in collided]
+    steps = [
+        f"pkgupdate choose {name}   # decides collisions anew"
+        for name in (each if len(each) <= FEW else ["PKG"])
+    ]
+    steps += [f"pkgupdate undo {names}   # {takes}"] if has_undo else []
+    schemas = {schema_place(r) for r, changes in written.items() if makes_policy(changes)}
+    git, places = git_from_here([*written, *filter(Path.exists, schemas)])
+    if not git:
+        return tuple(steps)
+    paths = list(places.values())
+    where = shlex.join(paths if len(paths) <= FEW else [os.path.commonpath(paths) or "."])
+    if commits:
+        look = f"{git} show" if commits == 1 else f"{git} log --patch -{commits}"
+    elif any(change.before is None for changes in written.values() for change in changes):
+        hidden = [
+            str(Path(places[root], path))
+            for root, changes in written.items()
+            for path in Checkout(root).ignored_among(changes)
+        ]
+        force = f"{git} add --force -- {shlex.join(hidden)} && " if hidden else ""
+        look = f"{force}{git} add -- {where} && {git} diff --cached"  # which shows new files, too
+    else:
+        look = f"{git} diff"
+    return f"{look} -- {where}", *steps
+
+
+def with_real_run(done: Sequence[PackageReport], words: Sequence[str]) -> Sequence[PackageReport]:
+    """Add the command line without `--dry-run` to the first report that has changes."""
+    command = shlex.join(["pkgupdate", *(word for word in words if word != "--dry-run")])
+    for place, package in enumerate(done):
+        report = package.report
+        if report and not package.error and (report.changes or report.steps):
+            steps = (f"{command}   # carries it out", *report.next_steps)
+            named = package._replace(report=report._replace(next_steps=steps))
+            return [*done[:place], named, *done[place + 1 :]]
+    return done
+
+
+def after_get(plan: Plan) -> Iterator[str]:
+    """Suggest how to commit a new package and check it for updates."""
+    here, root = Path.cwd(), plan.root
+    folder = shlex.quote(str(root.relative_to(here) if root.is_relative_to(here) else root))
+    if find_repository(root):
+        message = shlex.quote(f"Fetch {root.name} {short_ref(plan.packages[0].to_ref)}")
+        hidden = Checkout(root).ignored_among(plan.changes)
+        add, why = ("add --force", "   # Git ignores some of its files") if hidden else ("add", "")
+        yield f"git {add} -- {folder} && git commit --message {message}{why}"
+    yield f"pkgupdate outdated {folder}   # has upstream moved on?"

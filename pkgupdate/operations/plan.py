@@ -1,0 +1,136 @@
+"""Plan updates into a file, and apply stored plans."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from pkgupdate.document.encoding import decode
+from pkgupdate.errors import UsageError
+from pkgupdate.journal.journal import apply_changes
+from pkgupdate.merge import policy
+from pkgupdate.merge.decisions import Choices, DecisionKey
+from pkgupdate.operations.batch import each_of
+from pkgupdate.operations.frontend import Frontend
+from pkgupdate.operations.plan_file import plan_data, store_plans
+from pkgupdate.operations.target import Target, Targets, command_for
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.tree import DiskTree
+from pkgupdate.planning.plan import Plan, as_told, merges_alone, plan_update
+from pkgupdate.planning.policies import makes_policy
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.update import Merge, run_update
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.planning.write_file import store_schema
+from pkgupdate.report.report import PackageReport, Report, report_plan
+
+if TYPE_CHECKING:
+    from pkgupdate.review.deciding import Review
+
+    Edit = Callable[[Path, Callable[[Choices], Review], dict[DecisionKey, policy.Target]], Choices]
+
+
+def plan_packages(
+    ui: Frontend, targets: Targets, output: Path, edit: Edit | None = None
+) -> tuple[list[PackageReport], list[str]]:
+    """Store the plans; return the reports and next steps. edit: lets the user revise decisions."""
+    stored: list[dict[str, Any]] = []
+
+    def work(target: Target, opened: Repositories | None, ready: Plan | None) -> PackageReport:
+        root, ref = target
+        config = ui.config(root)
+        options = partial(ui.options, config, ref)
+
+        def merge(choices: Choices) -> Plan:
+            return ready if ready and not choices else plan_update(root, options(choices), opened)
+
+        def ask(merge: Merge, protected: list[policy.Target]) -> Plan:
+            if edit is None:
+                return ui.ask(config, root, merge, protected)
+            permanent: dict[DecisionKey, policy.Target] = {}
+            first = merge({})
+            answers = edit(root, _incremental(root, first, merge, options, opened), permanent)
+            protected += permanent.values()
+            return as_told(merge(answers) if answers else first, options(answers), opened)
+
+        plan, error, protected = run_update(root, config, merge, ask=ask, dry_run=True)
+        plan.notes += (f"from then on, yours stays at {place}" for place in protected)
+        steps = [command_for(output)] if plan.changes and not targets.are_many else []
+        report = ui.enrich(
+            report_plan("plan", plan, dry_run=True, next_steps=steps), plan, options()
+        )
+        if not error:
+            stored.append(plan_data(root, report, output))
+        return PackageReport(str(root), report, error, config.policy())
+
+    done = each_of(
+        ui, targets, work, lambda t: None if edit else ui.options(ui.config(t.root), t.ref)
+    )
+    if stored:
+        store_plans(output, stored, are_many=targets.are_many)
+    steps = [command_for(output)] if any(plan["files"] for plan in stored) else []
+    if stored and not steps:
+        ui.note(f"note: {output} holds a plan that changes nothing")
+    return done, steps
+
+
+def _incremental(
+    root: Path,
+    first: Plan,
+    merge: Callable[[Choices], Plan],
+    options: Callable[[Choices], UpdateOptions],
+    repositories: Repositories | None,
+) -> Callable[[Choices], Review]:
+    """Return a merge function that recomputes only the files affected by the answers."""
+    from pkgupdate.planning.resource_merge import merge_alone
+    from pkgupdate.review.deciding import Review
+    from pkgupdate.review.package_texts import upstream_versions
+
+    with Repositories.shared(repositories, options({})) as opened:
+        versions = upstream_versions(first, opened)
+    return Review(
+        DiskTree(root),
+        versions,
+        lambda choices: merge(choices) if choices else first,
+        (lambda sides, choices: merge_alone(sides, options(choices)._replace(root=root)))
+        if merges_alone(first)
+        else None,
+    ).decide
+
+
+def apply_stored(folder: Path, report: Report, commits: UpdateOptions | None) -> tuple[str, ...]:
+    """Write a stored plan and return notes. With `commits`, also commit it."""
+    if commits:
+        from pkgupdate.git.commit import (
+            check_commit,
+            commit_message,
+            commit_updates,
+            read_changelog,
+        )
+
+        check_commit(folder)
+        if marked := [change.path for change in report.changes if _adds_markers(change)]:
+            raise UsageError(
+                "usage",
+                "--commit would commit conflict markers",
+                why=f"the plan leaves them in {', '.join(marked)}",
+                hint="leave --commit out, and decide them first: pkgupdate resolve",
+            )
+    apply_changes(folder, report.changes)
+    if makes_policy(report.changes):
+        store_schema(folder)
+    if not (commits and report.changes):
+        return ()
+    done = report._replace(command="update", dry_run=False)
+    message = commit_message([done], [read_changelog(report.packages, commits)])
+    return (f"committed as {commit_updates({folder: report.changes}, message)[:12]}",)
+
+
+def _adds_markers(change: FileChange) -> bool:
+    """Return whether a change introduces conflict markers."""
+    from pkgupdate.git.markers import has_markers
+
+    had, has = (has_markers(decode(s.content) or "") if s else False for s in change[1:])
+    return has and not had

@@ -1,0 +1,240 @@
+"""Decide updates and Git conflicts on the review page."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from pathlib import Path
+from shlex import quote
+
+from pkgupdate.document.encoding import decode
+from pkgupdate.errors import PackageError, PkgUpdateError, UsageError
+from pkgupdate.git.merge_state import about_sides
+from pkgupdate.git.open_files import OpenFile, resolve_files
+from pkgupdate.git.process import Git
+from pkgupdate.merge.decisions import Choice, Choices, DecisionKey, FreeValue, Rule
+from pkgupdate.merge.policy import Target
+from pkgupdate.operations.choose import amend
+from pkgupdate.operations.frontend import Frontend
+from pkgupdate.operations.next_steps import next_steps
+from pkgupdate.operations.plan_file import (
+    StoredPlan,
+    package_hash,
+    plan_data,
+    read_plans,
+    store_plans,
+)
+from pkgupdate.operations.target import command_for
+from pkgupdate.package.assemble.manual_values import written_at
+from pkgupdate.package.tree import EMPTY_TREE, DiskTree
+from pkgupdate.planning.last_update import LastUpdate
+from pkgupdate.planning.plan import Plan, as_told, exclusive, merges_alone, plan_update
+from pkgupdate.planning.policies import protections_after, with_protections
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.resource_merge import merge_alone
+from pkgupdate.planning.update import Merge, run_update
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.printable import printable
+from pkgupdate.report.display import count
+from pkgupdate.report.report import Report, package_line, package_lines, report_plan
+from pkgupdate.review.answers import draft_of_result, place_to_protect
+from pkgupdate.review.deciding import FirstFiles, Review
+from pkgupdate.review.git_conflicts import GitConflicts
+from pkgupdate.review.package_texts import upstream_versions
+from pkgupdate.review.serving import Rest
+
+Serve = Callable[..., str]
+"""Shows a review until it ends, and returns the message of the action taken, if any."""
+
+
+def review_update(
+    ui: Frontend,
+    root: Path,
+    ref: str | None,
+    output: Path,
+    stored: StoredPlan | None,
+    serve: Serve,
+    *,
+    shows_secrets: bool,
+) -> Report | None:
+    """Plan an update and let the user apply or store it. Return a report if it was applied."""
+    config = ui.config(root)
+
+    def options(choices: Choices) -> UpdateOptions:
+        # Only the first merge looks up who set each value.
+        return ui.options(config, ref, choices)._replace(root=root, tells_all=not choices)
+
+    done: list[Plan] = []
+    with Repositories(options({})) as repositories:
+        made: tuple[str, Choices, Plan] | None = None
+
+        def merge(choices: Choices) -> Plan:
+            """Plan the update, reusing the last plan while files and answers are unchanged."""
+            nonlocal made
+            state = package_hash(root, output)
+            if made is None or made[:2] != (state, choices):
+                ui.task(f"planning the update of {root}")
+                made = state, choices, plan_update(root, options(choices), repositories)
+            return made[2]
+
+        start = _choices_in(stored) if stored else {}
+        settings, few = options(start), FirstFiles()
+        if stored or settings.render:
+            first = merge(start)
+        else:
+            ui.task(f"planning the update of {root}")
+            first = plan_update(root, settings, repositories, few.narrow)
+        protected = _protected_in(first, stored) if stored else ()
+        is_alone = merges_alone(first)
+        if few.left_out and not is_alone:  # a partial plan may miss a refusal
+            first, few = merge(start), FirstFiles()
+        decided = Review(
+            DiskTree(root),
+            upstream_versions(first, repositories, few.left_out),
+            lambda choices: first if choices == start else merge(choices),
+            (lambda sides, choices: merge_alone(sides, options(choices))) if is_alone else None,
+            choices=start,
+            protected=protected,
+            shows_secrets=shows_secrets,
+            is_part=bool(few.left_out),
+        )
+
+        def plan_remaining() -> Callable[[], None]:
+            nonlocal first
+            first = merge(start)
+            versions = upstream_versions(first, repositories)
+            return lambda: decided.extend(first, versions)
+
+        def answered(merge: Merge, protected: list[Target]) -> Plan:
+            if config["on_conflict"] in ("fail", "ask") and decided.open:
+                raise PkgUpdateError("collisions", f"{decided.open} collisions are still open")
+            plan = merge(decided.choices)
+            decided.check(plan)
+            protected += decided.protected
+            brief = as_told(plan, options(decided.choices), repositories)
+            return replace(brief, changes=plan.changes)  # exactly the files that the page showed
+
+        def finish(*, dry_run: bool) -> Plan:
+            plan, error, _ = run_update(
+                root, config, merge, ask=answered, on_collisions=lambda _: None, dry_run=dry_run
+            )
+            if error:
+                raise error
+            return plan
+
+        def apply() -> str:
+            plan = finish(dry_run=False)
+            done.append(plan)
+            return f"The update is written: {count(len(plan.changes), 'file')}."
+
+        def save() -> str:
+            plan = finish(dry_run=True)
+            data = plan_data(root, report_plan("plan", plan, dry_run=True), output)
+            store_plans(output, [data], are_many=False)
+            return f"The plan is stored: {command_for(output)}"
+
+        rest = Rest(few.left_out, plan_remaining) if few.left_out else None
+        title = package_line(package_lines(first)[0], dry_run=True)
+        serve(decided, title, apply, save, rest=rest)
+    if not done:
+        return None
+    steps = next_steps({root: done[0].changes}) if done[0].changes else ()
+    return report_plan("update", done[0], next_steps=steps)
+
+
+def review_last(settings: UpdateOptions, root: Path, serve: Serve, *, shows_secrets: bool) -> str:
+    """Review the last update again and write the effects of changed answers."""
+    last = LastUpdate(root, settings)
+    standing = last.standing
+    first = last.plan(standing)
+    last.name_commits(first)
+    with Repositories(settings) as repositories:
+        versions = upstream_versions(first, repositories)
+    decided = Review(
+        last.before,
+        versions,
+        lambda choices: first if choices == standing else last.plan(choices),
+        last.merge_alone if merges_alone(first) else None,
+        choices=standing,
+        begin_with=draft_of_result,
+        is_done=True,
+        shows_secrets=shows_secrets,
+    )
+
+    def apply() -> str:
+        answers = {k: new for k, new in decided.choices.items() if standing.get(k) != new}
+        with exclusive(root):
+            changes = amend(root, LastUpdate(root, settings).changes(answers), decided.protected)
+        return f"Decided anew: {count(len(changes), 'file')} changed."
+
+    title = printable(f"The last update of {root}")
+    return serve(decided, title, apply, None, previews=False)
+
+
+def read_single_plan(path: Path) -> StoredPlan:
+    """Read a plan file. Raises UsageError if it covers several packages."""
+    plans, are_many = read_plans(path, None)
+    if are_many:
+        raise UsageError(
+            "usage",
+            "the plan is for several packages, and a page shows one",
+            hint=f"pkgupdate plan show {quote(str(path))} --format html",
+        )
+    return plans[0]
+
+
+def _choices_in(stored: StoredPlan) -> dict[DecisionKey, Choice]:
+    """Recover the answers that a stored plan was made with."""
+    found: dict[DecisionKey, Choice] = {}
+    protected = protections_after(stored.folder, stored.changes)
+    files = {change.path: change.after for change in stored.changes}
+    for decision, winner, _ in (i for i in stored.report.items if i.decision.rule is Rule.CHOICE):
+        file, value = files.get(decision.file), decision.result
+        text = (decode(file.content) if file else "") or ""
+        by_hand = FreeValue(value, written_at(text, decision, value))
+        if winner == "local":
+            found[decision.key] = "protect" if place_to_protect(decision) in protected else "local"
+        else:
+            found[decision.key] = by_hand if winner == "merged" else "upstream"
+    return found
+
+
+def _protected_in(plan: Plan, stored: StoredPlan) -> list[Target]:
+    """Return the protections that `stored` adds. Any other difference is `plan-outdated`."""
+    known = protections_after(stored.folder, plan.changes)
+    found = [t for t in protections_after(stored.folder, stored.changes) if t not in known]
+    changes = with_protections(stored.folder, plan.changes, found)
+    if {c.path: c.after for c in changes} != {c.path: c.after for c in stored.changes}:
+        raise PackageError(
+            "plan-outdated",
+            "the plan cannot be made again as it is stored, so there is nothing to decide on",
+            why="it was made with other options, or upstream changed",
+            hint="give the options that `plan` had; `pkgupdate apply` carries it out as it is",
+        )
+    return found
+
+
+def review_conflicts(
+    top: Path, found: list[OpenFile], serve: Serve, show_secrets: bool
+) -> tuple[str, bool]:
+    """Review unmerged files; return the closing message and whether all are resolved."""
+    ids = {oid for file in found for oid in file.stages.values()}
+    conflicts = GitConflicts(found, Git(top).read_blobs(sorted(ids)))
+    decided = Review(
+        EMPTY_TREE,
+        conflicts.versions,
+        conflicts.merge,
+        are_lines=True,
+        shows_secrets=show_secrets,
+    )
+    broken: list[str] = []
+
+    def apply() -> str:
+        broken.extend(resolve_files(found, conflicts.answers(decided.choices), top))
+        left = count(decided.open, "conflict")
+        state = f"{left} left open" if decided.open else "all is resolved"
+        return f"The files are written; {state}."
+
+    options = {"can_protect": False, "previews": False, "fate": "and stay marked"}
+    said = serve(decided, f"Conflicts: {about_sides(found[0].names)}", apply, None, **options)
+    return said, bool(said) and not broken and not decided.open

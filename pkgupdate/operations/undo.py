@@ -1,0 +1,71 @@
+"""Revert the last update of a package."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from pathlib import Path
+from shlex import join, quote
+
+from pkgupdate.errors import ApplyError
+from pkgupdate.git.commit import undo_update
+from pkgupdate.git.process import Git
+from pkgupdate.inspect.packages import packages_in
+from pkgupdate.journal.journal import last_changes, protected_since
+from pkgupdate.journal.stopped_walk import keep_walk, stopped_walk
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.operations.next_steps import git_from_here
+from pkgupdate.operations.protect import Note, note_commit
+from pkgupdate.planning.refusals import check_package
+from pkgupdate.settings.policy_file import POLICY_FILES
+
+
+def updated_packages(folder: Path) -> list[Path]:
+    """Return the package at `folder`, or else those below it with an update to revert."""
+    found = []
+    for package in [] if (folder / KPTFILE).exists() else packages_in(folder):
+        try:
+            last_changes(package)
+        except ApplyError as error:
+            if error.code != "nothing-to-undo":
+                raise
+        else:
+            found.append(package)
+    return found or [folder]
+
+
+def undo_package(
+    package: Path, show: Callable[[Sequence[str]], None], note: Note, *, whole_walk: bool
+) -> None:
+    """Revert the last update, pass the restored paths to `show`, and suggest next steps."""
+    try:
+        protected = protected_since(package, whole_walk=whole_walk)
+        paths = undo_update(package, whole_walk=whole_walk)
+    except ApplyError:
+        check_package(package)
+        raise
+    if walk := stopped_walk(package):
+        keep_walk(package, None if whole_walk else walk._replace(base=""))
+    show(paths)
+    for target in protected:
+        words = join(
+            ["pkgupdate", "unprotect", "--package", str(package), *str(target).split(" ", 1)]
+        )
+        note(f"note: yours still stays at {target}; to end that: {words}")
+    if protected:
+        note_commit(package, "Protect a place", note)
+    git = Git(package)
+    command, places = git_from_here([package])
+    if not (paths and command):
+        return
+    paths = [".", *(f":(exclude){name}" for name in POLICY_FILES if protected)]
+    differs = ("diff", "--quiet", "--no-ext-diff")
+    is_changed, is_staged = (
+        git.run(*differs, of, "--", *paths).status for of in ("HEAD", "--cached")
+    )
+    place = quote(places[package])
+    if is_changed == is_staged == 1:
+        message = quote(f"Take the update of {package.resolve().name} back")
+        note(f"next: {command} commit --message {message} -- {place}")
+    elif is_staged == 1:
+        look = f"{command} diff --cached -- {place}"
+        note(f"note: what was staged beside the update still is: {look}")

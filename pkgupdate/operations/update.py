@@ -1,0 +1,186 @@
+"""Update packages, in one step or as a walk, and optionally commit the results."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from functools import partial
+from pathlib import Path
+
+from pkgupdate.errors import PkgUpdateError, UsageError
+from pkgupdate.journal.state import find_repository
+from pkgupdate.journal.stopped_walk import keep_walk
+from pkgupdate.merge.decisions import Choices, Rule
+from pkgupdate.operations.batch import each_of
+from pkgupdate.operations.frontend import Frontend
+from pkgupdate.operations.next_steps import keeping_functions, next_steps
+from pkgupdate.operations.target import Target, Targets
+from pkgupdate.paths import covers
+from pkgupdate.planning.plan import Plan, plan_update
+from pkgupdate.planning.refusals import check_package
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.update import UpdateResult, run_update
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.report.report import PackageReport, report_plan
+from pkgupdate.settings.config import Config
+from pkgupdate.settings.policy_file import read_policy_file
+
+
+@dataclass
+class PackageUpdates:
+    """One run of `update`. resume, skip, max_commits: control a walk."""
+
+    ui: Frontend
+    targets: Targets
+    dry_run: bool = False
+    commit: bool = False
+    one_commit: bool = False
+    resume: bool = False
+    skip: bool = False
+    max_commits: int | None = None
+    _written: dict[str, tuple[Plan, UpdateOptions]] = field(default_factory=dict)
+    _outdated: list[Path] = field(default_factory=list)
+
+    def run(self) -> Sequence[PackageReport]:
+        """Update every package and return the reports."""
+        if self.one_commit and len({find_repository(t.root) for t in self.targets.packages}) > 1:
+            raise UsageError(
+                "usage",
+                "the packages are in several repositories, which have no commit in common",
+                hint="use --commit",
+            )
+        done = each_of(self.ui, self.targets, self._update, self._single_step_options)
+        if self.one_commit and self.targets.are_many and self._written:
+            return _commit_together(self.ui, done, self._written)
+        return done
+
+    def next_steps(self, *, everywhere: bool = False) -> tuple[str, ...]:
+        """Suggest commands for the packages updated so far."""
+        changed = {plan.root: plan.changes for plan, _ in self._written.values()}
+        commits = 1 if self.one_commit else len(changed) * self.commit
+        collided = [plan.root for plan, _ in self._written.values() if plan.collisions]
+        steps = next_steps(changed, commits=commits, collided=collided) if changed else ()
+        if self._outdated and self.targets.are_many:
+            newest = ["--all", "@latest"] if everywhere else [f"{r}@latest" for r in self._outdated]
+            steps += (f"pkgupdate update {shlex.join(newest)}   # what is out since",)
+        return steps
+
+    def _single_step_options(
+        self, target: Target, config: Config | None = None
+    ) -> UpdateOptions | None:
+        """Return the planner options, or None if the package is walked."""
+        config = config or self.ui.config(target.root)
+        options = self.ui.options(config, target.ref)
+        walks = config["walk"] != "false" and not (options.accept_upstream or self.one_commit)
+        return None if walks or self.resume else options
+
+    def _update(
+        self, target: Target, opened: Repositories | None, ready: Plan | None
+    ) -> PackageReport:
+        ui, (root, ref) = self.ui, target
+        config = ui.config(root)
+        options = self._single_step_options(target, config)
+        if options is None:
+            from pkgupdate.operations.walk import walk_package
+
+            return walk_package(
+                ui,
+                target,
+                opened,
+                self.max_commits,
+                resume=self.resume,
+                skips=self.skip,
+                dry_run=self.dry_run,
+            )
+        if self.max_commits is not None:
+            raise UsageError("usage", "--max is for walks", hint="add --walk, or leave --max out")
+
+        def merge(choices: Choices) -> Plan:
+            if ready and not choices:
+                return ready
+            ui.task(f"updating {root}")
+            return plan_update(root, ui.options(config, ref, choices), opened)
+
+        def commit(result: UpdateResult) -> None:
+            plan = result.plan
+            plan.notes += (f"from now on, yours stays at {place}" for place in result.protected)
+            keep_walk(root, None)
+            if self.commit and plan.changes and not (self.one_commit and self.targets.are_many):
+                plan.notes.append(f"committed as {_commit([(plan, options)])}")
+
+        if self.commit:
+            _check_commit(root, options)
+        ask = partial(ui.ask, config, root)
+        plan, error, _ = run_update(
+            root, config, merge, ask=ask, commit=commit, dry_run=self.dry_run
+        )
+        plan.notes += _unused_protections(plan)
+        if plan.is_empty and plan.packages[0].newer:
+            self._outdated.append(root)
+        if is_written := not (self.dry_run or error or plan.is_empty):
+            self._written[str(root)] = plan, options
+        steps = () if self.targets.are_many else self.next_steps()
+        steps += keeping_functions(root, ref, plan.collisions, is_written=is_written)
+        report = report_plan("update", plan, dry_run=self.dry_run or bool(error), next_steps=steps)
+        return PackageReport(str(root), ui.enrich(report, plan, options), error, config.policy())
+
+
+def _unused_protections(plan: Plan) -> Iterator[str]:
+    """Report protections that match nothing, except those that just withheld an addition."""
+    policy = read_policy_file(plan.root) if plan.changes else None
+    if policy is None or not policy.protected:
+        return
+    from pkgupdate.operations.named_places import unknown_protections
+
+    kept_out = [d for d in plan.decisions if d.rule is Rule.PROTECTED]
+    others = tuple(
+        target
+        for target in policy.protected
+        if not any(
+            target.names(d.resource, d.file) and covers(target.path, d.path) for d in kept_out
+        )
+    )
+    for hint in unknown_protections(policy._replace(protected=others)):
+        yield f"a protection in {policy.path} is about nothing: {hint}"
+
+
+def _check_commit(root: Path, settings: UpdateOptions) -> None:
+    """Fail before writing if the result could not be committed safely."""
+    from pkgupdate.git.commit import check_commit
+
+    check_package(root)
+    check_commit(root)
+    if settings.policy.conflict_markers:
+        raise UsageError(
+            "usage",
+            "--commit could commit conflict markers",
+            hint="leave one of --commit and --conflict-markers out",
+        )
+
+
+def _commit(updates: Sequence[tuple[Plan, UpdateOptions]]) -> str:
+    """Commit the updates together and return the short commit id."""
+    from pkgupdate.git.commit import commit_message, commit_updates, read_changelog
+
+    plans = [plan for plan, _ in updates]
+    changelogs = [read_changelog(plan.packages, settings) for plan, settings in updates]
+    message = commit_message([report_plan("update", plan) for plan in plans], changelogs)
+    return commit_updates({plan.root: plan.changes for plan in plans}, message)[:12]
+
+
+def _commit_together(
+    ui: Frontend, done: Sequence[PackageReport], written: dict[str, tuple[Plan, UpdateOptions]]
+) -> Sequence[PackageReport]:
+    """Commit all written updates. On failure they are reverted, and the reports say so."""
+    try:
+        ui.note(f"committed as {_commit(list(written.values()))}")
+        return done
+    except PkgUpdateError as error:
+        undone = {
+            p.folder: PackageReport(p.folder, p.report._replace(dry_run=True), error, p.policy)
+            for p in done
+            if p.report and p.folder in written
+        }
+        written.clear()
+        return [undone.get(package.folder, package) for package in done]

@@ -1,0 +1,95 @@
+"""The update sequence: lock, plan, ask, refuse, apply, commit.
+
+The command line, the Python API, the review page and the hooks call `run_update`. A walk holds the
+lock across its steps, so it calls `decide` and `write` for each step.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import nullcontext
+from pathlib import Path
+from typing import NamedTuple
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.merge.decisions import Choices, Decision, Kind
+from pkgupdate.merge.policy import Target
+from pkgupdate.planning.plan import Plan, apply_plan, exclusive
+from pkgupdate.planning.policies import with_protections
+from pkgupdate.planning.refusals import refused_for
+from pkgupdate.settings.config import Config
+
+Merge = Callable[[Choices], Plan]
+"""Plans the update with the given answers to collisions."""
+Ask = Callable[[Merge, list[Target]], Plan]
+"""Plans with the user's answers, and appends the locations that the user wants protected."""
+CollisionRule = Callable[[list[Decision]], PkgUpdateError | None]
+"""Returns an error if these collisions must stop the update. Replaces `onConflict: fail`."""
+
+
+class UpdateResult(NamedTuple):
+    """A plan, the reason why it was refused or reverted, and the protections that it adds."""
+
+    plan: Plan
+    error: PkgUpdateError | None = None
+    protected: Sequence[Target] = ()
+
+
+def run_update(
+    root: Path,
+    config: Config,
+    merge: Merge,
+    *,
+    ask: Ask | None = None,
+    on_collisions: CollisionRule | None = None,
+    commit: Callable[[UpdateResult], None] | None = None,
+    dry_run: bool = False,
+) -> UpdateResult:
+    """Update one package atomically. A refusal or a failed commit is returned, not raised."""
+    with nullcontext(list[str]()) if dry_run else exclusive(root) as notes:
+        result = decide(root, config, merge, ask, on_collisions)
+        result.plan.notes[:0] = notes
+        if dry_run or result.error:
+            return result
+        write(result)
+        try:
+            if commit:
+                commit(result)
+        except PkgUpdateError as error:
+            return result._replace(error=error)
+    return result
+
+
+def decide(
+    root: Path,
+    config: Config,
+    merge: Merge,
+    ask: Ask | None = None,
+    on_collisions: CollisionRule | None = None,
+) -> UpdateResult:
+    """Plan an update, ask about its collisions, and determine whether it may be written."""
+    protected: list[Target] = []
+    plan = ask(merge, protected) if ask else merge({})
+    plan.changes = with_protections(root, plan.changes, protected)
+    return UpdateResult(plan, refusal(config, plan.decisions, on_collisions), protected)
+
+
+def refusal(
+    config: Config, decisions: Sequence[Decision], on_collisions: CollisionRule | None = None
+) -> PkgUpdateError | None:
+    """Return the error that keeps a merge from being written, if there is one."""
+    collisions = [decision for decision in decisions if decision.kind is Kind.COLLISION]
+    if on_collisions:
+        return on_collisions(collisions) if collisions else None
+    fails = config["on_conflict"] == "fail"
+    is_refused = any(d.keeps_from_writing(collisions_fail=fails) for d in decisions)
+    return refused_for(collisions) if is_refused else None
+
+
+def write(result: UpdateResult, *, is_step: bool = False) -> None:
+    """Apply an accepted update, and store the schema that a new policy file references."""
+    apply_plan(result.plan, is_step=is_step)
+    if result.protected:
+        from pkgupdate.planning.write_file import store_schema
+
+        store_schema(result.plan.root)
