@@ -819,6 +819,7 @@ def test_an_edited_plan_is_made_anew_for_no_single_answer(
         plans.append(root)
         return make(root, *words)  # type: ignore[arg-type]
 
+    monkeypatch.setattr("pkgupdate.operations.plan.plan_update", counted)
     monkeypatch.setattr(plan_module, "plan_update", counted)
     numbers = []
     for answers in (["*", ""], ["*", "1", "l", "2", "l", "3", "l", "1", "u", "2", "u", ""]):
