@@ -34,10 +34,10 @@ from pkgupdate.merge.match.inferred_keys import image_name
 from pkgupdate.merge.rules.setter_patterns import MARK, fillable
 from pkgupdate.package.assemble.layout import with_documents
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.combine.setters import texts_of
 from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.identity import identity_of
 from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.load.setters import texts_of
 from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.load.subpackages import kptfile_dirs
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree, state_in

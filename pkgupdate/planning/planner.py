@@ -209,7 +209,7 @@ class Planner:
     def _setters_around(self, directory: str) -> Setters:
         """What the functions of packages around this one fill in: before this update, and now."""
         from pkgupdate.merge.rules.setters import Setters
-        from pkgupdate.package.combine.setters import setters_given
+        from pkgupdate.package.load.setters import setters_given
 
         before: dict[str, str] = {}
         now: dict[str, str] = {}

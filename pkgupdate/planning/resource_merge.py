@@ -29,7 +29,7 @@ class MergeSettings(NamedTuple):
 
 def setters_above(root: Path | None) -> Mapping[str, str]:
     """What the packages around the one at `root` fill in, on disk, in its repository."""
-    from pkgupdate.package.combine.setters import setters_given
+    from pkgupdate.package.load.setters import setters_given
     from pkgupdate.package.tree import DiskTree, state_in
     from pkgupdate.settings.policy_file import folders_around
 

@@ -25,11 +25,11 @@ from pkgupdate.merge.rules.setters import Setters, is_substituted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, data_of, root_slot
 from pkgupdate.package.changes import Stats
-from pkgupdate.package.combine.setters import PackageSetters
 from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.identity import Identity
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.setters import PackageSetters
 from pkgupdate.package.load.sources import Source as Files
 from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.match.resources import match

@@ -34,6 +34,7 @@ from pkgupdate.merge.three_way import Outcome
 from pkgupdate.package.combine.resources import Merged
 from pkgupdate.package.load.document_text import has_own_margins
 from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.headers import comment_lines, own_comments_on_top
 from pkgupdate.package.load.sources import Sources
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.regex import regex
@@ -207,23 +208,11 @@ def with_true_comments(
     return [named(item) for item in merged]
 
 
-def own_comments_on_top(sources: Sources, original: str, local: str) -> Counter[str]:
-    """Return the header lines that local added, given the file's original and local paths."""
-    before, now = sources.original.header(original), sources.local.header(local)
-    return Counter(filter(None, _comment_lines(now))) - Counter(_comment_lines(before))
-
-
 def _with_header(
     path: str, joined: Joined, items: list[Merged], sources: Sources, policy: Policy
 ) -> Joined:
     """Prepend the merged header to a file."""
-    first = next((i.unit for i in items if _is_first(i.unit, path)), Sides(None, None, None))
-    places = [
-        first_document.path
-        if path not in source.paths and first_document and first_document.index == 0
-        else path
-        for source, first_document in zip(sources, first, strict=True)
-    ]
+    first, places = _header_paths(path, items, sources)
     headers = Sides(*(source.header(at) for source, at in zip(sources, places, strict=True)))
     if _has_lost_subject(path, items, sources):
         headers = headers.map(_without_caption)
@@ -240,7 +229,7 @@ def _with_header(
         or became_json(before or "", upstream_text)
     ):
         return _below(own, joined, [])
-    lines = headers.map(_comment_lines)
+    lines = headers.map(comment_lines)
     known = first.local or first.upstream
     record = Record(
         Place(places[2], str((known and known.identity) or "")), policy, Sides(None, None, None)
@@ -253,11 +242,20 @@ def _with_header(
     return _below(start + text, joined, record.decisions)
 
 
+def _header_paths(path: str, items: list[Merged], sources: Sources) -> tuple[Unit, list[str]]:
+    """Return a file's first resource, and the file that holds its header in each version."""
+    first: Unit = next((i.unit for i in items if _is_first(i.unit, path)), Sides(None, None, None))
+    return first, [
+        resource.path if path not in source.paths and resource and resource.index == 0 else path
+        for source, resource in zip(sources, first, strict=True)
+    ]
+
+
 def _render_header(result: Sequence[str], headers: Sides[str], body: str) -> str:
     """Format merged header lines with the spacing and line endings of their sources."""
     if not result:
         return ""
-    lines = headers.map(_comment_lines)
+    lines = headers.map(comment_lines)
     texts = headers.map(lambda header: without_marker(header.removeprefix(BOM)))
     text, gaps = texts.upstream, texts.map(_gap_below)
     if result != lines.upstream:
@@ -320,12 +318,6 @@ def _gap_below(header: str) -> str:
     """Return the blank lines at the end of a header."""
     lines = lines_of(header.replace("\r\n", "\n"))
     return "".join(lines[len([*dropwhile(str.isspace, reversed(lines))]) :])
-
-
-def _comment_lines(header: str) -> tuple[str, ...]:
-    comments = without_marker(header.removeprefix(BOM))
-    lines = [line.strip() for line in lines_of(comments.strip())]
-    return tuple(lines)
 
 
 def _changed_file(

@@ -3,53 +3,75 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Set
+from collections.abc import Mapping, Set
 from typing import NamedTuple
 
 from pkgupdate.document.values import MISSING
 from pkgupdate.errors import PackageError
-from pkgupdate.merge.decisions import Place, Rule, Subject
+from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, Verdict, judge
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import contested
+from pkgupdate.package.load.resource_index import LocalFinder
 from pkgupdate.package.load.sources import ancestors
+from pkgupdate.package.load.stage import Loaded
+from pkgupdate.package.tree import FileState
 
 
 class Clash(NamedTuple):
     """Local and added files that cannot coexist: one set is a file, the other lies below it."""
 
     path: str
-    here: frozenset[str]
+    ours: frozenset[str]
     new: frozenset[str]
 
     def judge(self, policy: Policy) -> Verdict:
         """Decide the clash. Local wins by default."""
-        is_local_file = self.path in self.here
+        is_local_file = self.path in self.ours
         kinds = ("directory", "file") if is_local_file else ("file", "directory")
-        case = Case(Place(min(self.here)), subject=Subject.FILE, values=Sides(MISSING, *kinds))
+        case = Case(Place(min(self.ours)), subject=Subject.FILE, values=Sides(MISSING, *kinds))
         return judge(contested(Rule.EDIT_EDIT, "local"), policy, case)
 
     def note(self, verdict: Verdict) -> str:
         """Describe which files the verdict removes or omits."""
         upstream, local = verdict.case.values[1:]
         is_taken = verdict.winner == "upstream"
-        names = ", ".join(sorted(self.here if is_taken else self.new))
+        names = ", ".join(sorted(self.ours if is_taken else self.new))
         end = f"removed: {names}" if is_taken else f"left out: {names}"
         return f"there is a {local} here where upstream has a {upstream}; {end}"
 
 
 def find_clashes(present: Set[str], added: Set[str]) -> list[Clash]:
     """Find clashes among the final paths (`present`), of which `added` are new."""
-    here: dict[str, set[str]] = defaultdict(set)
+    ours: dict[str, set[str]] = defaultdict(set)
     new: dict[str, set[str]] = defaultdict(set)
     for path in present:
         for directory in ancestors(path):
             if directory in present:
                 incoming, existing = (path, directory) if path in added else (directory, path)
                 new[directory].add(incoming)
-                here[directory].add(existing)
-    return [Clash(path, frozenset(here[path]), frozenset(new[path])) for path in sorted(new)]
+                ours[directory].add(existing)
+    return [Clash(path, frozenset(ours[path]), frozenset(new[path])) for path in sorted(new)]
+
+
+def settle_clashes(loaded: Loaded, files: Mapping[str, FileState | None]) -> list[Decision]:
+    """Decide the clashes in a result, and exclude the losing files from the next attempt."""
+    local = set(loaded.trees.local.entries)
+    written = {path for path, state in files.items() if state}
+    decisions = []
+    for clash in find_clashes((local - files.keys()) | written, written - local):
+        verdict = clash.judge(loaded.policy)
+        decisions.append(verdict.decision(note=clash.note(verdict)))
+        if verdict.winner == "upstream":
+            assert clash.ours.isdisjoint(loaded.deleted), "a clash could not be resolved"
+            loaded.deleted += clash.ours
+            loaded.sources.local.hide(clash.ours.__contains__)
+            loaded.finder = LocalFinder(loaded.sources, loaded.ignore)
+        else:
+            assert not loaded.blocked >= clash.new, "a clash could not be resolved"
+            loaded.blocked |= clash.new
+    return decisions
 
 
 def refuse_clashes(present: Set[str], added: Set[str]) -> None:
@@ -60,7 +82,7 @@ def refuse_clashes(present: Set[str], added: Set[str]) -> None:
             "paths-clash",
             "a file would lie where a folder is, or the other way round",
             why="\n".join(
-                f"upstream has {min(clash.new)}, and {min(clash.here)} is here" for clash in clashes
+                f"upstream has {min(clash.new)}, and {min(clash.ours)} is here" for clash in clashes
             ),
             hint="move what is here to another place, then run the command again",
         )

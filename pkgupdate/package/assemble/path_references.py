@@ -1,14 +1,13 @@
-"""Entries of kustomizations that name what the other side moved.
+"""Update kustomization entries that reference files which the other side moved.
 
-Upstream renames a file that an overlay of the team's own names, or the team one that a new overlay
-of upstream's names. No file was changed by both, and still nothing is built any more. So the entry
-follows, and the report says so; where it cannot be told what to, the report names it.
+Example: upstream renames a file that a local overlay lists. No file changed on both sides, yet the
+build would fail. The entry follows the file; if the new path is unclear, it is reported instead.
 """
 
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterator, Mapping, MutableMapping, Sequence, Set
+from collections.abc import Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from itertools import chain
 from typing import Final
@@ -27,37 +26,33 @@ from pkgupdate.merge.three_way import Outcome
 from pkgupdate.package.assemble.layout import with_documents
 from pkgupdate.package.combine.apply import carry_out
 from pkgupdate.package.combine.kustomizations import RenamedEntries
+from pkgupdate.package.combine.stage import Draft
 from pkgupdate.package.load.file_types import is_kustomization
 from pkgupdate.package.load.identity import identity_of_part
 from pkgupdate.package.load.sources import folders_of, new_path, old_path
+from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.files import Successors
+from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.tree import FileState
 from pkgupdate.package.write_check import check_write
 from pkgupdate.references.files import NamedFile, entries_in, relative
 
 _ANY_FOLDER: Final = "chartHome"
-"""The field that names a folder without a kustomization."""
+"""The only field that references a directory without a kustomization."""
 
 
 class Side:
-    """A version whose entries may name what the other one moved."""
+    """One version, whose entries may reference files that the other version moved."""
 
     def __init__(self, renamed: Mapping[str, str], own: Successors, other: Successors) -> None:
-        """Name what tells where its files are afterwards.
-
-        renamed: folders that have another name in the merge than in its kustomizations.
-        own, other: where files of the original are in this version, and in the other one.
-        """
+        """`renamed` maps directories to their merged names; the others locate original files."""
         self.source = own.other
         self.renamed = renamed
         self._own = own
         self._other = other
 
     def entry(self, entry: NamedFile, path: str) -> tuple[str, NamedFile] | None:
-        """An entry of the merged kustomization as it is in this version, and the path of that.
-
-        None if it is not from there.
-        """
+        """Find an entry of the merged kustomization in this version, with its file's path."""
         if path not in self.source.paths:
             origins = self._other.origins(path)
             found = (p for origin in origins for places in self._own.places(origin) for p in places)
@@ -69,11 +64,8 @@ class Side:
                         return path, each
         return None
 
-    def named_by(self, entry: NamedFile, path: str) -> str | None:
-        """What an entry of the merged kustomization names in this version.
-
-        None if it is not from there, or named nothing there either.
-        """
+    def target_of(self, entry: NamedFile, path: str) -> str | None:
+        """Return the path that an entry references in this version, if both exist there."""
         found = self.entry(entry, path)
         if found is None:
             return None
@@ -82,38 +74,32 @@ class Side:
         return named if self._own.has(named) else None
 
     def places(self, path: str) -> Iterator[Sequence[str]]:
-        """Where a file or folder may be now: the likeliest first, several if it was split."""
+        """Yield the possible new paths, most likely first; several at once for a split file."""
         if self._own.has(path):
             yield [path]
             for origin in self._own.origins(path):
                 yield from self._other.places(origin)
 
 
-def follow_names(
-    results: MutableMapping[str, FileState | None],
-    local: Side,
-    upstream: Side,
-    renamed: RenamedEntries,
-    policy: Policy,
-) -> Iterator[Decision]:
-    """Let the entries of kustomizations name what is there after the merge.
-
-    results: what the files that the merge touched end as (None: they go); these change.
-    renamed: entries of which that is known already.
-    """
-    here = local.source
-    files = {path for path in here.paths | results.keys() if results.get(path, path)}
-    names = _Names(files, local, upstream, renamed)
-    has_moved = bool(local.renamed) or any(not results.get(path, path) for path in here.paths)
+def follow_path_references(loaded: Loaded, matched: Matched, draft: Draft) -> Iterator[Decision]:
+    """Rewrite the kustomizations in the draft so that they reference the final paths."""
+    folders, subpackages = loaded.options.folders, loaded.options.subpackages
+    moved = {old: new_path(new, folders) for old, new in subpackages.upstream.items()}
+    local = Side(subpackages.local, matched.in_local, matched.in_upstream)
+    upstream = Side({**folders, **moved}, matched.in_upstream, matched.in_local)
+    results, ours = draft.files, local.source
+    files = {path for path in ours.paths | results.keys() if results.get(path, path)}
+    targets = _Targets(files, local, upstream, draft.renamed_entries)
+    has_moved = bool(local.renamed) or any(not results.get(path, path) for path in ours.paths)
     for path in sorted(filter(is_kustomization, files if has_moved else results)):
-        state = results.get(path) or here.state(path)
+        state = results.get(path) or ours.state(path)
         if path not in files or state is None:
             continue
         stream = Stream(decode(state.content) or "", name=path)
         texts: dict[int, str] = {}
         for number, part in enumerate(stream.parts):
             with suppress(DocumentError):
-                found = [*names.follow(part, path, policy)]
+                found = [*targets.follow(part, path, loaded.policy)]
                 if any(decision.edits for decision in found):
                     documents = Sides(None, None, part.document)
                     texts[number], found = carry_out(documents, found)
@@ -123,8 +109,8 @@ def follow_names(
             results[path] = FileState.whole(state.kind, with_documents(stream, texts))
 
 
-class _Names:
-    """What kustomizations can name after the merge."""
+class _Targets:
+    """The paths that kustomizations can reference after the merge."""
 
     def __init__(
         self, files: Set[str], local: Side, upstream: Side, renamed: RenamedEntries
@@ -137,15 +123,15 @@ class _Names:
         self._built = {posixpath.dirname(path) for path in files if is_kustomization(path)}
 
     def follow(self, part: Part, path: str, policy: Policy) -> Iterator[Decision]:
-        """What becomes of the entries of a kustomization that have to name something else."""
+        """Decide each entry of a kustomization whose target moved or vanished."""
         entries = [*entries_in(part.document.root)]
         listed = {(id(entry.collection), entry.text) for entry in entries}
         for entry in entries:
-            text, note = self._now(entry, path)
+            text, note = self._new_text(entry, path)
             if text == entry.text and not note:
                 continue
-            file, here = self._local.entry(entry, path) or (path, entry)
-            case = Case(Place(file, str(identity_of_part(part) or "")), here.path)
+            file, ours = self._local.entry(entry, path) or (path, entry)
+            case = Case(Place(file, str(identity_of_part(part) or "")), ours.path)
             if text in (entry.text, None):
                 yield remark(case, Rule.FILE_MOVED if text else Rule.DELETE_EDIT, note)
                 continue
@@ -162,16 +148,16 @@ class _Names:
                 edits = (SetValue(entry.collection, entry.position, FromData(verdict.result)),)
             yield verdict.decision(edits=edits, note=note)
 
-    def _now(self, entry: NamedFile, path: str) -> tuple[str | None, str]:
-        """The text that an entry needs now, and what is to be said; None: there is nothing."""
+    def _new_text(self, entry: NamedFile, path: str) -> tuple[str | None, str]:
+        """Return an entry's new text (None if its target is gone) and a note."""
         if text := self._renamed.get((path, entry.home, entry.text)):
             return text, ""
         target = entry.target(path)
         if self._has(target, entry):
             note = self._why_unread(entry.name, target)
-            is_known = note and any(side.named_by(entry, path) for side in self._sides)
+            is_known = note and any(side.target_of(entry, path) for side in self._sides)
             return entry.text, "" if is_known else note
-        found = self._found(entry, path)
+        found = self._new_targets(entry, path)
         if found is None:
             return entry.text, ""
         if len(found) != 1:
@@ -181,14 +167,14 @@ class _Names:
         return entry.renamed(name), self._why_unread(name, found[0])
 
     def _has(self, path: str, entry: NamedFile) -> bool:
-        """Is there what the entry can name?"""
+        """Return whether a path exists and is a valid target for the entry."""
         folders = self._folders if entry.field == _ANY_FOLDER else self._built
         return path in self._files or path in folders
 
-    def _found(self, entry: NamedFile, path: str) -> Sequence[str] | None:
-        """Where that is now what an entry named; None if it never named anything."""
-        named = ((side, side.named_by(entry, path)) for side in self._sides)
-        # What neither version names so is the merge's own name, from before a folder moved.
+    def _new_targets(self, entry: NamedFile, path: str) -> Sequence[str] | None:
+        """Return the new paths of an entry's target; None if it never had one."""
+        named = ((side, side.target_of(entry, path)) for side in self._sides)
+        # An entry in neither version was written by the merge, before a directory moved.
         own = (self._local, entry.target(path))
         side, target = next((s, t) for s, t in chain(named, [own]) if t is not None)
         places = [*side.places(target)]
@@ -196,7 +182,7 @@ class _Names:
         return next(found, ()) if places else None
 
     def _why_unread(self, name: str, path: str) -> str:
-        """Why kustomize does not read a file by this name; nothing if it does."""
+        """Explain why kustomize's load restrictions reject a file; empty if they do not."""
         if not name.startswith("../") or path not in self._files:
             return ""
         return f"{name} is outside of the folder, where kustomize reads no files unless told to"

@@ -11,8 +11,8 @@ if TYPE_CHECKING:
     from pkgupdate.merge.policy import Policy
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.combine.resources import Merged
-    from pkgupdate.package.combine.setters import PackageSetters
     from pkgupdate.package.load.resource_index import LocalFinder
+    from pkgupdate.package.load.setters import PackageSetters
     from pkgupdate.package.load.sources import Sources
     from pkgupdate.package.match.files import Successors
     from pkgupdate.package.tree import FileState

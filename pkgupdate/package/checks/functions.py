@@ -25,9 +25,9 @@ from pkgupdate.package.checks.dangling_items import lost_items
 from pkgupdate.package.checks.dangling_ports import lost_uses
 from pkgupdate.package.checks.image_overrides import lost_overrides
 from pkgupdate.package.checks.new_images import images_from_elsewhere
-from pkgupdate.package.combine.setters import FUNCTION, PackageSetters, setters_given
 from pkgupdate.package.load.file_types import Route, is_kustomization, route_of
 from pkgupdate.package.load.identity import identity_of_part
+from pkgupdate.package.load.setters import FUNCTION, PackageSetters, setters_given
 from pkgupdate.package.load.sources import Source, Sources, below, folders_of, path_in
 from pkgupdate.package.tree import FileState
 from pkgupdate.references.files import files_named_in

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field, replace
+from collections.abc import Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.document.encoding import decode, decoding_problem
@@ -23,13 +24,12 @@ if TYPE_CHECKING:
     from pkgupdate.merge.text.diff3 import Hunk
 
 
-@dataclass(frozen=True, slots=True)
-class FileMerge:
+class FileMerge(NamedTuple):
     """The result for one file. `state` is None if the file is absent afterwards."""
 
     path: str
     state: FileState | None
-    decisions: list[Decision] = field(default_factory=list)
+    decisions: Sequence[Decision] = ()
 
 
 class FileMerger:
@@ -46,16 +46,7 @@ class FileMerger:
         path: the path of the result; by default the local one.
         note: why a YAML file is merged as text; reported if lines had to be merged.
         """
-        file = _File(
-            Sides(
-                self._sources.original.entry(paths.original),
-                self._sources.upstream.entry(paths.upstream),
-                self._sources.local.entry(paths.local),
-            ),
-            paths,
-            path or paths.local,
-            note,
-        )
+        file = self._file(paths, path, note)
         before = self._sources.local.state(paths.local)
         original, upstream, local = (entry or MISSING for entry in file.entries)
         if self._is_as_fetched(file):
@@ -70,9 +61,8 @@ class FileMerger:
 
     def withhold(self, paths: Sides[str], note: str) -> FileMerge:
         """Keep the local file, because a protection cannot be enforced within it."""
-        entries = Sides(*(s.entry(path) for s, path in zip(self._sources, paths, strict=True)))
-        file = _File(entries, paths, paths.local, "")
-        outcome = decide(*(entry or MISSING for entry in entries))
+        file = self._file(paths)
+        outcome = decide(*(entry or MISSING for entry in file.entries))
         if outcome is None or outcome.kind in (Kind.KEPT, Kind.AGREED):
             return self.merge(paths)
         closed = Restriction(Allowed.NOTHING, Rule.PROTECTED)
@@ -90,22 +80,21 @@ class FileMerger:
 
     def choose(self, path: str, outcome: Outcome, note: str = "") -> FileMerge:
         """Take one side's whole file, given the three-way outcome."""
-        file = self._at(path)
+        file = self._file(Sides(path, path, path))
         return self._take(file, judge(outcome, self._policy, file.case), note)
 
     def merge_mode(self, path: str) -> tuple[FileKind, list[Decision]]:
         """Merge only the mode of a file."""
-        file = self._at(path)
+        file = self._file(Sides(path, path, path))
         _, upstream, local = file.entries
         if upstream is None or local is None:
             present = local or upstream
             return present.kind if present else FileKind.FILE, []
         return self._mode(file)
 
-    def _at(self, path: str) -> _File:
-        """A file that was not moved."""
-        paths = Sides(path, path, path)
-        return _File(self._sources.map(lambda source: source.entry(path)), paths, path, "")
+    def _file(self, paths: Sides[str], path: str = "", note: str = "") -> _File:
+        entries = Sides(*(s.entry(p) for s, p in zip(self._sources, paths, strict=True)))
+        return _File(entries, paths, path or paths.local, note)
 
     def _take(self, file: _File, verdict: Verdict, note: str = "") -> FileMerge:
         """Return the winning side's file."""
@@ -161,7 +150,8 @@ class FileMerger:
             contents = (original.content if original else b"", upstream.content, local.content)
             kinds = {content_of(content) for content in contents}
             if kinds == {Content.TEXT}:
-                return self._lines(file, Sides(original, upstream, local), outcome, decisions)
+                texts = Sides(*(decode(content) or "" for content in contents))
+                return self._lines(file, texts, upstream, local, outcome, decisions)
             outcome = outcome._replace(rule=Rule.BINARY, winner="local")
             what = next(words for kind, words in _NO_LINES.items() if kind in kinds)
             if what == "binary" and route_of(file.path) is not Route.PLAIN:
@@ -179,7 +169,9 @@ class FileMerger:
     def _lines(
         self,
         file: _File,
-        states: Sides[FileState | None],
+        texts: Sides[str],
+        upstream: FileState,
+        local: FileState,
         outcome: Outcome,
         decisions: list[Decision],
     ) -> FileState:
@@ -191,9 +183,6 @@ class FileMerger:
         from pkgupdate.secrets import holds_secret
 
         policy = self._policy
-        _, upstream, local = states
-        assert upstream and local
-        texts = states.map(lambda state: decode(state.content) or "" if state else "")
         has_markers = policy.conflict_markers and policy.on_conflict is OnConflict.RULES
         merge = merge_lines(
             *texts, on_conflict=OnConflict.LOCAL, markers="merge" if has_markers else None
@@ -211,23 +200,28 @@ class FileMerger:
         text = merge.text
         if not has_markers:
             text = merge.with_answers(verdict.winner for verdict in verdicts)
-        is_marked = has_markers and bool(merge.collisions)
-        if file.note and not is_marked and all(map(_is_yaml, texts)) and not _is_yaml(text):
+        if file.note and not (has_markers and verdicts) and _breaks_yaml(texts, text):
             whole = judge(contested(Rule.NOT_YAML, "local"), policy, file.case)
             decisions.append(whole.decision(note=f"{file.note}; its lines cannot be merged"))
             return upstream if whole.winner == "upstream" else local
-        if not merge.collisions:
-            decisions.append(whole.decision(result=fingerprint(merge.text), note=file.note))
-        note = "conflict markers were written" if has_markers else ""
-        parts = [verdict.decision(note=note) for verdict in verdicts]
-        if parts and file.note:
-            parts[0] = parts[0]._replace(note="; ".join(filter(None, (file.note, note))))
-        if parts:
+        if verdicts:
             unmarked = merge_lines(*texts, on_conflict=OnConflict.LOCAL) if has_markers else merge
-            arrived = applied_parts(Place(file.paths.local), texts.local, unmarked.text)
-            parts += (decision._replace(is_secret=hides_values) for decision in arrived)
-        decisions += (decision._replace(text=()) for decision in parts)
+            applied = applied_parts(Place(file.paths.local), texts.local, unmarked.text)
+            decisions += _hunk_decisions(verdicts, file.note, has_markers)
+            decisions += (d._replace(is_secret=hides_values, text=()) for d in applied)
+        else:
+            decisions.append(whole.decision(result=fingerprint(merge.text), note=file.note))
         return FileState.whole(local.kind, text.encode())
+
+
+def _hunk_decisions(verdicts: list[Verdict], first_note: str, has_markers: bool) -> list[Decision]:
+    note = "conflict markers were written" if has_markers else ""
+    first, *rest = (verdict.decision(note=note)._replace(text=()) for verdict in verdicts)
+    return [first._replace(note="; ".join(filter(None, (first_note, note)))), *rest]
+
+
+def _breaks_yaml(texts: Sides[str], merged: str) -> bool:
+    return all(map(_is_yaml, texts)) and not _is_yaml(merged)
 
 
 class _File(NamedTuple):

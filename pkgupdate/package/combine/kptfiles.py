@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING
 from pkgupdate.document.write.apply import apply_edits
@@ -19,8 +17,8 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import contested, decide
 from pkgupdate.package.combine.files import FileMerge, FileMerger
-from pkgupdate.package.combine.setters import moved_setters
 from pkgupdate.package.load.normalize import is_file_unchanged
+from pkgupdate.package.load.setters import moved_setters
 from pkgupdate.package.load.sources import Source, Sources
 from pkgupdate.package.tree import FileKind, FileState
 
@@ -50,6 +48,12 @@ def merge_kptfile(
     )
     if is_taken_whole or entries.upstream is None or local is None:
         return files.merge(Sides(path, path, path))
+    return _merge_fields(path, local, sources, files, policy, is_root)
+
+
+def _merge_fields(
+    path: str, local: FileState, sources: Sources, files: FileMerger, policy: Policy, is_root: bool
+) -> FileMerge:
     try:
         documents = sources.map(lambda source: _document(source, path))
         moved = moved_setters(path, sources, policy)
@@ -62,9 +66,9 @@ def merge_kptfile(
         texts = sources.map(lambda source: source.text(path) or "")
         content = apply_edits(documents.local, edits) if edits else texts.local
         text = "".join(with_comments_by_lines(texts, content, decisions, policy) or [content])
-        told = line_merge_decisions(Place(path), texts, content, text, decisions, policy)
-        content = content if told is None else text
-        decisions = [*confirmed_decisions(decisions, texts.local, content), *(told or ())]
+        by_lines = line_merge_decisions(Place(path), texts, content, text, decisions, policy)
+        content = content if by_lines is None else text
+        decisions = [*confirmed_decisions(decisions, texts.local, content), *(by_lines or ())]
     except DocumentError as e:
         if e.code == "too-large":
             raise
@@ -76,7 +80,7 @@ def merge_kptfile(
         own = _with_own_fields(path, sources)
         if own is None:  # taking upstream's would lose the package's identity
             return FileMerger(sources, Policy()).choose(path, outcome, note)
-        return replace(merge, state=FileState.whole(local.kind, own))
+        return merge._replace(state=FileState.whole(local.kind, own))
     kind, modes = files.merge_mode(path)
     return FileMerge(path, FileState.whole(kind, content.encode()), [*decisions, *modes])
 

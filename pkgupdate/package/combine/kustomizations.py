@@ -1,8 +1,7 @@
-"""Files that a kustomization names, and that have another name here.
+"""Translate the paths in upstream's kustomizations to the paths that files have after the merge.
 
-Upstream's entry for such a file would name nothing here, or come beside the one that the team has
-for it. So both of upstream's versions are merged as if they named files as the merge leaves them.
-What upstream deleted and the merge keeps is the team's own, and so is its entry.
+Otherwise upstream's entry for a locally renamed file would dangle, or duplicate the local entry. A
+file that upstream deleted and the merge keeps counts as local, and so does its entry.
 """
 
 from __future__ import annotations
@@ -23,60 +22,55 @@ from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.sources import new_path, old_path
 from pkgupdate.package.match.files import Successors
 from pkgupdate.package.match.resources import Unit
+from pkgupdate.package.match.stage import Matched
 from pkgupdate.paths import Path
 from pkgupdate.references.files import entries_in, relative
 
 _Entry: TypeAlias = tuple[Path, str]
-"""The field that names a file, and the path of that."""
+"""A field and the path that it references."""
 RenamedEntries: TypeAlias = dict[tuple[str, Path, str], str]
 """New texts of entries that only upstream changed, by kustomization, field and text."""
 
 
 class _Names(NamedTuple):
-    """Where the files of one version are after the merge.
+    """The final paths of one version's files.
 
-    folders: the new names of folders that were renamed here.
-    files: those of single files, by the path that they have with these folders; None for one that
-        is not upstream's any more.
-    here: where those are that upstream left as they were.
+    folders: locally renamed directories.
+    files: renamed files, after applying `folders`; None for one that became local.
+    in_local: locates the files that upstream did not change.
     """
 
     folders: Mapping[str, str]
     files: Mapping[str, str | None]
-    here: Successors
+    in_local: Successors
 
     def now(self, path: str) -> str | None:
-        """The new name of a file or folder."""
+        """Return the final path of a file or directory."""
         path = new_path(path, self.folders)
-        return self.files[path] if path in self.files else self.here.now(path)
+        return self.files[path] if path in self.files else self.in_local.now(path)
 
 
-def with_names_here(
-    units: Sequence[Unit],
+def with_final_paths(
+    matched: Matched,
     place: Callable[[Unit], str | None],
-    moves: Iterable[tuple[Sides[str], str]],
     kept: Iterable[str],
     folders: Mapping[str, str],
-    there: Successors,
-    here: Successors,
     renamed: RenamedEntries,
 ) -> list[Unit]:
-    """The same, but that upstream's kustomizations name files as the merge leaves them.
+    """Return the units with the original and upstream kustomizations translated.
 
-    Where both sides edited one, an entry that is here as it was fetched stays so for now: it is no
-    change of a list that what is in it has another name. `renamed` gets what it has to be.
+    If both sides edited a kustomization, a rename must not count as an edit of its list. Entries
+    that local left alone therefore keep their text, and `renamed` records the final one.
 
-    place: where the local resource of a unit ends; None if it goes.
-    moves: files without resources that moved, and their names afterwards.
-    kept: those that upstream deleted, and that stay.
-    folders: the new names of folders that were renamed here; the units have them already.
-    there, here: where the files of the original are upstream, and here.
+    place: returns the final path of a unit's local resource; None if it is deleted.
+    kept: files that upstream deleted and the merge keeps.
+    folders: locally renamed directories, already applied to the units.
     """
-    files = [_File(*paths, end) for paths, end in moves]
+    files = [_File(*paths, end) for paths, end in matched.moves]
     files += (_File(path, None, path, path) for path in kept)
     before: dict[str, set[str | None]] = defaultdict(set)
     later: dict[str, set[str | None]] = defaultdict(set)
-    for unit in units:
+    for unit in matched.units:
         original, upstream, local = unit
         if original and local:
             path = upstream.path if upstream else None
@@ -90,12 +84,14 @@ def with_names_here(
         is_apart = file.upstream is None or len(later[file.upstream]) > 1
         is_own = is_apart and file.end == file.local != file.upstream
         before[file.original].add(None if is_own else file.local)
-    names = [_Names(folders, _now(side), here) for side in (before, later)]
-    return [_named_here(unit, names, place, there, renamed) for unit in units]
+    names = [_Names(folders, _final_paths(side), matched.in_local) for side in (before, later)]
+    return [
+        _translate_unit(unit, names, place, matched.in_upstream, renamed) for unit in matched.units
+    ]
 
 
 class _File(NamedTuple):
-    """The places of a file, or of a resource in one. end: after the merge; None: it goes."""
+    """The paths of a file or resource. `end` is the final one; None if it is deleted."""
 
     original: str
     upstream: str | None
@@ -103,11 +99,8 @@ class _File(NamedTuple):
     end: str | None
 
 
-def _now(places: Mapping[str, Set[str | None]]) -> Mapping[str, str | None]:
-    """What files are called after the merge, by where their contents went.
-
-    One whose contents went to several others is none of them: these have entries of their own.
-    """
+def _final_paths(places: Mapping[str, Set[str | None]]) -> Mapping[str, str | None]:
+    """Map each file to its single destination. A split file has none: its parts are listed."""
     return {
         old: next(iter(new)) if len(new) == 1 else old if old in new else None
         for old, new in places.items()
@@ -115,26 +108,23 @@ def _now(places: Mapping[str, Set[str | None]]) -> Mapping[str, str | None]:
 
 
 def _untouched(unit: Unit, names: _Names) -> Mapping[_Entry, str]:
-    """The entries of a kustomization that are here as they were fetched, if others are not.
-
-    Their texts, by what they name in the original.
-    """
+    """Return the locally unchanged entries of a kustomization that both sides edited."""
     original, upstream, local = unit
     if not original or not upstream or not local or original.core in (upstream.core, local.core):
         return {}
     path = old_path(original.path, names.folders)
-    if local.path != path:  # where the same text names something else
+    if local.path != path:  # the same text would reference a different file
         return {}
-    here = {(e.home, e.text) for e in entries_in(local.part.document.root)}
+    in_local = {(e.home, e.text) for e in entries_in(local.part.document.root)}
     return {
         (entry.home, new_path(entry.target(path), names.folders)): entry.text
         for entry in entries_in(original.part.document.root)
-        if (entry.home, entry.text) in here and names.now(entry.target(path)) is not None
+        if (entry.home, entry.text) in in_local and names.now(entry.target(path)) is not None
     }
 
 
 def _added(original: Resource | None, local: Resource) -> Mapping[_Entry, str]:
-    """The entries that are new here: upstream's for the same file may be spelled in another way."""
+    """Return the entries that local added; upstream may write the same path differently."""
     old, new = (
         {(e.home, e.target(r.path)): e.text for e in entries_in(r.part.document.root)} if r else {}
         for r in (original, local)
@@ -142,11 +132,11 @@ def _added(original: Resource | None, local: Resource) -> Mapping[_Entry, str]:
     return {place: text for place, text in new.items() if place not in old}
 
 
-def _named_here(
+def _translate_unit(
     unit: Unit,
     names: Sequence[_Names],
     place: Callable[[Unit], str | None],
-    there: Successors,
+    in_upstream: Successors,
     renamed: RenamedEntries,
 ) -> Unit:
     original, upstream, local = unit
@@ -156,13 +146,15 @@ def _named_here(
         root = local.part.document.root
         known = {str(node.data) for node in nodes.walk(root)} if root else set()
         untouched = _untouched(unit, names[0])
-        here, end = local.path, place(unit) or local.path
+        end = place(unit) or local.path
         if original:
-            original = _translated(original, names[0], known, here, untouched, {})
-        untouched = {(home, there.now(path)): text for (home, path), text in untouched.items()}
+            original = _translated(original, names[0], known, local.path, untouched, {})
+        untouched = {
+            (home, in_upstream.now(path)): text for (home, path), text in untouched.items()
+        }
         added = _added(original, local)
         upstream = _translated(upstream, names[1], known, end, {**untouched, **added}, renamed)
-        for (home, _), text in added.items():  # whose names are right
+        for (home, _), text in added.items():  # local's text is already correct
             renamed.pop((end, home, text), None)
     except DocumentError:
         return unit
@@ -177,11 +169,7 @@ def _translated(
     untouched: Mapping[_Entry, str],
     renamed: RenamedEntries,
 ) -> Resource:
-    """A kustomization of upstream's with the names that files have here. Raises DocumentError.
-
-    end: its path, for which these names are.
-    untouched: entries that stay as they are for now.
-    """
+    """Rewrite a kustomization's entries relative to its final path `end`, except `untouched`."""
     folder = posixpath.dirname(end)
     document = resource.part.document
     path = old_path(resource.path, names.folders)

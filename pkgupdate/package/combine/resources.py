@@ -1,23 +1,23 @@
-"""One resource in three versions: whether it is there afterwards, and with which text.
+"""Merge a unit: the matched original, upstream and local versions of one resource.
 
     | original | upstream | local   | result                                                       |
     |----------|----------|---------|--------------------------------------------------------------|
     | -        | -        | yes     | kept (local addition)                                        |
     | -        | yes      | -       | added from upstream                                          |
     | -        | yes      | yes     | merged with an empty original                                |
-    | yes      | -        | as it   | deleted                                                      |
+    | yes      | -        | same    | deleted                                                      |
     | yes      | -        | changed | kept; a collision, delete against edit                       |
     | yes      | yes      | -       | stays deleted; reported if upstream changed it               |
     | yes      | -        | -       | gone                                                         |
     | yes      | yes      | yes     | merged field by field                                        |
 
-What only one side touched is taken as text, without parsing it.
+A resource that only one side changed is taken as text, without parsing.
 """
 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Mapping, Sequence, Set
+from collections.abc import Sequence, Set
 from copy import copy
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
@@ -38,16 +38,15 @@ from pkgupdate.merge.judge import (
     restriction_at,
     takes_whole,
 )
-from pkgupdate.merge.policy import OnConflict, Policy
+from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.rules.images import has_moved, unmirrored
 from pkgupdate.merge.rules.secrets import is_encrypted
-from pkgupdate.merge.rules.setters import SUBSTITUTED, Setters, upstream_setters
+from pkgupdate.merge.rules.setters import SUBSTITUTED, upstream_setters
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import Outcome, decide
 from pkgupdate.merge.walk import Walk
 from pkgupdate.package.combine.apply import carry_out
-from pkgupdate.package.combine.bulk_edits import Edits, without_common
 from pkgupdate.package.combine.resource_changes import (
     case_of,
     is_renamed_file,
@@ -57,8 +56,10 @@ from pkgupdate.package.combine.resource_changes import (
     rule_of_move,
     with_names,
 )
+from pkgupdate.package.load.bulk_edits import without_common
 from pkgupdate.package.load.document_text import core_text, cut_metadata, with_local_margins
 from pkgupdate.package.load.file_types import NotMergeable, Reason, Route, route_of
+from pkgupdate.package.load.headers import own_comments_on_top
 from pkgupdate.package.load.identity import identity_of
 from pkgupdate.package.load.normalize import (
     fetch_marks,
@@ -71,19 +72,16 @@ from pkgupdate.package.load.normalize import (
     without_fetch_marks,
 )
 from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.files import stays_here
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.tree import fingerprint
 from pkgupdate.references.image_fields import count_images
-from pkgupdate.schema import SchemaSet
-
-SchemasFor = Callable[[str, str], SchemaSet]
-"""The schemas to use for an API version and kind."""
 
 
 @dataclass(frozen=True, slots=True)
 class Merged:
-    """What becomes of the local document: `text` None, there is none; `path`: where it lies."""
+    """The result for one unit. `text` is None if the resource is absent afterwards."""
 
     unit: Unit
     text: str | None
@@ -92,7 +90,7 @@ class Merged:
 
     @property
     def is_in_place(self) -> bool:
-        """Does the local document stay in its file?"""
+        """Whether the local document stays in its file."""
         local = self.unit.local
         return local is not None and self.text is not None and local.path == self.path
 
@@ -100,50 +98,17 @@ class Merged:
 class UnitMerger:
     """Merges units under one policy."""
 
-    def __init__(
-        self,
-        policy: Policy,
-        schemas_for: SchemasFor,
-        *,
-        merge_comments: bool,
-        writes: bool = True,
-        blocked: Set[str] = frozenset(),
-        setters: Mapping[str, Sequence[Setters]] | None = None,
-        siblings: Sequence[Unit] = (),
-        have_setters_left: Callable[[str], bool] = lambda _: False,
-        has_own_top: Callable[[str, str], bool] = lambda _, __: False,
-        common_edits: Callable[[], Edits] = frozenset,
-    ) -> None:
-        """Name what all units share.
-
-        merge_comments: mark new resources with their identity.
-        writes: make the new texts, too, not only the decisions.
-        blocked: paths of upstream at which no file can be put.
-        setters: what may have filled in values, by local path.
-        siblings: all units of the package.
-        have_setters_left: are the setters of a local file merged elsewhere?
-        has_own_top: were comments written here at the top of a file? (original and local path)
-        common_edits: what most resources of the package got here.
-        """
-        self._policy = policy
-        self._schemas_for = schemas_for
-        self._merge_comments = merge_comments
-        self._writes = writes
-        self._blocked = blocked
-        self._setters = setters or {}
-        self._siblings = siblings
-        self._have_setters_left = have_setters_left
-        self._has_own_top = has_own_top
-        self._common_edits = common_edits
+    def __init__(self, loaded: Loaded, units: Sequence[Unit]) -> None:
+        self._loaded = loaded
+        self._policy = loaded.policy
+        self._setters = loaded.setters.of_units(units)
+        self._siblings = units
         self._choices: dict[tuple[str, str], dict[DecisionKey, Choice]] = defaultdict(dict)
-        for key, choice in policy.choices.items():
+        for key, choice in loaded.policy.choices.items():
             self._choices[key[:2]][key] = choice
 
     def merge(self, unit: Unit) -> Merged:
-        """The result for one unit. Raises NotMergeable.
-
-        Only texts outlive it: the trees of a large package would take many times their room.
-        """
+        """Merge one unit, then drop its parse trees to save memory. Raises NotMergeable."""
         merger, policy = self, with_names(self._policy, unit)
         if policy is not self._policy:
             merger = copy(self)
@@ -156,7 +121,7 @@ class UnitMerger:
                     resource.part.forget_document()
 
     def place(self, unit: Unit) -> str | None:
-        """The file that the local one of a resource that was fetched ends in; None if it goes."""
+        """Return the final path of a unit's local resource, or None if it is deleted."""
         _, upstream, local = unit
         assert local
         if upstream:
@@ -164,7 +129,7 @@ class UnitMerger:
         return None if self._deleted_upstream(unit, local).text is None else local.path
 
     def has_to_parse(self, unit: Unit) -> bool:
-        """Does merging the unit take the trees of its versions? Else it takes next to no time."""
+        """Return whether merging a unit needs parsing, which dominates its cost."""
         original, upstream, local = unit
         if upstream is None or local is None or upstream.core == local.core:
             return False
@@ -187,14 +152,14 @@ class UnitMerger:
         return self._on_all_sides(unit, upstream, local)
 
     def _added(self, unit: Unit, upstream: Resource) -> Merged:
-        if upstream.path in self._blocked:
+        if upstream.path in self._loaded.blocked:
             return Merged(unit, None, "")
-        merged = self._arriving(unit, upstream, self._judge(unit))
+        merged = self._add(unit, upstream, self._judge(unit))
         is_blank = merged.text is not None and not upstream.core.strip()
         return replace(merged, decisions=[]) if is_blank else merged
 
-    def _arriving(self, unit: Unit, upstream: Resource, verdict: Verdict) -> Merged:
-        """What is not here now, and comes if upstream wins."""
+    def _add(self, unit: Unit, upstream: Resource, verdict: Verdict) -> Merged:
+        """Add a resource that is absent locally, if upstream wins."""
         if verdict.winner != "upstream":
             return Merged(unit, None, "", [verdict.decision()])
         note = ""
@@ -207,24 +172,33 @@ class UnitMerger:
 
     def _new_text(self, upstream: Resource) -> str:
         identity = (upstream.as_upstream or upstream).identity
-        if not self._merge_comments or not identity or not identity.is_named:
+        if not self._loaded.options.merge_comments or not identity or not identity.is_named:
             return upstream.part.text
         return add_merge_comment(upstream.part.text, *identity.merge_comment)
 
     def _deleted_locally(self, unit: Unit) -> Merged:
         original, upstream, _ = unit
         assert original and upstream
-        if original.core == upstream.core or self._is_filled_again(original, upstream):
+        if original.core == upstream.core or self._changed_by_setters_only(original, upstream):
             return Merged(unit, None, "")
-        if self._have_setters_left(upstream.path) and _differs_in_setters_alone(original, upstream):
+        if self._changes_only_moved_setters(original, upstream):
             return Merged(unit, None, "")
         verdict = self._judge(unit)
-        if upstream.path in self._blocked:
+        if upstream.path in self._loaded.blocked:
             verdict = verdict._replace(kind=Kind.WITHHELD, winner="local")
-        return self._arriving(unit, upstream, verdict)
+        return self._add(unit, upstream, verdict)
 
-    def _is_filled_again(self, original: Resource, upstream: Resource) -> bool:
-        """Did nothing but upstream's setters change the resource there?"""
+    def _changes_only_moved_setters(self, original: Resource, side: Resource) -> bool:
+        """Return whether a side changed only setter values, which are merged in another file."""
+        if not self._loaded.setters.have_left(side.path):
+            return False
+        before, now = (without_fetch_marks(r.part.document.data) for r in (original, side))
+        if not isinstance(before, dict) or not isinstance(now, dict):
+            return False
+        return {**before, "data": NULL} == {**now, "data": NULL}
+
+    def _changed_by_setters_only(self, original: Resource, upstream: Resource) -> bool:
+        """Return whether only upstream's setters changed the resource."""
         runs = upstream_setters(self._setters.get(upstream.path, ()))
         return bool(runs) and has_same_data(original.part, upstream.part, runs)
 
@@ -239,16 +213,16 @@ class UnitMerger:
         return Merged(unit, None, local.path, [verdict.decision(note=note)])
 
     def _rule_of_edits(self, original: Resource | None, local: Resource) -> Rule | None:
-        """The rule that explains all that is not as it was fetched, if one does."""
+        """Return the rule that explains all local edits, so that they do not block a deletion."""
         if original is None or is_renamed_file(original, local):
             return None
         parts, setters = (original.part, local.part), self._setters.get(local.path, ())
         if has_same_data(*parts, setters):
             return Rule.DERIVED
-        common = [partial(without_common, self._common_edits())]
+        common = [partial(without_common, self._loaded.common_edits)]
         if has_same_data(*parts, setters, common):
             return Rule.UPSTREAM_ONLY
-        if self._have_setters_left(local.path) and _differs_in_setters_alone(original, local):
+        if self._changes_only_moved_setters(original, local):
             return Rule.DERIVED
         is_mirrored = has_same_data(*parts, setters, [*common, unmirrored])
         if not is_mirrored or not self._policy.refinements.splits_images:
@@ -256,8 +230,8 @@ class UnitMerger:
         return None if has_moved(original.part.text, *self._images) else Rule.IMAGE_PARTS
 
     def _item_without_common(self, original: MaybeValue, local: Value) -> Value:
-        """An item of a list without what most resources got; if it is none, the namespace alone."""
-        common = self._common_edits()
+        """Remove bulk edits from a list item; only the namespace, unless it is a resource."""
+        common = self._loaded.common_edits
         if identity_of(local) is None:
             common = {edit for edit in common if edit[0] == "namespace"}
         return without_common(common, original, local)
@@ -272,7 +246,7 @@ class UnitMerger:
         return before, after
 
     def _on_all_sides(self, unit: Unit, upstream: Resource, local: Resource) -> Merged:
-        """Merged field by field; the original may be missing (both sides added it)."""
+        """Merge a resource that both sides have, with or without an original."""
         original = unit.original
         path, moves = self._place(unit, upstream, local)
         is_unchanged = original is not None and original.core == upstream.core
@@ -292,7 +266,7 @@ class UnitMerger:
         return Merged(unit, _follow_rename(text, unit), path, moves + decisions)
 
     def _takes_whole(self, original: Resource, upstream: Resource, local: Resource) -> bool:
-        """May upstream's version be taken as it is? Only if nobody edited the resource here."""
+        """Return whether upstream's text can replace an unedited local resource."""
         if original.core != local.core and not _differs_in_marks_alone(original, local):
             return False
         if upstream.as_filled(self._setters.get(local.path, ())) is not upstream:
@@ -304,7 +278,7 @@ class UnitMerger:
     def _taken_whole(
         self, unit: Unit, upstream: Resource, local: Resource
     ) -> tuple[str, list[Decision]]:
-        """What only upstream changed, unless a person chose the local version."""
+        """Take upstream's text, unless the user chose the local version."""
         verdict = self._judge(unit)
         if verdict.winner != "upstream":
             return local.part.text, [verdict.decision()]
@@ -320,7 +294,7 @@ class UnitMerger:
     def _taken_below_marks(
         self, unit: Unit, upstream: Resource, local: Resource
     ) -> tuple[str, list[Decision]]:
-        """The same, of a resource into which kpt wrote its marks: only the metadata are merged."""
+        """Take upstream's text but merge the metadata, which holds kpt's fetch marks."""
         outcome = Outcome(Kind.APPLIED, Rule.UPSTREAM_ONLY, "upstream")
         verdict = judge(outcome, self._policy, case_of(unit, self._policy))
         if verdict.winner != "upstream":
@@ -328,15 +302,15 @@ class UnitMerger:
         heads = unit.map(lambda resource: resource and _head(resource))
         assert unit.original and heads.local
         text, _ = self._as_data(heads, heads.local)
-        original, there, here = (
+        old, new, own = (
             cut_metadata(resource.part.text)[1] for resource in (unit.original, upstream, local)
         )
-        return text + with_local_margins(there, original, here), [verdict.decision()]
+        return text + with_local_margins(new, old, own), [verdict.decision()]
 
     def _place(self, unit: Unit, upstream: Resource, local: Resource) -> tuple[str, list[Decision]]:
-        """The file that the resource belongs in, and the decision if upstream moved it."""
+        """Return the resource's final path, and the decision if upstream moved it."""
         original = unit.original
-        if original is None or upstream.path in (original.path, local.path, *self._blocked):
+        if original is None or upstream.path in (original.path, local.path, *self._loaded.blocked):
             return local.path, []
         paths = Sides(original.path, upstream.path, local.path)
         outcome = decide(*paths)
@@ -353,24 +327,23 @@ class UnitMerger:
         return local.path, [verdict.decision(note=stays_here(upstream.path))]
 
     def _why_not_into_json(self, original: Resource, upstream: Resource, local: Resource) -> str:
-        """Why it cannot follow upstream into another file of JSON; nothing if it can.
-
-        That holds one document, and no comments.
-        """
+        """Explain why a resource cannot move into a JSON file (one document, no comments)."""
         if not _is_json_elsewhere(upstream, local):
             return ""
-        if upstream.path in self._filled:
+        if upstream.path in self._occupied:
             return f"upstream has it in {upstream.path} now, where another one is here"
         text = without_marker(local.part.text.removeprefix(BOM))
         is_edited = original.core != local.core and not reads_as_json(text)
-        if not is_edited and not self._has_own_top(original.path, local.path):
+        if not is_edited and not own_comments_on_top(
+            self._loaded.sources, original.path, local.path
+        ):
             return ""
-        there = f"upstream has it as JSON in {upstream.path} now"
-        return f"{there}; it was changed here and stays YAML"
+        moved = f"upstream has it as JSON in {upstream.path} now"
+        return f"{moved}; it was changed here and stays YAML"
 
     @cached_property
-    def _filled(self) -> Set[str]:
-        """The files here with a document of the team's own, or one that upstream deleted."""
+    def _occupied(self) -> Set[str]:
+        """The local files that keep a document which upstream does not have."""
         return {
             local.path
             for original, upstream, local in self._siblings
@@ -380,7 +353,7 @@ class UnitMerger:
     def _as_lines(
         self, unit: Unit, upstream: Resource, local: Resource
     ) -> tuple[str, list[Decision]]:
-        """A part of a file that holds comments only, on one side at least."""
+        """Merge by lines a document that has only comments on some side."""
         before = unit.original.part.text if unit.original else ""
         texts = Sides(before, upstream.part.text, local.part.text)
         outcome = outcome_of(unit)._replace(rule=Rule.TEXT, winner="local")
@@ -394,11 +367,11 @@ class UnitMerger:
         return text, [verdict.decision(result=fingerprint(core_text(text)))]
 
     def _judge(self, unit: Unit) -> Verdict:
-        """Who wins the resource as a whole."""
+        """Decide the whole resource."""
         return judge(outcome_of(unit), self._policy, case_of(unit, self._policy))
 
     def _as_encrypted(self, unit: Unit, local: Resource) -> tuple[str, list[Decision]]:
-        """One side's version as a whole, also where the policy lets upstream change only a part."""
+        """Take one side's whole text. A partial protection withholds all of it."""
         assert unit.upstream
         case = case_of(unit, self._policy)._replace(is_secret=True)
         at = restriction_at(self._policy, case.place, ())
@@ -415,7 +388,7 @@ class UnitMerger:
         assert documents.upstream and documents.local
         data = documents.upstream.data
         api_version, kind = _type_of(data)
-        schemas = self._schemas_for(api_version, kind)
+        schemas = self._loaded.schemas.for_resource(api_version, kind)
         original = documents.original
         marks = fetch_marks(original.data if original else MISSING, documents.local.data)
         place, policy = place_of(local, self._policy), self._policy
@@ -438,15 +411,15 @@ class UnitMerger:
             decisions = [decision for decision in found if not is_fetch_mark(decision)]
             if not any(decision.edits for decision in decisions):
                 return local.part.text, decisions
-            if not self._writes:
+            if not self._loaded.options.writes:
                 return local.part.text, [decision._replace(edits=()) for decision in decisions]
             return carry_out(documents, decisions)
         except DocumentError as e:
-            raise _fault(unit, Reason.of(e, as_text=False)) from e
+            raise _not_mergeable(unit, Reason.of(e, as_text=False)) from e
 
 
 def _differs_in_marks_alone(original: Resource, local: Resource) -> bool:
-    """Is the local resource as it was fetched but for what kpt wrote into its metadata?"""
+    """Return whether a local resource differs only by fetch marks in its metadata."""
     if (
         not is_marked(local.part.text)
         or cut_metadata(original.core)[1] != cut_metadata(local.core)[1]
@@ -455,26 +428,15 @@ def _differs_in_marks_alone(original: Resource, local: Resource) -> bool:
     return is_unchanged(_head(original).part, _head(local).part)
 
 
-def _differs_in_setters_alone(original: Resource, local: Resource) -> bool:
-    """Is nothing else changed in the ConfigMap of setters?"""
-    before, now = (without_fetch_marks(r.part.document.data) for r in (original, local))
-    if not isinstance(before, dict) or not isinstance(now, dict):
-        return False
-    return {**before, "data": NULL} == {**now, "data": NULL}
-
-
 def _head(resource: Resource) -> Resource:
-    """The resource up to the end of its metadata."""
+    """Return the resource up to the end of its metadata."""
     part = resource.part
     head = Part(cut_metadata(part.text)[0], part.name, part.first_line)
     return Resource(resource.path, resource.index, head)
 
 
 def _documents(unit: Unit) -> Sides[Document | None]:
-    """The parsed versions.
-
-    Raises NotMergeable with line and key where that makes no sense, DocumentError `too-large`.
-    """
+    """Parse each version. Raises NotMergeable, or DocumentError `too-large`."""
 
     def parse(resource: Resource | None) -> Document | None:
         if resource is None:
@@ -486,18 +448,18 @@ def _documents(unit: Unit) -> Sides[Document | None]:
         except DocumentError as e:
             if e.code == "too-large":  # as lines it would take even longer
                 raise
-            raise _fault(unit, Reason.of(e)) from e
+            raise _not_mergeable(unit, Reason.of(e)) from e
         if document.duplicate_keys:
             key, line = document.duplicate_keys[0]
             note = f"the key {key!r} is given twice in one map, at line {line}"
-            raise _fault(unit, Reason(note))
+            raise _not_mergeable(unit, Reason(note))
         return document
 
     original = unit.original
     return with_common_headers(unit.map(parse))
 
 
-def _fault(unit: Unit, reason: Reason) -> NotMergeable:
+def _not_mergeable(unit: Unit, reason: Reason) -> NotMergeable:
     return NotMergeable({resource.path: reason for resource in unit if resource})
 
 
@@ -511,12 +473,12 @@ def _type_of(data: MaybeValue) -> tuple[str, str]:
 
 
 def _is_json_elsewhere(upstream: Resource, local: Resource) -> bool:
-    """Does upstream have it in another file, which is called JSON?"""
+    """Return whether upstream has the resource in a different, JSON file."""
     return upstream.path != local.path and route_of(upstream.path) is Route.JSON
 
 
 def _follow_rename(text: str, unit: Unit) -> str:
-    """Marks that name the resource as it was follow a rename by upstream."""
+    """Update the fetch marks after upstream renamed the resource."""
     original, upstream, local = (r.identity if r else None for r in unit)
     if not (original and upstream and local) or original == upstream or not upstream.is_named:
         return text

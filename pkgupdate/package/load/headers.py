@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 
@@ -10,9 +11,7 @@ from pkgupdate.document.stream import Stream, cut_header, has_marker, without_ma
 from pkgupdate.errors import DocumentError
 from pkgupdate.lines import lines_of
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.load.sources import (
-    Sources,
-)
+from pkgupdate.package.load.sources import Sources
 
 
 def align_headers(sources: Sources, paths: Iterable[str]) -> None:
@@ -78,3 +77,16 @@ def _opening(text: str) -> str:
     """Return the first key or list item of a document."""
     line = text.partition("\n")[0]
     return line if line.startswith("-") else line.partition(":")[0]
+
+
+def own_comments_on_top(sources: Sources, original: str, local: str) -> Counter[str]:
+    """Return the header lines that local added, given the file's original and local paths."""
+    before, now = sources.original.header(original), sources.local.header(local)
+    return Counter(filter(None, comment_lines(now))) - Counter(comment_lines(before))
+
+
+def comment_lines(header: str) -> tuple[str, ...]:
+    """Return the stripped lines of a header."""
+    comments = without_marker(header.removeprefix(BOM))
+    lines = [line.strip() for line in lines_of(comments.strip())]
+    return tuple(lines)

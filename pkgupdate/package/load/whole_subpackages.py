@@ -17,7 +17,7 @@ from pkgupdate.merge.judge import UNRESTRICTED, Case, Restriction, judge, restri
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import contested, decide
-from pkgupdate.package.combine.bulk_edits import Edits, without_common
+from pkgupdate.package.load.bulk_edits import Edits, without_common
 from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.identity import Identity
 from pkgupdate.package.load.normalize import is_file_unchanged, note_on_deleted_comments

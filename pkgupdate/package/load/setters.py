@@ -31,9 +31,9 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import InsertionPoint, Slot, edits_for
 from pkgupdate.merge.three_way import decide
 from pkgupdate.merge.walk import merge_documents
+from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import resources_of
 from pkgupdate.package.load.sources import Source, Sources, ancestors, folders_of, path_in
-from pkgupdate.package.match.resources import Unit
 from pkgupdate.paths import Path
 from pkgupdate.schema import SchemaSet
 
@@ -94,8 +94,13 @@ def moved_setters(kptfile: str, sources: Sources, policy: Policy) -> Moved | Non
         return None
     if original is None or upstream is None or local is None:
         return None
+    return _compare_locations(Sides(original, upstream, local), kptfile, sources)
+
+
+def _compare_locations(locations: Sides[_Location], kptfile: str, sources: Sources) -> Moved | None:
+    original, upstream, local = locations
     was_inside, is_inside, is_inside_locally = (
-        location.place.file == kptfile for location in (original, upstream, local)
+        location.place.file == kptfile for location in locations
     )
     values = Sides(original.data, upstream.data, local.data).map(texts_of)
     if is_inside_locally and not was_inside and not is_inside:
@@ -217,7 +222,7 @@ class PackageSetters:
                         found[path_in(directory, str(old))] = path_in(directory, str(new))
         return found
 
-    def of_units(self, units: Iterable[Unit]) -> dict[str, list[Setters]]:
+    def of_units(self, units: Iterable[Sides[Resource | None]]) -> dict[str, list[Setters]]:
         """Return the setters that apply to units with setter comments, by local path."""
         paths = {
             current.path

@@ -2,41 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Set
+from collections.abc import Iterable, Set
 from functools import cached_property
 
-from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.setter_patterns import MARK
-from pkgupdate.package.load.file_types import is_kustomization
+from pkgupdate.package.load.file_types import Route, is_kustomization
 from pkgupdate.package.load.identity import Identity
-from pkgupdate.package.load.resource_index import LocalFinder, resources_of
-from pkgupdate.package.load.sources import Sources
+from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.stage import Loaded
 
 
 class WholeFiles:
     """Decides which files of one merge can be replaced whole."""
 
-    def __init__(
-        self,
-        sources: Sources,
-        policy: Policy,
-        changed: Callable[[], Iterable[str]],
-        setters_fill: Callable[[str], bool],
-        merge_comments: bool,
-    ) -> None:
-        """Name what the answers depend on.
-
-        changed: the files with resources that upstream changed. setters_fill: may setters have
-        other values here than in upstream's file? merge_comments: do new resources get one?
-        """
-        self._sources = sources
-        self._policy = policy
-        self._changed = changed
-        self._setters_fill = setters_fill
-        self._merge_comments = merge_comments
+    def __init__(self, loaded: Loaded) -> None:
+        self._loaded = loaded
+        self._sources = loaded.sources
+        self._policy = loaded.policy
         self._differences: dict[str, tuple[set[Identity | str], set[Identity | str]]] = {}
 
-    def can_replace(self, path: str, finder: LocalFinder) -> bool:
+    def can_replace(self, path: str) -> bool:
         """Return whether upstream's file can replace the local one.
 
         The file must be unedited and unrestricted by policy, no resource may move into or out of it
@@ -45,33 +30,32 @@ class WholeFiles:
         original, upstream, local = (source.entry(path) for source in self._sources)
         policy = self._policy
         has_parts = policy.is_detailed(path) or policy.protected or policy.scope or policy.rules
-        if original != local or has_parts:
+        if original != local or has_parts or path in self._loaded.blocked:
             return False
         if is_kustomization(path) and self._has_own_names:
             return False
         gone, new = self._removed_and_added(path)
         if (gone or new) and not self._moved.isdisjoint(gone | new):
             return False
-        if upstream is None:
-            return True
-        if MARK in (self._sources.upstream.text(path) or "") and self._setters_fill(path):
+        return upstream is None or self._needs_no_changes(path, new)
+
+    def _needs_no_changes(self, path: str, new: Set[Identity | str]) -> bool:
+        if MARK in (self._sources.upstream.text(path) or "") and self._loaded.setters.may_fill(
+            path
+        ):
             return False
         identities = {known if isinstance(known, Identity) else None for known in new}
         return not any(
-            (self._merge_comments and identity) or self._may_be_elsewhere(identity, path, finder)
+            (self._loaded.options.merge_comments and identity)
+            or self._may_be_elsewhere(identity, path)
             for identity in identities
         )
 
     @cached_property
-    def gone_upstream(self) -> Set[str]:
-        """The files that upstream deleted or moved."""
-        return self._sources.original.paths - self._sources.upstream.paths
-
-    @cached_property
     def _has_own_names(self) -> bool:
         """Whether local moved or deleted a file, or edited one that upstream removed."""
-        original, _, local = self._sources
-        gone = self.gone_upstream | (original.paths - local.paths)
+        original, upstream, local = self._sources
+        gone = original.paths - (upstream.paths & local.paths)
         is_followed = self._policy.refinements.follows_files
         return is_followed and any(original.entry(path) != local.entry(path) for path in gone)
 
@@ -80,6 +64,9 @@ class WholeFiles:
         if path not in self._differences:
             self._differences[path] = self._compare(path)
         return self._differences[path]
+
+    def _changed(self) -> Iterable[str]:
+        return (p for p in self._loaded.changed if self._loaded.route(p) is Route.RESOURCES)
 
     def _compare(self, path: str) -> tuple[set[Identity | str], set[Identity | str]]:
         original, upstream, local = self._sources
@@ -105,13 +92,13 @@ class WholeFiles:
         follows_data = self._policy.refinements.follows_files
         return {known for known in gone & new if follows_data or isinstance(known, Identity)}
 
-    def _may_be_elsewhere(self, identity: Identity | None, path: str, finder: LocalFinder) -> bool:
+    def _may_be_elsewhere(self, identity: Identity | None, path: str) -> bool:
         """Return whether a new document may match one in a locally edited file."""
         if identity is None:
             return None in self._moved_away and self._policy.refinements.follows_files
         directory = path.rpartition("/")[0]
         return identity.kind in self._moved_away or (
-            identity.is_named and bool(finder.find(identity, directory))
+            identity.is_named and bool(self._loaded.finder.find(identity, directory))
         )
 
     @cached_property

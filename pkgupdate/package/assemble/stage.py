@@ -1,0 +1,153 @@
+"""Stage 4: turn the merged files and resources into changes of local files."""
+
+from __future__ import annotations
+
+import json
+
+from pkgupdate.document.document import Document
+from pkgupdate.document.encoding import decode, encode, encoding_of, lenient_text
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.merge.decisions import FreeValue, Rule
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.combine.files import FileMerger
+from pkgupdate.package.combine.stage import Draft
+from pkgupdate.package.load.file_types import (
+    NotMergeable,
+    Reason,
+    Route,
+    is_kustomization,
+    route_of,
+)
+from pkgupdate.package.load.sources import Sources, folders_of, path_in
+from pkgupdate.package.load.stage import Loaded
+from pkgupdate.package.match.files import find_left_behind, judge_move
+from pkgupdate.package.match.stage import Matched
+from pkgupdate.package.tree import FileKind, FileState
+from pkgupdate.package.write_check import check_write
+
+
+def assemble(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
+    """Lay out the resources, then make the edits that span files. Raises NotMergeable."""
+    policy, local, writes = loaded.policy, loaded.sources.local, loaded.options.writes
+    if draft.resources:
+        _lay_out_resources(loaded, draft)
+    if policy.refinements.follows_files:
+        _follow_directories(loaded, draft)
+        if writes and any(map(is_kustomization, local.paths | draft.files.keys())):
+            from pkgupdate.package.assemble.path_references import follow_path_references
+
+            draft.decisions.extend(follow_path_references(loaded, matched, draft))
+    kptfiles = {path_in(folder, KPTFILE) for folder in folders_of(loaded.changed)}
+    for path in sorted(kptfiles & local.paths):
+        _merge_moved_setters(path, loaded, draft)
+    for path in draft.files.keys() & local.paths if policy.protected else ():
+        if route_of(path) is not Route.KPTFILE and policy.is_protected("", path, ()):
+            draft.files[path] = local.state(path)  # a protected file keeps its layout too
+    if writes and any(isinstance(choice, FreeValue) for choice in policy.choices.values()):
+        from pkgupdate.package.assemble.manual_values import write_manual_values
+
+        draft.decisions[:] = write_manual_values(
+            draft.files, local, draft.decisions, policy.choices
+        )
+    return draft
+
+
+def _lay_out_resources(loaded: Loaded, draft: Draft) -> None:
+    from pkgupdate.package.assemble.layout import follow_files, lay_out, with_true_comments
+
+    sources, policy, merged = loaded.sources, loaded.policy, draft.resources
+    if policy.refinements.follows_files:
+        merged = follow_files(merged, sources, policy)
+    files = lay_out(merged, sources, policy)
+    draft.resources[:] = with_true_comments(merged, files, sources)
+    draft.decisions.extend(decision for item in draft.resources for decision in item.decisions)
+    for path, file in files.items():
+        if file is None:
+            draft.files[path] = None
+            continue
+        content = file.text.encode()
+        if route_of(path) is Route.JSON:
+            _require_json(path, content, sources)
+        kind, decisions = FileMerger(sources, policy).merge_mode(path)
+        draft.decisions.extend((*file.decisions, *decisions))
+        draft.files[path] = FileState(kind, content, file.documents)
+
+
+def _require_json(path: str, content: bytes, sources: Sources) -> None:
+    """Raise NotMergeable if merging, rather than one of the sides, produced invalid JSON."""
+    original, upstream, local = sources.map(lambda source: source.state(path))
+    if local:
+        is_merged = original != upstream or content != local.content
+    else:
+        incoming = upstream.content if upstream else b""
+        is_merged = content != incoming and not _json_error(incoming)
+    if is_merged and (why := _json_error(content)):
+        raise NotMergeable({path: Reason(f"the result would be no JSON: {why}")})
+
+
+def _json_error(content: bytes) -> str:
+    try:
+        json.loads(content)
+    except (ValueError, RecursionError) as error:
+        return str(error)
+    return ""
+
+
+def _follow_directories(loaded: Loaded, draft: Draft) -> None:
+    """Move locally added files along with a directory that upstream renamed."""
+    local, files = loaded.sources.local, draft.files
+    for move in find_left_behind(loaded.sources, loaded.finder, loaded.is_plain):
+        old, new = move.paths.local, move.path
+        state = files.get(old, local.state(old))
+        if state is None or files.get(new) or new in local.paths or new in loaded.blocked:
+            continue
+        verdict = judge_move(move.paths, Rule.MOVED, loaded.policy)
+        if is_followed := verdict.winner == "upstream":
+            files[old], files[new] = None, state
+        draft.decisions.append(verdict.decision(new_path=new if is_followed else ""))
+
+
+def _merge_moved_setters(kptfile: str, loaded: Loaded, draft: Draft) -> None:
+    """Apply one side's setter edits where the other side moved the setters."""
+    from pkgupdate.package.load.setters import carry_over, moved_setters
+
+    moved = moved_setters(kptfile, loaded.sources, loaded.policy)
+    if moved is None:
+        return
+    path = moved.place.file
+    state = draft.files.get(path, loaded.sources.local.state(path) if moved.by_local else None)
+    if state is None:
+        return
+    check_write(path, state)
+    document = Document(lenient_text(state.content), name=path)
+    if decisions := carry_over(moved, document, loaded.policy):
+        from pkgupdate.package.combine.apply import carry_out
+
+        text, decisions = carry_out(Sides(None, None, document), decisions)
+        draft.files[path] = FileState.whole(state.kind, text.encode())
+        draft.decisions.extend(decisions)
+
+
+def file_changes(sources: Sources, draft: Draft) -> list[FileChange]:
+    """List the results that differ from the local files, deletions first."""
+    changes = []
+    for path, state in sorted(draft.files.items()):
+        after = state and _with_local_encoding(path, state, sources)
+        if (before := sources.local.state_before(path)) != after:
+            changes.append(FileChange(path, before, after))
+    return sorted(changes, key=lambda change: change.after is not None)
+
+
+def _with_local_encoding(path: str, state: FileState, sources: Sources) -> FileState:
+    """Give a merged text file the local encoding; a file that is taken whole keeps its own."""
+    original, upstream, local = sources
+    before = local.state_before(path)
+    if before is None or encoding_of(before.content) == encoding_of(state.content):
+        return state
+    text = decode(state.content)
+    is_taken = original.entry(path) == local.entry(path) and state == upstream.state(path)
+    if is_taken or text is None or state.kind is FileKind.LINK:
+        return state
+    check_write(path, state)
+    return FileState.whole(state.kind, encode(text, encoding_of(before.content)))

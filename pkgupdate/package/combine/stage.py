@@ -1,0 +1,102 @@
+"""Stage 3: merge each matched file and resource."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.merge.decisions import Decision, Kind, Rule
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.three_way import contested
+from pkgupdate.package.combine.files import FileMerge, FileMerger
+from pkgupdate.package.load.file_types import Reason, Route, is_kustomization, route_of
+from pkgupdate.package.load.stage import Loaded
+from pkgupdate.package.match.files import judge_move, stays_here
+from pkgupdate.package.match.stage import Matched
+from pkgupdate.package.tree import FileState
+
+if TYPE_CHECKING:
+    from pkgupdate.package.combine.kustomizations import RenamedEntries
+    from pkgupdate.package.combine.resources import Merged
+
+
+class Draft(NamedTuple):
+    """The result so far, which `assemble` completes.
+
+    files: the new state of each touched path; None for a deletion.
+    renamed_entries: kustomization entries whose new text is already known.
+    """
+
+    files: dict[str, FileState | None]
+    resources: list[Merged]
+    decisions: list[Decision]
+    renamed_entries: RenamedEntries
+
+
+def combine(loaded: Loaded, matched: Matched) -> Draft:
+    """Merge the files and resources. Raises NotMergeable."""
+    draft = Draft(dict.fromkeys(loaded.deleted), [], [*matched.notes], {})
+    merger = FileMerger(loaded.sources, loaded.policy)
+    merges = [m for move in matched.moves for m in _merge_moved(move.paths, merger, loaded)]
+    for merge in (*merges, *(_merge_file(path, merger, loaded) for path in matched.files)):
+        draft.files[merge.path] = merge.state
+        draft.decisions.extend(merge.decisions)
+    if matched.units:
+        draft.resources.extend(_merge_resources(loaded, matched, draft))
+    return draft
+
+
+def _merge_resources(loaded: Loaded, matched: Matched, draft: Draft) -> list[Merged]:
+    from pkgupdate.package.combine.parallel import merge_units
+    from pkgupdate.package.combine.resources import UnitMerger
+
+    units = matched.units
+    merger = UnitMerger(loaded, units)
+    has_kustomization = any(unit.local and is_kustomization(unit.local.path) for unit in units)
+    if has_kustomization and loaded.policy.refinements.follows_files:
+        from pkgupdate.package.combine.kustomizations import with_final_paths
+
+        removed = loaded.sources.original.paths - loaded.sources.upstream.paths
+        kept = {path for path in removed if draft.files.get(path)}
+        folders = loaded.options.folders
+        units = with_final_paths(matched, merger.place, kept, folders, draft.renamed_entries)
+    return merge_units(units, merger, loaded.schemas)
+
+
+def _merge_file(path: str, merger: FileMerger, loaded: Loaded) -> FileMerge:
+    if route_of(path) is Route.KPTFILE:
+        from pkgupdate.package.combine.kptfiles import merge_kptfile
+
+        is_root = loaded.options.is_root and path == KPTFILE
+        return merge_kptfile(path, loaded.sources, merger, loaded.policy, is_root=is_root)
+    paths = Sides(path, path, path)
+    if note := _why_withheld(path, loaded):
+        return merger.withhold(paths, note)
+    reason = loaded.as_text.get(path, Reason(""))
+    if not reason.as_text and path in loaded.sources.local.paths:
+        note = f"the merge cannot be written here: {reason.note}"
+        return merger.choose(path, contested(Rule.NOT_YAML, "local"), note)
+    return merger.merge(paths, note=reason.note)
+
+
+def _merge_moved(paths: Sides[str], merger: FileMerger, loaded: Loaded) -> list[FileMerge]:
+    """Merge a file that a side renamed: remove the local path, then write the winning one."""
+    verdict = judge_move(paths, Rule.FILE_MOVED, loaded.policy)
+    new_path = paths.upstream if verdict.winner == "upstream" else ""
+    if note := _why_withheld(paths.local, loaded):
+        merge = merger.withhold(paths, note)
+    else:
+        note = loaded.as_text.get(paths.local, Reason("")).note
+        merge = merger.merge(paths, path=new_path, note=note)
+    note = stays_here(paths.upstream) if verdict.kind is Kind.COLLISION and not new_path else ""
+    moves = [] if verdict.kind is Kind.KEPT else [verdict.decision(new_path=new_path, note=note)]
+    return [FileMerge(paths.local, None, moves), merge._replace(path=new_path or paths.local)]
+
+
+def _why_withheld(path: str, loaded: Loaded) -> str:
+    """Explain why a line merge could overwrite a protected value; empty if it cannot."""
+    protections = loaded.protections(path)
+    if not protections or loaded.route(path) is not Route.PLAIN:
+        return ""
+    why = loaded.as_text.get(path, Reason("it is not read as YAML")).note
+    return f"cannot enforce {', '.join(protections)} in this file: {why}"

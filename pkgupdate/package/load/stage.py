@@ -1,0 +1,168 @@
+"""Stage 1: find the files that upstream changed, and decide how each can be merged."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from functools import cached_property
+from types import MappingProxyType
+from typing import TYPE_CHECKING, NamedTuple
+
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.rules.secrets import is_encrypted
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.changes import Stats
+from pkgupdate.package.load.file_types import Reason, Route, route_of, why_template
+from pkgupdate.package.load.headers import align_headers
+from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.load.links import leave_submodules
+from pkgupdate.package.load.resource_index import LocalFinder, resources_of
+from pkgupdate.package.load.sources import Source, Sources
+from pkgupdate.package.load.subpackages import kptfile_dirs
+from pkgupdate.package.tree import FileKind, Tree
+
+if TYPE_CHECKING:
+    from pkgupdate.merge.rules.setters import Setters
+    from pkgupdate.package.load.bulk_edits import Edits
+    from pkgupdate.package.load.crds import PackageSchemas
+    from pkgupdate.package.load.setters import PackageSetters
+    from pkgupdate.schema import SchemaEntry
+
+
+class MergeOptions(NamedTuple):
+    """The options of `merge_trees`, and the renames (old to new) already applied to the trees.
+
+    subpackages: renamed subpackages of each version.
+    folders: locally renamed directories, applied to original and upstream.
+    """
+
+    schema_entries: tuple[SchemaEntry, ...]
+    is_root: bool
+    merge_comments: bool
+    writes: bool
+    around: Setters | None
+    subpackages: Sides[dict[str, str]]
+    folders: Mapping[str, str] = MappingProxyType({})
+
+
+class Loaded:
+    """The input of the later stages. Between attempts, the merge adds to the last four fields.
+
+    changed: the paths to merge. Other files are read only on demand.
+    as_text: YAML and JSON files that cannot be merged as data.
+    blocked: upstream paths at which no file can be created.
+    deleted, decisions: local files and questions that are settled before matching.
+    """
+
+    def __init__(self, trees: Sides[Tree], policy: Policy, options: MergeOptions) -> None:
+        self.trees, self.policy, self.options = trees, policy, options
+        self.stats = Stats()
+        original, upstream = (Source(tree, self.stats, options.folders) for tree in trees[:2])
+        self.sources: Sources = Sides(original, upstream, Source(trees.local, self.stats))
+        self.ignore = Ignore(trees.upstream, trees.local)
+        self.finder = LocalFinder(self.sources, self.ignore)
+        self.changed: list[str] = []
+        self.as_text: dict[str, Reason] = {}
+        self.blocked: set[str] = set()
+        self.deleted: list[str] = []
+        self.decisions = leave_submodules(self.sources)
+
+    def route(self, path: str) -> Route:
+        """Classify a file. It is split into documents only if all its versions are text."""
+        route = route_of(path)
+        if path in self.as_text or self.ignore.covers(path):
+            return Route.PLAIN
+        if route is Route.KPTFILE or route is Route.PLAIN:
+            return route
+        for source in self.sources:
+            entry = source.entry(path)
+            if entry and (entry.kind is FileKind.LINK or source.text(path) is None):
+                return Route.PLAIN
+        return Route.RESOURCES
+
+    def is_plain(self, path: str) -> bool:
+        """Return whether a file's name or `.krmignore` excludes it from being read as data."""
+        return route_of(path) is Route.PLAIN or self.ignore.covers(path)
+
+    def merges_by_lines(self, path: str) -> bool:
+        """Return whether a file is plain, or is YAML that fell back to a line merge."""
+        reason = self.as_text.get(path)
+        return reason.as_text if reason else self.is_plain(path)
+
+    def protections(self, path: str) -> list[str]:
+        """List the protections that may apply to a part of a local YAML or JSON file."""
+        policy, local = self.policy, self.sources.local
+        if not (policy.protected or policy.rules) or path not in local.paths:
+            return []
+        if route_of(path) not in (Route.RESOURCES, Route.JSON):
+            return []
+        from pkgupdate.package.load.enforcement import protections_in
+
+        return list(protections_in(path, local.read(path), policy))
+
+    @cached_property
+    def common_edits(self) -> Edits:
+        """The local edits that apply to the package rather than to one resource."""
+        from pkgupdate.package.load.bulk_edits import common_edits
+
+        return common_edits(self.sources, self.policy)
+
+    @cached_property
+    def setters(self) -> PackageSetters:
+        """The setter values, which are merged in advance because matching needs them."""
+        from pkgupdate.package.load.setters import PackageSetters
+
+        is_root, around = self.options.is_root, self.options.around
+        return PackageSetters(self.sources, self.policy, is_root=is_root, around=around)
+
+    @cached_property
+    def schemas(self) -> PackageSchemas:
+        """The built-in schemas and those of the package's CRDs."""
+        from pkgupdate.package.load.crds import PackageSchemas
+
+        return PackageSchemas(self.sources, self.changed, self.ignore, self.options.schema_entries)
+
+
+def load(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Loaded:
+    """Set aside added and deleted subpackages, then list and classify the changed files."""
+    loaded = Loaded(trees, policy, options)
+    sources = loaded.sources
+    if any(kptfile_dirs(source.paths) for source in sources):
+        from pkgupdate.package.load.whole_subpackages import decide_subpackages
+
+        loaded.deleted, decisions = decide_subpackages(sources, policy, lambda: loaded.common_edits)
+        loaded.decisions += decisions
+    loaded.changed = sorted(set(_changed_paths(sources, policy)))
+    align_headers(sources, (p for p in loaded.changed if route_of(p) is Route.RESOURCES))
+    loaded.as_text |= {path: why for path in loaded.changed if (why := _why_text(path, loaded))}
+    return loaded
+
+
+def _changed_paths(sources: Sources, policy: Policy) -> Iterator[str]:
+    """Yield the files that upstream changed, and local edits that a policy rule may revert."""
+    original, upstream, local = sources
+    for path in original.paths | upstream.paths:
+        if original.entry(path) != upstream.entry(path):
+            yield path
+    for path in original.paths & local.paths if policy.takes_back else ():
+        if route_of(path) is Route.RESOURCES and original.entry(path) != local.entry(path):
+            yield path
+
+
+def _why_text(path: str, loaded: Loaded) -> Reason | None:
+    """Find files that the fast paths, which skip the parser, must not split into documents."""
+    sources = loaded.sources
+    if loaded.protections(path):
+        from pkgupdate.package.load.enforcement import why_no_fields
+
+        if why := why_no_fields(path, sources):
+            return Reason(why)
+    entries = {source.entry(path) for source in sources} - {None}
+    if len(entries) < len(sources) or loaded.route(path) is not Route.RESOURCES:
+        return None
+    sides = [[resource.part for resource in resources_of(source, path)] for source in sources]
+    parts = [part for side in sides for part in side]
+    if reason := why_template(parts):
+        return reason
+    if max(map(len, sides)) > 1 and any(is_encrypted(part.text) for part in parts):
+        return Reason("its documents are encrypted together")
+    return None

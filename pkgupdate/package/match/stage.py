@@ -1,0 +1,126 @@
+"""Stage 2: decide which directories, files and resources of the three versions correspond."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from pkgupdate.merge.decisions import Decision, Kind
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.load.file_types import Route
+from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.load.resource_index import resources_of, unnamed_in
+from pkgupdate.package.load.stage import Loaded, load
+from pkgupdate.package.match.files import Move, Successors, find_moves, find_renamed_here
+from pkgupdate.package.match.subpackages import (
+    RenamedTree,
+    find_renamed,
+    judge_renamed,
+    with_new_paths,
+)
+from pkgupdate.package.match.unedited_files import WholeFiles
+from pkgupdate.package.tree import Tree
+
+
+class Matched(NamedTuple):
+    """The things to merge.
+
+    files: paths that are merged as one file.
+    moves: plain files whose paths differ between the versions.
+    units: the matched resources of all other changed files.
+    notes: decisions about ambiguous matches.
+    in_upstream, in_local: where each side has the original's files.
+    """
+
+    files: list[str]
+    moves: list[Move]
+    units: list[Sides[Resource | None]]
+    notes: list[Decision]
+    in_upstream: Successors
+    in_local: Successors
+
+
+def match(loaded: Loaded) -> Matched:
+    """Match moved files, then the resources of files that cannot simply be replaced."""
+    sources, finder = loaded.sources, loaded.finder
+    follows = loaded.policy.refinements.follows_files
+    finder.leave_out(set())
+    moves, notes = find_moves(sources, loaded.merges_by_lines) if follows else ([], [])
+    moves = [move for move in moves if move.path not in loaded.blocked]
+    files, pool = _partition(loaded, {path for move in moves for path in move.paths})
+    units = []
+    if pool:
+        from pkgupdate.package.match.resources import match as match_resources
+
+        pool += _with_unnamed_documents(loaded, pool) if follows else []
+        resources = sources.map(lambda source: [r for p in pool for r in resources_of(source, p)])
+        finder.leave_out({*pool, *loaded.as_text})
+        setters = loaded.setters
+        matching = match_resources(
+            resources, finder, setters=setters.around, told=setters.files(pool), sources=sources
+        )
+        units = matching.units
+        notes += matching.notes
+    successors = (Successors(sources, side, finder, loaded.is_plain) for side in sources[1:])
+    return Matched(files, moves, units, notes, *successors)
+
+
+def _partition(loaded: Loaded, moved: set[str]) -> tuple[list[str], list[str]]:
+    """Split the changed paths into those merged as files and those merged by resource."""
+    whole = WholeFiles(loaded)
+    files, pool = [], []
+    for path in loaded.changed:
+        if path in moved:
+            continue
+        if loaded.route(path) is Route.RESOURCES and not whole.can_replace(path):
+            pool.append(path)
+        elif path not in loaded.blocked or path in loaded.sources.local.paths:
+            files.append(path)
+    return files, pool
+
+
+def _with_unnamed_documents(loaded: Loaded, pool: list[str]) -> list[str]:
+    """List new local files to which unnamed documents may have moved; no index finds those."""
+    original, upstream, local = loaded.sources
+    gone = {kind for path in pool for kind in unnamed_in(original, path) - unnamed_in(local, path)}
+    return [
+        path
+        for path in sorted(local.paths - original.paths - upstream.paths if gone else ())
+        if loaded.route(path) is Route.RESOURCES and not gone.isdisjoint(unnamed_in(local, path))
+    ]
+
+
+def align_subpackages(
+    trees: Sides[Tree], policy: Policy
+) -> tuple[Sides[Tree], Sides[dict[str, str]], list[Decision]]:
+    """Give each renamed subpackage one path. Return the new trees, renames and decisions."""
+    renamed: Sides[dict[str, str]] = Sides({}, {}, {})
+    decisions = []
+    for paths, verdict in judge_renamed(find_renamed(trees), policy, trees.local):
+        is_followed = verdict.winner == "upstream"
+        end = paths.upstream if is_followed else paths.local
+        for names, path in zip(renamed, paths, strict=True):
+            if path != end:
+                names[path] = end
+        if verdict.kind is not Kind.KEPT:
+            note = ""
+            if verdict.kind is Kind.COLLISION:
+                note = f"upstream moved it to {paths.upstream}, the local one is in {paths.local}"
+            decisions.append(verdict.decision(new_path=end if is_followed else "", note=note))
+    if any(renamed):
+        trees = Sides(*map(RenamedTree, trees, renamed))
+    return trees, renamed, decisions
+
+
+def align_directories(loaded: Loaded) -> Loaded:
+    """Reload original and upstream under the local names of directories that local renamed."""
+    trees, policy = loaded.trees, loaded.policy
+    if not policy.refinements.follows_files:
+        return loaded
+    folders = find_renamed_here(loaded.sources, loaded.finder, loaded.is_plain)
+    if not folders:
+        return loaded
+    original, upstream = (RenamedTree(tree, folders) for tree in trees[:2])
+    policy = with_new_paths(policy, {*trees.original.entries, *trees.upstream.entries}, folders)
+    options = loaded.options._replace(folders=folders)
+    return load(Sides(original, upstream, trees.local), policy, options)
