@@ -1,7 +1,7 @@
-"""Is a package half merged? The checks of one version of it, and of a merge of two.
+"""Detect a half-merged package, on disk or in a Git merge.
 
-A tree is the files of one package alone, without the packages inside it. Against its parents, a
-merge answers only for what it brought: what is wrong on a side already does not stop it.
+These findings are errors about one tree, which excludes subpackages. The warnings of an update,
+which compare four versions, are in `package/checks`.
 """
 
 from __future__ import annotations
@@ -33,13 +33,13 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.settings.policy_file import folders_with
 
 _CONFIGS = ("config", "configMap", "configPath")
-_LISTS = ("mutators", "validators")
-_FOLLOWED = ("repo", "directory", "ref")
+_PIPELINE_SECTIONS = ("mutators", "validators")
+_UPSTREAM_FIELDS = ("repo", "directory", "ref")
 _TEMPLATE = "{{"
 
 
 def check_package(tree: Tree) -> list[Finding]:
-    """Everything that is wrong with one version of a package; file paths are those of the tree."""
+    """Return the errors in one version of a package, with paths relative to the tree."""
     findings: list[Finding] = []
     ignore = Ignore(tree)
     resources: list[tuple[str, Part]] = []
@@ -52,9 +52,9 @@ def check_package(tree: Tree) -> list[Finding]:
         is_yaml = route_of(path) in (Route.KPTFILE, Route.RESOURCES) and not ignore.covers(path)
         if marked or not is_yaml:
             continue
-        faults = list(_syntax_faults(path, text))
-        findings += faults
-        if not faults:
+        errors = list(_syntax_errors(path, text))
+        findings += errors
+        if not errors:
             resources += ((path, part) for part in Stream(text, name=path).parts)
     findings += _check_identities(resources)
     if (kptfile := kptfile_in(tree)) is not None:
@@ -64,9 +64,9 @@ def check_package(tree: Tree) -> list[Finding]:
 
 
 def check_merge(tree: Tree, base: Tree, parents: Sequence[Tree]) -> list[Finding]:
-    """What is wrong with a merge that is not wrong with one of its parents already.
+    """Return the errors of a merge that none of its parents has.
 
-    With one parent alone nobody knows what the other side removed, so nothing counts as lost.
+    Lost functions can only be detected with two or more parents.
     """
     findings = check_package(tree)
     if findings:
@@ -81,7 +81,7 @@ def check_merge(tree: Tree, base: Tree, parents: Sequence[Tree]) -> list[Finding
 
 
 def placed(findings: Iterable[Finding], directory: str) -> list[Finding]:
-    """The findings with the package's directory before their paths."""
+    """Prefix the findings' paths with the package directory."""
     start = f"{directory}/" if directory else ""
     return [replace(finding, file=start + finding.file) for finding in findings]
 
@@ -92,8 +92,8 @@ def _text(tree: Tree, path: str) -> str | None:
     return decode(tree.read(path))
 
 
-def _syntax_faults(path: str, text: str) -> Iterator[Finding]:
-    """What keeps the file from being YAML; a template does not claim to be any."""
+def _syntax_errors(path: str, text: str) -> Iterator[Finding]:
+    """Report invalid YAML, except in templates."""
     if _TEMPLATE in text and route_of(path) is not Route.KPTFILE:
         return
     for part in Stream(text, name=path).parts:
@@ -108,7 +108,7 @@ def _syntax_faults(path: str, text: str) -> Iterator[Finding]:
 
 
 def _check_identities(resources: Iterable[tuple[str, Part]]) -> Iterator[Finding]:
-    """Resources that are there twice, by their name or by the one they were fetched with."""
+    """Report resources that share an identity or a merge comment."""
     named: dict[Identity, tuple[str, int]] = {}
     fetched: dict[Identity, Identity] = {}
     for path, part in resources:
@@ -132,7 +132,7 @@ def _check_identities(resources: Iterable[tuple[str, Part]]) -> Iterator[Finding
 
 
 def _check_functions(kptfile: Kptfile) -> Iterator[Finding]:
-    for section in _LISTS:
+    for section in _PIPELINE_SECTIONS:
         seen: set[str] = set()
         for node in kptfile.functions(section):
             function = node.data
@@ -158,7 +158,7 @@ def _check_lock(kptfile: Kptfile) -> Iterator[Finding]:
     )
     if not follows or not fetched:
         return
-    for key in _FOLLOWED:
+    for key in _UPSTREAM_FIELDS:
         if key in follows and key in fetched and not _agree(key, follows, fetched):
             text = f"upstream.git.{key} is not what upstreamLock.git.{key} says was fetched"
             hint = "run `pkgupdate update`, or restore both sections from one side"
@@ -166,7 +166,7 @@ def _check_lock(kptfile: Kptfile) -> Iterator[Finding]:
 
 
 def _agree(key: str, follows: dict[Value, Value], fetched: dict[Value, Value]) -> bool:
-    """Can the lock hold this for what is followed?"""
+    """Return whether a field of `upstreamLock` is consistent with `upstream`."""
     from pkgupdate.upstream.address import normal_directory
     from pkgupdate.upstream.refs import may_be_locked_as
     from pkgupdate.upstream.remote import same_repo
@@ -178,14 +178,14 @@ def _agree(key: str, follows: dict[Value, Value], fetched: dict[Value, Value]) -
         if key == "directory":
             return normal_directory(followed) == normal_directory(locked)
         return may_be_locked_as(followed, locked, str(follows.get("directory", "")))
-    except UpstreamError:  # no address or constraint that anybody could read
+    except UpstreamError:  # an invalid address or constraint
         return False
 
 
 def _check_mixed_lock(
     merged: Kptfile | None, sides: Sequence[Kptfile | None], known: Sequence[Finding]
 ) -> Iterator[Finding]:
-    """A lock whose ref comes from one side and whose commit comes from another."""
+    """Report a lock that has the ref of one side and the commit of the other."""
     locks = [git_fields(side.document.data, "upstreamLock") for side in sides if side is not None]
     lock = git_fields(merged.document.data, "upstreamLock") if merged is not None else {}
     if not lock or merged is None or any(f.code is Code.LOCK for f in known):
@@ -205,13 +205,13 @@ def _check_mixed_lock(
 def _check_lost(
     merged: Kptfile | None, origin: Kptfile | None, sides: Sequence[Kptfile | None]
 ) -> Iterator[Finding]:
-    """Functions that a side has, that no side removed, and that are not there any more."""
-    for section in _LISTS:
-        here, before = _names(merged, section), _names(origin, section)
+    """Report pipeline functions that are missing although neither side removed them."""
+    for section in _PIPELINE_SECTIONS:
+        after, before = _names(merged, section), _names(origin, section)
         present = [_names(side, section) for side in sides]
         for name in dict.fromkeys(name for names in present for name in names):
             was_removed = name in before and any(name not in names for names in present)
-            if name not in here and not was_removed:
+            if name not in after and not was_removed:
                 text = f"pipeline.{section} {name}: the merge lost this function"
                 hint = "neither side removed it; `pkgupdate hook run pre-commit --fix` merges again"
                 yield Finding(Code.LOST_FUNCTION, KPTFILE, 0, text, hint)
@@ -222,10 +222,9 @@ def _names(kptfile: Kptfile | None, section: str) -> list[str]:
 
 
 def find_packages(paths: Iterable[Path]) -> list[Path]:
-    """The packages that these paths stand for, each once.
+    """Return the packages that contain the paths or lie below them, without duplicates.
 
-    A folder stands for the package around it and for all packages inside it; a file for its
-    package. Files outside of packages are nothing to check. Raises PackageError `path-missing`.
+    Raises PackageError `path-missing`.
     """
     roots: dict[Path, None] = {}
     for path in paths:
@@ -236,10 +235,7 @@ def find_packages(paths: Iterable[Path]) -> list[Path]:
 
 
 def check_packages(roots: Iterable[Path], start: Path) -> list[Finding]:
-    """What is wrong with these packages; the paths of files count from `start`.
-
-    Raises PackageError `unreadable`.
-    """
+    """Check packages, with paths relative to `start`. Raises PackageError `unreadable`."""
     found: list[Finding] = []
     for root in roots:
         with readable(root):
@@ -260,7 +256,7 @@ def _packages_of(path: Path) -> Iterator[Path]:
 def _check(root: Path, start: Path) -> list[Finding]:
     whole = DiskTree(root)
     ignored: Set[str] = set()
-    with suppress(PkgUpdateError):  # all files, where Git cannot tell
+    with suppress(PkgUpdateError):  # without Git, check all files
         ignored = Checkout(root).ignored
     inner = [p.rpartition("/")[0] for p in whole.entries if p.endswith("/" + KPTFILE)]
     tree = FilteredTree(

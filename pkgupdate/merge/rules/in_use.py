@@ -1,7 +1,6 @@
-"""Names that the rest of a document uses: of volumes that are mounted, and of a container's ports.
+"""Detect a volume or container port that one side removed while the other added a use of it.
 
-Where one side takes such a name away, and the other one added a use of it, both changes together
-make a pod that never starts, or never becomes ready.
+Applying both edits would give a pod that never starts or never becomes ready, so they collide.
 """
 
 from __future__ import annotations
@@ -10,19 +9,21 @@ from collections import Counter
 from collections.abc import Collection, Iterator
 from typing import Final
 
+from pkgupdate import profiles
 from pkgupdate.document.values import NULL, MaybeValue, Missing, key_text
 from pkgupdate.merge.match.lists import by_name, items_of
 from pkgupdate.merge.slots import Slot, SlotSides, data_of
 from pkgupdate.paths import Keyed, Path
+from pkgupdate.references.items import maps_in, scalar_field
 
 _PORT: Final = ("name", "containerPort")
-"""What others know a container's port by."""
+"""The fields by which a container port is referenced."""
 
 
 def why_mounted(sides: SlotSides, in_use: Collection[Keyed]) -> str:
-    """What still mounts volumes, or one, that one side deleted; empty if nothing does.
+    """Explain why a deleted volume, or list of volumes, is still needed; empty if it is not.
 
-    in_use: the volumes that are mounted by what stays, though the same side deleted it.
+    in_use: volumes mounted by containers that survive their deletion by the same side.
     """
     original, upstream, local = sides
     if isinstance(original, Missing) or isinstance(upstream, Missing) is isinstance(local, Missing):
@@ -39,19 +40,15 @@ def why_mounted(sides: SlotSides, in_use: Collection[Keyed]) -> str:
 
 
 def mounts_in(value: MaybeValue) -> Iterator[Keyed]:
-    """The names in all mounts of volumes."""
-    if isinstance(value, dict):
-        if ("mountPath" in value or "devicePath" in value) and (name := by_name(value)):
-            yield name
-        value = list(value.values())
-    for item in value if isinstance(value, list) else ():
-        yield from mounts_in(item)
+    """Yield the volume name of every mount."""
+    keys = profiles.names("item_references", "mount_path")
+    return filter(None, (by_name(fields) for fields in maps_in(value) if fields.keys() & keys))
 
 
 def why_port_used(sides: SlotSides, path: Path) -> str:
-    """What uses the name or number of a container's port that one side took away; empty: nothing.
+    """Explain why a removed port name or number is still needed; empty if it is not.
 
-    sides: the ports, one of them, or its name or number.
+    sides: a list of ports, one port, or a port's name or number.
     """
     original, upstream, local = sides
     if isinstance(original, Missing):
@@ -59,18 +56,18 @@ def why_port_used(sides: SlotSides, path: Path) -> str:
     field = path[-1] if path else ""
     port = original.collection.data if field in _PORT and original.collection else None
     is_field = isinstance(port, dict) and "containerPort" in port
-    before, there, here = (_known_by(data_of(side), is_field=is_field) for side in sides)
-    for lost, other in ((before & here - there, local), (before & there - here, upstream)):
-        if lost and isinstance(other, Slot):
-            had, has = (Counter(_ports_in(side.document.data)) for side in (original, other))
-            if not lost.isdisjoint(has - had):
+    before, theirs, ours = (_defined_ports(data_of(side), is_field=is_field) for side in sides)
+    for removed, other in ((before & ours - theirs, local), (before & theirs - ours, upstream)):
+        if removed and isinstance(other, Slot):
+            had, has = (Counter(_used_ports(side.document.data)) for side in (original, other))
+            if not removed.isdisjoint(has - had):
                 what = "name" if field == "name" else "number" if is_field else "port"
                 return f"the other side added a use of the old {what}"
     return ""
 
 
-def _known_by(value: MaybeValue, *, is_field: bool) -> set[str]:
-    """The name or number itself, or those of the ports."""
+def _defined_ports(value: MaybeValue, *, is_field: bool) -> set[str]:
+    """Return the port names and numbers in a value."""
     if is_field:
         return set() if isinstance(value, Missing) else {key_text(value)}
     ports = value if isinstance(value, list) else [value]
@@ -83,12 +80,6 @@ def _known_by(value: MaybeValue, *, is_field: bool) -> set[str]:
     }
 
 
-def _ports_in(value: MaybeValue) -> Iterator[str]:
-    """The names and numbers of ports that probes and the like use."""
-    if isinstance(value, dict):
-        port = value.get("port", NULL)
-        if port != NULL and not isinstance(port, dict | list):
-            yield key_text(port)
-        value = list(value.values())
-    for item in value if isinstance(value, list) else ():
-        yield from _ports_in(item)
+def _used_ports(value: MaybeValue) -> Iterator[str]:
+    """Yield the ports that probes and lifecycle hooks reference."""
+    return filter(None, (scalar_field(fields, "port") for fields in maps_in(value)))

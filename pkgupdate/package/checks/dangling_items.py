@@ -1,99 +1,121 @@
-"""Items that a document still names, although the merge took them away or renamed them.
-
-Where one side gives a job, task or service another name, and the other one has a job of its own
-that needs it, both changes are right by themselves, and together they make an invalid file.
-"""
+"""Report references to containers, CI jobs and other items that the update removes or renames."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from contextlib import suppress
-from typing import Final, NamedTuple, TypeAlias
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Set
+from functools import cache
+from typing import Final, TypeAlias
 
-from pkgupdate.document.encoding import decode
-from pkgupdate.document.stream import Stream
-from pkgupdate.errors import DocumentError
-from pkgupdate.merge.decisions import Decision, Place, Rule
-from pkgupdate.merge.judge import Case, remark
-from pkgupdate.merge.match.item_references import FIELDS, Reference, items_in, references_in
-from pkgupdate.package.load.file_types import MERE_DATA, Route, route_of
-from pkgupdate.package.load.identity import identity_of_part
-from pkgupdate.package.load.sources import Sources
-from pkgupdate.package.tree import FileState
+from pkgupdate.merge.decisions import Place
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate.package.checks.patches import patches_in
+from pkgupdate.paths import Path
+from pkgupdate.references.fields import get, values
+from pkgupdate.references.index import Manifest, ReferenceIndex
+from pkgupdate.references.items import Item, defined_items, item_references, item_types
 from pkgupdate.regex import regex
 
-_VOLUME: Final = "volume"
-"""These collide in the merge itself (see `merge/in_use`)."""
-_IS_CONCERNED: Final = regex(
-    r"\b(?:{0})[\"']?:(?! *\n *\w+:)|\b(?:{0}|{1})(?:\.|\[['\"])\w".format(
-        *(
-            "|".join(name for kind, row in FIELDS.items() if kind != _VOLUME for name in row[pick])
-            for pick in (1, 0)
-        )
-    )
-)
-"""Does a text name any item? A template of pods, say, is a map."""
+_CONTAINER: Final = "container"
+_MENTIONS_CONTAINER: Final = "ontainer"
+_NAME: Final = regex(r"name[\"']?: *[\"']?([\w.-]+)")
+
+_Workload: TypeAlias = tuple[str, str]
+"""A kind and a name."""
+_Items: TypeAlias = dict[Place, tuple[list[tuple[Path, Item]], set[Item]]]
+"""The references and the definitions of each document."""
 
 
-_Place: TypeAlias = tuple[str, str]
-"""A document: its file, and the resource that it is, if any."""
+def items(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a dangling reference within a document if it resolves on every side that has it."""
 
-
-class _Named(NamedTuple):
-    """What a document names, and the items that it has."""
-
-    references: list[Reference]
-    items: set[tuple[str, str]]
-
-    def has(self, reference: Reference) -> bool | None:
-        """Is there what something here names like that? None: nothing does."""
-        is_named = any(own[1:] == reference[1:] for own in self.references)
-        return reference[1:] in self.items if is_named else None
-
-
-def lost_items(results: Mapping[str, FileState | None], sources: Sources) -> Iterator[Decision]:
-    """Say where a document names an item that is gone, though each side that names it had it.
-
-    results: what the files that the merge touched end as (None: they go).
-    """
-    _, upstream, local = sources
-    after = _read({path: decode(state.content) or "" for path, state in results.items() if state})
-    lost = [
-        (place, reference)
-        for place, named in after.items()
-        for reference in named.references
-        if reference.kind != _VOLUME and reference[1:] not in named.items
-    ]
-    stay = {path for path in local.paths | results.keys() if results.get(path, path) is not None}
-
-    def on(side: dict[_Place, _Named], place: _Place, reference: Reference) -> set[bool | None]:
-        path, resource = place
+    def resolutions(side: _Items, place: Place, item: Item) -> set[bool]:
         return {
-            named.has(reference)
-            for (other, owner), named in side.items()
-            if owner == resource and (resource or other == path or other not in stay)
+            item in defined
+            for other, (references, defined) in side.items()
+            if other.resource == place.resource
+            if place.resource or other == place or other.file not in ctx.result.paths
+            if any(referenced == item for _, referenced in references)
         }
 
-    here = _read({path: local.text(path) or "" for path in results}) if lost else {}
-    lost = [found for found in lost if False not in on(here, *found)]
-    there = _read({path: upstream.text(path) or "" for path in upstream.paths}) if lost else {}
-    for place, reference in lost:
-        if (on(here, place, reference) | on(there, place, reference)) - {None} == {True}:
-            note = f"there is no {reference.kind} {reference.name} any more"
-            yield remark(Case(Place(*place), reference.path), Rule.DELETE_EDIT, note)
+    dangling = [
+        (place, path, item)
+        for place, (references, defined) in _items(ctx.result.only(ctx.combined)).items()
+        for path, item in references
+        if item not in defined
+    ]
+    local = _items(ctx.local.only(ctx.results)) if dangling else {}
+    upstream = cache(lambda: _items(ctx.upstream))
+    for place, path, item in dangling:
+        locally = resolutions(local, place, item)
+        if all(locally) and locally | resolutions(upstream(), place, item) == {True}:
+            yield Finding(place, f"there is no {item.kind} {item.name} any more", path)
 
 
-def _read(texts: Mapping[str, str]) -> dict[_Place, _Named]:
-    """What is named in each document, by its file and resource."""
-    found: dict[_Place, _Named] = {}
-    for path, text in texts.items():
-        for part in Stream(text, name=path).parts if route_of(path) is Route.RESOURCES else ():
-            identity = identity_of_part(part)
-            if (identity and identity.kind in MERE_DATA) or not _IS_CONCERNED.search(part.text):
-                continue
-            with suppress(DocumentError):
-                data = part.document.data
-                references, items = found.setdefault((path, str(identity or "")), _Named([], set()))
-                references += references_in(data)
-                items |= {*items_in(data)}
+def _items(index: ReferenceIndex) -> _Items:
+    found: _Items = {}
+    for manifest in index.manifests:
+        kinds, text_filter = _checked_items()
+        if not manifest.is_opaque and text_filter.search(manifest.text):
+            references, defined = found.setdefault(place_of(manifest), ([], set()))
+            references += (ref for ref in item_references(manifest.value) if ref[1].kind in kinds)
+            defined.update(defined_items(manifest.value))
     return found
+
+
+@cache
+def _checked_items() -> tuple[Set[str], re.Pattern[str]]:
+    """Return the kinds to check and a filter for their references, which skips pod `template`s."""
+    rows = [row for row in item_types() if not row.get("collides")]
+    uses, lists = (
+        "|".join(name for row in rows for name in row[column])
+        for column in ("referenced_by", "defined_in")
+    )
+    pattern = rf"\b(?:{uses})[\"']?:(?! *\n *\w+:)|\b(?:{uses}|{lists})(?:\.|\[['\"])\w"
+    return {row["kind"] for row in rows}, re.compile(pattern)
+
+
+def containers(ctx: CheckContext) -> Iterator[Finding]:
+    """Report local patches and autoscalers whose container the update removes or renames."""
+    if not ctx.removes(_NAME, (p for p in ctx.changed if _MENTIONS_CONTAINER in ctx.local.text(p))):
+        return
+    before, after = (
+        _containers(side.only(ctx.results).manifests) for side in (ctx.local, ctx.result)
+    )
+    removed = {(w, name) for w in before.keys() & after.keys() for name in before[w] - after[w]}
+    if not removed:
+        return
+    upstream = {*_container_references(ctx.upstream)}
+    for reference in dict.fromkeys(_container_references(ctx.result.only(ctx.local.paths))):
+        place, path, workload, name = reference
+        if (workload, name) in removed and reference not in upstream:
+            yield Finding(place, f"{' '.join(workload)} has no container {name} any more", path)
+
+
+def _mentions_containers(manifest: Manifest) -> bool:
+    return _MENTIONS_CONTAINER in manifest.text and not manifest.is_opaque
+
+
+def _containers(manifests: Iterable[Manifest]) -> Mapping[_Workload, Set[str]]:
+    found: dict[_Workload, set[str]] = defaultdict(set)
+    for manifest in filter(_mentions_containers, manifests):
+        if manifest.data:
+            names = (name for kind, name in defined_items(manifest.value) if kind == _CONTAINER)
+            found[manifest.kind, manifest.name].update(names)
+    return found
+
+
+def _container_references(index: ReferenceIndex) -> Iterator[tuple[Place, Path, _Workload, str]]:
+    for patch, target in patches_in(index):
+        for (kind, name), names in _containers([patch]).items():
+            workload = str(get(target, "kind") or kind), str(get(target, "name") or name)
+            yield from ((Place(patch.file), (), workload, name) for name in sorted(names))
+    for manifest in filter(_mentions_containers, index.manifests):
+        references = [ref for ref in item_references(manifest.value) if ref[1].kind == _CONTAINER]
+        for found in values(manifest.data, "**") if references else ():
+            workload = get(found, "kind"), get(found, "name")
+            if all(isinstance(part, str) for part in workload):
+                yield from (
+                    (place_of(manifest), at, workload, item.name) for at, item in references
+                )

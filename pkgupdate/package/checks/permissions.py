@@ -1,108 +1,90 @@
-"""Access that a merge gives or takes, though no side did.
+"""Report permissions that only the combination of both sides' edits grants or revokes.
 
-Where upstream writes the rules of a role anew (puts two into one, or one into two), what the team
-took away may stand in another rule. And who was let in on one side may come where the other side
-opened a way. Each change is right by itself, and people have to know what they make together.
+Example: upstream points a RoleBinding at a stronger role while a subject is added locally.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
-from functools import reduce
+from collections.abc import Iterable, Iterator, Sequence, Set
 from itertools import chain, islice, product
 from typing import Any, Final, TypeAlias
 
+from pkgupdate import profiles
 from pkgupdate.document.stream import Part
-from pkgupdate.document.values import to_plain
-from pkgupdate.errors import DocumentError
+from pkgupdate.merge.decisions import Kind, Place
 from pkgupdate.merge.match.similarity import is_subnet
-from pkgupdate.merge.sides import Sides
+from pkgupdate.package.checks.context import CheckContext, Finding
+from pkgupdate.references.fields import get
+from pkgupdate.references.index import Manifest
 
-_Lists: TypeAlias = Mapping[tuple[str, ...], tuple[str, ...]]
-_ROLE: Final[_Lists] = {
-    ("rules",): ("verbs", "resources", "nonResourceURLs", "resourceNames", "apiGroups")
-}
-_BINDING: Final[_Lists] = {(): ("roleRef", "subjects")}
-_RULES: Final[Mapping[str, _Lists]] = {
-    "Role": _ROLE,
-    "ClusterRole": _ROLE,
-    "RoleBinding": _BINDING,
-    "ClusterRoleBinding": _BINDING,
-    "NetworkPolicy": {("spec", "ingress"): ("ports", "from"), ("spec", "egress"): ("ports", "to")},
-    "AuthorizationPolicy": {("spec", "rules"): ("to", "from", "when")},
-    "IAMPolicy": {("spec", "bindings"): ("role", "members", "condition")},
-}
-"""Where resources have rules for access, and the fields of which each item holds for each of the
-others. One that is missing allows everything."""
 _ALL: Final = "*"
-_CORE: Final = "core"
-"""The API group without a name."""
-_MOST: Final = 20_000
-"""Nothing is said of a resource with more rights: they are too many to be compared."""
-_MOST_COMPARED: Final = 300
-"""Of more rights with conditions, each is not compared with each: nothing is said of new ones."""
+_CORE_GROUP: Final = "core"
+MAX_PERMISSIONS: Final = 20_000
+"""Skip resources that grant more permissions than this."""
+MAX_CONDITIONAL: Final = 300
+"""Above this number, assume that a conditional permission is granted: comparing is quadratic."""
 
-_Right: TypeAlias = tuple[str, ...]
-"""One item of each field of a rule: a verb, and what it is allowed on, say."""
+_Permission: TypeAlias = tuple[str, ...]
+"""One item of each field of a rule, such as a verb and a resource."""
 
 
-def changed_access(kind: str, parts: Sides[Part], merged: Part, *, has_collided: bool) -> list[str]:
-    """What a resource allows, or does not, although no side alone wanted that.
+def changed_permissions(ctx: CheckContext) -> Iterator[Finding]:
+    """Compare the permissions of each role, binding and policy that both sides edited."""
+    for merged in ctx.merged:
+        local, versions = merged.unit.local, [r for r in merged.unit if r]
+        if not (local and local.identity and merged.text) or len({r.core for r in versions}) < 3:
+            continue
+        for row in profiles.rows("permissions", "grant"):
+            if local.identity.kind in row["kinds"]:
+                texts = (*(r.part.text for r in versions), merged.text)
+                collided = any(
+                    d.kind is Kind.COLLISION and d.path[:1] != ("metadata",)
+                    for d in merged.decisions
+                )
+                for message in _compare(texts, row["rules"], collided=collided):
+                    yield Finding(Place(local.path, str(local.identity)), message)
 
-    has_collided: people look at it anyway, and are told only what both sides would not expect.
-    """
-    if kind not in _RULES:
+
+def _compare(texts: Iterable[str], rules: profiles.Row, *, collided: bool) -> list[str]:
+    """Describe unintended differences. A collision gets reviewed anyway, so only losses count."""
+    documents = [Manifest(Part(text, "", 1), None).data for text in texts]
+    versions = [[*islice(_granted(data, rules), MAX_PERMISSIONS + 1)] for data in documents]
+    if None in documents or max(map(len, versions)) > MAX_PERMISSIONS:
         return []
-    try:
-        versions = [_rights(kind, part) for part in (*parts, merged)]
-    except DocumentError:
-        return []
-    if any(len(rights) > _MOST for rights in versions):
-        return []
-    old, there, here, now = map(frozenset, versions)
+    old, upstream, local, new = map(frozenset, versions)
     found = {}
-    if not has_collided:
-        found["allows again what was taken away here"] = {
-            r for r in old | now if _allows(old, r) and _allows(now, r) and not _allows(here, r)
-        }
-    if not has_collided and len(now) > len(old):  # else, one thing only took another one's place
-        found["allows what neither side does alone"] = {
-            r for r in now if not _allows(there, r) and not _allows(here, r)
-        }
-    found["allows no more what both sides do"] = {
-        r for r in old if _allows(there, r) and _allows(here, r) and not _allows(now, r)
-    }
-    return [f"{what}: {_told(rights)}" for what, rights in found.items() if rights]
+    if not collided:
+        found["allows again what was taken away here"] = _only(old | new, (old, new), (local,))
+    if not collided and len(new) > len(old):  # otherwise one permission merely replaced another
+        found["allows what neither side does alone"] = _only(new, (), (upstream, local))
+    found["allows no more what both sides do"] = _only(old, (upstream, local), (new,))
+    return [f"{what}: {_summary(granted)}" for what, granted in found.items() if granted]
 
 
-def _rights(kind: str, part: Part) -> Sequence[_Right]:
-    """All that a resource allows, up to one too many. Raises DocumentError."""
-    data = to_plain(part.document.data)
-    return [*islice(_rights_in(data, kind), _MOST + 1)]
+def _only(
+    granted: Set[_Permission],
+    allowed_by: Sequence[Set[_Permission]],
+    denied_by: Sequence[Set[_Permission]],
+) -> list[_Permission]:
+    allowed = (p for p in granted if all(_allows(side, p) for side in allowed_by))
+    return [p for p in allowed if not any(_allows(side, p) for side in denied_by)]
 
 
-def _rights_in(data: Any, kind: str) -> Iterator[_Right]:
-    if _at(data, ("spec", "action")) not in (None, "ALLOW"):
+def _granted(data: Any, locations: profiles.Row) -> Iterator[_Permission]:
+    if get(data, "spec.action") not in (None, "ALLOW"):
         return
-    for path, fields in _RULES[kind].items():
-        rules = _at(data, path)
-        direction = path[-1] if len(_RULES[kind]) > 1 else ""
+    for path, fields in locations.items():
+        rules = get(data, path)
+        direction = path.rpartition(".")[2] if len(locations) > 1 else ""
         for rule in rules if isinstance(rules, list) else [rules]:
             if isinstance(rule, dict):
                 items = ([*_items(rule.get(field), field)] or [_ALL] for field in fields)
-                yield from ((*right, direction) for right in product(*items))
-
-
-def _at(data: Any, path: tuple[str, ...]) -> Any:
-    return reduce(lambda d, key: d.get(key) if isinstance(d, dict) else None, path, data)
+                yield from ((*permission, direction) for permission in product(*items))
 
 
 def _items(value: Any, field: str, name: str = "") -> Iterator[str]:
-    """Each thing that a value stands for; in a map, one of each field belongs together.
-
-    So do all conditions under `when`.
-    """
+    """Expand a value into alternatives. Map fields and `when` conditions must all hold."""
     if isinstance(value, dict) or (isinstance(value, list) and field == "when"):
         entries = value.items() if isinstance(value, dict) else enumerate(value)
         parts = ([*_items(each, str(key), str(key))] for key, each in entries if key != "apiGroup")
@@ -111,24 +93,26 @@ def _items(value: Any, field: str, name: str = "") -> Iterator[str]:
     elif isinstance(value, list):
         yield from chain.from_iterable(_items(item, "", name) for item in value)
     elif value is not None:
-        yield f"{name}={value}" if name else str(value) or _CORE
+        yield f"{name}={value}" if name else str(value) or _CORE_GROUP
 
 
-def _allows(rights: Set[_Right], right: _Right) -> bool:
-    if any(r in rights for r in product(*((part, _ALL) for part in right))):
+def _allows(granted: Set[_Permission], permission: _Permission) -> bool:
+    if any(r in granted for r in product(*((part, _ALL) for part in permission))):
         return True
-    if not any("=" in part for part in right):
+    if not any("=" in part for part in permission):
         return False
-    return len(rights) > _MOST_COMPARED or any(all(map(_holds_for, o, right)) for o in rights)
+    return len(granted) > MAX_CONDITIONAL or any(
+        all(map(_includes, o, permission)) for o in granted
+    )
 
 
-def _holds_for(other: str, part: str) -> bool:
-    """Does one item say no more than another one, which may have more conditions?"""
+def _includes(other: str, part: str) -> bool:
+    """Return whether `other` includes `part`, which may have more conditions."""
     if other in (part, _ALL):
         return True
-    its, own = ({*words.split(" ")} for words in (other, part))
-    return {w for w in its if "=" not in w} == {w for w in own if "=" not in w} and all(
-        any(_is_within(word, condition) for word in own) for condition in its
+    wide, narrow = ({*words.split(" ")} for words in (other, part))
+    return {w for w in wide if "=" not in w} == {w for w in narrow if "=" not in w} and all(
+        any(_is_within(word, condition) for word in narrow) for condition in wide
     )
 
 
@@ -140,12 +124,12 @@ def _is_within(part: str, whole: str) -> bool:
     )
 
 
-def _told(rights: Iterable[_Right]) -> str:
-    """Rights in few words: `get, list secrets; delete pods`."""
-    firsts = defaultdict(set)
-    for first, *rest in rights:
-        firsts[" ".join(part for part in rest if part not in ("", _ALL, _CORE))].add(first)
-    things = defaultdict(list)
-    for thing, allowed in sorted(firsts.items()):
-        things[", ".join(sorted(allowed))].append(thing)
-    return "; ".join(f"{allowed} {', '.join(on)}".rstrip() for allowed, on in things.items())
+def _summary(granted: Iterable[_Permission]) -> str:
+    """Format permissions briefly: `get, list secrets; delete pods`."""
+    verbs = defaultdict(set)
+    for verb, *rest in granted:
+        verbs[" ".join(part for part in rest if part not in ("", _ALL, _CORE_GROUP))].add(verb)
+    objects = defaultdict(list)
+    for target, allowed in sorted(verbs.items()):
+        objects[", ".join(sorted(allowed))].append(target)
+    return "; ".join(f"{allowed} {', '.join(on)}".rstrip() for allowed, on in objects.items())

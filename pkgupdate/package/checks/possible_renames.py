@@ -1,90 +1,57 @@
-"""What may have taken the place of a resource that is gone, where the other side changed it.
-
-Nothing is carried over to it, but a person may want to, and is told.
-"""
+"""Report possible renames that were too uncertain for the merge to follow."""
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Sequence
-from functools import partial
+from collections.abc import Callable, Iterable, Iterator
+from functools import cache, partial
 from typing import Final
 
-from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, remark
-from pkgupdate.package.combine.resources import Merged
+from pkgupdate.merge.decisions import Place, Rule
+from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.load.resource_index import LocalFinder
-from pkgupdate.package.match.resources import Unit
-from pkgupdate.package.similarity import THRESHOLD, line_marks, similarity
+from pkgupdate.package.similarity import THRESHOLD, Marks, line_marks, pair_similar, similarity
 
-_FEW: Final = 3
-"""Of more new resources in one file, none is named as the one in the place of an old one."""
+MAX_NEW_IN_FILE: Final = 3
+"""A shared file is no evidence of a rename if it gained more resources of the kind than this."""
 
-_New = dict[tuple[str, ...] | str, list[Resource]]
-"""New resources by namespace and name, and by the path of their file; settings by none."""
+_Groups = dict[tuple[str, ...] | str, list[Resource]]
 
 
-def decisions_of(merged: Sequence[Merged], finder: LocalFinder) -> list[Decision]:
-    """All decisions about these resources.
-
-    Where one side deleted what the other changed, a note names the likely successor: the changes
-    are not carried over, but a person may want to.
-
-    finder: knows what is new in all other files.
-    """
-    new = [m.unit for m in merged if m.unit.original is None]
-    arrived = [unit.upstream for unit in new if unit.upstream and not unit.local]
-    made_here = [unit.local for unit in new if unit.local and not unit.upstream]
-    rules = {decision.rule for m in merged for decision in m.decisions if not decision.path}
-    there: _New = {}
-    here: _New = {}
-    if Rule.DELETE_EDIT in rules:
-        there = _by_name_and_file([*arrived, *finder.added_there()])
-    if Rule.EDIT_DELETE in rules:
-        here = _by_name_and_file([*made_here, *finder.added_here()])
-    found: list[Decision] = []
-    for item in merged:
-        for decision in item.decisions:
-            note = ""
-            if decision.rule is Rule.DELETE_EDIT and not decision.path:
-                where = "upstream, without local changes"
-                note = _successor(item.unit, there, where, finder.is_for_others)
-            elif decision.rule is Rule.EDIT_DELETE and not decision.path:
-                where = "here, without upstream's changes"
-                is_for_others = partial(finder.is_for_others, is_here=True)
-                note = _successor(item.unit, here, where, is_for_others)
-            notes = "; ".join(filter(None, (decision.note, note)))
-            found.append(decision._replace(note=notes))
-    return found
+def possible_successors(ctx: CheckContext) -> Iterator[Finding]:
+    """Name the likely replacement of a resource that one side deleted and the other edited."""
+    added = cache(partial(_added, ctx))
+    for merged in ctx.merged:
+        for decision in merged.decisions:
+            old, is_local = merged.unit.original, decision.rule is Rule.EDIT_DELETE
+            if old and not decision.path and (is_local or decision.rule is Rule.DELETE_EDIT):
+                where = "here, without upstream's" if is_local else "upstream, without local"
+                unrelated = partial(ctx.finder.is_for_others, is_here=is_local)
+                if message := _successor(old, added(is_local), f"{where} changes", unrelated):
+                    yield Finding(Place(decision.file, decision.resource), message, (), decision)
 
 
-def coming_back(units: Sequence[Unit], finder: LocalFinder) -> Iterator[Decision]:
-    """Say which new settings of upstream's may be old ones that are gone here.
-
-    Upstream gave them another name, and changed them, so that they arrive like any others.
-    """
-    gone = [
-        unit
-        for unit in units
-        if unit.original and not (unit.original.identity or unit.original.part.is_empty)
-        if not unit.upstream and not unit.local
-    ]
-    if not gone:
-        return
-    arrived = [
-        unit.upstream for unit in units if unit.upstream and not (unit.original or unit.local)
-    ]
-    new = _by_name_and_file([*arrived, *finder.added_there()])
-    for unit in gone:
-        assert unit.original
-        if note := _successor(unit, new, "upstream, though it is gone here", finder.is_for_others):
-            case = Case(Place(unit.original.path), subject=Subject.RESOURCE)
-            yield remark(case, Rule.AMBIGUOUS, note)
+def returning_files(ctx: CheckContext) -> Iterator[Finding]:
+    """Report non-KRM YAML that was deleted locally and that upstream may have renamed."""
+    deleted = [r for r in _only_in(ctx, "original") if not r.identity and not r.part.is_empty]
+    new = _added(ctx, False) if deleted else {}
+    for old in deleted:
+        if path := _similar_file(old, new):
+            yield Finding(
+                Place(old.path), f"{path} may have taken its place upstream, though it is gone here"
+            )
 
 
-def _by_name_and_file(new: Sequence[Resource]) -> _New:
-    found: _New = defaultdict(list)
+def _only_in(ctx: CheckContext, side: str) -> list[Resource]:
+    """Return the resources of one version that have no match in the other two."""
+    return [r for m in ctx.merged if m.unit.count(None) == 2 and (r := getattr(m.unit, side))]
+
+
+def _added(ctx: CheckContext, is_local: bool) -> _Groups:
+    """Group one side's new resources by name and by file; non-KRM YAML goes under `()`."""
+    new = _only_in(ctx, "local" if is_local else "upstream")
+    new += ctx.finder.added_here() if is_local else ctx.finder.added_there()
+    found: _Groups = defaultdict(list)
     for resource in new:
         if resource.identity:
             found[resource.identity[2:]].append(resource)
@@ -95,48 +62,93 @@ def _by_name_and_file(new: Sequence[Resource]) -> _New:
 
 
 def _successor(
-    unit: Unit, new: _New, where: str, is_for_others: Callable[[Resource, Resource], bool]
+    old: Resource, new: _Groups, where: str, unrelated: Callable[[Resource, Resource], bool]
 ) -> str:
-    """A note on new resources that may be in the place of the old one; '' without any.
+    """Describe the new resources that may replace `old`; empty if there are none.
 
-    One is called the same, but may be another one; or it is much the same,
-    but of another kind, or has another name in the file of the old one. So are settings that may be
-    a variant of the old ones.
-
-    is_for_others: tells whether a new one has its place in another package.
+    Heuristic: a candidate has the same identity, or is similar and shares its name or its file.
     """
-    old = unit.original
-    if old is None:
-        return ""
     if old.identity is None:
-        alike = ((_likeness(old, r), r.path) for r in new.get((), ()))
-        likeness, path = max(alike, default=(0, ""))
-        return f"{path} may have taken its place {where}" if likeness >= THRESHOLD else ""
-    of_its_name = [r for r in new.get(old.identity[2:], ()) if not is_for_others(old, r)]
-    namesakes = [r for r in of_its_name if old.identity.is_named and r.identity == old.identity]
-    if namesakes:
-        closest = max(namesakes, key=lambda r: similarity(old.marks, r.marks))
+        path = _similar_file(old, new)
+        return path and f"{path} may have taken its place {where}"
+    same_name = [r for r in new.get(old.identity[2:], ()) if not unrelated(old, r)]
+    same_identity = [r for r in same_name if old.identity.is_named and r.identity == old.identity]
+    if same_identity:
+        closest = max(same_identity, key=lambda r: similarity(old.marks, r.marks))
         is_other = similarity(old.marks, closest.marks) < THRESHOLD
         why = "is too different to be merged with it" if is_other else "may be another one"
         return f"the new one in {closest.path} {why}"
+    names = _similar_resources(old, same_name, new)
+    return names and f"{names} may have taken its place {where}"
+
+
+def _similar_resources(old: Resource, same_name: list[Resource], new: _Groups) -> str:
+    assert old.identity
     kind = old.identity[:2]
     of_other_kind = [
         r
-        for r in of_its_name
+        for r in same_name
         if r.identity and r.identity[:2] != kind
         if old.identity.is_named or r.directory == old.directory
     ]
-    in_place = [r for r in new.get(old.path, ()) if r.identity and r.identity[:2] == kind]
+    in_same_file = [r for r in new.get(old.path, ()) if r.identity and r.identity[:2] == kind]
     successors = [
         str(resource.identity)
-        for resource in [*of_other_kind, *(in_place if len(in_place) <= _FEW else ())]
+        for resource in [
+            *of_other_kind,
+            *(in_same_file if len(in_same_file) <= MAX_NEW_IN_FILE else ()),
+        ]
         if similarity(old.marks, resource.marks) >= THRESHOLD
     ]
-    names = " or ".join(dict.fromkeys(successors))
-    return f"{names} may have taken its place {where}" if names else ""
+    return " or ".join(dict.fromkeys(successors))
 
 
-def _likeness(old: Resource, new: Resource) -> float:
-    """How alike settings are, also if a key around most of them has another name."""
+def _similar_file(old: Resource, new: _Groups) -> str:
+    score, path = max(
+        ((_file_similarity(old, r), r.path) for r in new.get((), ())), default=(0, "")
+    )
+    return path if score >= THRESHOLD else ""
+
+
+def _file_similarity(old: Resource, new: Resource) -> float:
+    """Compare by values and by lines, which tolerates a renamed top-level key."""
     lines = (line_marks(resource.part.text) for resource in (old, new))
     return max(similarity(old.marks, new.marks), similarity(*lines))
+
+
+def renamed_on_both_sides(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a new upstream resource and a new local one that resemble the same removed one."""
+    gone, new = (_by_kind(_only_in(ctx, side)) for side in ("original", "upstream"))
+    if gone.keys().isdisjoint(new):
+        return
+    known = {resource.identity for resource in ctx.finder.all_before()}
+    local = _by_kind(ctx.finder.all_here())
+    for kind in gone.keys() & new.keys() & local.keys():
+        own = [resource for resource in local[kind] if resource.identity not in known]
+        others = [resource.marks for resource in local[kind] if resource.identity in known]
+        ours, theirs = (
+            {id(one): other for one, other in pair_similar(gone[kind], side, _marks, others)[0]}
+            for side in (own, new[kind])
+        )
+        for old in gone[kind]:
+            if id(old) in ours and id(old) in theirs:
+                mine, other = ours[id(old)], theirs[id(old)]
+                place = Place(other.path, str(other.identity))
+                note = f"may be the same as {_name(mine)} in {mine.path}: both were {_name(old)}"
+                yield Finding(place, note)
+
+
+def _by_kind(resources: Iterable[Resource | None]) -> _Groups:
+    found: _Groups = defaultdict(list)
+    for resource in resources:
+        if resource and resource.identity and resource.identity.is_named:
+            found[resource.identity[:2]].append(resource)
+    return found
+
+
+def _marks(resource: Resource) -> Marks:
+    return resource.marks
+
+
+def _name(resource: Resource) -> str:
+    return resource.identity.name if resource.identity else ""

@@ -1,54 +1,116 @@
-"""Run the post-merge checks."""
+"""The table of post-merge checks. To add a check, write one function and add one entry."""
 
 from __future__ import annotations
 
-from pkgupdate.document.stream import Part
-from pkgupdate.merge.decisions import Kind, Place, Rule
+from collections.abc import Callable
+from importlib import import_module
+from typing import Final, NamedTuple
+
+from pkgupdate.merge.decisions import Decision, Rule, Subject
 from pkgupdate.merge.judge import Case, remark
-from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import PackageMerge, Stats
-from pkgupdate.package.checks.context import CheckContext
+from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.links import outside_links
+
+
+class Note(NamedTuple):
+    """The `kept` decision under which reports also list a finding, for compatibility.
+
+    feature: the field of `Refinements` that enables it.
+    leads: it precedes the other decisions about the same resource.
+    """
+
+    feature: str
+    rule: Rule
+    subject: Subject = Subject.VALUE
+    leads: bool = False
+
+
+class Check(NamedTuple):
+    """An entry of the table.
+
+    function: `module.function` in this folder; it takes a `CheckContext` and yields `Finding`s.
+    when: a cheap precondition. The module is imported only if it holds.
+    """
+
+    id: str
+    function: str
+    when: Callable[[CheckContext], object]
+    note: Note | None = None
+
+    def run(self, ctx: CheckContext) -> list[Finding]:
+        """Return the findings."""
+        if not self.when(ctx):
+            return []
+        module, name = self.function.split(".")
+        return list(getattr(import_module(f"{__package__}.{module}"), name)(ctx))
+
+
+def _changes(*words: str) -> Callable[[CheckContext], bool]:
+    """Require a changed file that contains one of the words, before or after the update."""
+    return lambda ctx: any(
+        word in side.text(path)
+        for path in ctx.changed
+        for side in (ctx.local, ctx.result)
+        for word in words
+    )
+
+
+def _merged(ctx: CheckContext) -> bool:
+    return any(len({r.core for r in merged.unit if r}) == 3 for merged in ctx.merged)
+
+
+def _unmatched(ctx: CheckContext) -> bool:
+    return any(merged.unit.original and not all(merged.unit) for merged in ctx.merged)
+
+
+def _local_files(ctx: CheckContext) -> bool:
+    return not ctx.local.paths <= ctx.original.paths & ctx.upstream.paths
+
+
+_ACCESS = Note("follows_contents", Rule.EXCLUSIVE)
+_RENAME = Note("follows_contents", Rule.AMBIGUOUS, Subject.RESOURCE, leads=True)
+_COPY = Note("follows_files", Rule.AMBIGUOUS, Subject.RESOURCE)
+_IMAGE = Note("splits_images", Rule.IMAGE_PARTS)
+_DANGLING = Note("follows_contents", Rule.DELETE_EDIT)
+_UNLISTED = Note("follows_files", Rule.DELETE_EDIT, Subject.FILE)
+_SETTERS = Note("fills_setters", Rule.DERIVED, Subject.RESOURCE)
+_NAMESPACE = Note("fills_setters", Rule.DERIVED)
+
+CHECKS: Final = (
+    Check("permissions", "permissions.changed_permissions", _merged, _ACCESS),
+    Check("possible-rename", "possible_renames.renamed_on_both_sides", _unmatched, _RENAME),
+    Check("deleted-returns", "possible_renames.returning_files", _unmatched, _RENAME),
+    Check("possible-rename", "possible_renames.possible_successors", _unmatched),
+    Check("stale-copy", "files.stale_copies", _local_files, _COPY),
+    Check("stale-override", "images.stale_overrides", _changes("image"), _IMAGE),
+    Check("unmirrored-image", "images.unmirrored_images", lambda ctx: ctx.changed, _IMAGE),
+    Check("dangling-reference", "dangling.ports_and_selectors", _changes("spec"), _DANGLING),
+    Check("dangling-reference", "dangling_items.items", lambda ctx: ctx.combined, _DANGLING),
+    Check("dangling-reference", "dangling_items.containers", _changes("ontainer"), _DANGLING),
+    Check("unlisted-file", "files.unlisted_files", _local_files, _UNLISTED),
+    Check("render-pending", "functions.pending_setters", lambda ctx: ctx.changed, _SETTERS),
+    Check("render-pending", "functions.pending_namespace", _changes("name"), _NAMESPACE),
+)
 
 
 def run_checks(ctx: CheckContext, stats: Stats) -> PackageMerge:
     """Return the merge with the findings of all checks, its decisions sorted by location."""
-    features, decisions = ctx.policy.refinements, list(ctx.decisions)
-    if ctx.merged:
-        from pkgupdate.package.checks.permissions import changed_access
-        from pkgupdate.package.checks.possible_renames import coming_back, decisions_of
-        from pkgupdate.package.checks.renamed_twice import renamed_twice
-
-        plain = [id(d) for m in ctx.merged for d in m.decisions]
-        noted = dict(zip(plain, decisions_of(ctx.merged, ctx.finder), strict=True))
-        decisions = [noted.get(id(d), d) for d in decisions]
-        if features.follows_contents:
-            units = [m.unit for m in ctx.merged]
-            decisions[:0] = [*renamed_twice(units, ctx.finder), *coming_back(units, ctx.finder)]
-            for m in ctx.merged:
-                local = m.unit.local
-                if local and local.identity and m.text and len({r.core for r in m.unit if r}) == 3:
-                    collided = any(
-                        d.kind is Kind.COLLISION and d.path[:1] != ("metadata",)
-                        for d in m.decisions
-                    )
-                    parts, part = Sides(*(r.part for r in m.unit if r)), Part(m.text, m.path, 1)
-                    notes = changed_access(local.identity.kind, parts, part, has_collided=collided)
-                    case = Case(Place(local.path, str(local.identity)))
-                    decisions += [remark(case, Rule.EXCLUSIVE, note) for note in notes]
-    if features.follows_files and not ctx.sources.local.paths <= ctx.sources.original.paths:
-        from pkgupdate.package.checks.copies import remarks_on_copies
-
-        decisions += remarks_on_copies(
-            ctx.decisions, ctx.sources, ctx.renamed_folders, ctx.local_successors()
-        )
-    if ctx.results:
-        from pkgupdate.package.checks.functions import remarks_on_fit
-
-        decisions += remarks_on_fit(
-            ctx.results, ctx.sources, ctx.setters(), features, ctx.decisions
-        )
-    decisions += outside_links(ctx.changes)
+    leading: list[Decision] = []
+    trailing: list[Decision] = []
+    notes = {}
+    for check in CHECKS if ctx.results or ctx.merged else ():
+        for finding in check.run(ctx):
+            ctx.reported.add((check.id, finding.place.file))
+            if about := finding.decision:
+                notes[id(about)] = "; ".join(filter(None, (about.note, finding.message)))
+            elif (note := check.note) and getattr(ctx.policy.refinements, note.feature):
+                case = Case(finding.place, finding.path, note.subject)
+                (leading if note.leads else trailing).append(
+                    remark(case, note.rule, finding.message)
+                )
+    own = (d._replace(note=notes[id(d)]) if id(d) in notes else d for d in ctx.decisions)
+    decisions = [*leading, *own, *trailing, *outside_links(ctx.changes)]
     decisions.sort(key=lambda decision: (decision.file, decision.resource))
     stats.documents_parsed = sum(source.documents_parsed for source in ctx.sources)
     return PackageMerge(list(ctx.changes), decisions, stats)

@@ -13,8 +13,6 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.regex import regex
 
-MERE_DATA = frozenset(("ConfigMap", "ConfigMapList", "Secret", "CustomResourceDefinition"))
-"""Kinds of resources that name nothing in the package, whatever words are in them."""
 _YAML_ENDINGS = (".yaml", ".yml")
 _KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 _LFS_HEADER = b"version https://git-lfs.github.com/spec/"

@@ -1,7 +1,4 @@
-"""What leads out of the package, links and submodules: never followed, but said.
-
-A link that leads out is not made, unless somebody wants it.
-"""
+"""Handle submodules and symbolic links that leave the package. Neither is ever followed."""
 
 from __future__ import annotations
 
@@ -23,7 +20,7 @@ from pkgupdate.printable import printable
 
 
 def outside_links(changes: Iterable[FileChange]) -> list[Decision]:
-    """A note for every link that arrives and points outside."""
+    """Report each written link that points outside the package."""
     return [
         remark(
             Case(Place(change.path), subject=Subject.FILE),
@@ -39,34 +36,31 @@ def outside_links(changes: Iterable[FileChange]) -> list[Decision]:
 
 
 def keep_links_inside(sides: Sides[Tree]) -> tuple[Sides[Tree], list[Decision]]:
-    """The sides without the places where upstream has a link that leads out and is not here.
-
-    What the local package has there stays. There is a decision for each link that is new.
-    """
+    """Hide upstream's outside links that do not exist locally, and report the new ones."""
     original, upstream, local = sides
-    arriving = {p for p in _outside(upstream) if local.entries.get(p) != upstream.entries[p]}
-    never_made = _outside(original) - local.entries.keys()
+    incoming = {p for p in _outside(upstream) if local.entries.get(p) != upstream.entries[p]}
+    never_created = _outside(original) - local.entries.keys()
     decisions = []
-    for path in sorted(arriving):
+    for path in sorted(incoming):
         if original.entries.get(path) == upstream.entries[path]:
             continue
         target = printable(os.fsdecode(upstream.read(path)))
         case = Case(Place(path), subject=Subject.FILE, values=Sides(MISSING, target, MISSING))
-        arrives = Outcome(Kind.APPLIED, Rule.LINK, "upstream")
-        verdict = judge(arrives, Policy(), case, Restriction(Allowed.NOTHING, Rule.LINK))
+        outcome = Outcome(Kind.APPLIED, Rule.LINK, "upstream")
+        verdict = judge(outcome, Policy(), case, Restriction(Allowed.NOTHING, Rule.LINK))
         note = f"this link to {target} leads out of the package; --allow-outside-links makes it"
         decisions.append(verdict.decision(note=note))
-    hidden = Sides(arriving | never_made, arriving, arriving)
-    return Sides(*map(_but, sides, hidden)), decisions
+    hidden = Sides(incoming | never_created, incoming, incoming)
+    return Sides(*map(_without, sides, hidden)), decisions
 
 
 def as_made(fetched: Tree, local: Tree) -> Tree:
-    """What a fetch made of upstream's files: all but links that lead out, if they are not here."""
-    return _but(fetched, _outside(fetched) - local.entries.keys())
+    """Return a fetched tree without the outside links that the fetch did not create."""
+    return _without(fetched, _outside(fetched) - local.entries.keys())
 
 
 def _outside(tree: Tree) -> set[str]:
-    """The links that lead out; a Kptfile that is a link is refused elsewhere, wherever it leads."""
+    """Return the outside links. A Kptfile that is a link is rejected elsewhere."""
     return {
         path
         for path, entry in tree.entries.items()
@@ -76,12 +70,12 @@ def _outside(tree: Tree) -> set[str]:
     }
 
 
-def _but(tree: Tree, paths: Set[str]) -> Tree:
+def _without(tree: Tree, paths: Set[str]) -> Tree:
     return FilteredTree(tree, lambda path: path not in paths) if paths else tree
 
 
 def leave_submodules(sources: Sources) -> list[Decision]:
-    """Hide the submodules of both upstream versions, and name those of the new one."""
+    """Hide the submodules of both upstream versions, and report those of the new version."""
     for source in (sources.original, sources.upstream):
         entries = {path: source.entry(path) for path in source.paths}
         found = {p for p, e in entries.items() if e and e.kind is FileKind.SUBMODULE}
@@ -90,13 +84,13 @@ def leave_submodules(sources: Sources) -> list[Decision]:
 
 
 def submodule_note(path: str) -> Decision:
-    """A note for a submodule that upstream has."""
+    """Report that an upstream submodule is not fetched."""
     note = "this is a Git submodule, which is not fetched"
     return remark(Case(Place(path), subject=Subject.FILE), Rule.SUBMODULE, note)
 
 
 def leads_outside(path: str, target: str) -> bool:
-    """Does a link at `path` with this target leave the package (by its text alone)?"""
+    """Return whether a link target leaves the package, judging by its text alone."""
     if target.startswith("/"):
         return True
     resolved = posixpath.normpath(posixpath.join(posixpath.dirname(path), target))

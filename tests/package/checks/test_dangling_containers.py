@@ -1,4 +1,4 @@
-"""Who is told that a container is gone which a patch or an autoscaler of ours still names."""
+"""Warnings about patches and autoscalers whose container is removed."""
 
 from __future__ import annotations
 
@@ -56,33 +56,35 @@ OURS: dict[str, Files] = {
 }
 
 
-def told(original: Files, upstream: Files, local: Files, policy: Policy | None = None) -> list[str]:
+def reported(
+    original: Files, upstream: Files, local: Files, policy: Policy | None = None
+) -> list[str]:
     decisions = merge(original, upstream, local, policy).decisions
     return [f"{d.file}: {d.note}" for d in decisions if "no container" in d.note]
 
 
 @pytest.mark.parametrize("name", OURS)
-def test_a_container_that_something_of_ours_names(name: str) -> None:
+def test_local_reference_to_a_renamed_container(name: str) -> None:
     ours = OURS[name]
-    (note,) = told(web(), web("shop"), web() | ours)
+    (note,) = reported(web(), web("shop"), web() | ours)
     assert note == f"{next(iter(ours))}: Deployment web has no container app any more"
-    assert not told(web(), web("shop"), web() | ours, Policy(kpt_compat=True))
+    assert not reported(web(), web("shop"), web() | ours, Policy(kpt_compat=True))
 
 
-def test_a_container_that_is_called_as_its_resource_was() -> None:
+def test_container_named_after_its_workload() -> None:
     ours: Files = {"ours.yaml": SCALER.replace("container: app", "container: web")}
-    assert len(told(web("web"), web("shop"), web("web") | ours)) == 1
+    assert len(reported(web("web"), web("shop"), web("web") | ours)) == 1
 
 
 @pytest.mark.parametrize("name", OURS)
-def test_nothing_is_told_where_the_container_stays_or_upstream_has_it_so(name: str) -> None:
+def test_silent_if_the_container_remains_or_dangles_upstream(name: str) -> None:
     ours = OURS[name]
     changed: Files = {path: str(text).replace("serve", "run") for path, text in web().items()}
-    assert not told(web(), changed, web() | ours)
-    assert not told(web() | ours, web("shop") | ours, web() | ours)
-    assert not told(web("x"), web("shop"), web("x") | ours)
+    assert not reported(web(), changed, web() | ours)
+    assert not reported(web() | ours, web("shop") | ours, web() | ours)
+    assert not reported(web("x"), web("shop"), web("x") | ours)
 
 
-def test_a_copy_is_no_patch() -> None:
+def test_a_copy_is_not_a_patch() -> None:
     copy: Files = {"prod/web.yaml": web()["web.yaml"]}
-    assert not told(web(), web("shop"), web() | copy | {"kustomization.yaml": LISTED})
+    assert not reported(web(), web("shop"), web() | copy | {"kustomization.yaml": LISTED})

@@ -1,4 +1,4 @@
-"""Who is told that a job, task or service is gone which something in the document still names."""
+"""Warnings about references to removed jobs, tasks and services."""
 
 from __future__ import annotations
 
@@ -43,27 +43,27 @@ def files(text: str) -> Files:
     return {PIPELINE: resource("ci", text, kind="Pipeline") if is_resource else text}
 
 
-def told(original: str, upstream: str, local: str, policy: Policy | None = None) -> list[str]:
+def reported(original: str, upstream: str, local: str, policy: Policy | None = None) -> list[str]:
     merged = merge(*map(files, (original, upstream, local)), policy or Policy())
     return [f"{format_path(d.path)}: {d.note}" for d in merged.decisions if "there is no" in d.note]
 
 
 @pytest.mark.parametrize("name", USES)
-def test_what_names_a_renamed_item_is_told(name: str) -> None:
+def test_reference_to_a_renamed_item(name: str) -> None:
     text, ours, kind, where = USES[name]
     renamed = text.replace("build", "compile")
     for upstream, local in ((renamed, text + ours), (text + ours, renamed)):
-        (note,) = told(text, upstream, local)
+        (note,) = reported(text, upstream, local)
         assert note.endswith(f": there is no {kind} build any more")
         assert where in note
-    assert not told(text, text + "# more\n", text + ours)
-    assert not told(text, renamed, renamed + ours)
-    assert not told(text, renamed + ours, text)
-    assert not told(text, renamed, text + ours, Policy(kpt_compat=True))
+    assert not reported(text, text + "# more\n", text + ours)
+    assert not reported(text, renamed, renamed + ours)
+    assert not reported(text, renamed + ours, text)
+    assert not reported(text, renamed, text + ours, Policy(kpt_compat=True))
 
 
 @pytest.mark.parametrize("kind", ["ConfigMap", "ConfigMapList", "Secret"])
-def test_the_words_of_mere_data_name_nothing(kind: str) -> None:
+def test_opaque_data_holds_no_references(kind: str) -> None:
     def data(text: str) -> Files:
         return {"data.yaml": resource("data", text, kind=kind)}
 

@@ -1,4 +1,4 @@
-"""Who is told that a port is gone which a Service, an Ingress or a monitor here still names."""
+"""Warnings about references to removed ports and labels."""
 
 from __future__ import annotations
 
@@ -81,7 +81,7 @@ OURS = {
 
 
 @pytest.mark.parametrize("name", OURS)
-def test_a_port_that_something_of_ours_names(name: str) -> None:
+def test_local_reference_to_a_removed_port(name: str) -> None:
     ours, upstream, target, port = OURS[name]
     result = merge(web(), upstream, web() | {"ours.yaml": ours})
     notes = [(d.file, d.note) for d in result.decisions if d.note]
@@ -91,7 +91,7 @@ def test_a_port_that_something_of_ours_names(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", OURS)
-def test_nothing_is_told_where_the_port_stays(name: str) -> None:
+def test_silent_if_the_port_remains(name: str) -> None:
     ours = OURS[name][0]
     upstream = web() | {
         "new.yaml": resource("new"),
@@ -102,7 +102,7 @@ def test_nothing_is_told_where_the_port_stays(name: str) -> None:
 
 
 @pytest.mark.parametrize("port", ["web 8080", "http 9090"])
-def test_nothing_is_told_where_upstream_has_it_so(port: str) -> None:
+def test_silent_if_upstream_has_the_same_problem(port: str) -> None:
     """Whether the service follows, or never did."""
     for target in (port.split()[0], "http", "8080"):
         original, upstream = web(target=target), web(port, target)
@@ -116,7 +116,7 @@ def test_a_service_that_is_gone() -> None:
     assert "there is no Service web any more" in [d.note for d in result.decisions]
 
 
-def test_not_as_kpt_merges() -> None:
+def test_kpt_compat_adds_no_decision() -> None:
     local = web() | {"ours.yaml": service("ours", "http")}
     result = merge(web(), web("web 8080", "web"), local, Policy(kpt_compat=True))
     assert not any(d.note for d in result.decisions)
@@ -134,7 +134,7 @@ OF_LABELS = {
 
 
 @pytest.mark.parametrize("name", OF_LABELS)
-def test_labels_by_which_something_of_ours_finds_pods(name: str) -> None:
+def test_local_selector_loses_its_pods(name: str) -> None:
     upstream = {path: str(text).replace("app: web", "app: shop") for path, text in web().items()}
     result = merge(web(), upstream, web() | {"ours.yaml": OF_LABELS[name]})
     kind, owner = ("Service", "Service") if name == "monitor" else ("Pod", "Deployment")
@@ -143,7 +143,7 @@ def test_labels_by_which_something_of_ours_finds_pods(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", OF_LABELS)
-def test_nothing_is_told_where_the_labels_stay_or_a_kustomization_adds_them(name: str) -> None:
+def test_silent_if_labels_remain_or_kustomize_adds_them(name: str) -> None:
     """Nor where there never were such pods, or where upstream's own finds none."""
     ours: Files = {"ours.yaml": OF_LABELS[name]}
     more = {path: str(text).replace("app: web}", "app: web, v: 2}") for path, text in web().items()}

@@ -1,4 +1,4 @@
-"""What a kustomization says of an image that has another registry here."""
+"""Warnings about kustomize `images` entries that stop matching."""
 
 from __future__ import annotations
 
@@ -21,9 +21,7 @@ def package(image: str, tag: str = "", *, name: str = "quay.io/x/web") -> Files:
     ("ours", "is_lost"),
     [("mirror.corp/x/web:v1", True), ("quay.io/x/web:v1", False), ("quay.io/x/job:v1", False)],
 )
-def test_a_tag_for_an_image_that_comes_from_elsewhere_here(
-    tag: str, ours: str, is_lost: bool
-) -> None:
+def test_upstream_tag_for_a_mirrored_image(tag: str, ours: str, is_lost: bool) -> None:
     original, upstream = (package("quay.io/x/web:v1", version) for version in (tag, "v2"))
     local = package(ours, tag)
     result = merge(original, upstream, local)

@@ -1,4 +1,4 @@
-"""New images from a registry that the team has replaced by its own."""
+"""Warnings about new images that bypass a local mirror."""
 
 from __future__ import annotations
 
@@ -32,11 +32,11 @@ NEW = {
 
 @pytest.mark.parametrize("name", NEW)
 def test_a_new_image(name: str) -> None:
-    image, local, told = NEW[name]
+    image, local, reported = NEW[name]
     result = merge(pod("quay.io/web:v1"), pod("quay.io/web:v2") | pod(image, "job"), local)
     notes = [(d.file, d.note) for d in result.decisions if " is new" in d.note]
-    wanted = [("job.yaml", f"{told} is new; others come from mirror.corp")]
-    assert notes == (wanted if told else [])
+    wanted = [("job.yaml", f"{reported} is new; others come from mirror.corp")]
+    assert notes == (wanted if reported else [])
 
 
 KUSTOMIZATION = "kustomization.yaml"
@@ -190,10 +190,10 @@ KNOWN: dict[str, tuple[Files, Files, Files, str]] = {
 
 @pytest.mark.parametrize("name", KNOWN)
 def test_an_image_that_was_replaced(name: str) -> None:
-    original, upstream, local, told = KNOWN[name]
+    original, upstream, local, reported = KNOWN[name]
     notes = {d.note for d in merge(original, upstream, local).decisions if d.note}
     assert {n for n in notes if " is new;" in n or "here it was" in n} == (
-        {told} if told else set()
+        {reported} if reported else set()
     )
 
 
@@ -208,7 +208,7 @@ def values(registry: str, **images: str) -> Files:
 
 
 @pytest.mark.parametrize(
-    ("host", "told"),
+    ("host", "reported"),
     [
         ("docker.io", "docker.io/shop/job"),
         ("docker.io/", "docker.io/shop/job"),
@@ -216,14 +216,14 @@ def values(registry: str, **images: str) -> Files:
         ('""', ""),
     ],
 )
-def test_a_new_image_in_the_values_of_a_chart(host: str, told: str) -> None:
+def test_a_new_image_in_the_values_of_a_chart(host: str, reported: str) -> None:
     upstream = values("docker.io", web="", job=host)
     result = merge(values("docker.io", web=""), upstream, values("mirror.corp", web=""))
     notes = [decision.note for decision in result.decisions if " is new" in decision.note]
-    assert notes == ([f"{told} is new; others come from mirror.corp"] if told else [])
+    assert notes == ([f"{reported} is new; others come from mirror.corp"] if reported else [])
 
 
-def test_not_as_kpt_merges() -> None:
+def test_kpt_compat_adds_no_decision() -> None:
     upstream = pod("quay.io/web:v2") | pod("quay.io/job:v1", "job")
     result = merge(pod("quay.io/web:v1"), upstream, OURS, Policy(kpt_compat=True))
     assert not any(d.note for d in result.decisions)

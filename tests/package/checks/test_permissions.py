@@ -1,4 +1,4 @@
-"""Who is told that a role allows again, or no more, what no side changed."""
+"""Warnings about permissions that neither side intended."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ READ = "get, list"
 RBAC = "rbac.authorization.k8s.io/v1"
 
 
-def told(*sides: list[tuple[str, str]]) -> list[str]:
+def reported(*sides: list[tuple[str, str]]) -> list[str]:
     """The remarks on a role with these rules (verbs, and what they are allowed on)."""
     files = [
         {
@@ -63,8 +63,8 @@ def told(*sides: list[tuple[str, str]]) -> list[str]:
         ([("get", "pods"), ("get", "maps")], [("get", "pods, maps")], [("'*'", "'*'")], []),
     ],
 )
-def test_rules_that_upstream_wrote_anew(original, upstream, local, notes) -> None:
-    assert told(original, upstream, local) == notes
+def test_rules_that_upstream_regrouped(original, upstream, local, notes) -> None:
+    assert reported(original, upstream, local) == notes
 
 
 def bound(role: str, *groups: str) -> str:
@@ -101,14 +101,14 @@ WIDE, NARROW = (f"{{ipBlock: {{cidr: {cidr}}}}}" for cidr in ("0.0.0.0/0", "10.0
         ((network(WIDE, 80), network(WIDE, 80, 90), network(NARROW, 80)), []),
     ],
 )
-def test_who_was_let_in_here_and_where_to_there(sides: tuple[str, str, str], notes) -> None:
+def test_local_subject_with_upstream_grant(sides: tuple[str, str, str], notes) -> None:
     files = [{"a.yaml": text} for text in sides]
     assert [d.note for d in merge(*files).decisions if d.note.startswith("allows")] == notes
 
 
-def test_nothing_is_told_of_a_role_too_large_to_be_compared() -> None:
+def test_oversized_role_is_skipped() -> None:
     def rule(name: str, verbs: int) -> tuple[str, str]:
         return tuple(", ".join(f"{name}{i}" for i in range(n)) for n in (verbs, 100))
 
     first, last = rule("a", 100), rule("b", 150)
-    assert not told([first, last], [last, first], [rule("a", 120), last])
+    assert not reported([first, last], [last, first], [rule("a", 120), last])

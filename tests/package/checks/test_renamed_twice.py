@@ -1,4 +1,4 @@
-"""Who is told that two resources may be one, to which both sides gave another name."""
+"""Warnings about resources that both sides renamed."""
 
 from __future__ import annotations
 
@@ -41,10 +41,10 @@ def test_a_deployment_that_both_sides_renamed() -> None:
         (UPSTREAM, OTHERS),
     ],
 )
-def test_nothing_is_told_of_another_one_or_of_several(upstream: Files, local: Files) -> None:
+def test_silent_for_dissimilar_or_ambiguous_resources(upstream: Files, local: Files) -> None:
     assert not any(d.note for d in merge(ORIGINAL, upstream, local).decisions)
 
 
-def test_not_as_kpt_merges() -> None:
+def test_kpt_compat_adds_no_decision() -> None:
     result = merge(ORIGINAL, UPSTREAM, LOCAL, Policy(kpt_compat=True))
     assert not any(d.note for d in result.decisions)

@@ -1,4 +1,4 @@
-"""Who is told that a file of the team's stays, and that no kustomization names it any more."""
+"""Warnings about local files that no kustomization lists."""
 
 from __future__ import annotations
 
@@ -28,15 +28,15 @@ OWN: Files = {
 
 
 @pytest.mark.parametrize(
-    ("changes", "told"),
+    ("changes", "reported"),
     [({}, []), (EDITED, ["base/one.yaml"]), (OWN, ["base/kustomization.yaml"])],
 )
-def test_a_folder_that_upstream_deleted(changes: Files, told: list[str]) -> None:
+def test_a_folder_that_upstream_deleted(changes: Files, reported: list[str]) -> None:
     result = merge(FILES, LATER, FILES | changes)
-    assert [d.file for d in result.decisions if "names it any more" in d.note] == told
+    assert [d.file for d in result.decisions if "names it any more" in d.note] == reported
 
 
-def test_nothing_is_told_where_upstream_has_it_so() -> None:
+def test_silent_if_upstream_has_the_same_problem() -> None:
     """A file that it names nowhere, or that is somewhere else."""
     unnamed = FILES | {"base/kustomization.yaml": kustomization("two.yaml")}
     moved = {path.replace("base/", "parts/"): text for path, text in FILES.items()}
@@ -45,6 +45,6 @@ def test_nothing_is_told_where_upstream_has_it_so() -> None:
         assert not any(d.note for d in merge(FILES, upstream, FILES | EDITED).decisions)
 
 
-def test_not_as_kpt_merges() -> None:
+def test_kpt_compat_adds_no_decision() -> None:
     result = merge(FILES, LATER, FILES | EDITED, Policy(kpt_compat=True))
     assert not any(d.note for d in result.decisions)

@@ -1,0 +1,106 @@
+"""Report references between resources that resolved before the update and no longer do.
+
+Example: upstream renames a container port that a local Service targets.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from re import Pattern
+from typing import Final
+
+from pkgupdate import profiles
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate.package.load.file_types import is_kustomization
+from pkgupdate.references.index import Reference, ReferenceIndex, Target
+from pkgupdate.regex import regex
+
+# Text filters that spare most updates from parsing anything.
+_RELEVANT: Final = regex(r"[pP]ort|elector|ontainers")
+_PORT: Final = regex(r"(?:name|[pP]ort)[\"']?: *[\"']?([\w.-]+)")
+_KIND: Final = regex(r"(?m)^kind: *(\w+)")
+_LABEL: Final = regex(r"([\w./-]+)[\"']?: *[\"']?([\w.-]+)")
+_LABELS, _SELECTORS = (
+    regex(
+        rf"(?m)(?:{names})[\"']?: *\{{[^}}]*\}}"
+        rf"|^( *)[\"']?(?:{names})[\"']?: *(?:#.*)?(?:\n\1 +.*)+"
+    )
+    for names in ("labels", "selector|matchLabels|podSelector")
+)
+
+
+class _Resolver:
+    """Resolves references, assuming that kustomize adds any label that a kustomization contains."""
+
+    def __init__(self, index: ReferenceIndex) -> None:
+        self.index = index
+        texts = map(index.text, filter(is_kustomization, index.paths))
+        self._added = {label for text in texts for label in _LABEL.findall(text)}
+
+    def targets(self, ref: Reference) -> list[Target]:
+        return self.index.resolve(ref._replace(labels=ref.labels - self._added))
+
+    def resolves(self, ref: Reference) -> bool:
+        return any(not ref.port or ref.port in target.ports for target in self.targets(ref))
+
+
+def ports_and_selectors(ctx: CheckContext) -> Iterator[Finding]:
+    """Report ports and label selectors that lose their target, unless they dangle upstream too."""
+    paths = [path for path in ctx.changed if _is_relevant(ctx.local.text(path))]
+    if not _removes_ports(ctx, paths) and not _removes_selected_labels(ctx, paths):
+        return
+    before, after, upstream = map(_Resolver, (ctx.local, ctx.result, ctx.upstream))
+    for ref, owner in ctx.result.references.items():
+        if after.resolves(ref) or not before.resolves(ref):
+            continue
+        if ref in ctx.upstream.references and not upstream.resolves(ref):
+            continue
+        if not ref.port:
+            message = _selector_message(ref, before.targets(ref)[0], ctx.result)
+            yield Finding(place_of(owner), message, ref.path)
+        elif (targets := after.targets(ref)) or ref.name:  # otherwise the selector is reported
+            yield Finding(place_of(owner), _port_message(ref, targets), ref.path)
+
+
+def _is_relevant(text: str) -> bool:
+    return bool(_RELEVANT.search(text)) and any(
+        kind not in profiles.names("references", "opaque") for kind in _KIND.findall(text) or [""]
+    )
+
+
+def _removes_ports(ctx: CheckContext, paths: list[str]) -> bool:
+    if not ctx.removes(_PORT, paths):
+        return False
+    before, after = (
+        {(t.kind, t.owner.id, port) for t in index.only(paths).targets for port in t.ports}
+        for index in (ctx.local, ctx.result)
+    )
+    return not before <= after
+
+
+def _removes_selected_labels(ctx: CheckContext, paths: list[str]) -> bool:
+    before, after = (_labels(_LABELS, map(side.text, paths)) for side in (ctx.local, ctx.result))
+    removed = (before - after).keys()
+    texts = (ctx.result.text(path) or ctx.local.text(path) for path in ctx.local.paths if removed)
+    return any(removed & _labels(_SELECTORS, [text]).keys() for text in filter(_is_relevant, texts))
+
+
+def _labels(blocks: Pattern[str], texts: Iterable[str]) -> Counter[tuple[str, str]]:
+    found = (block[0] for text in texts for block in blocks.finditer(text))
+    return Counter(label for block in found for label in _LABEL.findall(block))
+
+
+def _port_message(ref: Reference, targets: list[Target]) -> str:
+    if not targets:
+        return f"there is no {ref.kind} {ref.name} any more"
+    owner, ports = targets[0].owner, sorted({port for target in targets for port in target.ports})
+    others = f"; it has {', '.join(ports)}" if ports else ""
+    return f"{owner.kind} {owner.name} has no port {ref.port} any more{others}"
+
+
+def _selector_message(ref: Reference, old: Target, result: ReferenceIndex) -> str:
+    new = [dict(target.labels) for target in result.targets if target.owner.id == old.owner.id]
+    labels = [f"{key}: {new[0][key]}" for key, _ in sorted(ref.labels) if new and key in new[0]]
+    state = f"has {', '.join(labels)}" if labels else "has other labels" if new else "is gone"
+    return f"finds no {ref.kind} any more; {old.owner.kind} {old.owner.name} {state}"

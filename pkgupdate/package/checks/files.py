@@ -1,0 +1,86 @@
+"""Report local files that the update leaves behind."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+
+from pkgupdate.merge.decisions import Kind, Place
+from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations
+from pkgupdate.package.load.file_types import Route, is_kustomization, route_of
+from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.sources import old_path
+from pkgupdate.package.match.paths import are_variants
+from pkgupdate.package.similarity import THRESHOLD, similarity
+from pkgupdate.references.files import files_named_in
+
+
+def unlisted_files(ctx: CheckContext) -> Iterator[Finding]:
+    """Report files that exist only locally and that no kustomization lists after the update."""
+    if not any(is_kustomization(path) and path in ctx.local.paths for path in ctx.changed):
+        return
+    before, after = (
+        {name for path in side.paths for name in files_named_in(path, side.text(path))}
+        for side in map(kustomizations, (ctx.local, ctx.result))
+    )
+    unlisted = before - after
+    for path in sorted(ctx.local.paths & ctx.result.paths - ctx.upstream.paths):
+        if path in unlisted or (is_kustomization(path) and path.rpartition("/")[0] in unlisted):
+            yield Finding(
+                Place(path), "no kustomization names it any more, so that it is not built"
+            )
+
+
+def stale_copies(ctx: CheckContext) -> Iterator[Finding]:
+    """Report local copies of a moved file, since only one copy receives upstream's changes."""
+    original, upstream, local = ctx.sources
+    if local.paths <= original.paths:
+        return
+    files = {path for path in local.paths if route_of(path) is Route.RESOURCES}
+    new = files - original.paths - upstream.paths
+    updated = {d.file for d in ctx.decisions if d.kind is Kind.APPLIED}
+    moved = {
+        path
+        for path in updated & files
+        if path in new or old_path(path, ctx.renamed_folders) != path
+    }
+    variants: Mapping[tuple[str, str], list[str]] = defaultdict(list)
+    for path in sorted(new - updated) if moved else ():
+        for key in _variant_keys(path):
+            variants[key].append(path)
+    for path in sorted(moved):
+        copies = [
+            other
+            for key in _variant_keys(path)
+            for other in variants.get(key, ())
+            if _is_copy(ctx, path, other)
+        ]
+        if copies:
+            note = f"upstream's changes do not reach what may be a copy of it: {', '.join(copies)}"
+            yield Finding(Place(path), note)
+
+
+def _variant_keys(path: str) -> Iterator[tuple[str, str]]:
+    """Yield the path with each component left out in turn; variants share one of these."""
+    names = path.split("/")
+    return (("/".join(names[:i]), "/".join(names[i + 1 :])) for i in range(len(names)))
+
+
+def _is_copy(ctx: CheckContext, path: str, other: str) -> bool:
+    """Return whether `other` is a new variant with a similar resource of the same name."""
+    if not are_variants(path, other) or any(
+        other in paths for paths in ctx.local_successors().files.values()
+    ):
+        return False
+    marks, others = (
+        {
+            r.identity and r.identity.renamed("", r.identity.name): r.marks
+            for r in resources_of(ctx.sources.local, file)
+            if not r.part.is_empty
+        }
+        for file in (path, other)
+    )
+    return any(
+        similarity(marks[identity], others[identity]) >= THRESHOLD
+        for identity in marks.keys() & others.keys()
+    )

@@ -1,0 +1,190 @@
+"""Report image overrides that stop matching, and new images that bypass a local mirror."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Set
+from functools import cache
+from typing import Any, Final, NamedTuple, Self
+
+from pkgupdate.document.values import Missing
+from pkgupdate.merge.decisions import Decision, Kind, Place
+from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations, place_of
+from pkgupdate.package.load.file_types import Route, is_kustomization, route_of
+from pkgupdate.package.load.sources import ends
+from pkgupdate.paths import Keyed
+from pkgupdate.references.fields import values
+from pkgupdate.references.image_fields import (
+    container_images,
+    count_images,
+    overrides_image,
+    referenced_images,
+)
+from pkgupdate.references.image_ref import full_name, is_official
+from pkgupdate.references.index import ReferenceIndex
+
+_ROUTES: Final = (Route.RESOURCES, Route.KPTFILE)
+
+
+def stale_overrides(ctx: CheckContext) -> Iterator[Finding]:
+    """Report kustomize `images` entries of one side whose image the other side renamed."""
+    paths = kustomizations(ctx.result).paths
+    if not paths:
+        return
+    removed = _running(ctx.local.only(ctx.changed)) - _running(ctx.result.only(ctx.changed))
+    paths = paths if removed else paths & ctx.results.keys()
+    local, upstream, result = (
+        _overrides(side.only(paths)) for side in (ctx.local, ctx.upstream, ctx.result)
+    )
+    new = [key for key, entry in result.items() if local.get(key) != entry]
+    own = [k for k, v in result.items() if local.get(k) == v != upstream.get(k) and k[1] in removed]
+    yield from _unmatched(new, ctx.upstream, ctx.result, "here, where the image is")
+    yield from _unmatched(own, ctx.local, ctx.result, "any more: the image is now")
+
+
+def _unmatched(
+    entries: list[tuple[Place, str]], side: ReferenceIndex, result: ReferenceIndex, words: str
+) -> Iterator[Finding]:
+    if not entries:
+        return
+    before, after = _running(side), _running(result)
+    for place, name in entries:
+        if name in before - after and (new := _closest(name, after - before)):
+            yield Finding(
+                place, f"changes nothing {words} {new}", ("images", Keyed((("name", name),)))
+            )
+
+
+def _running(index: ReferenceIndex) -> Set[str]:
+    return container_images(index.text(p) for p in index.paths if route_of(p) is Route.RESOURCES)
+
+
+def _overrides(index: ReferenceIndex) -> Mapping[tuple[Place, str], Any]:
+    """Return the `images` entries of all kustomizations, by location and image name."""
+    return {
+        (place_of(manifest), name): entry
+        for manifest in kustomizations(index).manifests
+        if "images" in manifest.text
+        for entry in values(manifest.value, "images.*")
+        if overrides_image(entry) and isinstance(name := entry.get("name"), str)
+    }
+
+
+def _closest(image: str, candidates: Iterable[str]) -> str:
+    """Return the candidate that shares the most final path components; empty if none shares any."""
+    return max(
+        sorted(name for name in candidates if _base_name(name) == _base_name(image)),
+        key=lambda name: len({*ends(name)} & {*ends(image)}),
+        default="",
+    )
+
+
+def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
+    """Report new images from a registry that the local package replaced with a mirror.
+
+    The merge cannot know whether the mirror has the image, so it leaves upstream's name in place.
+    """
+    referenced = cache(_referenced)  # most files are the same in several versions
+    paths = {path for path in ctx.changed if ("stale-override", path) not in ctx.reported}
+    files = defaultdict(list)
+    for path in sorted(paths):
+        for image in referenced(path, ctx.result.text(path)) - referenced(
+            path, ctx.local.text(path)
+        ):
+            files[image].append(path)
+    if not files:
+        return
+    sides = ctx.original, ctx.local, ctx.result
+    pods, functions = ([_images(side, route, referenced) for side in sides] for route in _ROUTES)
+    collided = {*_collided(ctx.decisions)}
+    for image, reason in _unmirrored(pods, functions):
+        if users := [path for path in files[image] if (path, _base_name(image)) not in collided]:
+            count = f" (in {len(users)} files)" if len(users) > 1 else ""
+            yield Finding(Place(users[0]), f"{image}{count} is {reason}")
+
+
+def _unmirrored(pods: list[Set[str]], functions: list[Set[str]]) -> Iterator[tuple[str, str]]:
+    """Yield images with reasons, given the images of the original, local and result."""
+    original, local, result = (a | b for a, b in zip(pods, functions, strict=True))
+    of_pods, of_functions = (
+        _Mirror.between(*(kind[:2] if kind[0] else (original, local))) for kind in (pods, functions)
+    )
+    moved = {*map(_base_name, (original & local) - result)}
+    for image in sorted(result - local):
+        mirror = of_pods if image in pods[-1] else of_functions
+        if image in original and (replacement := _closest(image, local - original)):
+            yield image, f"from upstream; here it was {replacement}"
+        elif _base_name(image) not in moved and mirror.replaces(_registry(image)):
+            yield image, f"new; others come from {', '.join(sorted(mirror.registries))}"
+
+
+class _Mirror(NamedTuple):
+    """The registries that the local package uses instead of upstream's.
+
+    registries: the mirrors. own: the registries of all images that exist only locally.
+    replaced, left: the number of mirrored and unchanged images per upstream registry.
+    """
+
+    registries: Set[str]
+    own: Set[str]
+    replaced: Counter[str]
+    left: Counter[str]
+
+    @classmethod
+    def between(cls, original: Set[str], local: Set[str]) -> Self:
+        """Match original and local images by their final path component."""
+        upstreams, own = {*map(_registry, original)}, local - original
+        mirrors = {name for name in own if _registry(name) not in upstreams}
+        common = {*map(_base_name, mirrors)} & {*map(_base_name, original - local)}
+        return cls(
+            {_registry(name) for name in mirrors if _base_name(name) in common},
+            {*map(_registry, own)},
+            Counter(_registry(name) for name in original - local if _base_name(name) in common),
+            Counter(map(_registry, original & local)),
+        )
+
+    def replaces(self, registry: str) -> bool:
+        """Return whether most of a registry's images (of all, for a new registry) are mirrored."""
+        replaced, left = self.replaced[registry], self.left[registry]
+        if not replaced and not left:
+            replaced, left = self.replaced.total(), self.left.total()
+        return registry not in self.own and replaced > left
+
+
+def _referenced(path: str, text: str) -> Set[str]:
+    """Return a file's images, except short function names, which kpt resolves itself."""
+    images = referenced_images(text) if route_of(path) in _ROUTES else set()
+    return {i for i in images if route_of(path) is not Route.KPTFILE or not is_official(i)}
+
+
+def _images(
+    index: ReferenceIndex, route: Route, referenced: Callable[[str, str], Set[str]]
+) -> Set[str]:
+    """Return the images of one type of file, after kustomize's `newName` overrides."""
+    paths = [path for path in index.paths if route_of(path) is route]
+    images = {i for p in paths if not is_kustomization(p) for i in referenced(p, index.text(p))}
+    renamed: dict[str, str] = {}
+    for (_, name), entry in _overrides(index.only(paths)).items():
+        new = full_name(str(entry.get("newName", name)))
+        if new != full_name(name) or new not in renamed:
+            renamed[full_name(name)] = new
+    known = {*map(_base_name, images)}
+    of_remote_bases = {new for name, new in renamed.items() if _base_name(name) not in known}
+    return of_remote_bases.union(renamed.get(name, name) for name in images)
+
+
+def _collided(decisions: Iterable[Decision]) -> Iterator[tuple[str, str]]:
+    """Yield the file and base name of each upstream image that a collision already shows."""
+    for decision in decisions:
+        value, key = decision.upstream, decision.path[-1] if decision.path else ""
+        is_upstreams = decision.result == value != decision.local
+        if decision.kind is Kind.COLLISION and is_upstreams and not isinstance(value, Missing):
+            yield from ((decision.file, image) for image in count_images([value], key))
+
+
+def _registry(image: str) -> str:
+    return image.partition("/")[0]
+
+
+def _base_name(image: str) -> str:
+    return image.rpartition("/")[2]

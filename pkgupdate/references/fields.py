@@ -1,0 +1,52 @@
+"""Read fields of plain data by the dotted paths of profile rows. Wrong types count as absent."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from pkgupdate.paths import ANY, ANY_DEPTH, Keyed, Path, Pattern, Segment, parse_pattern
+
+
+def get(data: Any, path: str) -> Any:
+    """Return the value at a path of map keys, or None."""
+    for key in parse_pattern(path):
+        data = data.get(key) if isinstance(data, dict) else None
+    return data
+
+
+def select(data: Any, pattern: str, at: Path = ()) -> Iterator[tuple[Path, Any]]:
+    """Yield the non-null values that match a pattern, with their paths prefixed by `at`."""
+    return _select(data, parse_pattern(pattern), at)
+
+
+def values(data: Any, *patterns: str) -> list[Any]:
+    """Return the non-null values that match any of the patterns."""
+    return [value for pattern in patterns for _, value in select(data, pattern)]
+
+
+def _select(data: Any, pattern: Pattern, at: Path) -> Iterator[tuple[Path, Any]]:
+    if not pattern:
+        if data is not None:
+            yield at, data
+        return
+    first, rest = pattern[0], pattern[1:]
+    if isinstance(first, str):
+        if isinstance(data, dict) and first in data:
+            yield from _select(data[first], rest, (*at, first))
+        return
+    if first is ANY_DEPTH:
+        yield from _select(data, rest, at)
+    for segment, child in _children(data):
+        if first is ANY or first == segment:
+            yield from _select(child, rest, (*at, segment))
+        elif first is ANY_DEPTH and isinstance(child, dict | list):
+            yield from _select(child, pattern, (*at, segment))
+
+
+def _children(data: Any) -> Iterator[tuple[Segment, Any]]:
+    if isinstance(data, dict):
+        yield from data.items()
+    for position, item in enumerate(data) if isinstance(data, list) else ():
+        name = item.get("name") if isinstance(item, dict) else None
+        yield Keyed((("name", name),)) if isinstance(name, str) else position, item
