@@ -9,7 +9,7 @@ from functools import cached_property
 
 from pkgupdate.document.entry_comments import Comments, all_comments, entry_comments
 from pkgupdate.document.geometry import Geometry
-from pkgupdate.document.nodes import Collection, Mapping, Node, Scalar, Sequence, key_data
+from pkgupdate.document.nodes import Collection, Mapping, Node, Scalar, Sequence, key_data, walk
 from pkgupdate.document.parse import Tree, parse_tree
 from pkgupdate.document.style import Style, detect
 from pkgupdate.document.values import NULL, Typed, Value
@@ -80,6 +80,16 @@ class Document:
             (_key_text(key_data(entry)), self.line_of(entry.key.start))
             for entry in self.tree.repeated
             if entry.key is not None
+        ]
+
+    @property
+    def maps_with_duplicates(self) -> list[Value]:
+        """The data of each map that repeats a key."""
+        repeated = set(map(id, self.tree.repeated))
+        return [
+            node.data
+            for node in (walk(self.root) if repeated and self.root else ())
+            if isinstance(node, Mapping) and not repeated.isdisjoint(map(id, node.entries))
         ]
 
     @cached_property

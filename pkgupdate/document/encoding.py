@@ -42,6 +42,13 @@ def encode(text: str, encoding: str) -> bytes:
     return (text if encoding == UTF_8 else "\ufeff" + text.removeprefix("\ufeff")).encode(encoding)
 
 
+def encode_like(previous: bytes, content: bytes) -> bytes:
+    """Give a file's new content the encoding of its previous content, unless it is binary."""
+    encoding = encoding_of(previous)
+    text = None if encoding == encoding_of(content) else decode(content)
+    return content if text is None else encode(text, encoding)
+
+
 def encode_for(file: Path, text: str) -> bytes:
     """Encode the new text of a file as the file is encoded now; UTF-8 if it does not exist."""
     return encode(text, encoding_of(file.read_bytes()) if file.is_file() else UTF_8)

@@ -16,7 +16,11 @@ from posixpath import normpath
 from typing import Any, Final, TypeAlias
 
 from pkgupdate.document.document import Document
-from pkgupdate.document.encoding import UTF_8, decode, encode, encoding_of, lenient_text
+from pkgupdate.document.encoding import (
+    decode,
+    encode_like,
+    lenient_text,
+)
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Missing, to_plain
 from pkgupdate.document.write.apply import apply_edits
@@ -357,8 +361,7 @@ def _in_layout(tree: Tree, path: str, new: bytes) -> bytes:
 
 def _state(tree: Tree, path: str, content: bytes) -> FileState:
     entry = tree.entries.get(path)
-    if entry and (encoding := encoding_of(tree.read(path))) != UTF_8 and (text := decode(content)):
-        content = encode(text, encoding)
+    content = encode_like(tree.read(path), content) if entry else content
     return FileState.whole(entry.kind if entry else FileKind.FILE, content)
 
 

@@ -11,7 +11,7 @@ from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, LockSection, UpstreamSection, read_kptfile, source_of
 from pkgupdate.kptfile.rewrite import set_upstream
-from pkgupdate.merge.decisions import Rule, Then
+from pkgupdate.merge.decisions import Rule, Subject, Then
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.links import keep_links_inside
 from pkgupdate.package.load.sources import ancestors, path_in
@@ -195,15 +195,18 @@ class Planner:
 
     def _note_skipped(self, plan: PackagePlan) -> None:
         """Explain how to recover filtered changes: the lock moves past them."""
-        if plan.from_commit and any(
-            d.rule is Rule.SCOPE or (d.ruling and d.ruling.then is Then.SKIP)
-            for d in plan.decisions
-        ):
+        when = ""
+        for d in plan.decisions:
+            if d.rule is Rule.SCOPE or (d.ruling and d.ruling.then is Then.SKIP):
+                when = "without the filter"
+            elif d.rule is Rule.PROTECTED and d.subject is Subject.FILE and d.note:
+                when = when or "once the withheld files can be merged by field"
+        if plan.from_commit and when:
             package = self._options.root / plan.directory if self._options.root else "PKG"
             command = join(["pkgupdate", "update", str(package), "--original", plan.from_commit])
             self.notes.append(
                 "later updates will not offer the skipped changes again; "
-                f"to apply them, run this without the filter: {printable(command)}"
+                f"to apply them, run this {when}: {printable(command)}"
             )
 
     def _setters_around(self, directory: str) -> Setters:

@@ -8,7 +8,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
-from pkgupdate.document.encoding import encode, encoding_of, lenient_text
+from pkgupdate.document.encoding import encode_like
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.assemble.path_clashes import refuse_clashes
@@ -193,7 +193,7 @@ class Workspace:
 
     def rewrite(self, path: str, content: bytes) -> None:
         """Replace the text of an existing file, keeping its mode and encoding."""
-        content = encode(lenient_text(content), encoding_of(self.read(path)))
+        content = encode_like(self.read(path), content)
         self.plan(path, FileState.whole(self.entry(path).kind, content))
 
     def tree(self, directory: str) -> Tree:

@@ -65,3 +65,11 @@ def test_case(case, run, tmp_path):
     assert run("merge", *sides, f"--output={tmp_path / 'out'}").code == 0
     for file in (case / "expected").iterdir():
         assert (tmp_path / "out" / file.name).read_bytes() == file.read_bytes()
+
+
+def test_moved_file_keeps_its_encoding(fork):
+    fork.release({"cm.yaml": config_map(a="old", b="old")}, "v1")
+    fork.release({"cm.yaml": None, "moved.yaml": config_map(a="new", b="old")}, "v2")
+    fork.get("v1", {"cm.yaml": config_map(a="old", b="mine").encode("utf-16")})
+    fork.ok("update", "p@v2")
+    assert Path("p/moved.yaml").read_bytes() == config_map(a="new", b="mine").encode("utf-16")

@@ -60,3 +60,15 @@ def test_function_config_with_a_duplicate_key():
     done = subprocess.run(command, input=text, capture_output=True, text=True)
     assert done.returncode
     assert "appears twice" in done.stderr
+
+
+def test_withheld_file_can_be_recovered_after_it_is_fixed(fork):
+    first = fork.release({"cm.yaml": config_map(a="old", b="old")}, "v1")
+    fork.release({"cm.yaml": config_map(a="new", b="new")}, "v2")
+    broken = config_map(a="old", b="old") + "\tz: x\n"
+    fork.get("v1", {"cm.yaml": broken, "pkgupdate.yaml": POLICY + PROTECT})
+    done = fork.run("update", "p@v2")
+    assert f"--original {first}" in " ".join((done.out + done.err).split())
+    fork.edit({"cm.yaml": broken.replace("\t", "  ")})
+    fork.ok("update", "p", "--original", first)
+    assert fork.read("cm.yaml") == config_map(a="old", b="new", z="x")

@@ -244,7 +244,8 @@ def _with_header(
 
 def _header_paths(path: str, items: list[Merged], sources: Sources) -> tuple[Unit, list[str]]:
     """Return a file's first resource, and the file that holds its header in each version."""
-    first: Unit = next((i.unit for i in items if _is_first(i.unit, path)), Sides(None, None, None))
+    none: Unit = Sides(None, None, None)
+    first = next((i.unit for i in items if _is_first(i.unit, path)), none)
     return first, [
         resource.path if path not in source.paths and resource and resource.index == 0 else path
         for source, resource in zip(sources, first, strict=True)

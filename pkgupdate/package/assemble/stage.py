@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 from pkgupdate.document.document import Document
-from pkgupdate.document.encoding import decode, encode, encoding_of, lenient_text
+from pkgupdate.document.encoding import encode_like, lenient_text
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import FreeValue, Rule
 from pkgupdate.merge.sides import Sides
@@ -132,22 +132,23 @@ def _merge_moved_setters(kptfile: str, loaded: Loaded, draft: Draft) -> None:
 def file_changes(sources: Sources, draft: Draft) -> list[FileChange]:
     """List the results that differ from the local files, deletions first."""
     changes = []
+    moved_from = {d.new_path: d.file for d in draft.decisions if d.new_path}
     for path, state in sorted(draft.files.items()):
-        after = state and _with_local_encoding(path, state, sources)
+        old = path if path in sources.local.paths else moved_from.get(path, path)
+        after = state and _with_local_encoding(old, path, state, sources)
         if (before := sources.local.state_before(path)) != after:
             changes.append(FileChange(path, before, after))
     return sorted(changes, key=lambda change: change.after is not None)
 
 
-def _with_local_encoding(path: str, state: FileState, sources: Sources) -> FileState:
-    """Give a merged text file the local encoding; a file that is taken whole keeps its own."""
+def _with_local_encoding(old: str, path: str, state: FileState, sources: Sources) -> FileState:
+    """Give a merged file the encoding of the local file `old`, unless it is taken whole."""
     original, upstream, local = sources
-    before = local.state_before(path)
-    if before is None or encoding_of(before.content) == encoding_of(state.content):
+    before = local.state_before(old)
+    content = encode_like(before.content, state.content) if before else state.content
+    if content is state.content or state.kind is FileKind.LINK:
         return state
-    text = decode(state.content)
-    is_taken = original.entry(path) == local.entry(path) and state == upstream.state(path)
-    if is_taken or text is None or state.kind is FileKind.LINK:
+    if original.entry(old) == local.entry(old) and state == upstream.state(path):
         return state
     check_write(path, state)
-    return FileState.whole(state.kind, encode(text, encoding_of(before.content)))
+    return FileState.whole(state.kind, content)

@@ -38,7 +38,7 @@ from pkgupdate.merge.judge import (
     restriction_at,
     takes_whole,
 )
-from pkgupdate.merge.policy import OnConflict
+from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.rules.images import has_moved, unmirrored
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.rules.setters import SUBSTITUTED, upstream_setters
@@ -58,7 +58,13 @@ from pkgupdate.package.combine.resource_changes import (
 )
 from pkgupdate.package.load.bulk_edits import without_common
 from pkgupdate.package.load.document_text import core_text, cut_metadata, with_local_margins
-from pkgupdate.package.load.file_types import NotMergeable, Reason, Route, route_of
+from pkgupdate.package.load.file_types import (
+    NotMergeable,
+    Reason,
+    Route,
+    duplicates_are_unchanged,
+    route_of,
+)
 from pkgupdate.package.load.headers import own_comments_on_top
 from pkgupdate.package.load.identity import identity_of
 from pkgupdate.package.load.normalize import (
@@ -384,7 +390,7 @@ class UnitMerger:
     def _as_data(self, unit: Unit, local: Resource) -> tuple[str, list[Decision]]:
         if any(resource and is_encrypted(resource.part.text) for resource in unit):
             return self._as_encrypted(unit, local)
-        documents = _documents(unit)
+        documents = _documents(unit, self._policy)
         assert documents.upstream and documents.local
         data = documents.upstream.data
         api_version, kind = _type_of(data)
@@ -435,8 +441,10 @@ def _head(resource: Resource) -> Resource:
     return Resource(resource.path, resource.index, head)
 
 
-def _documents(unit: Unit) -> Sides[Document | None]:
+def _documents(unit: Unit, policy: Policy) -> Sides[Document | None]:
     """Parse each version. Raises NotMergeable, or DocumentError `too-large`."""
+
+    original = unit.original
 
     def parse(resource: Resource | None) -> Document | None:
         if resource is None:
@@ -444,19 +452,20 @@ def _documents(unit: Unit) -> Sides[Document | None]:
         if resource is unit.local and original and original.part.text == resource.part.text:
             return original.part.document
         try:
-            document = resource.part.document
+            return resource.part.document
         except DocumentError as e:
             if e.code == "too-large":  # as lines it would take even longer
                 raise
             raise _not_mergeable(unit, Reason.of(e)) from e
-        if document.duplicate_keys:
-            key, line = document.duplicate_keys[0]
+
+    documents = unit.map(parse)
+    # A duplicate key means a line merge, but that cannot enforce a policy.
+    needs_fields = policy.protected or policy.rules
+    if not (needs_fields and duplicates_are_unchanged([d] for d in documents if d)):
+        for key, line in (key for d in documents if d for key in d.duplicate_keys):
             note = f"the key {key!r} is given twice in one map, at line {line}"
             raise _not_mergeable(unit, Reason(note))
-        return document
-
-    original = unit.original
-    return with_common_headers(unit.map(parse))
+    return with_common_headers(documents)
 
 
 def _not_mergeable(unit: Unit, reason: Reason) -> NotMergeable:

@@ -10,7 +10,7 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Then
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.merge.policy_rules import KEEP_LOCAL
-from pkgupdate.package.load.file_types import Reason
+from pkgupdate.package.load.file_types import Reason, duplicates_are_unchanged
 from pkgupdate.package.load.resource_index import resources_of
 from pkgupdate.package.load.sources import Sources
 from pkgupdate.regex import regex
@@ -36,16 +36,18 @@ def protections_in(path: str, content: bytes, policy: Policy) -> Iterator[str]:
 
 def why_no_fields(path: str, sources: Sources) -> str:
     """Return why some version of a file cannot be read field by field; empty if all can."""
-    for source in sources:
-        if path in source.paths and source.text(path) is None:
+    versions = []
+    for source in (source for source in sources if path in source.paths):
+        if source.text(path) is None:
             return decoding_problem(source.read(path))[1]
-        for resource in resources_of(source, path):
-            try:
-                for key, line in resource.part.document.duplicate_keys:
-                    return f"the key {key!r} appears twice (line {line})"
-            except DocumentError as error:
-                return Reason.of(error).note
-    return ""
+        try:
+            versions.append([resource.part.document for resource in resources_of(source, path)])
+        except DocumentError as error:
+            return Reason.of(error).note
+    if duplicates_are_unchanged(versions):
+        return ""
+    key, line = next(key for side in versions for each in side for key in each.duplicate_keys)
+    return f"the key {key!r} appears twice (line {line})"
 
 
 def _may_select(target: Target, path: str, kinds: set[str], names: set[str]) -> bool:

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from enum import Enum, auto
 from typing import NamedTuple, Self
 
+from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
@@ -96,6 +97,12 @@ def why_template(parts: Iterable[Part]) -> Reason | None:
             except DocumentError as error:
                 return None if error.code == "too-large" else Reason.of(error)
     return None
+
+
+def duplicates_are_unchanged(versions: Iterable[Sequence[Document]]) -> bool:
+    """Return whether no side changed a map with a duplicate key, so that a merge avoids it."""
+    first, *rest = ([m for d in side for m in d.maps_with_duplicates] for side in versions)
+    return all(maps == first for maps in rest)
 
 
 class NotMergeable(Exception):
