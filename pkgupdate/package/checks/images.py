@@ -11,7 +11,6 @@ from pkgupdate.document.values import Missing
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations, place_of
 from pkgupdate.package.load.file_types import Route, is_kustomization, route_of
-from pkgupdate.package.load.sources import ends
 from pkgupdate.paths import Keyed
 from pkgupdate.references.fields import values
 from pkgupdate.references.image_fields import (
@@ -72,9 +71,10 @@ def _overrides(index: ReferenceIndex) -> Mapping[tuple[Place, str], Any]:
 
 def _closest(image: str, candidates: Iterable[str]) -> str:
     """Return the candidate that shares the most final path components; empty if none shares any."""
+    parts = image.split("/")
     return max(
         sorted(name for name in candidates if _base_name(name) == _base_name(image)),
-        key=lambda name: len({*ends(name)} & {*ends(image)}),
+        key=lambda name: sum(name.split("/")[-n:] == parts[-n:] for n in range(1, len(parts) + 1)),
         default="",
     )
 
