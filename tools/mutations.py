@@ -94,7 +94,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
     ("merge/text/diff3.py", "tests/merge/text/test_diff3.py"): (
         ("inserts_at_end or not is_known", "inserts_at_end"),
         ("inserts_at_end and not edit.is_known", "inserts_at_end"),
-        ("before.collides and passage.collides", "False"),
+        ("before.collides and region.collides", "False"),
     ),
     ("merge/match/order.py", MERGE): (("return above if wrong[above] == least else", "return"),),
     ("package/match/resources.py", MATCH): (

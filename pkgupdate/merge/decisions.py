@@ -1,9 +1,8 @@
-"""The decision model: what the merge did at one place, and why.
+"""The decision model: what the merge did at one location, and why.
 
-Merging produces decisions; applying them is a second step. A decision that changes the local text
-carries the edits that do it, so no local byte changes without a decision that explains it. The
-writer, the reports, dry runs, policies, the Git merge driver and the KRM function all live on this
-one model; `docs/decision-format.md` describes its JSON form.
+Merging produces decisions; applying them is a separate step. A decision carries its own edits, so
+every change to the local text has an explanation. `docs/decision-format.md` describes the JSON
+form.
 """
 
 from __future__ import annotations
@@ -21,10 +20,7 @@ if TYPE_CHECKING:
 
 
 class Place(NamedTuple):
-    """Where decisions lie: the file, and the resource in it (`''` for what is no resource).
-
-    labels: those of the resource, where rules of a policy may ask for them.
-    """
+    """A file and a resource in it (empty for non-KRM content), with labels for policy rules."""
 
     file: str
     resource: str = ""
@@ -32,19 +28,18 @@ class Place(NamedTuple):
 
 
 class Kind(StrEnum):
-    """What became of a place where at least one side differs from the original."""
+    """The result at a location where at least one side differs from the original."""
 
     APPLIED = "applied"
     """Upstream's change was taken."""
     KEPT = "kept"
-    """The local change stays (upstream did not touch the place), or a note about what stayed."""
+    """A local-only change was kept, or the decision is only a note."""
     AGREED = "agreed"
     """Both sides made the same change."""
     COLLISION = "collision"
-    """Both sides changed the same finest unit in different ways; a rule decided."""
+    """Both sides changed the same atomic value differently; a rule picked the winner."""
     WITHHELD = "withheld"
-    """Upstream's change was not taken, and nothing is left to decide: a policy protects or leaves
-    out the place, the whole thing was deleted here, or its setters have other values here."""
+    """Upstream's change was skipped because of a policy, a local deletion or local setters."""
 
 
 class Subject(StrEnum):
@@ -57,9 +52,9 @@ class Subject(StrEnum):
     COMMENT_FOOT = "comment-foot"
     RESOURCE = "resource"
     FILE = "file"
-    """With a path, the line of a text file."""
+    """An entire file or, with a path, part of a text file."""
     LINES = "lines"
-    """Lines of a text that is a value; the path ends with the number of the first one."""
+    """Lines of a multi-line string. The path ends with the first line number."""
     MODE = "mode"
     PACKAGE = "package"
 
@@ -68,7 +63,7 @@ WHOLES: Final = frozenset({Subject.RESOURCE, Subject.FILE, Subject.PACKAGE})
 
 
 class Rule(StrEnum):
-    """Why it was decided so; each rule has its section in docs/merge-rules.md."""
+    """The reason for a decision. Each rule is documented in docs/merge-rules.md."""
 
     UPSTREAM_ONLY = "upstream-only"
     LOCAL_ONLY = "local-only"
@@ -83,13 +78,13 @@ class Rule(StrEnum):
     WORDS = "words"
     """Both sides edited different words of a line; the report marks them."""
     DERIVED = "derived"
-    """The value comes from setters, and was filled in again."""
+    """The value comes from setters, which were substituted again."""
     FREE_KEYS = "free-keys"
-    """A map of free keys means the same absent as empty: its keys were decided one by one."""
+    """A deleted map of user-defined keys was treated as empty and merged by key."""
     EXCLUSIVE = "exclusive"
-    """Fields that exclude each other are one unit."""
+    """Mutually exclusive fields were decided together."""
     ITEM_RENAMED = "item-renamed"
-    """An item of a list got another key on one side; edits of the other follow it."""
+    """One side renamed a list item; the other side's edits follow it."""
     ORDER = "order"
     COMMENT = "comment"
     COMMENT_LINES = "comment-lines"
@@ -99,7 +94,7 @@ class Rule(StrEnum):
     JSON = "json"
     """JSON held in a string was merged as data."""
     TYPE = "type"
-    """One side changed the type of a value alone, as quotes do, the other one its text."""
+    """One side changed only the type of a scalar (by quoting it), the other side its text."""
     IMAGE_PARTS = "image-parts"
     """Name and tag of an image were merged on their own."""
     YAML = "yaml-in-string"
@@ -109,14 +104,14 @@ class Rule(StrEnum):
     REPEATED_KEYS = "repeated-keys"
     """A list that should be associative repeats a merge key and was merged by position."""
     REPEATED_IDENTITY = "repeated-identity"
-    """A file holds one resource identity more than once; paired by position."""
+    """A file defines the same resource more than once; the copies were matched by position."""
     PIPELINE_REPLACED = "pipeline-replaced"
     """The pipeline has no usable key: upstream's list replaced the local one."""
     MOVED = "moved"
     FILE_MOVED = "file-moved"
-    """A file without resources is in another place, or has another name."""
+    """A file without resources was moved or renamed."""
     AMBIGUOUS = "ambiguous"
-    """Several resources or items are alike; nothing was guessed."""
+    """Several resources or items could match, so none was chosen."""
     BINARY = "binary"
     NOT_YAML = "not-yaml"
     """A YAML file that cannot be merged as YAML was merged as text, or kept."""
@@ -128,28 +123,28 @@ class Rule(StrEnum):
     POLICY_RULE = "policy-rule"
     """A rule of the policy decided."""
     CHOICE = "choice"
-    """A person chose."""
+    """The user chose the result."""
 
 
 class Then(StrEnum):
-    """What becomes of a value for which a rule holds."""
+    """The action of a policy rule."""
 
     UPSTREAM = "upstream"
-    """Upstream's value stands, also where only the local side changed it."""
+    """Use upstream's value, even if only the local side changed it."""
     LOCAL = "local"
-    """The local value stands."""
+    """Use the local value."""
     WITHHOLD = "withhold"
-    """The same; that upstream's change did not arrive is reported."""
+    """Use the local value and report upstream's change as withheld."""
     SKIP = "skip"
-    """The same; reports only count such changes."""
+    """Like `withhold`, but reports only count the change."""
     FAIL = "fail"
     """Nothing is written at all."""
     ASK = "ask"
-    """A person decides; where nobody can be asked, the same as `fail`."""
+    """Prompt the user, or fail if there is no terminal."""
 
 
 class Ruling(NamedTuple):
-    """A rule of the policy that decided. why: what kept it from having an answer."""
+    """The policy rule that decided. `why` is the error if its condition failed to evaluate."""
 
     name: str
     then: Then
@@ -157,31 +152,29 @@ class Ruling(NamedTuple):
 
     @property
     def is_open(self) -> bool:
-        """Must nothing be written before somebody decides?"""
+        """Whether the user must decide before anything is written."""
         return self.then in (Then.FAIL, Then.ASK)
 
 
 class Decision(NamedTuple):
-    """What the merge decided at one place.
+    """What the merge decided at one location.
 
-    file: path of the file in the package, as written ('/' separators).
-    resource: ``group/Kind/namespace/name`` (`''` for what is no resource).
-    path: field path inside the resource (or file, if it is YAML without identity).
-    original, upstream, local, result: canonical values, `MISSING` where there is none. For comments
-        a list of lines; for whole files and resources, `MISSING` or a short string that stands for
-        the version (a content hash), never the content of a Secret.
-    edits: what this decision changes in the local document (none: nothing changes).
-    new_path: the file the thing ends up in, if it moves.
-    note: one more sentence for people.
-    function: short name of the pipeline function the decision is about, if it is about one.
-    is_secret: is it about a value of a Secret? What shows decisions hides their values then.
-    ruling: the rule of the policy that decided, if one did.
-    origin: who set the local value, or took it away, where somebody looked that up.
-    names: what people call the items that the path has by position, in its order; '' for one
-        without a name.
-    keys: what tells these items for good, as policies name them; None where nothing does.
-    parts: what became of the places within a text, if not all of upstream's changes arrived.
-    text: the path of the text that this is a part of; None if it is none.
+    file: path in the package, with '/' separators.
+    resource: ``group/Kind/namespace/name``; empty for non-KRM content.
+    path: field path in the resource or file.
+    original, upstream, local, result: canonical values, or `MISSING`. Comments are lists of lines.
+        Entire files and resources are content hashes, which never reveal a Secret.
+    edits: the changes to the local document.
+    new_path: the destination file of a move.
+    note: an explanation for the report.
+    function: short name of the pipeline function concerned.
+    is_secret: reports must mask the values.
+    ruling: the policy rule that decided.
+    origin: who set or deleted the local value, if that was looked up.
+    names: display names of the items that `path` addresses by position; empty if unnamed.
+    keys: stable selectors of the same items, for policies; None if there is none.
+    parts: the decisions inside a string, if not all of upstream's changes were applied.
+    text: for such a part, the path of the enclosing string.
     """
 
     kind: Kind
@@ -208,62 +201,54 @@ class Decision(NamedTuple):
 
     @property
     def places(self) -> tuple[Decision, ...]:
-        """What is told of it: itself, or what became of each place in a text."""
+        """The decisions to report: the parts if there are any, otherwise this decision."""
         return tuple(
             part._replace(
                 file=self.file,
                 resource=self.resource,
-                origin=None if part.kind is Kind.APPLIED else self.origin,  # nobody changed it here
+                origin=None if part.kind is Kind.APPLIED else self.origin,  # no local edit
             )
             for part in self.parts
         ) or (self,)
 
     @property
     def questions(self) -> tuple[Decision, ...]:
-        """What a person can decide here, one by one."""
+        """The decisions here that the user can override individually."""
         return tuple(place for place in self.places if place.is_question)
 
     @property
     def is_question(self) -> bool:
-        """Can a person decide it? What arrived in a text beside a collision stays."""
+        """Whether the user can override it. Inside a string, only collisions qualify."""
         return self.text is None or self.kind is Kind.COLLISION
 
     @property
     def is_whole(self) -> bool:
-        """Is it about a whole file, resource or package, whose values are only stand-ins?"""
+        """Whether it concerns an entire file, resource or package."""
         return self.subject in WHOLES and not self.path
 
     @property
     def is_about_lines(self) -> bool:
-        """Is it about some lines of a text?"""
+        """Whether it concerns a range of lines."""
         return self.subject is Subject.LINES or (self.subject is Subject.FILE and bool(self.path))
 
     @property
     def key(self) -> DecisionKey:
-        """What names this decision in a policy's choices and in a stored plan."""
+        """The identifier used in `Policy.choices` and in stored plans."""
         return (self.file, self.resource, format_path(self.path), self.subject.value)
 
     def keeps_from_writing(self, *, collisions_fail: bool) -> bool:
-        """Must nothing of the merge be written before a person has decided this?
-
-        collisions_fail: do the settings say so of every collision?
-        """
+        """Return whether this decision blocks the update until the user settles it."""
         is_open = self.ruling is not None and self.ruling.is_open
         return self.kind is Kind.COLLISION and (is_open or collisions_fail)
 
 
 DecisionKey: TypeAlias = tuple[str, str, str, str]
 Choice: TypeAlias = "Literal['upstream', 'local', 'protect'] | FreeValue"
-"""What a person wants. Of a value that is put together from both sides, `upstream` and `local`
-decide what collides in it; with `protect`, all of it stays as it is here."""
+"""The user's answer. In a combined value a side wins only the collisions; `protect` keeps all."""
 
 
 class FreeValue(NamedTuple):
-    """A value that a person wrote in place of all three.
-
-    text: all that is to stand behind the key, as it was written: the value, and comments in, beside
-        and below it; empty if only the value was given.
-    """
+    """A custom value. `text` is its YAML as the user typed it, with comments, if available."""
 
     value: MaybeValue
     text: str = ""

@@ -1,14 +1,12 @@
-"""The judge: who wins a unit, and what that is called.
+"""Apply the policy to a three-way outcome. Every `Decision` is constructed here.
 
-Every decision is made here, whatever it is about: a field, a comment, an order, or a whole
-resource, file, mode or package. The merge rules say what both sides did (`three_way`); then the
-first of these counts that has a say:
+The first of these that applies picks the winner:
 
-1. a person's choice;
-2. protected paths: upstream's change is withheld;
-3. the scope: the same outside of it;
-4. the rules of the policy, of which 2, 3 and 5 are short forms;
-5. `on_conflict`, where both sides changed the unit;
+1. the user's choice;
+2. protected paths, where upstream's change is withheld;
+3. the scope, outside of which it is also withheld;
+4. policy rules, for which 2, 3 and 5 are shorthands;
+5. `on_conflict`, if both sides changed the value;
 6. the merge rules.
 """
 
@@ -40,30 +38,26 @@ from pkgupdate.paths import Path, format_path
 if TYPE_CHECKING:
     from pkgupdate.document.write.edits import Edit
 
-_NOWHERE: Final[Sides[MaybeValue]] = Sides(MISSING, MISSING, MISSING)
+_ABSENT: Final[Sides[MaybeValue]] = Sides(MISSING, MISSING, MISSING)
 
 
 class Case(NamedTuple):
-    """What is decided as one: where it is, what kind of thing, and its value on each side.
-
-    Whole files, resources and packages have a short string as value that stands for the version.
-    is_secret: it is a value of a Secret.
-    """
+    """One thing to decide. Entire files, resources and packages have hashes as values."""
 
     place: Place
     path: Path = ()
     subject: Subject = Subject.VALUE
-    values: Sides[MaybeValue] = _NOWHERE
+    values: Sides[MaybeValue] = _ABSENT
     is_secret: bool = False
 
     @property
     def is_whole(self) -> bool:
-        """Is it a file, resource or package, rather than a part of one?"""
+        """Whether it is an entire file, resource or package."""
         return self.subject in WHOLES and not self.path
 
 
 class Verdict(NamedTuple):
-    """What becomes of a unit."""
+    """The result of a case after the policy is applied."""
 
     case: Case
     kind: Kind
@@ -73,7 +67,7 @@ class Verdict(NamedTuple):
 
     @property
     def result(self) -> MaybeValue:
-        """The value that stands in the end."""
+        """The winning value."""
         if isinstance(self.winner, FreeValue):
             return self.winner.value
         return self.case.values.upstream if self.winner == "upstream" else self.case.values.local
@@ -86,7 +80,7 @@ class Verdict(NamedTuple):
         note: str = "",
         new_path: str = "",
     ) -> Decision:
-        """The decision as it is reported; `result`: what stands, if it is no side's value."""
+        """Build the decision. `result` overrides the winning value."""
         place, path, subject, values, _ = self.case
         return Decision(
             self.kind,
@@ -105,7 +99,7 @@ class Verdict(NamedTuple):
 
 
 class Allowed(Enum):
-    """What upstream may change at a place."""
+    """How much upstream may change at a path."""
 
     ALL = "everything at and below the place"
     PART = "some of what is below it"
@@ -113,11 +107,7 @@ class Allowed(Enum):
 
 
 class Restriction(NamedTuple):
-    """What upstream may change at a place, and the rule that keeps the rest out.
-
-    ruling: the rule of the policy, if it is one.
-    is_asked: do the rules of the policy have had their say?
-    """
+    """How much upstream may change, and why. `is_asked`: policy rules were already evaluated."""
 
     allowed: Allowed
     rule: Rule | None = None
@@ -130,11 +120,10 @@ ASKED: Final = Restriction(Allowed.ALL, is_asked=True)
 
 
 def judge(outcome: Outcome, policy: Policy, case: Case, at: Restriction | None = None) -> Verdict:
-    """Who wins a unit that a side changed. `at`: the restriction, where the caller knows it.
+    """Pick the winner of a case. `at` is the restriction, if the caller already knows it.
 
-    A whole thing that was deleted here stays so, and upstream's change of it is `withheld`: who
-    threw it out wants to hear of that, but has nothing to decide. The same goes for a value that
-    local setters give.
+    An upstream change to a locally deleted file or resource, or to a value that local setters
+    supply, is `withheld`: worth reporting, but with nothing to decide.
     """
     choice = choice_for(policy, case)
     if choice is not None:
@@ -142,8 +131,8 @@ def judge(outcome: Outcome, policy: Policy, case: Case, at: Restriction | None =
         kind, rule, winner = _chosen_kind(outcome.kind, choice), Rule.CHOICE, choice
     elif ruling := at.ruling if at else None:
         return _ruled(outcome, policy, case, ruling)
-    elif kept_out := _withheld_by(outcome, policy, case, at):
-        return Verdict(case, Kind.WITHHELD, kept_out, "local")
+    elif withheld_by := _withheld_by(outcome, policy, case, at):
+        return Verdict(case, Kind.WITHHELD, withheld_by, "local")
     elif not (at and at.is_asked) and (ruling := ruling_on(outcome, policy, case)):
         return _ruled(outcome, policy, case, ruling)
     else:
@@ -158,7 +147,7 @@ def judge(outcome: Outcome, policy: Policy, case: Case, at: Restriction | None =
 
 
 def ruling_on(outcome: Outcome, policy: Policy, case: Case) -> Ruling | None:
-    """What the rules of the policy say about a unit, if they have a say in this outcome."""
+    """Return the first matching policy rule, if it can affect this outcome."""
     if not policy.rules or outcome.kind is Kind.AGREED:
         return None
     found = policy.ruling(Asked(case.place, case.path, case.values, outcome.rule.value))
@@ -167,7 +156,7 @@ def ruling_on(outcome: Outcome, policy: Policy, case: Case) -> Ruling | None:
 
 
 def _ruled(outcome: Outcome, policy: Policy, case: Case, ruling: Ruling) -> Verdict:
-    """The verdict where a rule of the policy decides."""
+    """Return the verdict that a policy rule dictates."""
     collides = outcome.kind is Kind.COLLISION
     if ruling.is_open:
         winner = winner_of(outcome, policy, case)
@@ -180,17 +169,14 @@ def _ruled(outcome: Outcome, policy: Policy, case: Case, ruling: Ruling) -> Verd
 
 
 def remark(case: Case, rule: Rule, note: str, *, result: MaybeValue | None = None) -> Decision:
-    """Something that is worth a word, but where there is nothing to decide: the unit stays."""
+    """Build a decision that only carries a note and changes nothing."""
     return Verdict(case, Kind.KEPT, rule, "local").decision(result=result, note=note)
 
 
 def applied_parts(
     place: Place, before: MaybeValue, after: MaybeValue, path: Path = ()
 ) -> Iterator[Decision]:
-    """What upstream alone changed in a text that collides elsewhere; nothing if nothing did.
-
-    path: where in the text it is, if that holds data.
-    """
+    """Yield a decision for upstream's clean changes to a string that also has collisions."""
     if before != after:
         case = Case(place, path, values=Sides(before, after, before))
         yield Verdict(case, Kind.APPLIED, Rule.TEXT, "upstream").decision()
@@ -199,7 +185,7 @@ def applied_parts(
 def restriction_at(
     policy: Policy, place: Place, path: Path, *, is_leaf: bool = False
 ) -> Restriction:
-    """May upstream's change at `path` be taken? `is_leaf`: nothing lies below the path."""
+    """Return how much protection and scope let upstream change at `path`."""
     where = (place.resource, place.file, path)
     if policy.protected and policy.is_protected(*where):
         return Restriction(Allowed.NOTHING, Rule.PROTECTED)
@@ -213,7 +199,7 @@ def restriction_at(
 
 
 def takes_whole(policy: Policy, place: Place) -> bool:
-    """May a new version replace one that is as it was fetched, without a look at its parts?"""
+    """Return whether an unedited file or resource may be replaced without merging its fields."""
     return (
         not (policy.is_detailed(*place[:2]) or policy.rules)
         and restriction_at(policy, place, ()).allowed is not Allowed.PART
@@ -223,10 +209,7 @@ def takes_whole(policy: Policy, place: Place) -> bool:
 def _withheld_by(
     outcome: Outcome, policy: Policy, case: Case, at: Restriction | None
 ) -> Rule | None:
-    """What keeps upstream's change out, if anything does.
-
-    The deletion of a whole thing would take along what is protected in it.
-    """
+    """Return the rule that blocks upstream's change. One protected field blocks a deletion."""
     if outcome.kind not in (Kind.APPLIED, Kind.COLLISION):
         return None
     is_deletion = case.is_whole and isinstance(case.values.upstream, Missing)
@@ -235,14 +218,14 @@ def _withheld_by(
 
 
 def _chosen_kind(kind: Kind, choice: Choice) -> Kind:
-    """What became of a unit that one side changed, after a person chose the other side."""
+    """Return the kind of a one-sided change after the user's choice."""
     if kind is Kind.APPLIED and choice == "local":
         return Kind.WITHHELD
     return Kind.APPLIED if kind is Kind.KEPT and choice == "upstream" else kind
 
 
 def winner_of(outcome: Outcome, policy: Policy, case: Case) -> Winner:
-    """Who wins by the rules and by how collisions end."""
+    """Return the winner according to `on_conflict` and the merge rules."""
     if outcome.kind is not Kind.COLLISION:
         return outcome.winner
     on_conflict = policy.ends_collision(in_secret=case.is_secret)
@@ -254,7 +237,7 @@ def winner_of(outcome: Outcome, policy: Policy, case: Case) -> Winner:
 
 
 def choice_for(policy: Policy, case: Case) -> Choice | None:
-    """What a person chose for the unit."""
+    """Return the user's choice for a case."""
     if not policy.choices:
         return None
     place, path, subject, *_ = case

@@ -1,4 +1,4 @@
-"""Who set a value, as plain data: what blame shows, and what rules of a policy may ask for."""
+"""The provenance of a value, as shown by `blame` and exposed to policy rules."""
 
 from __future__ import annotations
 
@@ -10,9 +10,9 @@ class Source(StrEnum):
     """Where a value comes from."""
 
     UPSTREAM = "upstream"
-    """It came with a fetch or an update."""
+    """Set by a fetch or an update."""
     LOCAL = "local"
-    """Somebody set it here."""
+    """Set by a local commit."""
     DERIVED = "derived"
     """A setter, a function or pkgupdate itself wrote it."""
     UNCOMMITTED = "uncommitted"
@@ -20,12 +20,12 @@ class Source(StrEnum):
 
 
 class Origin(NamedTuple):
-    """Since when a value is as it is.
+    """The last change to a value.
 
-    commit, author, email, time, subject: of the commit by which it arrived here; empty if it is
-        uncommitted. All but the id and the time are others' words: never print them unescaped.
-    ref, upstream_commit: what was fetched then, if it came from upstream.
-    is_oldest: it may be older, but the history of a shallow clone ends there.
+    commit, author, email, time, subject: the local commit; empty if uncommitted. Author, email and
+        subject are untrusted text and must be escaped.
+    ref, upstream_commit: the fetched version, if the value came from upstream.
+    is_oldest: the history of a shallow clone ends here, so the value may be older.
     """
 
     source: Source

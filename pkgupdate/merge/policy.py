@@ -1,4 +1,4 @@
-"""What a user may say about how collisions end; the merge asks nothing else of its surroundings."""
+"""The user's settings for a merge: protection, scope, rules, choices and the conflict strategy."""
 
 from __future__ import annotations
 
@@ -42,12 +42,11 @@ class OnConflict(StrEnum):
 
 
 class Target(NamedTuple):
-    """Resources and paths that a protection or a scope is about.
+    """The resources and fields that a protection or a scope selects.
 
-    resource: a glob on ``group/Kind/namespace/name`` or ``Kind/name`` (or, for files without
-        identity, on the file's path in `directory`); ``*`` for all.
-    path: a pattern of `pkgupdate.paths`; the empty pattern is the whole resource.
-    directory: only what lies in it is meant; empty for everything.
+    resource: a glob on ``group/Kind/namespace/name``, ``Kind/name`` or the file path.
+    path: a pattern of `pkgupdate.paths`; empty selects the entire resource.
+    directory: limits the target to this directory, to which file paths are then relative.
     """
 
     resource: str
@@ -55,11 +54,11 @@ class Target(NamedTuple):
     directory: str = ""
 
     def __str__(self) -> str:
-        """As it is typed: ``Deployment/web spec.replicas``."""
+        """Format as on the command line: ``Deployment/web spec.replicas``."""
         return f"{self.resource} {format_path(self.path)}".rstrip()
 
     def names(self, resource: str, file: str) -> bool:
-        """Is the resource (or the file) meant?"""
+        """Return whether the target selects this resource or file."""
         if self.directory:
             if not file.startswith(self.directory + "/"):
                 return False
@@ -68,7 +67,7 @@ class Target(NamedTuple):
         return any(fnmatchcase(name, self.resource) for name in names)
 
     def inside(self, directory: str) -> Target | None:
-        """The target as it reads in a directory, None if it is about nothing there."""
+        """Rebase the target onto a subdirectory; None if it selects nothing there."""
         if not self.directory or directory.startswith(self.directory + "/"):
             prefix = directory.removeprefix(self.directory + "/") + "/"
             return self._replace(resource=self.resource.removeprefix(prefix), directory="")
@@ -78,36 +77,33 @@ class Target(NamedTuple):
 
 
 def short_name(resource: str) -> str:
-    """``Deployment/web`` for ``apps/Deployment/shop/web``: only kinds begin in capitals."""
+    """Shorten ``apps/Deployment/shop/web`` to ``Deployment/web``. Only kinds are capitalized."""
     group, _, rest = resource.partition("/")
     kind = group if group[:1].isupper() else rest.partition("/")[0]
     return f"{kind}/{resource.rpartition('/')[2]}" if resource else ""
 
 
 class Refinements(NamedTuple):
-    """What a merge does that kpt's does not: the rows of docs/kpt-compat.md, in their order.
-
-    `kpt_compat` turns all of them off, and nothing else.
-    """
+    """Features that kpt lacks, in the order of docs/kpt-compat.md. `kpt_compat` disables all."""
 
     pairs_items: bool = True
     """Lists that have no merge keys by schema are merged item by item."""
     follows_names: bool = True
-    """An item whose key changed on one side is known by its name."""
+    """An item whose merge key changed on one side is matched by its name."""
     follows_contents: bool = True
-    """An item that was renamed on one side and edited on the other is known by its contents."""
+    """An item renamed on one side and edited on the other is matched by its contents."""
     tells_types: bool = True
-    """Readiness gates and conditions of a Kptfile are told apart by their types."""
+    """Readiness gates and conditions of a Kptfile are matched by type."""
     merges_lines: bool = True
-    """Texts are merged by their lines."""
+    """Multi-line strings are merged by line."""
     merges_json: bool = True
     """JSON in strings is merged as data."""
     merges_yaml: bool = True
     """YAML in strings is merged by its fields."""
     marks_words: bool = True
-    """Words that both sides changed in one line are told apart from the others."""
+    """Reports highlight the differing words of a colliding line."""
     fills_setters: bool = True
-    """Values that come from setters are filled in again."""
+    """Setters are substituted again after the merge."""
     splits_images: bool = True
     """Name, tag and digest of an image are merged on their own."""
     merges_comments: bool = True
@@ -115,23 +111,23 @@ class Refinements(NamedTuple):
     spares_edits: bool = True
     """Local wins delete against edit."""
     frees_keys: bool = True
-    """Labels and maps like them mean the same absent as empty."""
+    """A deleted map of user-defined keys, such as labels, counts as empty."""
     keeps_neighbours: bool = True
     """A new entry goes where upstream has it, not to the end."""
     orders_items: bool = True
     """Upstream's order is taken if local did not reorder."""
     joins_alternatives: bool = True
-    """Fields that exclude each other are one unit."""
+    """Mutually exclusive fields are decided together."""
     follows_files: bool = True
-    """Files without resources that were moved or renamed are still the same ones."""
+    """Renames of non-KRM files are detected."""
     empties_pipelines: bool = True
-    """Of a pipeline that upstream deleted, the functions stay that were changed here."""
+    """Locally edited functions survive upstream's deletion of the pipeline."""
     keeps_secrets: bool = True
-    """Of two edits of a value of a Secret, the local one wins."""
+    """Local wins if both sides edited a Secret value."""
 
 
 def _one_of(name: str, word: object, known: tuple[str, ...]) -> str:
-    """The word. Raises PolicyError `bad-setting` if it is none of those that are known."""
+    """Validate an enumerated setting. Raises PolicyError `bad-setting`."""
     if isinstance(word, str) and word in known:
         return word
     raise PolicyError(
@@ -140,7 +136,7 @@ def _one_of(name: str, word: object, known: tuple[str, ...]) -> str:
 
 
 def _targets(name: str, targets: Any) -> tuple[Target, ...]:
-    """The targets, their paths read. Raises PolicyError `bad-setting`, UsageError `path-syntax`."""
+    """Validate targets and parse their paths. Raises PolicyError or UsageError."""
     is_list = isinstance(targets, list | tuple) and not isinstance(targets, Target)
     if not is_list or not all(isinstance(target, Target) for target in targets):
         raise PolicyError(
@@ -160,20 +156,18 @@ _LIKE_KPT: Final = Refinements(*(False for _ in Refinements._fields))
 
 @dataclass(frozen=True, slots=True)
 class Policy:
-    """How a merge decides where the merge rules leave a choice.
+    """Settings that override the default merge rules.
 
-    protected: places where local always wins; upstream's change is withheld.
-    scope: if not empty, only these places take upstream's changes; the rest is withheld.
-    choices: answers of a person to single decisions; they win over everything else.
-    rules: conditions on values, and what is to become of these; the first that holds decides.
-    origin_of: who set the local value at a place; None where no history can tell.
-    keep_secrets: of two edits of a value of a Secret, the local one wins; None: not with
-        `kpt_compat`.
-    in_detail: decide each field of a resource that only upstream changed, instead of taking its
-        text whole, so that a person can decide on each.
-    Words stand for what they name (`on_conflict="local"`), and so do texts for paths of targets.
+    protected: fields where local always wins and upstream's change is withheld.
+    scope: if not empty, upstream's changes outside these targets are withheld.
+    choices: the user's answers to individual decisions; they override everything else.
+    rules: conditions with actions; the first match decides.
+    origin_of: looks up who set a local value; None without Git history.
+    keep_secrets: local wins if both sides edited a Secret value. Default: on, unless `kpt_compat`.
+    in_detail: produce a decision per field, even for resources that only upstream changed.
 
-    Raises PolicyError `bad-setting` for a value that means nothing, UsageError `path-syntax`.
+    Strings are accepted for enumerations (`on_conflict="local"`) and for target paths. Raises
+    PolicyError `bad-setting` or UsageError `path-syntax` for invalid values.
     """
 
     on_conflict: OnConflict = OnConflict.RULES
@@ -189,7 +183,7 @@ class Policy:
     choices: Mapping[DecisionKey, Choice] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        """Take words for what they stand for, and refuse what nothing would ever match."""
+        """Convert strings to their types and reject invalid values."""
         fallback = _one_of("pipeline_fallback", self.pipeline_fallback, ("replace", "align"))
         winner = _one_of("on_conflict", self.on_conflict, tuple(OnConflict))
         object.__setattr__(self, "pipeline_fallback", fallback)
@@ -197,16 +191,16 @@ class Policy:
         for name in ("protected", "scope"):
             object.__setattr__(self, name, _targets(name, getattr(self, name)))
         for choice in self.choices.values():
-            if not isinstance(choice, tuple):  # a value that a person wrote is a FreeValue
+            if not isinstance(choice, tuple):  # a FreeValue is a tuple
                 _one_of("choices", choice, ("upstream", "local", "protect"))
 
     @property
     def takes_back(self) -> bool:
-        """Can a rule take back what only the local side changed?"""
+        """Whether a rule can revert a local-only change."""
         return any(rule.then == "upstream" for rule in self.rules)
 
     def ruling(self, asked: Asked) -> Ruling | None:
-        """What the first rule says that holds for a value, None if there is none."""
+        """Return the first policy rule that matches a change."""
         if not self.rules:
             return None
         from pkgupdate.merge.policy_rules import ruling
@@ -216,27 +210,26 @@ class Policy:
         return ruling(self.rules, asked._replace(origin=origin), has_history=has_history)
 
     def is_detailed(self, file: str, resource: str | None = None) -> bool:
-        """Is each field of the resource, or of all in the file, decided, as a person chose one?"""
+        """Return whether the file or resource needs a decision for each field."""
         return self.in_detail or any(
             key[0] == file and resource in (None, key[1]) for key in self.choices
         )
 
     @property
     def refinements(self) -> Refinements:
-        """How finely to merge."""
+        """The enabled merge features."""
         return _LIKE_KPT if self.kpt_compat else _REFINED
 
     def ends_collision(self, *, in_secret: bool) -> OnConflict:
-        """Who wins a collision. in_secret: in a Secret, where upstream has placeholders."""
+        """Return the conflict strategy. Secrets default to local, as upstream has placeholders."""
         keeps = self.refinements.keeps_secrets if self.keep_secrets is None else self.keep_secrets
         by_rules = self.on_conflict is OnConflict.RULES
         return OnConflict.LOCAL if in_secret and keeps and by_rules else self.on_conflict
 
     def with_names(self, path: Path, segment: Segment, names: Collection[Segment]) -> Policy:
-        """The policy as it reads in paths that call an item of the list at `path` `segment`.
+        """Extend targets that select a list item by one of `names` to the item's `segment`.
 
-        names: all that the item is called in some version. What names an item by its merge keys
-        holds for these, too: with others, the place would be gone.
+        The merge keys in a protected path are protected too, or a rename would escape protection.
         """
 
         def read(target: Target, end: Pattern) -> Iterator[Target]:
@@ -262,21 +255,21 @@ class Policy:
         return replace(self, protected=(*self.protected, *protected), scope=(*self.scope, *scope))
 
     def is_protected(self, resource: str, file: str, path: Path) -> bool:
-        """Is the place itself, or something around it, protected?"""
+        """Return whether the path or one of its ancestors is protected."""
         return any(t.names(resource, file) and covers(t.path, path) for t in self.protected)
 
     def protects_below(self, resource: str, file: str, path: Path) -> bool:
-        """Could something below the place be protected?"""
+        """Return whether a descendant of the path may be protected."""
         return any(
             t.names(resource, file) and may_cover_below(t.path, path) for t in self.protected
         )
 
     def in_scope(self, resource: str, file: str, path: Path) -> bool:
-        """Does the place take upstream's changes as a whole?"""
+        """Return whether the entire value at the path is in scope."""
         return not self.scope or any(
             t.names(resource, file) and covers(t.path, path) for t in self.scope
         )
 
     def scope_below(self, resource: str, file: str, path: Path) -> bool:
-        """Could something below the place be in scope?"""
+        """Return whether a descendant of the path may be in scope."""
         return any(t.names(resource, file) and may_cover_below(t.path, path) for t in self.scope)

@@ -1,8 +1,4 @@
-"""Rules of a policy: conditions on a value, and what is to become of it.
-
-The first rule that holds decides. Where conditions come from is no business of the merge: it gets
-functions. `protect`, `scope` and `on_conflict` say in short what rules can say, too.
-"""
+"""Policy rules: conditions with actions. Conditions are plain functions, compiled elsewhere."""
 
 from __future__ import annotations
 
@@ -17,11 +13,7 @@ from pkgupdate.paths import Path
 
 
 class Asked(NamedTuple):
-    """What a condition is asked about: a value that a side changed, or a whole file or resource.
-
-    rule: what the merge rules call the case. origin: who set the local value; None for one that is
-    not there, and where no history tells.
-    """
+    """The input of a condition: one change, its merge rule and the local value's origin."""
 
     place: Place
     path: Path
@@ -31,13 +23,13 @@ class Asked(NamedTuple):
 
 
 class ConditionFailed(Exception):
-    """A condition has no answer for some value; the text says why."""
+    """A condition could not be evaluated."""
 
 
 class PolicyRule(NamedTuple):
-    """name: what reports call it. holds: may raise ConditionFailed, which counts as `Then.FAIL`.
+    """A named condition and its action. ConditionFailed from `holds` counts as `Then.FAIL`.
 
-    asks_history: does the condition look at the origin?
+    asks_history: the condition reads the origin.
     """
 
     name: str
@@ -46,7 +38,7 @@ class PolicyRule(NamedTuple):
     asks_history: bool = False
 
     def inside(self, directory: str) -> PolicyRule:
-        """The rule as it reads in a directory: it still knows files by their way from above."""
+        """Adapt the rule to a subdirectory, so that the condition still sees full file paths."""
 
         def holds(asked: Asked) -> bool:
             place = asked.place._replace(file=f"{directory}/{asked.place.file}")
@@ -58,7 +50,7 @@ class PolicyRule(NamedTuple):
 def ruling(
     rules: tuple[PolicyRule, ...], asked: Asked, *, has_history: bool = True
 ) -> Ruling | None:
-    """What the first rule says that holds. has_history: can anything tell origins?"""
+    """Return the first rule that matches, or that cannot be evaluated."""
     for rule in rules:
         if rule.asks_history and not has_history:
             return Ruling(rule.name, Then.FAIL, "no history tells who set a value here")
@@ -75,4 +67,4 @@ def _is_local(asked: Asked) -> bool:
 
 
 KEEP_LOCAL: Final = PolicyRule("--keep-local", _is_local, Then.WITHHOLD)
-"""Drops upstream's changes wherever the local side changed something, too."""
+"""Withholds upstream's change wherever the local value also changed."""

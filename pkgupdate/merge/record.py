@@ -1,4 +1,4 @@
-"""What a merge of one document has decided so far, and the policy that it follows."""
+"""Collect the decisions of one document's merge and apply the policy to them."""
 
 from __future__ import annotations
 
@@ -34,20 +34,19 @@ if TYPE_CHECKING:
     from pkgupdate.secrets import Places
 
 _WORD: Final = regex(r"[A-Za-z][a-z]*(?:[A-Z_-][a-z]+)*")
-"""A key that is made of words, as fields of settings are."""
+"""A key made of ordinary words, which is unlikely to be secret."""
 
 
 EditFilter: TypeAlias = Callable[[MaybeValue, Value], Value]
-"""Gives a local value, of which it gets the original, too, without edits of some kind."""
+"""Takes an original and a local value, and returns the local value with some edits reverted."""
 
 
 class Record:
-    """The decisions, in order. Every part of the merge writes to it.
+    """The decisions about one document, in order.
 
-    documents: the versions that are merged, as far as there are any.
-    hiding: places where a value of upstream would hide a secret of the local version.
-    ignoring: what gives the items of lists without edits that keep none which upstream deleted.
-    lists: the items of the lists that were merged item by item.
+    shadowing: paths where an upstream value would shadow a local Secret value.
+    ignoring: reverts the edits that do not prevent the deletion of a list item.
+    lists: the items of each list that was merged by item.
     """
 
     def __init__(
@@ -55,7 +54,7 @@ class Record:
         place: Place,
         policy: Policy,
         documents: Sides[Document | None],
-        hiding: Set[Path] = frozenset(),
+        shadowing: Set[Path] = frozenset(),
         ignoring: EditFilter = lambda _, local: local,
     ) -> None:
         self.place = place
@@ -63,14 +62,14 @@ class Record:
         self.ignoring = ignoring
         self.decisions: list[Decision] = []
         self.lists: dict[Path, Sides[list[Value]]] = {}
-        self._items_told: dict[Path, Sides[list[tuple[str, Keyed | None]]]] = {}
+        self._labels: dict[Path, Sides[list[tuple[str, Keyed | None]]]] = {}
         self.documents = documents
         self.present = [document for document in documents if document is not None]
-        self._hiding = hiding
+        self._shadowing = shadowing
         self.is_restricted = bool(policy.protected or policy.scope)
 
     def as_written(self, comment: str) -> str:
-        """The comment with the blanks that it ends with, here or else at upstream."""
+        """Restore a comment's trailing whitespace, preferring the local version."""
         return self._comments.get(comment, comment)
 
     @cached_property
@@ -84,11 +83,8 @@ class Record:
     def restriction_at(
         self, path: Path, *, is_leaf: bool, values: Sides[MaybeValue] | None = None
     ) -> Restriction:
-        """May upstream's changes be taken here?
-
-        values: of a part of what upstream would change, for rules of the policy to judge.
-        """
-        if any(place[: len(path)] == path for place in self._hiding):
+        """Return how much upstream may change. Policy rules are evaluated on `values`, if given."""
+        if any(place[: len(path)] == path for place in self._shadowing):
             return Restriction(Allowed.NOTHING if is_leaf else Allowed.PART, Rule.SECRET)
         found = UNRESTRICTED
         if self.is_restricted:
@@ -111,10 +107,7 @@ class Record:
         segments: Sequence[Segment],
         names: Sides[Sequence[Segment]],
     ) -> None:
-        """Let the policy know the items of a list by what they are called in any version.
-
-        segments: what paths call the items of the rows. names: of all items of each version.
-        """
+        """Let policy targets select each list item by the name that it has in any version."""
         for row, segment in zip(rows, segments, strict=True):
             known = {of[i] for of, i in zip(names, row, strict=True) if i is not None}
             self.policy = self.policy.with_names(
@@ -122,15 +115,15 @@ class Record:
             )
 
     def choice(self, path: Path) -> Choice | None:
-        """What a person chose for the value at the path."""
+        """Return the user's choice for the value at the path."""
         return choice_for(self.policy, Case(self.place, path))
 
     def case(self, path: Path, values: Sides[MaybeValue], subject: Subject = Subject.VALUE) -> Case:
-        """A unit of this document."""
+        """Build a case in this document."""
         return Case(self.place, path, subject, values, self._is_secret(path))
 
     def judge(self, outcome: Outcome, case: Case, at: Restriction | None = None) -> Verdict:
-        """Who wins a unit of this document."""
+        """Pick the winner of a case under the current policy."""
         return judge(outcome, self.policy, case, at)
 
     def add(
@@ -142,7 +135,7 @@ class Record:
         note: str = "",
         parts: tuple[Decision, ...] = (),
     ) -> None:
-        """Write a decision down (see `Verdict.decision`), and what became of what is within it."""
+        """Record a verdict. `parts` are the decisions inside a string."""
         decision = verdict.decision(result=result, edits=edits, note=note)
         self.decisions.append(decision._replace(parts=parts) if parts else decision)
 
@@ -151,44 +144,44 @@ class Record:
         self.decisions.append(remark(self.case(path, values), rule, text))
 
     def finished(self) -> list[Decision]:
-        """All decisions; those about values of Secrets say so, others what items are called."""
+        """Return all decisions, with Secret values flagged and list items named."""
         if not self.decisions or not (self._secrets or self.lists):
             return self.decisions
         return [
-            d._replace(is_secret=True, parts=(), note=_open_note(d))
+            d._replace(is_secret=True, parts=(), note=_masked_note(d))
             if self._is_secret(d.path)
             else self._with_names(d)
             for d in self.decisions
         ]
 
     def _with_names(self, decision: Decision) -> Decision:
-        """The decision, and those within it, with the names of the items that are on its way."""
+        """Add the names of the list items on the decision's path."""
         path = decision.path
-        told = [self._told(path[:end], path[end]) for end in positions_in(path)]
-        if not any(name for name, _ in told):
+        labels = [self._label(path[:end], path[end]) for end in positions_in(path)]
+        if not any(name for name, _ in labels):
             return decision
-        names, keys = (tuple(each) for each in zip(*told, strict=True))
+        names, keys = (tuple(each) for each in zip(*labels, strict=True))
         parts = tuple(
             part._replace(names=(*names, *part.names[len(names) :]), keys=keys)
             for part in decision.parts
         )
         return decision._replace(names=names, keys=keys, parts=parts)
 
-    def _told(self, path: Path, part: Segment) -> tuple[str, Keyed | None]:
-        """What an item of a list is called, and what tells it for good."""
+    def _label(self, path: Path, part: Segment) -> tuple[str, Keyed | None]:
+        """Return the display name and stable selector of a list item."""
         if path not in self.lists:
             return "", None
-        if path not in self._items_told:
-            self._items_told[path] = self.lists[path].map(
+        if path not in self._labels:
+            self._labels[path] = self.lists[path].map(
                 lambda items: [*zip(item_names(items), item_keys(items), strict=True)]
             )
-        original, upstream, local = self._items_told[path]
+        original, upstream, local = self._labels[path]
         if isinstance(part, Foreign):
             return (upstream if part.sign == "+" else original)[part.position]
         return local[part] if isinstance(part, int) else ("", None)
 
     def _is_secret(self, path: Path) -> bool:
-        """Is a value of a Secret there? Paths alone do not always tell."""
+        """Return whether the path leads to a Secret value, including one in a nested resource."""
         if not self._secrets:
             return False
         from pkgupdate.secrets import is_hidden
@@ -197,7 +190,7 @@ class Record:
 
     @cached_property
     def _secrets(self) -> Places:
-        """Where Secrets lie in the documents."""
+        """The locations of Secrets in the documents."""
         if not any("Secret" in d.text or "\\" in d.text for d in self.present):
             return {}
         from pkgupdate.secrets import may_hold_secret, secret_places
@@ -207,22 +200,19 @@ class Record:
         return secret_places(document.data for document in self.present)
 
 
-def _open_note(decision: Decision) -> str:
-    """What may be said of a value of a Secret: how much happened in it, and which keys collided."""
+def _masked_note(decision: Decision) -> str:
+    """Summarize the merge of a Secret value with counts and key names only."""
     collided = [part for part in decision.parts if part.kind is Kind.COLLISION]
     arrived = sum(part.kind is Kind.APPLIED for part in decision.parts)
-    keys = dict.fromkeys(_open_keys(part.path[len(decision.path) :]) for part in collided)
+    keys = dict.fromkeys(_safe_keys(part.path[len(decision.path) :]) for part in collided)
     at = f" at {', '.join(filter(None, keys))}" if any(keys) else ""
-    told = {f"{len(collided)} collided{at}": collided, f"{arrived} arrived": arrived}
-    if any(told.values()):
-        return f"in it, {', '.join(words for words, found in told.items() if found)}"
+    labels = {f"{len(collided)} collided{at}": collided, f"{arrived} arrived": arrived}
+    if any(labels.values()):
+        return f"in it, {', '.join(words for words, found in labels.items() if found)}"
     return "" if decision.rule in (Rule.JSON, Rule.YAML) else decision.note
 
 
-def _open_keys(path: Path) -> str:
-    """The keys that lead to a place in a secret text, as far as they are ordinary words.
-
-    What tells items of a list apart are values, and an address may be the key of a password.
-    """
+def _safe_keys(path: Path) -> str:
+    """Cut a path inside a Secret at the first segment that could be sensitive, such as a URL."""
     words = takewhile(lambda segment: isinstance(segment, str) and _WORD.fullmatch(segment), path)
     return format_path(tuple(words))

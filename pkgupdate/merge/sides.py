@@ -17,5 +17,5 @@ class Sides(NamedTuple, Generic[T]):
     local: T
 
     def map(self, function: Callable[[T], U]) -> Sides[U]:
-        """The same of every side."""
+        """Apply a function to each version."""
         return Sides(function(self.original), function(self.upstream), function(self.local))

@@ -1,4 +1,4 @@
-"""Where a value sits on one side of a merge, and how two such values compare."""
+"""Slots: the position of a value in one version's syntax tree, and comparisons between slots."""
 
 from __future__ import annotations
 
@@ -45,21 +45,21 @@ class Slot(NamedTuple):
     node: Node
 
     def content(self) -> FromEntry | FromRoot:
-        """The value as new content for another document."""
+        """Return the value as content for an edit of another document."""
         if self.collection is None:
             return FromRoot(self.document)
         return FromEntry(self.document, self.collection, self.position)
 
 
 class InsertionPoint(NamedTuple):
-    """Where in the local tree an entry belongs that is not there yet (see `InsertEntry`)."""
+    """The position for a new entry in the local tree (see `InsertEntry`)."""
 
     collection: Collection
     after: int
     key: Value | None
 
     def insert(self, content: Content) -> InsertEntry:
-        """The edit that puts an entry there."""
+        """Return the edit that inserts the content."""
         return InsertEntry(*self, content)
 
 
@@ -67,33 +67,33 @@ SlotSides = Sides[Slot | Missing]
 
 
 def root_slot(document: Document | None) -> Slot | Missing:
-    """The root of a document, if there is one."""
+    """Return the root of a document, if it has one."""
     if document is None or document.root is None:
         return MISSING
     return Slot(document, None, 0, document.root)
 
 
 def collection_in(slot: Slot) -> Collection:
-    """The collection that sits in the slot."""
+    """Return the map or list in the slot."""
     assert isinstance(slot.node, Mapping | Sequence)
     return slot.node
 
 
 def child(slot: Slot, index: int) -> Slot:
-    """Entry `index` of the collection in the slot."""
+    """Return entry `index` of the collection in the slot."""
     collection = collection_in(slot)
     return Slot(slot.document, collection, index, collection.entries[index].value)
 
 
 def data_of(slot: Slot | Missing) -> MaybeValue:
-    """The canonical value, `MISSING` where nothing is."""
+    """Return the canonical value, or `MISSING`."""
     return MISSING if isinstance(slot, Missing) else slot.node.data
 
 
 def edits_for(
     content: Content | None, local: Slot | Missing, insertion_point: InsertionPoint | None
 ) -> tuple[Edit, ...]:
-    """The edit that puts the content (None: nothing) where local's value is or belongs."""
+    """Return the edits that set the local value to `content`; None deletes it."""
     if isinstance(local, Missing):
         if content is None:
             return ()
@@ -108,14 +108,14 @@ def edits_for(
 
 
 def is_map(slot: Slot | Missing) -> TypeGuard[Slot]:
-    """Is there a map of its own (no alias) that can be merged by its fields?"""
+    """Return whether the slot holds a map that is neither an alias nor custom-tagged."""
     if isinstance(slot, Missing):
         return False
     return isinstance(slot.node, Mapping) and isinstance(slot.node.data, dict)
 
 
 def is_list(slot: Slot | Missing) -> TypeGuard[Slot]:
-    """Is there a list of its own (no alias) that can be merged by its items?"""
+    """Return whether the slot holds a list that is neither an alias nor custom-tagged."""
     if isinstance(slot, Missing):
         return False
     return isinstance(slot.node, Sequence) and isinstance(slot.node.data, list)
@@ -126,36 +126,37 @@ def is_alias(slot: Slot | Missing) -> TypeGuard[Slot]:
     return isinstance(slot, Slot) and isinstance(slot.node, Alias)
 
 
-def as_spelled(slot: Slot | Missing) -> MaybeValue:
-    """The value with the names of its aliases, which are what is written."""
+def with_aliases(slot: Slot | Missing) -> MaybeValue:
+    """Return the value with aliases that display as `*name`."""
     if isinstance(slot, Missing) or not slot.document.tree.aliases:
         return data_of(slot)
-    return spelled(slot.node, lambda alias: Typed("alias", alias.data, f"*{alias.name}"))
+    return replace_aliases(slot.node, lambda alias: Typed("alias", alias.data, f"*{alias.name}"))
 
 
 def with_names(node: Node) -> Value:
-    """The value with each alias by its name alone, whatever it stands for."""
-    return spelled(node, lambda alias: Typed("alias", f"*{alias.name}"))
+    """Return the value with aliases that compare by name only."""
+    return replace_aliases(node, lambda alias: Typed("alias", f"*{alias.name}"))
 
 
-def spelled(node: Node, of_alias: Callable[[Alias], Value]) -> Value:
-    """The value with something else for its aliases than what they stand for."""
+def replace_aliases(node: Node, of_alias: Callable[[Alias], Value]) -> Value:
+    """Return the value with each alias replaced by `of_alias(alias)`."""
     if isinstance(node, Alias):
         return of_alias(node)
     if isinstance(node, Mapping):
-        pairs = [(key_data(entry), spelled(entry.value, of_alias)) for entry in node.entries]
+        pairs = [
+            (key_data(entry), replace_aliases(entry.value, of_alias)) for entry in node.entries
+        ]
         return tagged(node.tag, map_data(pairs))
     if isinstance(node, Sequence):
-        return tagged(node.tag, [spelled(entry.value, of_alias) for entry in node.entries])
+        return tagged(node.tag, [replace_aliases(entry.value, of_alias) for entry in node.entries])
     return node.data
 
 
 def same_value(a: Slot, b: Slot) -> bool:
-    """Do two slots hold the same?
+    """Return whether two slots are equal for the purpose of merging.
 
-    Two aliases do if their anchors are in one place: a change of what they stand for is merged
-    there. An alias and a value written out differ, since the first one follows its anchor. So maps
-    and lists may hold the same although their data, in which aliases are resolved, differ.
+    Two aliases are equal if their anchors are at the same path, because a change of the value is
+    merged there. An alias differs from its expansion, which no longer follows the anchor.
     """
     if not isinstance(a.node, Alias) and not isinstance(b.node, Alias):
         return a.node.data == b.node.data or (
@@ -169,7 +170,7 @@ def same_value(a: Slot, b: Slot) -> bool:
 
 
 def _same_entries(a: Slot, b: Slot) -> bool:
-    """Do two collections hold the same, entry by entry?"""
+    """Compare two collections entry by entry."""
     one, other = a.node, b.node
     if isinstance(one, Mapping) and isinstance(other, Mapping):
         places = [other.index(key_data(entry)) for entry in one.entries]
@@ -187,11 +188,8 @@ def _same_entries(a: Slot, b: Slot) -> bool:
     )
 
 
-def as_spelled_here(content: Content | None, sides: SlotSides) -> Content | None:
-    """Upstream's content for the local value; a text in the way in which local has respelled it.
-
-    It has if it uses other quotes, say, or another indent than the original.
-    """
+def in_local_style(content: Content | None, sides: SlotSides) -> Content | None:
+    """Restyle upstream's string if local changed only its quoting or indentation."""
     if not isinstance(content, FromEntry) or data_of(sides.original) != data_of(sides.local):
         return content
     before, new, now = map(written, sides)
@@ -203,7 +201,7 @@ def as_spelled_here(content: Content | None, sides: SlotSides) -> Content | None
 
 
 def written(slot: Slot | Missing) -> Written | None:
-    """How a string is written, perhaps one with a tag; None for anything else."""
+    """Return the formatting of a string scalar; None for other values."""
     if isinstance(slot, Missing) or slot.collection is None or not isinstance(slot.node, Scalar):
         return None
     is_text = isinstance(slot.node.data, str) or slot.node.tag.startswith("!")
@@ -211,7 +209,7 @@ def written(slot: Slot | Missing) -> Written | None:
 
 
 def freeze(value: Value) -> Hashable:
-    """A hashable stand-in: two values are equal exactly if their stand-ins are."""
+    """Return a hashable equivalent that preserves equality."""
     if isinstance(value, dict):
         return frozenset((key, freeze(item)) for key, item in value.items())
     if isinstance(value, list):
@@ -222,7 +220,7 @@ def freeze(value: Value) -> Hashable:
 
 
 def is_untouched_flow(sides: SlotSides) -> bool:
-    """Is it a ``[…]`` or ``{…}`` with the original text here, in JSON on all sides or none?"""
+    """Return whether it is a flow collection with unchanged local text and same-style parents."""
     if not all(
         isinstance(slot, Slot)
         and isinstance(slot.node, Collection)

@@ -1,8 +1,4 @@
-"""The case matrix of one unit: who changed it, and who wins.
-
-Written once and used at every level: fields, list items, functions, hunks of text, files, modes,
-resources. Which unit is the finest one is the business of the callers.
-"""
+"""The basic three-way decision, shared by fields, items, hunks, resources, files and modes."""
 
 from __future__ import annotations
 
@@ -17,7 +13,7 @@ Winner: TypeAlias = Literal["upstream", "local"]
 
 
 class Outcome(NamedTuple):
-    """What became of one unit by the merge rules alone, before any policy."""
+    """The result of the merge rules, before the policy applies."""
 
     kind: Kind
     rule: Rule
@@ -25,7 +21,7 @@ class Outcome(NamedTuple):
 
 
 def contested(rule: Rule, winner: Winner) -> Outcome:
-    """The outcome where a rule of its own says that the sides collide, whatever `decide` finds."""
+    """Return a collision that a special rule declares."""
     return Outcome(Kind.COLLISION, rule, winner)
 
 
@@ -67,10 +63,7 @@ def decide(
 
 
 def includes(original: Sequence[Any], one: Sequence[Any], other: Sequence[Any]) -> bool:
-    """Did the other side make every change that this one made, and maybe more?
-
-    The versions have the same units in the same places.
-    """
+    """Return whether `other` contains every change of `one`. The sequences must be aligned."""
     return all(b in (a, c) for a, b, c in zip(original, one, other, strict=True))
 
 

@@ -1,8 +1,6 @@
-"""The walk down three trees: which unit is the finest one, and what becomes of it.
+"""Recurse through three versions of a document, producing decisions with edits to the local one.
 
-Maps are merged by their fields, lists by their items; whatever cannot be taken apart any further is
-one unit, decided by `three_way` and the policy. Nothing here changes a tree: the outcome is a list
-of decisions with edits on the local one.
+`rules.shapes` chooses how each node is split, and `rules.values` decides atomic values.
 """
 
 from __future__ import annotations
@@ -23,11 +21,11 @@ from pkgupdate.document.values import (
     key_text,
 )
 from pkgupdate.document.write.edits import Reorder, SetValue
-from pkgupdate.merge.comments.attachment import near_changes
+from pkgupdate.merge.comments.attachment import entries_with_changed_comments
 from pkgupdate.merge.comments.by_node import (
     merge_comments,
     merge_document_comments,
-    schema_beside,
+    schema_from_comment,
 )
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import ASKED, Allowed, Verdict
@@ -50,8 +48,8 @@ from pkgupdate.merge.rules.context import Context, Node, Options
 from pkgupdate.merge.rules.renamed_keys import merge_key, renamed_keys
 from pkgupdate.merge.rules.secrets import shadowing_paths
 from pkgupdate.merge.rules.setters import (
-    Filling,
     Setters,
+    Substitution,
 )
 from pkgupdate.merge.rules.shapes import Shape, shape_of
 from pkgupdate.merge.rules.unions import merge_exclusive
@@ -61,11 +59,11 @@ from pkgupdate.merge.slots import (
     InsertionPoint,
     Slot,
     SlotSides,
-    as_spelled,
     collection_in,
     data_of,
     is_untouched_flow,
     root_slot,
+    with_aliases,
 )
 from pkgupdate.merge.three_way import decide
 from pkgupdate.paths import Keyed, Path
@@ -76,10 +74,10 @@ if TYPE_CHECKING:
     from pkgupdate.document.document import Document
 
 ListMerge = Callable[["Walk", SlotSides, Path], None]
-"""Merges one list in a way of its own; upstream's and local's are lists, the original may be."""
+"""A custom merge for one list. The original may be missing."""
 
 _RESOURCE = Schema(is_known=False, is_resource=True)
-"""What may be a resource of any kind."""
+"""A resource of unknown kind."""
 
 _RECURSION_LIMIT = 20_000
 """Enough for the deepest document (`document.limits.MAX_DEPTH`) at a dozen calls a level."""
@@ -94,15 +92,12 @@ def merge_documents(
     schemas: SchemaSet | None = None,
     setters: Sequence[Setters] = (),
 ) -> list[Decision]:
-    """Merge one document: three versions of it give decisions with edits on the local one.
+    """Merge three versions of a document and return the decisions, roughly in document order.
 
-    sides: local is never None; without an original, everything is an addition of both sides.
-    place: where the decisions are to say they lie.
-    schema: what is known of the document's root. schemas: for resources inside lists.
-    setters: what may have filled in values of the local document.
+    sides: local is required. Without an original, everything counts as added on both sides.
+    schema: the root's schema. `schemas` resolves nested resources.
+    setters: values that may have been substituted into the local document.
 
-    Returns the decisions, by and large in document order; their edits are on `sides.local`, or on
-    a copy of it that they name.
     Raises DocumentError (`duplicate-key`) if both sides changed a map that repeats a key.
     """
     return Walk(sides, place, policy, schemas=schemas, setters=setters).run(schema)
@@ -111,11 +106,10 @@ def merge_documents(
 class Walk:
     """The merge of one document.
 
-    ignored: places that are not merged.
-    emptied: maps and lists that mean the same absent as empty: where local changed a part of one
-        that upstream deleted, the other parts go.
-    as_fetched: places where the local value counts as the original one.
-    lacks_nulls: is a null that local has not any more no change?
+    ignored: paths that are not merged.
+    emptied: collections whose deletion upstream counts as deleting each entry.
+    as_fetched: paths where the local value counts as unchanged.
+    lacks_nulls: a null dropped locally is not an edit.
     ignoring: see `Record`.
     """
 
@@ -149,15 +143,15 @@ class Walk:
         self._documents = documents
         shadowing = shadowing_paths(documents, self.policy)
         self.record = record = Record(place, self.policy, documents, shadowing, self._ignoring)
-        self._commented = near_changes(documents)
-        substitution = Filling(self._options.setters, documents.local)
+        self._commented = entries_with_changed_comments(documents)
+        substitution = Substitution(self._options.setters, documents.local)
         self._context = Context(record, self._options, substitution, self._commented, set(), set())
         self._regrouped = Regrouped()
         anchors = documents.map(_anchors_in)
         self._upstream_anchors = anchors.upstream
         self._new_anchors = anchors.upstream - anchors.original
-        # Look at parts whose values are equal on all sides, too, for their comments and aliases.
-        self._is_thorough = bool(self._commented or self._new_anchors) or any(
+        # Equal values can still differ in their comments and aliases.
+        self._visits_unchanged = bool(self._commented or self._new_anchors) or any(
             d.tree.aliases for d in self.record.present
         )
         self._moved_values: Sides[dict[int, Slot]] | None = None
@@ -165,7 +159,7 @@ class Walk:
             from pkgupdate.merge.rules.aliases import moved_values
 
             self._moved_values = moved_values(documents)
-        self._states_schemas = any(IN_COMMENT.search(d.text) for d in self.record.present)
+        self._has_schema_comments = any(IN_COMMENT.search(d.text) for d in self.record.present)
 
     def run(self, schema: Schema) -> list[Decision]:
         """Merge from the root down."""
@@ -174,7 +168,7 @@ class Walk:
             found = self._run(schema)
             if not any(document.tree.aliases for document in self.record.present):
                 return found
-            from pkgupdate.merge.rules.aliases import merge_by_meaning
+            from pkgupdate.merge.rules.aliases import expand_unsafe_aliases
 
             def merge(documents: Sides[Document | None]) -> list[Decision]:
                 walk = copy(self)
@@ -182,13 +176,13 @@ class Walk:
                 walk.record.decisions += before
                 return walk._run(schema)
 
-            return merge_by_meaning(self._documents, self.record.place, merge, found)
+            return expand_unsafe_aliases(self._documents, self.record.place, merge, found)
 
     def _run(self, schema: Schema) -> list[Decision]:
         if self.merge(self._documents.map(root_slot), (), schema) and self._commented:
             merge_document_comments(self.record, self._documents)
         found = self.record.finished()
-        return [self._context.substitution.arrival(decision) for decision in found]
+        return [self._context.substitution.apply(decision) for decision in found]
 
     def merge(
         self,
@@ -197,35 +191,31 @@ class Walk:
         schema: Schema,
         insertion_point: InsertionPoint | None = None,
     ) -> bool:
-        """Merge one value; `insertion_point`: where it belongs if local has none (None: the root).
-
-        Returns False if the local value is deleted. Raises DocumentError (`duplicate-key`) if both
-        sides changed a map that repeats a key.
-        """
+        """Merge one value. Return False if the local value is deleted."""
         if path in self._ignored:
             return True
         entries = sides
         if self._moved_values and isinstance(sides.local, Slot):
-            here = id(sides.local.node)
+            node_id = id(sides.local.node)
             moved = (
-                values.get(here, slot)
+                values.get(node_id, slot)
                 for values, slot in zip(self._moved_values, sides, strict=True)
             )
             sides = Sides(*moved)
-        if self._states_schemas:
-            schema = schema_beside(sides) or schema
+        if self._has_schema_comments:
+            schema = schema_from_comment(sides) or schema
         node = Node(self._context, sides, sides.map(data_of), path, schema, insertion_point)
         first, shape = len(self.record.decisions), shape_of(node)
-        stays = self._merge_as(node, shape)
+        survives = self._merge_as(node, shape)
         if shape.is_open:
             maps.report_as_open(self.record, first)
         if len(self.record.decisions) > first and is_untouched_flow(sides):
-            self._take_text(first, sides)
-        if stays and self._commented:
+            self._copy_flow_text(first, sides)
+        if survives and self._commented:
             merge_comments(self.record, self._commented, entries, path)
-        if stays and self._new_anchors:
-            self._note_new_name(sides, path)
-        return stays
+        if survives and self._new_anchors:
+            self._note_renamed_anchor(sides, path)
+        return survives
 
     def _merge_as(self, node: Node, shape: Shape) -> bool:
         _, sides, _, path, schema, _ = node
@@ -258,11 +248,8 @@ class Walk:
             restriction = ASKED
         return record_value(node, proposal, restriction)
 
-    def _take_text(self, first: int, sides: SlotSides) -> None:
-        """Take upstream's own text for a collection, if all that changed in it arrives.
-
-        It has room for comments that the local text has no line for.
-        """
+    def _copy_flow_text(self, first: int, sides: SlotSides) -> None:
+        """Copy upstream's flow collection, with its comments, if all its changes were applied."""
         _, upstream, local = sides
         assert isinstance(upstream, Slot) and isinstance(local, Slot) and local.collection
         edits = (SetValue(local.collection, local.position, upstream.content()),)
@@ -275,11 +262,8 @@ class Walk:
             taken.append(d._replace(edits=edits, note=""))
         self.record.decisions[first:] = taken
 
-    def _note_new_name(self, sides: SlotSides, path: Path) -> None:
-        """Say so if upstream gave an anchor another name: the one that aliases here use stays.
-
-        Where the old name is on another value now, it went there, and may do so here.
-        """
+    def _note_renamed_anchor(self, sides: SlotSides, path: Path) -> None:
+        """Report that upstream renamed an anchor. The local name stays, as aliases use it."""
         names = Sides(*("" if isinstance(slot, Missing) else slot.node.anchor for slot in sides))
         if (
             all(names)
@@ -287,7 +271,7 @@ class Walk:
             and names.local not in self._upstream_anchors
         ):
             note = f"the anchor stays &{names.local}; upstream calls it &{names.upstream} now"
-            self.record.note(path, sides.map(as_spelled), Rule.UPSTREAM_ONLY, note)
+            self.record.note(path, sides.map(with_aliases), Rule.UPSTREAM_ONLY, note)
 
     def _merge_fields(self, sides: SlotSides, path: Path, schema: Schema) -> None:
         """Merge a map field by field; a field that only one side has is added or deleted whole."""
@@ -304,7 +288,7 @@ class Walk:
         if last := maps.merged_last(schema.type_name):
             keys.sort(key=lambda key: key in local and key in last)
         for key in keys:
-            if not self._is_thorough and (
+            if not self._visits_unchanged and (
                 original.get(key, MISSING) == upstream.get(key, MISSING) == local.get(key, MISSING)
             ):
                 continue
@@ -325,10 +309,7 @@ class Walk:
         matching: Matching,
         name_of: KeyOf | None = None,
     ) -> None:
-        """Merge the items row by row, place what is new and merge the order.
-
-        name_of: what policies call an item, where the schema does not tell.
-        """
+        """Merge matched items and their order. `name_of` overrides item names for policies."""
         local = sides.local
         assert isinstance(local, Slot)
         self._note_matching(sides, path, matching)
@@ -345,11 +326,11 @@ class Walk:
         rows = dict(zip(matching.segments, matching.rows, strict=True))
         for place, note in self._regrouped.search(path, items, rows):
             self.record.note(place, Sides(MISSING, MISSING, MISSING), Rule.UPSTREAM_ONLY, note)
-        gone: set[int] = set()
+        deleted: set[int] = set()
         for number, (segment, row) in enumerate(rows.items()):
             slots = self._regrouped.with_original(path, slots_of(sides, row))
             values = slots.map(data_of)
-            if not self._is_thorough and values.original == values.upstream == values.local:
+            if not self._visits_unchanged and values.original == values.upstream == values.local:
                 continue
             insertion_point = None
             if number in after:
@@ -360,9 +341,11 @@ class Walk:
                 insertion_point = InsertionPoint(collection_in(local), point, None)
             item_schema = _resolve(self._schemas, schema.items(), values)
             if not self.merge(slots, (*path, segment), item_schema, insertion_point):
-                gone.add(number)
+                deleted.add(number)
         if verdict is not None:
-            order = tuple(matching.local_index(number) for number in merged if number not in gone)
+            order = tuple(
+                matching.local_index(number) for number in merged if number not in deleted
+            )
             moved = any(a > b for a, b in pairwise(order))
             edits = (Reorder(collection_in(local), order),) if moved else ()
             self.record.add(verdict, edits, result=matching.names(merged))
@@ -380,7 +363,7 @@ class Walk:
     def _merge_order(
         self, matching: Matching, places: Sides[list[int]], path: Path
     ) -> tuple[Sequence[int], Verdict | None]:
-        """The local rows in their final order, and the verdict on it if it is worth one."""
+        """Return the local rows in their final order, and a verdict if a side reordered them."""
         if not self._refinements.orders_items:
             return places.local, None
         found = orders(places)

@@ -1,4 +1,4 @@
-"""Which entries a comment may belong to that not all versions have alike."""
+"""Find the entries whose comments may differ between the three versions."""
 
 from __future__ import annotations
 
@@ -27,37 +27,34 @@ if TYPE_CHECKING:
     from pkgupdate.document.document import Document
 
 EntryId: TypeAlias = tuple[int, int]
-"""An entry of a tree: the identity of its collection, and its index there."""
+"""The id of a collection and an index into it."""
 
 _LINE_BELOW: Final = regex(r"[^\n]*\n(?:(?:---)?[ \t]*(?:#[^\n]*)?\r?\n)*[ \t]*([^\n#]*)")
 
 
-def near_changes(documents: Sides[Document | None]) -> set[EntryId]:
-    """The entries, of all sides, that may own a comment which not all sides have alike.
-
-    None if upstream made JSON of the document: see `became_json`.
-    """
+def entries_with_changed_comments(documents: Sides[Document | None]) -> set[EntryId]:
+    """Return the entries, of all sides, next to a comment that differs between the versions."""
     texts = documents.map(lambda document: document.text if document else "")
     if became_json(texts.original, texts.upstream):
         return set()
-    found = documents.map(comments_in_place)
-    marks = found.map(lambda comments: [mark for _, mark in comments])
-    if marks.original == marks.upstream == marks.local:
+    found = documents.map(located_comments)
+    signatures = found.map(lambda comments: [signature for _, signature in comments])
+    if signatures.original == signatures.upstream == signatures.local:
         return set()
-    counts = marks.map(Counter)
+    counts = signatures.map(Counter)
     common = counts.original & counts.upstream & counts.local
-    spare = {mark for count in counts for mark in count - common}
+    differing = {signature for count in counts for signature in count - common}
     near: set[EntryId] = set()
     for document, comments in zip(documents, found, strict=True):
         if document is not None and document.root is not None:
-            for offset, mark in comments:
-                if mark in spare or not spare:
+            for offset, signature in comments:
+                if signature in differing or not differing:
                     near.update(_possible_owners(document.root, offset))
     return near
 
 
 def became_json(original: str, upstream: str) -> bool:
-    """Did upstream write JSON in the place of YAML? What can have no comments has deleted none."""
+    """Return whether upstream converted YAML to JSON, which does not count as deleting comments."""
     return (
         upstream.lstrip().startswith(("{", "["))
         and not cut_header(original)[1].startswith(("{", "["))
@@ -65,18 +62,17 @@ def became_json(original: str, upstream: str) -> bool:
     )
 
 
-def comments_in_place(
+def located_comments(
     document: Document | None,
 ) -> list[tuple[int, tuple[str, str, tuple[str, ...]]]]:
-    """The comments of a document but merge comments, each with the key beside or below it.
+    """Return the offset and signature of each comment, except `kpt-merge` comments.
 
-    One that stands directly above another one has that with it, too: their order counts. So does
-    the way to them: an entry may take over the comment of a neighbour that has the same keys.
+    The signature (text and following comment, nearest key, path) changes when the comment moves.
     """
     if document is None or "#" not in document.text:
         return []
     comments = [found for found in document.all_comments if MERGE_MARK not in found[1]]
-    marks = []
+    signatures = []
     scalars = cache(_scalars)
     key = ""
     pairs = zip_longest(comments, comments[1:], fillvalue=(-1, ""))
@@ -84,12 +80,12 @@ def comments_in_place(
         is_above = after >= 0 and not document.text[at + len(text) : after].strip()
         key = _key_near(document.text, at, key if is_above else None)
         text += f"\n{below}" * is_above
-        marks.append((at, (text, key, _way_to(document, at, scalars))))
-    return marks[::-1]
+        signatures.append((at, (text, key, _path_to(document, at, scalars))))
+    return signatures[::-1]
 
 
 def _key_near(text: str, offset: int, of_next: str | None) -> str:
-    """The key beside or below a comment. of_next: that of the comment right below it."""
+    """Return the key beside or below a comment. `of_next` is the following comment's key."""
     beside = text[text.rfind("\n", 0, offset) + 1 : offset].strip()
     if not beside:
         if of_next is not None:
@@ -105,13 +101,10 @@ def _scalars(items: Sequence) -> Counter[str | Typed]:
     return Counter(entry.value.data for entry in items.entries if isinstance(entry.value, Scalar))
 
 
-def _way_to(
+def _path_to(
     document: Document, offset: int, scalars_in: Callable[[Sequence], Counter[str | Typed]]
 ) -> tuple[str, ...]:
-    """What the maps and lists around a place are called: by keys, items by their first lines.
-
-    One of several equal items has its number, too.
-    """
+    """Return the path of an offset. Items are named by first line, and duplicates are numbered."""
     names: list[str] = []
     line = document.text.rfind("\n", 0, offset) + 1
     node = document.root
@@ -131,7 +124,7 @@ def _way_to(
 
 
 def _possible_owners(root: Node, offset: int) -> Iterator[EntryId]:
-    """The entries around a place in the text, on every level: the last before it, the next one."""
+    """Yield the entries before and after an offset, at every depth."""
     node = root
     while isinstance(node, Mapping | Sequence) and node.entries:
         after = bisect_right(node.entries, offset, key=_start)

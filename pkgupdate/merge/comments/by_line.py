@@ -1,10 +1,7 @@
-"""Comments where a merge by lines has them.
+"""Position comments and blank lines as a line merge would, keeping the field merge's data.
 
-The merge by fields has to guess what a comment is about: a commented-out entry may belong to the
-one above it, to the one below, or to neither. Lines need no guess. So comments and blank lines
-stand where a merge of the file's lines has them. Where that collides, or leaves the place of a
-comment open, what fields gave stands, up to the next line that both have. The data is that of the
-fields anyway.
+The field merge must guess which entry owns a comment; a line merge does not. Where the line merge
+collides or is ambiguous, the field merge's text is used up to the next common line.
 """
 
 from __future__ import annotations
@@ -26,12 +23,12 @@ from pkgupdate.merge.comments.attachment import became_json
 from pkgupdate.merge.comments.examples import with_examples
 from pkgupdate.merge.comments.gaps import (
     COMMENT_LINE,
+    content_lines,
     entry_name,
-    fill_open_places,
+    fill_gaps,
     is_comment,
     is_content,
     line_counts,
-    sayings,
 )
 from pkgupdate.merge.comments.reconcile import BLOCKS
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
@@ -47,7 +44,7 @@ _DECIDED: Final = (Rule.CHOICE, Rule.POLICY_RULE)
 _QUOTE: Final = regex("[\"']")
 _BLANK: Final = regex(r"(?m)^[ \t]*\r?\n")
 _YAML: Final = regex(r"(?m)^(?:- |[^\s#:]+:(?:\s|$))")
-"""What a text has that is a map or a list: such a line, at least."""
+"""A line that starts a map entry or list item."""
 
 
 def with_comments_by_lines(
@@ -55,24 +52,23 @@ def with_comments_by_lines(
     merged: str,
     decisions: Sequence[Decision],
     policy: Policy,
-    undecided: Sequence[str] = (),
+    untouched: Sequence[str] = (),
 ) -> list[str] | None:
-    """The header and the documents of a file, its comments by lines; None: what fields gave stands.
+    """Return the header and documents with comments merged by line, or None to keep `merged`.
 
-    merged: what they gave. undecided: local documents that nobody decided about: they stay as they
-    are, byte for byte.
+    untouched: local documents without decisions, which must stay byte for byte.
     """
     if not policy.refinements.merges_comments or became_json(texts.original, texts.upstream):
         return None
-    found = _merged_by_lines(texts, merged, decisions, policy, undecided)
-    found = found or _with_lost_comments(texts, merged, decisions, undecided)
+    found = _merged_by_lines(texts, merged, decisions, policy, untouched)
+    found = found or _with_lost_comments(texts, merged, decisions, untouched)
     text = "".join(found) if found else merged
-    if any(map(_is_about_comments, decisions)) or (full := with_examples(texts, text)) == text:
+    if any(map(_constrains_comments, decisions)) or (full := with_examples(texts, text)) == text:
         return found
     own = line_counts(texts.local) - line_counts(texts.original)
     if any(line_counts(full)[line] < line_counts(text)[line] for line in own):
         return found
-    return _proved(full, merged, undecided, freeze) or found
+    return _verified(full, merged, untouched, freeze) or found
 
 
 def _merged_by_lines(
@@ -80,67 +76,64 @@ def _merged_by_lines(
     merged: str,
     decisions: Sequence[Decision],
     policy: Policy,
-    undecided: Sequence[str],
+    untouched: Sequence[str],
 ) -> list[str] | None:
-    """The same, all its lines merged.
-
-    None where anybody decided about comments, and where they collide.
-    """
+    """Return the best line-merged candidate that has the same data as `merged`, or None."""
     mark = BOM if merged.startswith(BOM) else ""
     texts, merged = texts.map(lambda text: text.removeprefix(BOM)), merged.removeprefix(BOM)
     original, upstream, local = texts.map(_blank_lines)
     usual = (original, upstream, local, upstream + local - original)
-    is_odd = not min(usual) <= _blank_lines(merged) <= max(usual)
-    if not is_odd and not any(map(COMMENT_LINE.search, texts)):
+    has_odd_spacing = not min(usual) <= _blank_lines(merged) <= max(usual)
+    if not has_odd_spacing and not any(map(COMMENT_LINE.search, texts)):
         return None
-    if any(map(_is_about_comments, decisions)):
+    if any(map(_constrains_comments, decisions)):
         return None
     lines = merge_lines(*texts, on_conflict=OnConflict.LOCAL)
-    files = {"", *(decision.file for decision in decisions)}  # answers elsewhere change nothing
+    files = {"", *(decision.file for decision in decisions)}  # other files are irrelevant
     is_chosen = any(file in files for file, *_ in policy.choices)
     is_ruled = any(decision.ruling for decision in decisions)
     is_decided = is_chosen or is_ruled or policy.on_conflict is not OnConflict.RULES
     has_order = any(hunk.original for hunk in lines.collisions) or any(
         decision.subject is Subject.ORDER for decision in decisions
     )
-    # What was decided of a text is all of it; so is what one side alone made of it.
-    meaning_of = (
+    # After an explicit decision, strings must match exactly, including their comments.
+    fingerprint = (
         freeze
         if is_decided
-        else partial(_meaning, merged=_merged_texts(decisions), is_ordered=has_order)
+        else partial(_fingerprint, merged=_merged_texts(decisions), is_ordered=has_order)
     )
-    lost = _without_subject(texts, merged, lines)
+    lost = _detached_comments(texts, merged, lines)
     doubled = _doubled(texts, merged)
     unplaced = unplaced_lines(*texts, belongs=is_comment) & line_counts(merged).keys()
     unplaced |= lost | doubled
-    filled = fill_open_places(merged, lines, unplaced)
-    wanted, common = _wanted(texts, filled, lost), _common(texts, doubled)
-    if spare := {line for line, count in wanted.items() if line_counts(filled)[line] < count}:
-        filled = fill_open_places(merged, lines, unplaced, frozenset(spare))
+    filled = fill_gaps(merged, lines, unplaced)
+    expected, common = _expected_counts(texts, filled, lost), _common(texts, doubled)
+    if missing := {line for line, count in expected.items() if line_counts(filled)[line] < count}:
+        filled = fill_gaps(merged, lines, unplaced, frozenset(missing))
     other = _Lines(merged)
-    answered = _answered(lines, merged)
+    resolved = _resolved_like(lines, merged)
     filled = _indented_as(merged, _without_orphans(filled, texts))
-    candidates = [filled, merged, answered] if lines.collisions else [filled, answered, merged]
-    for text in sorted(candidates, key=lambda text: _lacks(text, wanted, doubled)):
+    candidates = [filled, merged, resolved] if lines.collisions else [filled, resolved, merged]
+    for text in sorted(candidates, key=lambda text: _count_errors(text, expected, doubled)):
         one = _Lines(text)
-        is_written_alike = Counter(one.others) == Counter(other.others)
-        # Upstream's layout of equal values is the price for its comments, if lines merge cleanly.
-        if not (is_written_alike or (text is answered and not lines.collisions)):
+        has_same_content = Counter(one.others) == Counter(other.others)
+        # A clean line merge may bring upstream's formatting along with its comments.
+        if not (has_same_content or (text is resolved and not lines.collisions)):
             continue
-        if not _holds_all(texts, text, merged, common):
+        if not _keeps_comments(texts, text, merged, common):
             continue
         is_same = one.comments == other.comments
-        if one.others == other.others:  # of equal lines, fields know which one a comment is above
+        if one.others == other.others:  # among equal lines, trust the field merge's placement
             is_same = one.by_next == other.by_next
-        if is_same and (text is merged or not is_odd):
+        if is_same and (text is merged or not has_odd_spacing):
             return None
-        if proved := _proved(mark + text, merged, undecided, meaning_of):
-            return proved
+        if verified := _verified(mark + text, merged, untouched, fingerprint):
+            return verified
     return None
 
 
 def _indented_as(merged: str, text: str) -> str:
-    """The text, whose lines have the indentation that fields gave them, comments included."""
+    """Copy the indentation of the field merge to the matching lines of `text`."""
     lines, others = lines_of(text), lines_of(merged)
     if Counter(lines) == Counter(others):
         return text
@@ -150,58 +143,47 @@ def _indented_as(merged: str, text: str) -> str:
     return "".join(lines)
 
 
-def _answered(lines: TextMerge, merged: str) -> str:
-    """The lines, in their own order, where they collide with the side that the merged text has.
-
-    And with its quotes, as upstream's do not arrive where the value is the same.
-    """
+def _resolved_like(lines: TextMerge, merged: str) -> str:
+    """Resolve line collisions for the side that the field merge chose, using its quoting."""
     now = line_counts(merged)
 
     def winner(hunk: Hunk) -> Winner:
-        theirs, ours = (sayings(lines_of(side)) for side in (hunk.upstream, hunk.local))
-        is_here = all(now[line] for line in ours) and not theirs
-        return "upstream" if all(now[line] for line in theirs) and not is_here else "local"
+        theirs, ours = (content_lines(lines_of(side)) for side in (hunk.upstream, hunk.local))
+        is_local = all(now[line] for line in ours) and not theirs
+        return "upstream" if all(now[line] for line in theirs) and not is_local else "local"
 
     winners = map(winner, lines.collisions)
-    spelled = {_QUOTE.sub("", line): line for line in sayings(lines_of(merged))}
+    by_unquoted = {_QUOTE.sub("", line): line for line in content_lines(lines_of(merged))}
     found = []
     for line in lines_of(lines.with_answers(winners)):
         bare = line.strip()
         if is_content(line) and not now[bare]:
-            line = line.replace(bare, spelled.get(_QUOTE.sub("", bare), bare))
+            line = line.replace(bare, by_unquoted.get(_QUOTE.sub("", bare), bare))
         found.append(line)
     return "".join(found)
 
 
-def _wanted(texts: Sides[str], merged: str, lost: set[str]) -> dict[str, int]:
-    """How often there has to be each comment by what the two sides did.
-
-    Where both added one, the merged text tells whether it is the same. lost: comments on what is
-    gone.
-    """
+def _expected_counts(texts: Sides[str], merged: str, lost: set[str]) -> dict[str, int]:
+    """Return how often each comment should appear. `lost` are comments on deleted entries."""
     now, numbers = line_counts(merged), texts.map(line_counts)
-    wanted = {}
+    expected = {}
     for line in filter(is_comment, numbers.original | numbers.upstream | numbers.local):
         before, theirs, ours = (number[line] for number in numbers)
         both = max(0, theirs + ours - before)
         if theirs == ours:
             both = min(max(now[line], ours), both) if ours > before else ours
-        wanted[line] = 0 if line in lost else both
-    return wanted
+        expected[line] = 0 if line in lost else both
+    return expected
 
 
-def _lacks(text: str, wanted: Mapping[str, int], doubled: set[str]) -> int:
-    """How many comments are missing in a text, or too many, but for those on doubled lines."""
+def _count_errors(text: str, expected: Mapping[str, int], doubled: set[str]) -> int:
+    """Count missing and surplus comments, except those in `doubled`."""
     now = line_counts(text)
-    return sum(abs(now[line] - count) for line, count in wanted.items() if line not in doubled)
+    return sum(abs(now[line] - count) for line, count in expected.items() if line not in doubled)
 
 
 def _without_orphans(text: str, texts: Sides[str]) -> str:
-    """The text without comments that upstream deleted with the entry that they stood at.
-
-    That is the first one of their paragraph. Fields leave them, as an example below an entry might
-    be about the next one.
-    """
+    """Remove comments that upstream deleted together with the first entry of their paragraph."""
     original, upstream, local = texts.map(line_counts)
     now, before = (Counter(map(str.rstrip, lines_of(t))) for t in (text, texts.local))
     orphans: set[str] = set()
@@ -216,21 +198,18 @@ def _without_orphans(text: str, texts: Sides[str]) -> str:
     if orphans.isdisjoint(now := line_counts(text)):
         return text
     kept: list[str] = []
-    is_behind = False
+    follows_orphan = False
     for line in lines_of(text):
         if line.strip() in orphans:
-            is_behind = True
-        elif not (is_behind and line.isspace() and kept and kept[-1].isspace()):
+            follows_orphan = True
+        elif not (follows_orphan and line.isspace() and kept and kept[-1].isspace()):
             kept.append(line)
-            is_behind = False
+            follows_orphan = False
     return "".join(kept)
 
 
-def _without_subject(texts: Sides[str], merged: str, lines: TextMerge) -> set[str]:
-    """The new comments that went with what they were about: lines have them above something else.
-
-    One that took the place of another line is about none.
-    """
+def _detached_comments(texts: Sides[str], merged: str, lines: TextMerge) -> set[str]:
+    """Return inserted comments whose entry was deleted, leaving them above a different entry."""
     known = {(comment, entry_name(line)) for text in texts for comment, line in _subjects(text)}
     now = line_counts(merged)
     names = {*map(entry_name, now)}
@@ -254,23 +233,22 @@ def _without_subject(texts: Sides[str], merged: str, lines: TextMerge) -> set[st
 
 
 def _attached(text: str) -> set[str]:
-    """The comments that no blank line parts from the next line that says something."""
+    """Return the comments with no blank line between them and the next content line."""
     found = set()
-    is_parted = True
+    is_separated = True
     for line in reversed(lines_of(text)):
-        is_parted = line.isspace() or (is_parted and not is_content(line))
-        if is_comment(line) and not is_parted:
+        is_separated = line.isspace() or (is_separated and not is_content(line))
+        if is_comment(line) and not is_separated:
             found.add(line.strip())
     return found
 
 
 def _with_lost_comments(
-    texts: Sides[str], merged: str, decisions: Sequence[Decision], undecided: Sequence[str]
+    texts: Sides[str], merged: str, decisions: Sequence[Decision], untouched: Sequence[str]
 ) -> list[str] | None:
-    """What fields gave, with each comment as often as all versions have it.
+    """Repair unchanged comments that the field merge lost or duplicated; None if there are none.
 
-    One may be lost, or stand twice, where a side has it at another entry. It goes, or stays, where
-    it is here. If a person deleted something, it may have been on that. None: it is so already.
+    Skipped if the user or a policy rule deleted something, which may have owned the comment.
     """
     if any(d.rule in _DECIDED and isinstance(d.result, Missing) for d in decisions):
         return None
@@ -282,55 +260,55 @@ def _with_lost_comments(
     if not any(lost.values()):
         return None
     local, lines = lines_of(texts.local), lines_of(merged)
-    places = dict(align([*map(_place, local)], [*map(_place, lines)]))
-    behind: dict[int, list[str]] = defaultdict(list)
+    places = dict(align([*map(_line_key, local)], [*map(_line_key, lines)]))
+    inserted: dict[int, list[str]] = defaultdict(list)
     last = -1
     for index, line in enumerate(local):
         if index in places:
             last = places[index]
         elif lost[line.strip()] > 0:
             lost[line.strip()] -= 1
-            behind[last].append(line)
+            inserted[last].append(line)
     known = {*places.values()}
     for index, line in enumerate(lines):
         if index not in known and lost[line.strip()] < 0:
             lost[line.strip()] += 1
             lines[index] = ""
-    text = "".join("".join((line, *behind[i])) for i, line in enumerate(["", *lines], -1))
-    return _proved(text, merged, undecided, freeze)
+    text = "".join("".join((line, *inserted[i])) for i, line in enumerate(["", *lines], -1))
+    return _verified(text, merged, untouched, freeze)
 
 
-def _place(line: str) -> str:
-    """What a line is known by if its value may be another one."""
+def _line_key(line: str) -> str:
+    """Identify a line regardless of its value."""
     return line.strip() if is_comment(line) else line.partition(":")[0]
 
 
-def _is_about_comments(decision: Decision) -> bool:
-    """Did anybody decide what becomes of comments?"""
+def _constrains_comments(decision: Decision) -> bool:
+    """Return whether a line merge of comments could override this decision."""
     is_open = decision.kind is not Kind.COLLISION and decision.rule not in _DECIDED
     return decision.kind is Kind.WITHHELD or (decision.subject in BLOCKS and not is_open)
 
 
-def _proved(
-    text: str, merged: str, undecided: Sequence[str], meaning_of: Callable[[Value], Hashable]
+def _verified(
+    text: str, merged: str, untouched: Sequence[str], fingerprint: Callable[[Value], Hashable]
 ) -> list[str] | None:
-    """The header and the documents of a text; None if it does not mean what the merged one does."""
+    """Split a text into header and documents; None if its data differs from `merged`."""
     header, rest = cut_header(text)
-    documents = _with_undecided([part.text for part in Stream(rest).parts], undecided)
-    data = _data(header + "".join(documents or ()), meaning_of)
-    is_same = data is not None and data == _data(merged, meaning_of)
+    documents = _restore_untouched([part.text for part in Stream(rest).parts], untouched)
+    data = _data(header + "".join(documents or ()), fingerprint)
+    is_same = data is not None and data == _data(merged, fingerprint)
     return [header, *documents] if documents and is_same else None
 
 
-def _with_undecided(documents: list[str], undecided: Sequence[str]) -> list[str] | None:
-    """The documents, but the undecided ones among them as they are here; None: one is not there."""
+def _restore_untouched(documents: list[str], untouched: Sequence[str]) -> list[str] | None:
+    """Restore the exact local text of untouched documents; None if one cannot be found."""
     bare = [without_marker(document) for document in documents]
-    kept = [without_marker(document) for document in undecided]
+    kept = [without_marker(document) for document in untouched]
     for document in (Counter(kept) - Counter(bare)).elements():
         places = [
             place
             for place, other in enumerate(bare)
-            if other not in kept and _written(other) == _written(document)
+            if other not in kept and _significant_lines(other) == _significant_lines(document)
         ]
         place = places[0] if len(places) == 1 else -1
         if place < 0 or not documents[place].endswith(bare[place]):
@@ -342,11 +320,8 @@ def _with_undecided(documents: list[str], undecided: Sequence[str]) -> list[str]
     return documents
 
 
-def _holds_all(texts: Sides[str], text: str, merged: str, common: Mapping[str, int]) -> bool:
-    """Is each comment that all versions have as often there as in these?
-
-    And what one side alone wrote, if the merged text has it? common: see `_common`.
-    """
+def _keeps_comments(texts: Sides[str], text: str, merged: str, common: Mapping[str, int]) -> bool:
+    """Return whether a candidate keeps all unchanged comments and the new lines in `merged`."""
     now, before = line_counts(text), line_counts(merged)
     original, *sides = texts.map(line_counts)
     new = {line for side in sides for line in side if line and side[line] > original[line]}
@@ -356,7 +331,7 @@ def _holds_all(texts: Sides[str], text: str, merged: str, common: Mapping[str, i
 
 
 def _common(texts: Sides[str], doubled: set[str]) -> dict[str, int]:
-    """The comments that all versions have equally often, and how often; but see `_doubled`."""
+    """Count the comments that occur equally often in all versions, except those in `doubled`."""
     original, upstream, local = texts.map(line_counts)
     return {
         line: count
@@ -366,10 +341,7 @@ def _common(texts: Sides[str], doubled: set[str]) -> dict[str, int]:
 
 
 def _doubled(texts: Sides[str], merged: str) -> set[str]:
-    """The comments above lines that the merged text has more often than any version.
-
-    Those at the end are above none.
-    """
+    """Return the comments above lines that occur more often in `merged` than in any version."""
     now, numbers = line_counts(merged), texts.map(line_counts)
     return {
         comment
@@ -379,10 +351,10 @@ def _doubled(texts: Sides[str], merged: str) -> set[str]:
 
 
 def _subjects(text: str) -> set[tuple[str, str]]:
-    """The comments of a text, each with the next line that says something."""
+    """Pair each comment with the next content line."""
     found: set[tuple[str, str]] = set()
     below = ""
-    for line in reversed(_written(text)):
+    for line in reversed(_significant_lines(text)):
         if is_comment(line):
             found.add((line, below))
         else:
@@ -390,8 +362,8 @@ def _subjects(text: str) -> set[tuple[str, str]]:
     return found
 
 
-def _written(text: str) -> list[str]:
-    """The lines that say something, without what is layout around them."""
+def _significant_lines(text: str) -> list[str]:
+    """Return the stripped lines, without blank lines and document separators."""
     return [line.strip() for line in lines_of(text) if line.strip() not in ("", "---")]
 
 
@@ -400,14 +372,14 @@ def _blank_lines(text: str) -> int:
 
 
 class _Lines:
-    """The lines of a file that are comments, and the others.
+    """A file's comment lines and other lines.
 
-    comments: each with the next line, and in a list, which it parts, with the one above.
-    by_next: the same in any order, without the ones above.
+    comments: each with its next line and, in a list, its previous line.
+    by_next: the same, unordered and without previous lines.
     """
 
     def __init__(self, text: str) -> None:
-        lines = _written(text)
+        lines = _significant_lines(text)
         around = zip(["", *lines], lines, [*lines[1:], ""], strict=False)
         self.comments = [
             (above if below.startswith("- ") else "", line, below)
@@ -418,8 +390,8 @@ class _Lines:
         self.others = [line for line in lines if not is_comment(line)]
 
 
-def _data(text: str, meaning_of: Callable[[Value], Hashable]) -> Hashable | None:
-    """What all documents mean, and say beside it, in any order; None: they cannot be read."""
+def _data(text: str, fingerprint: Callable[[Value], Hashable]) -> Hashable | None:
+    """Fingerprint the data and inline comments of all documents; None if they do not parse."""
     try:
         documents = [part.document for part in Stream(text).parts if not part.is_empty]
     except DocumentError:
@@ -427,8 +399,8 @@ def _data(text: str, meaning_of: Callable[[Value], Hashable]) -> Hashable | None
     return frozenset(
         Counter(
             (
-                meaning_of(d.data),
-                frozenset(line for line in sayings(lines_of(d.text)) if "#" in line),
+                fingerprint(d.data),
+                frozenset(line for line in content_lines(lines_of(d.text)) if "#" in line),
             )
             for d in documents
         ).items()
@@ -436,22 +408,18 @@ def _data(text: str, meaning_of: Callable[[Value], Hashable]) -> Hashable | None
 
 
 def _merged_texts(decisions: Iterable[Decision]) -> frozenset[Hashable]:
-    """What the texts mean that hold YAML, and that both sides changed."""
+    """Fingerprint the embedded YAML strings that both sides changed."""
     found = (d.result for d in decisions if d.rule is Rule.YAML and isinstance(d.result, str))
     return frozenset(data for text in found if (data := _data(text, freeze)) is not None)
 
 
-def _meaning(value: Value, merged: frozenset[Hashable], *, is_ordered: bool) -> Hashable:
-    """A stand-in for a value that does not tell of comments in YAML that is a text.
-
-    merged: what such texts mean that were put together; all others are as they are.
-    is_ordered: does the order of lists count?
-    """
-    meaning_of = partial(_meaning, merged=merged, is_ordered=is_ordered)
+def _fingerprint(value: Value, merged: frozenset[Hashable], *, is_ordered: bool) -> Hashable:
+    """Return a hashable value that ignores comments in the `merged` embedded YAML strings."""
+    fingerprint = partial(_fingerprint, merged=merged, is_ordered=is_ordered)
     if isinstance(value, dict):
-        return frozenset((key, meaning_of(item)) for key, item in value.items())
+        return frozenset((key, fingerprint(item)) for key, item in value.items())
     if isinstance(value, list):
-        items = [*map(meaning_of, value)]
+        items = [*map(fingerprint, value)]
         return ("[]", *(items if is_ordered else [frozenset(Counter(items).items())]))
     if isinstance(value, str) and "\n" in value and _YAML.search(value):
         data = _data(value, freeze)

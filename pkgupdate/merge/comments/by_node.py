@@ -1,11 +1,8 @@
-"""Comments: merged like values, place by place (head, line, foot), apart from the values.
+"""Merge the head, line and foot comments of each entry and document, separately from the values.
 
-So are those at the head and the end of a document that no entry owns: a licence, say.
-
-An entry that is added brings its comments, one that is deleted takes them along; neither is a
-decision of its own. Blocks that both sides edited merge by their lines. Where both edited one line,
-local's stays, except a setter marker (``kpt-set:``), which upstream's functions rely on. What both
-say beside a value that collided comes from the side that won. The merge comment is local's alone.
+Comments are added and deleted with their entry. Blocks edited on both sides merge by line, and
+local wins a colliding line, except for a `kpt-set:` marker. The comment beside a colliding value
+follows the winner. The `kpt-merge` comment always stays local.
 """
 
 from __future__ import annotations
@@ -65,9 +62,8 @@ if TYPE_CHECKING:
     from pkgupdate.document.document import Document
 
 
-_SHOWN: Final = 60
-"""Characters of a comment that a note shows."""
-_MOST_SHOWN: Final = 3
+_MAX_NOTE_WIDTH: Final = 60
+_MAX_NOTE_COMMENTS: Final = 3
 _PLACES: tuple[tuple[CommentPlace, Subject], ...] = (
     ("head", Subject.COMMENT_HEAD),
     ("line", Subject.COMMENT_LINE),
@@ -84,10 +80,7 @@ _DOCUMENT_COMMENTS: tuple[tuple[DocumentCommentPlace, Subject], ...] = (
 
 
 def merge_comments(record: Record, near: set[EntryId], sides: SlotSides, path: Path) -> None:
-    """Merge the comments of an entry that upstream and local both have.
-
-    near: what `near_changes` found; no other entry is looked at.
-    """
+    """Merge the comments of an entry that both sides have, if it is in `near`."""
     _, upstream, local = sides
     if isinstance(upstream, Missing) or isinstance(local, Missing) or local.collection is None:
         return
@@ -97,22 +90,23 @@ def merge_comments(record: Record, near: set[EntryId], sides: SlotSides, path: P
         return
     comments = sides.map(comments_of)
     if not comments.original == comments.upstream == comments.local:
-        _merge_own(record, sides, comments, path)
+        _merge_entry_comments(record, sides, comments, path)
 
 
-def _merge_own(record: Record, sides: SlotSides, comments: Sides[Comments], path: Path) -> None:
-    """Merge the comments that an entry owns, place by place."""
+def _merge_entry_comments(
+    record: Record, sides: SlotSides, comments: Sides[Comments], path: Path
+) -> None:
     _, upstream, local = sides
     assert isinstance(upstream, Slot) and isinstance(local, Slot) and local.collection
     collection, position, beside = local.collection, local.position, comments.local.line
     if _is_replaced(record, local, path):
-        # They are part of the value.
+        # Comments inside the brackets are replaced with the value.
         comments = comments.map(lambda entry: entry._replace(opening="", closing=()))
     elif not all(map(_has_opening, sides)) and not _is_only_line_new(comments):
         comments = comments.map(_on_first_line)
     for place, subject in _PLACES:
         lines = Sides(*(_lines(entry, place) for entry in comments))
-        if _is_arriving(lines) and not _has_room(local, place):
+        if _is_upstream_only(lines) and not _has_room(local, place):
             _note_no_room(record, lines, path, subject)
             continue
         is_opening = place == "line" and comments.local.line != beside
@@ -122,7 +116,7 @@ def _merge_own(record: Record, sides: SlotSides, comments: Sides[Comments], path
 
 
 def _gap(sides: SlotSides) -> str:
-    """The blanks before upstream's comment beside a value; none if local has others of its own."""
+    """Return upstream's spacing before a line comment; empty if local changed the spacing."""
 
     def gap(slot: Slot | Missing) -> str:
         if isinstance(slot, Missing) or slot.collection is None:
@@ -142,7 +136,7 @@ def _with_gap(edit: Callable[[tuple[str, ...]], Edit], gap: str, lines: tuple[st
     return edit(tuple(gap + line for line in lines))
 
 
-def _is_arriving(lines: Sides[tuple[str, ...]]) -> bool:
+def _is_upstream_only(lines: Sides[tuple[str, ...]]) -> bool:
     return lines.original == lines.local != lines.upstream
 
 
@@ -155,8 +149,8 @@ def _note_no_room(
 
 
 def _is_replaced(record: Record, local: Slot, path: Path) -> bool:
-    """Does upstream's text take the place of the local value, by the last decision?"""
-    last = _last_of_value(record, path)
+    """Return whether the last decision replaces the local value's text."""
+    last = _last_value_decision(record, path)
     edits = last.edits if last else ()
     was_empty = isinstance(local.node, Mapping | Sequence) and not local.node.entries
     return any(
@@ -171,7 +165,7 @@ def _is_replaced(record: Record, local: Slot, path: Path) -> bool:
 
 
 def _has_room(slot: Slot, place: CommentPlace) -> bool:
-    """Is there a line for a comment? Entries of a flow collection may stand on one line."""
+    """Return whether a comment fits; entries of a flow collection may share one line."""
     if slot.collection is None or not (slot.collection.flow or place == "closing"):
         return True
     geometry = slot.document.geometry
@@ -179,7 +173,7 @@ def _has_room(slot: Slot, place: CommentPlace) -> bool:
 
 
 def comments_of(slot: Slot | Missing) -> Comments:
-    """The comments of an entry, without those at the top that belong to the document."""
+    """Return an entry's comments, excluding the document header."""
     if isinstance(slot, Missing) or slot.collection is None:
         return NO_COMMENTS
     comments = slot.document.comments(slot.collection, slot.position)
@@ -189,25 +183,25 @@ def comments_of(slot: Slot | Missing) -> Comments:
 
 
 def _has_opening(slot: Slot | Missing) -> bool:
-    """Is there room for a comment behind the opening bracket of the value?"""
+    """Return whether a comment fits after the value's opening bracket."""
     if isinstance(slot, Missing) or slot.collection is None:
         return False
     return opening_span(slot.document.geometry, slot.node) is not None
 
 
 def _is_only_line_new(comments: Sides[Comments]) -> bool:
-    """Did upstream change the comment beside a value, and none behind its opening bracket?"""
+    """Return whether upstream changed the line comment but not the opening-bracket comment."""
     original, upstream, _ = comments
     return original.opening == upstream.opening and original.line != upstream.line
 
 
 def _on_first_line(comments: Comments) -> Comments:
-    """The same, with the one behind an opening bracket as beside a value in another style."""
+    """Treat an opening-bracket comment as the line comment, to compare flow and block styles."""
     return comments if comments.line else comments._replace(line=comments.opening, opening="")
 
 
-def schema_beside(sides: SlotSides) -> Schema | None:
-    """What a comment of the entry says about its type, on the first side that has one."""
+def schema_from_comment(sides: SlotSides) -> Schema | None:
+    """Return the schema declared in an entry's comment, preferring the local version."""
     for slot in (sides.local, sides.original, sides.upstream):
         comments = comments_of(slot)
         for line in (comments.line, *comments.head):
@@ -223,57 +217,57 @@ def merge_document_comments(record: Record, documents: Sides[Document | None]) -
         return
     for place, subject in _DOCUMENT_COMMENTS:
         lines = Sides(*(document_comment(d, place) if d is not None else () for d in documents))
-        if _is_arriving(lines) and not has_room(local, place):
+        if _is_upstream_only(lines) and not has_room(local, place):
             _note_no_room(record, lines, (), subject)
             continue
-        parted = place in ("header", "end") and _is_parted(place, lines, documents)
+        parted = place in ("header", "end") and _is_separated(place, lines, documents)
         edit: Callable[[Lines[str]], Edit] = partial(SetDocumentComment, place, is_parted=parted)
         merge_comment(record, lines, (), subject, edit)
 
 
-def _is_parted(
+def _is_separated(
     place: DocumentCommentPlace, lines: Sides[tuple[str, ...]], documents: Sides[Document | None]
 ) -> bool:
-    """Does a blank line part a comment from the entries, once upstream's change of it is there?"""
+    """Return whether a blank line should separate the merged comment from the entries."""
     original, upstream, local = (d is not None and is_parted(d, place) for d in documents)
     return local if lines.local and local != original else upstream
 
 
-def left_behind(content: FromEntry, document: Document | None, point: InsertionPoint) -> str:
-    """A note on the comments of a new entry that comes to a flow collection on one line."""
+def no_room_note(content: FromEntry, document: Document | None, point: InsertionPoint) -> str:
+    """Describe the comments lost by inserting an entry into a single-line flow collection."""
     into = point.collection
     if document is None or not into.flow or "\n" in document.text[into.start : into.end]:
         return ""
     outer = document.parents.get(id(into))
     if not into.entries and not (outer and outer[0].flow):
-        return ""  # it grows into lines
+        return ""  # an empty collection becomes block style
     value = content.collection.entries[content.index].value
     entry = Slot(content.document, content.collection, content.index, value)
     lost = _listed(Counter(_comments_around(entry, is_deleted=True)))
     return f"there is no line here for its comment: {lost}" if lost else ""
 
 
-def taken_along(original: Slot | Missing, local: Slot, *, is_deleted: bool) -> str:
-    """A note on the comments made here that go with the local entry; empty if there are none."""
-    here, before = (
+def lost_local_note(original: Slot | Missing, local: Slot, *, is_deleted: bool) -> str:
+    """Describe the local comments lost with a deleted or replaced entry, if any."""
+    now, before = (
         Counter(_comments_around(slot, is_deleted=is_deleted)) for slot in (local, original)
     )
-    return removed_comments_note(here - before)
+    return removed_comments_note(now - before)
 
 
-def kept_out(sides: SlotSides) -> str:
-    """A note on new comments of upstream on what was replaced or deleted here; empty if none is."""
+def lost_upstream_note(sides: SlotSides) -> str:
+    """Describe upstream's new comments on a locally deleted or replaced entry, if any."""
     is_deleted = isinstance(sides.local, Missing)
-    there, before = (
+    now, before = (
         Counter(_comments_around(slot, is_deleted=is_deleted))
         for slot in (sides.upstream, sides.original)
     )
-    new = there - before
+    new = now - before
     return f"upstream's comments have no place here: {_listed(new)}" if new else ""
 
 
 def removed_comments_note(comments: Counter[str]) -> str:
-    """A note that names the team's own comments on something that is deleted."""
+    """Format a note that lists deleted local comments."""
     count = comments.total()
     if not count:
         return ""
@@ -282,13 +276,15 @@ def removed_comments_note(comments: Counter[str]) -> str:
 
 
 def _listed(comments: Counter[str]) -> str:
-    shown = [text if len(text) <= _SHOWN else f"{text[:_SHOWN]}…" for text in comments]
-    more = ["…"] if len(shown) > _MOST_SHOWN else []
-    return ", ".join(shown[:_MOST_SHOWN] + more)
+    shown = [
+        text if len(text) <= _MAX_NOTE_WIDTH else f"{text[:_MAX_NOTE_WIDTH]}…" for text in comments
+    ]
+    more = ["…"] if len(shown) > _MAX_NOTE_COMMENTS else []
+    return ", ".join(shown[:_MAX_NOTE_COMMENTS] + more)
 
 
 def _comments_around(slot: Slot | Missing, *, is_deleted: bool) -> Iterator[str]:
-    """The comments inside the value of an entry; with the entry, also its own."""
+    """Yield the comments inside a value and, if the entry is deleted, the entry's own."""
     if isinstance(slot, Missing) or slot.collection is None:
         return
     own = comments_of(slot)
@@ -312,7 +308,7 @@ def merge_comment(
     subject: Subject,
     edit: Callable[[tuple[str, ...]], Edit] | None = None,
 ) -> tuple[str, ...]:
-    """Merge one comment; gives its new lines. edit: what writes them into the local document."""
+    """Merge one comment and return its lines. `edit` builds the edit that writes them."""
     marks = [(i, line) for i, line in enumerate(lines.local) if MERGE_MARK in line]
     if subject is Subject.COMMENT_LINE and any(MERGE_MARK in line for s in lines for line in s):
         return lines.local
@@ -322,12 +318,14 @@ def merge_comment(
         return lines.local
     block, values = None, lines.map(_value)
     is_setter = any("kpt-set:" in line for line in (*lines.upstream, *lines.original))
-    whose = (
-        _whose_value(record, path, is_setter=is_setter) if subject is Subject.COMMENT_LINE else None
+    winner = (
+        _value_winner(record, path, is_setter=is_setter)
+        if subject is Subject.COMMENT_LINE
+        else None
     )
-    if whose == "local":
+    if winner == "local":
         outcome = outcome._replace(kind=Kind.KEPT, winner="local")
-    elif whose == "upstream" and outcome.kind is Kind.COLLISION and lines.upstream:
+    elif winner == "upstream" and outcome.kind is Kind.COLLISION and lines.upstream:
         outcome = outcome._replace(kind=Kind.APPLIED, winner="upstream")
     if outcome.kind is Kind.COLLISION:
         if not is_setter and record.policy.refinements.merges_comments:
@@ -335,7 +333,7 @@ def merge_comment(
             if merged.text != _text(lines.local):
                 block = merged
             elif merged.collisions:
-                values = _in_collision(merged)
+                values = _colliding_lines(merged)
         is_taken = is_setter or block is not None
         outcome = outcome._replace(
             kind=Kind.APPLIED if is_taken else Kind.KEPT,
@@ -344,7 +342,7 @@ def merge_comment(
     if outcome.kind is not Kind.AGREED:
         outcome = outcome._replace(rule=Rule.COMMENT_LINES if block else Rule.COMMENT)
     verdict = record.judge(outcome, record.case(path, values, subject))
-    if verdict.rule is not Rule.COMMENT_LINES:  # a policy or a person decided about the whole
+    if verdict.rule is not Rule.COMMENT_LINES:  # the policy or the user decided the entire block
         block = None
     if block is not None:
         verdict = verdict._replace(winner=FreeValue(list(bare_lines(block.text))))
@@ -355,22 +353,21 @@ def merge_comment(
     edits = (edit(tuple(map(record.as_written, result))),) if edit and is_new else ()
     record.add(verdict, edits, result=shown)
     if block is not None and block.collisions:
-        case = record.case(path, _in_collision(block), subject)
+        case = record.case(path, _colliding_lines(block), subject)
         record.decisions.append(remark(case, Rule.COMMENT, "both sides changed these lines"))
     return result
 
 
-def _whose_value(record: Record, path: Path, *, is_setter: bool) -> Winner | None:
-    """Who won the collision of a value? What is said beside it is about that value.
+def _value_winner(record: Record, path: Path, *, is_setter: bool) -> Winner | None:
+    """Return the side that won the value's collision; None if there was none, or it was combined.
 
-    None if it did not collide, or was put together from both sides; but with a new setter,
-    functions would undo that, too.
+    A combined value with a setter counts as local, because a new pattern would overwrite it.
     """
-    last = _last_of_value(record, path)
+    last = _last_value_decision(record, path)
     if last is None or last.kind is not Kind.COLLISION:
         return None
     upstream, local, result = last.upstream, last.local, last.result
-    if path and last.path == path[:-1]:  # fields that are one unit
+    if path and last.path == path[:-1]:  # a union
         upstream, local, result = (_field(part, path[-1]) for part in (upstream, local, result))
     if result is MISSING or last.path not in (path, path[:-1]):
         return None
@@ -381,8 +378,8 @@ def _whose_value(record: Record, path: Path, *, is_setter: bool) -> Winner | Non
     return "local" if is_setter or result == local else None
 
 
-def _last_of_value(record: Record, path: Path) -> Decision | None:
-    """The last decision about a value, of those that lie in the same map as the path."""
+def _last_value_decision(record: Record, path: Path) -> Decision | None:
+    """Return the latest value decision within the path's parent."""
     around = path[:-1]
     near = takewhile(lambda d: d.path[: len(around)] == around, reversed(record.decisions))
     return next((decision for decision in near if decision.subject is Subject.VALUE), None)
@@ -395,12 +392,12 @@ def _field(fields: MaybeValue, name: Segment) -> MaybeValue:
 
 
 def _image_version(image: MaybeValue) -> MaybeValue:
-    """Tag and digest of an image."""
+    """Return the tag and digest of an image."""
     return image.removeprefix(image_name(image)) if isinstance(image, str) else image
 
 
 def _by_lines(lines: Sides[tuple[str, ...]]) -> TextMerge:
-    """A block that both sides edited, the lines that both changed as local has them."""
+    """Merge a comment block by line; local wins collisions."""
     return merge_lines(*lines.map(_text), on_conflict=OnConflict.LOCAL, adds_beside=True)
 
 
@@ -408,8 +405,8 @@ def _text(lines: Lines[str]) -> str:
     return "".join(f"{line}\n" for line in lines)
 
 
-def _in_collision(block: TextMerge) -> Sides[MaybeValue]:
-    """The lines that both sides changed."""
+def _colliding_lines(block: TextMerge) -> Sides[MaybeValue]:
+    """Return the lines that both sides changed."""
     hunks = zip(*((h.original, h.upstream, h.local) for h in block.collisions), strict=True)
     return Sides(*(_value(bare_lines("".join(side))) for side in hunks))
 

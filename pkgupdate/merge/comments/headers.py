@@ -1,8 +1,7 @@
-"""Whose the comments at the top are: the document's, or those of its first entry.
+"""Split the comments at the top of a document into its header and the first entry's comment.
 
-One version alone does not tell, and then they belong to the document. But where one side put
-entries first, or deleted the first ones, it shows which comments stay above the others. These are
-cut off in all versions at the same place, so that each merges with its own.
+By default they are all header. If one side changed the first entry, the comments that stayed on top
+reveal the boundary, and all versions are split there.
 """
 
 from __future__ import annotations
@@ -23,7 +22,7 @@ if TYPE_CHECKING:
 
 
 def _name_of(entry: Entry) -> Value:
-    """What an entry is known by: its key; of a list item its name, or all that it holds."""
+    """Identify an entry by its key, its `name` field or its value."""
     data = entry.value.data
     if entry.key is not None:
         return key_data(entry)
@@ -31,14 +30,14 @@ def _name_of(entry: Entry) -> Value:
 
 
 def with_common_headers(documents: Sides[Document | None]) -> Sides[Document | None]:
-    """The versions, whose own comments at the top end at the same place if they begin otherwise."""
+    """Return the versions with a common header boundary, if their first entries differ."""
     original, upstream, local = documents
     if original is None or upstream is None or local is None:
         return documents
     present = Sides(original, upstream, local)
     if not any("#" in d.text[: d.root.start] for d in present if d.root):
         return documents
-    tops = [_Top(d, d.root) for d in present if d.root and is_block(d.root)]
+    tops = [_Header(d, d.root) for d in present if d.root and is_block(d.root)]
     if len(tops) < len(present) or not all(map(owns_first_comment, present)):
         return documents
     first, *others = tops
@@ -48,12 +47,12 @@ def with_common_headers(documents: Sides[Document | None]) -> Sides[Document | N
             return documents
         names, cut = [top.first for top in tops], min(cuts)
         heads = [{0: top.offset(first.cut_in(top, cut))} | top.heads(names) for top in tops]
-    except SpliceError:  # the lines of an entry cannot be told
+    except SpliceError:  # an entry's line range is unknown
         return documents
     return Sides(*(d.with_heads(head) for d, head in zip(present, heads, strict=True)))
 
 
-class _Top:
+class _Header:
     """The comment lines above the first entry of a document."""
 
     def __init__(self, document: Document, root: Collection) -> None:
@@ -68,14 +67,14 @@ class _Top:
         return [line.strip() for line in self.document.geometry.lines(start, end)]
 
     def offset(self, number: int) -> int:
-        """Where a line begins."""
+        """Return the text offset of a line."""
         position = self.start
         for _ in range(number):
             position = self.document.geometry.line_end(position)
         return position
 
-    def cut_by(self, other: _Top) -> int | None:
-        """How many of the lines are the document's own, if another version begins otherwise."""
+    def cut_by(self, other: _Header) -> int | None:
+        """Return the number of header lines, if `other` starts with a different entry."""
         if self.first == other.first:
             return None
         if (below := other.above(self.first)) is not None:
@@ -85,14 +84,14 @@ class _Top:
         return _cut(self.lines, other.lines, [])
 
     def above(self, name: Value) -> list[str] | None:
-        """The comment lines above an entry that is not the first one; None if there is none."""
+        """Return the comment lines above a later entry; None if there is no such entry."""
         geometry = self.document.geometry
         for index, start in self.heads([name]).items():
             return self._lines(start, geometry.line_start(geometry.start(self.root, index)))
         return None
 
     def heads(self, names: Lines[Value]) -> dict[int, int]:
-        """Where the comments above these entries begin, as far as they are here and not first."""
+        """Map the indexes of the named later entries to the offsets of their head comments."""
         geometry = self.document.geometry
         return {
             index: geometry.blank_lines_end(geometry.tail(self.root, index - 1))
@@ -100,52 +99,49 @@ class _Top:
             if index and _name_of(entry) in names
         }
 
-    def cut_in(self, other: _Top, cut: int) -> int:
-        """Where the other version has the end of the first `cut` lines."""
+    def cut_in(self, other: _Header, cut: int) -> int:
+        """Translate a boundary after `cut` lines to the other version."""
         lines = other.lines
         pairs = [(i, j) for i, j in align(self.lines, lines) if lines[j]]
         above = max((pair for pair in pairs if pair[0] < cut), default=(-1, -1))
         end = len(self.lines), len(lines)
         below = min((pair for pair in pairs if pair[0] >= cut), default=end)
         own, others = self.lines[above[0] + 1 : cut], self.lines[cut : below[0]]
-        is_own, blocks = any(own), 0
+        is_header, blocks = any(own), 0
         if self.first == other.first:  # else the lowest of the lines belong to a new entry
-            there = lines[above[1] + 1 : below[1]]
-            if is_own and not any(others) and _blocks(there) <= _blocks(own):
-                return below[1]  # what was rewritten is the document's as a whole
+            between = lines[above[1] + 1 : below[1]]
+            if is_header and not any(others) and _blocks(between) <= _blocks(own):
+                return below[1]  # all rewritten lines are header
             is_on_top = cut == 0 and below < end
-            is_own, blocks = not any(others) and (is_own or is_on_top), others.count("")
-        return _end_of_blocks(lines, above[1] + 1, below[1], blocks, is_own=is_own)
+            is_header, blocks = not any(others) and (is_header or is_on_top), others.count("")
+        return _end_of_blocks(lines, above[1] + 1, below[1], blocks, is_header=is_header)
 
 
 def _blocks(lines: Lines[str]) -> int:
-    """How many blocks of comments these are, with blank lines between."""
+    """Count the comment blocks separated by blank lines."""
     return sum(has_text for has_text, _ in groupby(lines, key=bool))
 
 
 def _cut(lines: Lines[str], above: Lines[str], below: Lines[str]) -> int:
-    """How many lines stay on top where entries come in between.
-
-    above, below: what stands above and below these entries.
-    """
-    # From the end, as a comment stays with its entry, even if a new one has a line of it, too.
+    """Count the lines that stay on top when entries are inserted between `above` and `below`."""
+    # Align from the end, so a comment stays with its entry even if a new entry repeats a line.
     found = align(lines[::-1], [*above, *below][::-1])
     last = len(lines) - 1, len(above) + len(below) - 1
     pairs = [(last[0] - i, last[1] - j) for i, j in found if lines[last[0] - i]]
     top = max((pair for pair in pairs if pair[1] < len(above)), default=(-1, -1))
     end = len(lines), len(above) + len(below)
     moved = min((pair for pair in pairs if pair[1] >= len(above)), default=end)
-    is_own = any(above[top[1] + 1 :]) and not any(below[: moved[1] - len(above)])
-    return _end_of_blocks(lines, top[0] + 1, moved[0], 0, is_own=is_own)
+    is_header = any(above[top[1] + 1 :]) and not any(below[: moved[1] - len(above)])
+    return _end_of_blocks(lines, top[0] + 1, moved[0], 0, is_header=is_header)
 
 
-def _end_of_blocks(lines: Lines[str], start: int, end: int, but: int, *, is_own: bool) -> int:
-    """Up to where the lines from `start` to `end` are the document's own: all blocks but the last.
+def _end_of_blocks(lines: Lines[str], start: int, end: int, skip: int, *, is_header: bool) -> int:
+    """Return the header's end in `start:end`, excluding the last `skip + 1` blocks.
 
-    but: how many more are not. is_own: if there are no more blocks than these, are they?
+    If there are no further blocks, `is_header` decides for the entire range.
     """
     blanks = [i for i in range(start, end) if not lines[i] and any(lines[i:])]
-    cut = blanks[-1 - but] + 1 if len(blanks) > but else end if is_own else start
+    cut = blanks[-1 - skip] + 1 if len(blanks) > skip else end if is_header else start
     while cut < len(lines) and not lines[cut]:
         cut += 1
     return cut

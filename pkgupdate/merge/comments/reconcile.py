@@ -1,7 +1,4 @@
-"""What decisions tell of comments, once lines had a say in where they stand.
-
-Each has to be true of the file that is written, and what lines alone did has to be told, too.
-"""
+"""Make comment decisions agree with the written file after comments were merged by line."""
 
 from __future__ import annotations
 
@@ -10,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Value
-from pkgupdate.merge.comments.examples import left_out
+from pkgupdate.merge.comments.examples import omitted_examples
 from pkgupdate.merge.comments.gaps import is_comment, line_counts
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, judge, remark
@@ -22,10 +19,7 @@ BLOCKS: Final = (Subject.COMMENT_HEAD, Subject.COMMENT_FOOT)
 
 
 def confirmed_decisions(decisions: Iterable[Decision], before: str, after: str) -> list[Decision]:
-    """The decisions but for those on comments that the file does not bear out.
-
-    before, after: the text of the file. What one of them takes away and another one brings moved.
-    """
+    """Drop the comment decisions that the change from `before` to `after` contradicts."""
     decisions = list(decisions)
     if not any(decision.subject in BLOCKS for decision in decisions):
         return decisions
@@ -35,10 +29,10 @@ def confirmed_decisions(decisions: Iterable[Decision], before: str, after: str) 
         for d in decisions
         if d.subject in BLOCKS
     }
-    gone = {line for lost, _ in changes.values() for line in lost}
-    moved = {line for _, new in changes.values() for line in new} & gone
+    removed = {line for lost, _ in changes.values() for line in lost}
+    moved = {line for _, new in changes.values() for line in new} & removed
 
-    def is_true(decision: Decision) -> bool:
+    def is_confirmed(decision: Decision) -> bool:
         if decision.subject not in BLOCKS:
             return True
         if decision.kind is Kind.KEPT:
@@ -48,28 +42,28 @@ def confirmed_decisions(decisions: Iterable[Decision], before: str, after: str) 
             line in moved or now[line] > was[line] for line in new
         )
 
-    told = Counter(
+    reported = Counter(
         line
         for decision in decisions
         if decision.subject in BLOCKS and decision.kind is not Kind.KEPT
         for line in changes[id(decision)][1].elements()
     )
-    untold = now - was - told
+    unreported = now - was - reported
 
     def parts(decision: Decision) -> Iterator[Decision]:
-        """Of upstream's lines that were to stay out, some may have arrived."""
+        """Split off the upstream lines that the line merge applied after all."""
         theirs = _block(decision.upstream) - _block(decision.original)
-        arrived: list[Value] = [line for line in theirs if untold[line]]
-        if decision.subject not in BLOCKS or decision.kind is not Kind.KEPT or not arrived:
+        applied: list[Value] = [line for line in theirs if unreported[line]]
+        if decision.subject not in BLOCKS or decision.kind is not Kind.KEPT or not applied:
             yield decision
             return
         before = decision.original
-        yield decision._replace(kind=Kind.APPLIED, upstream=arrived, local=before, result=arrived)
-        left: list[Value] = [line for line in theirs if line not in arrived]
+        yield decision._replace(kind=Kind.APPLIED, upstream=applied, local=before, result=applied)
+        left: list[Value] = [line for line in theirs if line not in applied]
         if left:
             yield decision._replace(upstream=left)
 
-    return [part for decision in decisions if is_true(decision) for part in parts(decision)]
+    return [part for decision in decisions if is_confirmed(decision) for part in parts(decision)]
 
 
 def line_merge_decisions(
@@ -80,21 +74,20 @@ def line_merge_decisions(
     decisions: Sequence[Decision],
     policy: Policy,
 ) -> list[Decision] | None:
-    """What became of comments by lines alone, so that no decision about fields tells it.
+    """Report the comment changes in `text` that `merged`, the field merge, did not make.
 
-    merged: what fields gave; text: the file now; decisions: those about fields. None: the policy
-    keeps out what lines brought.
+    Return None if the policy withholds them.
     """
-    told = _told(decisions)
+    reported = _reported_lines(decisions)
     found = [
         remark(Case(place, (), Subject.COMMENT_FOOT, sides.map(_value)), Rule.COMMENT, "")
-        for sides in left_out(texts, text)
-        if not told.keys() >= {*sides.upstream} - {*sides.original}
+        for sides in omitted_examples(texts, text)
+        if not reported.keys() >= {*sides.upstream} - {*sides.original}
     ]
     now, fields, numbers = line_counts(text), line_counts(merged), texts.map(line_counts)
-    gone = (numbers.original - numbers.upstream) & (numbers.local - now) & fields
+    removed = (numbers.original - numbers.upstream) & (numbers.local - now) & fields
     new = (numbers.upstream - numbers.original) & (now - numbers.local) & (now - fields)
-    before, after = (_value(filter(is_comment, lines - told)) for lines in (gone, new))
+    before, after = (_value(filter(is_comment, lines - reported)) for lines in (removed, new))
     if before is after:
         return found
     outcome = Outcome(Kind.APPLIED, Rule.COMMENT_LINES, "upstream")
@@ -103,13 +96,13 @@ def line_merge_decisions(
     return [*found, verdict.decision()] if verdict.winner == "upstream" else None
 
 
-def _told(decisions: Sequence[Decision]) -> Counter[str]:
-    """The lines of comments that decisions tell."""
-    told: Counter[str] = Counter()
+def _reported_lines(decisions: Sequence[Decision]) -> Counter[str]:
+    """Count the comment lines that the decisions mention."""
+    reported: Counter[str] = Counter()
     for decision in decisions:
         if decision.subject in BLOCKS:
-            told |= _block(decision.original) | _block(decision.upstream)
-    return told
+            reported |= _block(decision.original) | _block(decision.upstream)
+    return reported
 
 
 def _value(lines: Iterable[str]) -> MaybeValue:

@@ -1,13 +1,10 @@
-"""Aliases that not all sides have: they may not change what nobody changed.
+"""Prevent an alias that only some versions have from changing a value that nobody edited.
 
-An alias is a way to write a value, so a merge has to mean what it would if those that one side
-added, took away or moved were written out. They say one thing beyond that: a new alias stands for
-whatever becomes of the anchored value, if it was shared before (those who edit it know that), or
-if the place had no such value.
+The document is merged twice: as written, and with the suspect aliases expanded. If the data is
+equal, the first result is used. Otherwise as few aliases as possible are expanded.
 
-So a document with such aliases is merged as it is, and with them written out. If both mean the
-same, the first result stands. Else as few of them are written out as it takes. So it is, too, where
-places with aliases came out other than the sides that changed them have them.
+Exception: a new alias follows the merged value of its anchor if that value was already shared, or
+if the alias replaced no such value.
 """
 
 from __future__ import annotations
@@ -28,9 +25,9 @@ from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, remark
 from pkgupdate.merge.rules.anchors import (
     MERGE_KEY,
-    Meaning,
-    Shares,
-    Way,
+    AnchorIndex,
+    Resolved,
+    Route,
     merged_fields,
     without_merge_keys,
 )
@@ -40,101 +37,100 @@ from pkgupdate.merge.slots import Slot, freeze
 Merge: TypeAlias = "Callable[[Sides[Document | None]], list[Decision]]"
 
 
-class _Spot(NamedTuple):
-    """A place whose alias is written out, in the local version or in the others."""
+class _Expansion(NamedTuple):
+    """An alias to expand, either in the local version or in the other two."""
 
-    way: Way
+    route: Route
     is_local: bool
 
 
-class _Merged(NamedTuple):
-    """A merge with some aliases written out, and what the document means after it."""
+class _Attempt(NamedTuple):
+    """A merge with some aliases expanded, and the resulting data."""
 
-    written_out: list[_Spot]
+    expanded: list[_Expansion]
     decisions: list[Decision]
-    meant: Meaning
+    resolved: Resolved
     collisions: int
 
-    def allows(self, other: _Merged) -> bool:
-        """Does another result mean the same, and hide no collision?"""
-        return other.meant.value == self.meant.value and other.collisions == self.collisions
+    def is_equivalent(self, other: _Attempt) -> bool:
+        """Return whether another attempt has the same data and number of collisions."""
+        return other.resolved.value == self.resolved.value and other.collisions == self.collisions
 
-    def differs(self, other: _Merged, place: Way) -> bool:
-        """Does another result mean something else at a place?"""
-        return self.meant.at(place) != other.meant.at(place)
-
-
-_FEW: Final = 8
-"""If more aliases change something, there is no look at which of them could stay after all."""
+    def differs(self, other: _Attempt, place: Route) -> bool:
+        """Return whether another attempt has a different value at a route."""
+        return self.resolved.at(place) != other.resolved.at(place)
 
 
-def merge_by_meaning(
+_MAX_MINIMIZED: Final = 8
+"""Above this many expansions, skip the search for unnecessary ones; each costs a merge."""
+
+
+def expand_unsafe_aliases(
     documents: Sides[Document | None], place: Place, merge: Merge, found: list[Decision]
 ) -> list[Decision]:
-    """The decisions of a merge in which no alias changes what nobody changed.
-
-    merge: merges three versions. found: what it decided about these ones.
-    """
+    """Return `found`, the plain merge's decisions, or merge again with unsafe aliases expanded."""
     assert documents.local is not None
-    shares = documents.map(Shares)
-    _look_ahead(shares, documents.local, _edits(found))
-    ways = sorted({*_in_doubt(shares), *_astray(shares)}, key=repr)
-    if not ways:
+    indexes = documents.map(AnchorIndex)
+    _store_merged_values(indexes, documents.local, _edits(found))
+    routes = sorted({*_suspect_routes(indexes), *_mismerged_routes(indexes)}, key=repr)
+    if not routes:
         return found
-    _follow(shares)
+    _follow_shared_anchors(indexes)
 
-    def merged(written_out: list[_Spot]) -> _Merged:
+    def merged(expanded: list[_Expansion]) -> _Attempt:
         here, there = (
-            [spot.way for spot in written_out if spot.is_local is is_local]
+            [expansion.route for expansion in expanded if expansion.is_local is is_local]
             for is_local in (True, False)
         )
-        copies = shares.map(
-            lambda s: s.written_out(here if s is shares.local else there, shares.original)
+        copies = indexes.map(
+            lambda s: s.expanded(here if s is indexes.local else there, indexes.original)
         )
         local = copies.local
         assert local is not None
-        decisions = merge(copies) if written_out else found
+        decisions = merge(copies) if expanded else found
         collisions = sum(decision.kind is Kind.COLLISION for decision in decisions)
-        meant = Meaning(apply_to_data(local, _edits(decisions)))
+        resolved = Resolved(apply_to_data(local, _edits(decisions)))
         if local is not documents.local:
             copy = OnCopy(local)
             decisions = [d._replace(edits=(copy, *d.edits)) if d.edits else d for d in decisions]
-        return _Merged(written_out, decisions, meant, collisions)
+        return _Attempt(expanded, decisions, resolved, collisions)
 
-    spots = [_Spot(way, True) for way in ways if way in shares.local.aliases]
-    spots += [_Spot(way, False) for way in ways]
-    wanted, as_it_is = merged(spots), merged([])
-    places = {way: _certain(_place(way)) for way in ways}
-    changed = [s for s in spots if as_it_is.differs(wanted, places[s.way])]
-    others = [spot for spot in changed if not spot.is_local]
-    results = chain([as_it_is], map(merged, (others, changed)))
-    best = next(filter(wanted.allows, results), wanted)
-    for spot in best.written_out if len(best.written_out) <= _FEW else ():
-        less = merged([other for other in best.written_out if other is not spot])
-        best = less if wanted.allows(less) else best
-    return _with_notes(best.decisions, _remarks(shares, best.written_out, place))
+    expansions = [_Expansion(route, True) for route in routes if route in indexes.local.aliases]
+    expansions += [_Expansion(route, False) for route in routes]
+    wanted, unexpanded = merged(expansions), merged([])
+    places = {route: _named_prefix(_value_route(route)) for route in routes}
+    changed = [s for s in expansions if unexpanded.differs(wanted, places[s.route])]
+    others = [expansion for expansion in changed if not expansion.is_local]
+    results = chain([unexpanded], map(merged, (others, changed)))
+    best = next(filter(wanted.is_equivalent, results), wanted)
+    for expansion in best.expanded if len(best.expanded) <= _MAX_MINIMIZED else ():
+        less = merged([other for other in best.expanded if other is not expansion])
+        best = less if wanted.is_equivalent(less) else best
+    return _with_notes(best.decisions, _expansion_notes(indexes, best.expanded, place))
 
 
 def _with_notes(decisions: list[Decision], notes: Iterable[Decision]) -> list[Decision]:
     paths = [d.path for d in decisions if d.subject is Subject.VALUE]
-    told = {path[:length] for path in paths for length in range(len(path) + 1)}
-    return decisions + [note for note in notes if note.path not in told]
+    reported = {path[:length] for path in paths for length in range(len(path) + 1)}
+    return decisions + [note for note in notes if note.path not in reported]
 
 
-def _remarks(shares: Sides[Shares], written_out: list[_Spot], place: Place) -> Iterator[Decision]:
-    """Tell which local aliases are written out, and which ones of upstream do not arrive."""
-    original, upstream, local = shares
-    for way, is_local in written_out:
+def _expansion_notes(
+    indexes: Sides[AnchorIndex], expanded: list[_Expansion], place: Place
+) -> Iterator[Decision]:
+    """Report expanded local aliases, and upstream aliases that were not applied."""
+    original, upstream, local = indexes
+    for route, is_local in expanded:
         side = local if is_local else upstream
-        aliases = side.aliases.get(way, {})
+        aliases = side.aliases.get(route, {})
         names = ", ".join(f"*{alias.name}" for alias in aliases.values())
         if is_local:
             note = f"{names} is written out, as it stands for another value now"
-        elif aliases.keys() - original.aliases.get(way, {}).keys():
+        elif aliases.keys() - original.aliases.get(route, {}).keys():
             note = f"upstream has {names} here, which stands for another value"
         else:
             continue
-        yield remark(Case(place, side.paths[way]), Rule.UPSTREAM_ONLY, note)
+        yield remark(Case(place, side.paths[route]), Rule.UPSTREAM_ONLY, note)
 
 
 def _edits(decisions: list[Decision]) -> list[Edit]:
@@ -142,94 +138,94 @@ def _edits(decisions: list[Decision]) -> list[Edit]:
 
 
 def moved_values(documents: Sides[Document | None]) -> Sides[dict[int, Slot]]:
-    """Values that a side shares among the same places as local, but writes at another one.
+    """Find shared values whose anchor swapped positions with one of its aliases.
 
-    By the identity of what local has there. Where that is the value, it is the side's own one, so
-    that they are merged; where it is an alias, that very alias, since nothing changes.
+    For each side, map the id of a local node to the slot to merge it with: the side's anchored
+    value for the local anchor, and the local alias itself for an alias.
     """
-    shares = documents.map(Shares)
+    indexes = documents.map(AnchorIndex)
 
-    def moved(side: Shares) -> dict[int, Slot]:
-        local = shares.local
-        common = {way for way in side.nodes.keys() & local.nodes.keys() if None not in way}
+    def moved(side: AnchorIndex) -> dict[int, Slot]:
+        local = indexes.local
+        common = {route for route in side.nodes.keys() & local.nodes.keys() if None not in route}
         there = side.groups(common)
         return {
-            id(local.slot(way).node): side.slot(there[places]) if way == owner else local.slot(way)
+            id(local.slot(route).node): side.slot(there[places])
+            if route == owner
+            else local.slot(route)
             for places, owner in local.groups(common).items()
             if there.get(places, owner) != owner
-            for way in places
+            for route in places
         }
 
-    return shares.map(moved)
+    return indexes.map(moved)
 
 
-def _in_doubt(shares: Sides[Shares]) -> Iterator[Way]:
-    """The places whose aliases might change what nobody changed.
+def _suspect_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
+    """Yield the routes where an added or removed alias could change an unedited value.
 
-    An alias that another one takes the place of says what it stands for, unless both had one value,
-    or values that were equal, of which the new one was not shared.
-    Items of lists without names are paired by their aliases.
+    Pointing an alias at a different anchor is a deliberate edit, unless both already shared a
+    value, or the new anchor has an equal value that was not shared.
     """
-    original, upstream, local = shares
+    original, upstream, local = indexes
     for side, other in ((upstream, local), (local, upstream)):
         known = original.shared | other.shared
-        for way in side.aliases.keys() | original.aliases.keys():
-            before, now = original.aliases.get(way, {}), side.aliases.get(way, {})
+        for route in side.aliases.keys() | original.aliases.keys():
+            before, now = original.aliases.get(route, {}), side.aliases.get(route, {})
             new = [to for to in now if to not in before]
-            if way[-1] is None:
+            if route[-1] is None:
                 new = [to for to in new if to not in known]
             if new:
-                brought = [now[to].data for to in new]
-                replaced = [alias.data for alias in before.values() if way[-1] is not None]
-                is_in_doubt = _was_there(original, other, way, brought) or any(
-                    original.share(way, to) or (to not in known and now[to].data in replaced)
+                aliased = [now[to].data for to in new]
+                replaced = [alias.data for alias in before.values() if route[-1] is not None]
+                is_suspect = _replaces_existing(original, other, route, aliased) or any(
+                    original.share(route, to) or (to not in known and now[to].data in replaced)
                     for to in new
                 )
             else:
-                gone = [alias.data for to, alias in before.items() if to not in now]
-                is_in_doubt = bool(gone) and _is_written_out(original, side, way, gone)
-            if is_in_doubt:
-                yield way
+                removed = [alias.data for to, alias in before.items() if to not in now]
+                is_suspect = bool(removed) and _is_expanded(original, side, route, removed)
+            if is_suspect:
+                yield route
 
 
-def _astray(shares: Sides[Shares]) -> Iterator[Way]:
-    """The places of aliases where a merge gave other values than a side that alone changed them.
+def _mismerged_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
+    """Yield the alias routes whose merged value differs from the only side that changed them.
 
-    Where both did, the values in a list still have to add up if its aliases stand for items of
-    another one: they may have been taken for other ones, or be left with what went away.
+    If both sides changed a list of aliases to list items, check it with `_adds_up` instead.
     """
-    original, upstream, local = shares
-    known: dict[Way, bool] = {}
-    for way in {way for side in shares for way in side.aliases}:
-        place = _certain(_place(way))
+    original, upstream, local = indexes
+    known: dict[Route, bool] = {}
+    for route in {route for side in indexes for route in side.aliases}:
+        place = _named_prefix(_value_route(route))
         if place not in known:
             changed = [s for s in (upstream, local) if not s.has_same(place, original)]
             if len(changed) < 2:
-                known[place] = not (changed or [local])[0].has_become(place)
-            elif None in way and any(side.refers_to_items(way) for side in shares):
-                known[place] = not _adds_up(shares, place)
+                known[place] = not (changed or [local])[0].matches_result(place)
+            elif None in route and any(side.refers_to_items(route) for side in indexes):
+                known[place] = not _adds_up(indexes, place)
         if known.get(place):
-            yield way
+            yield route
 
 
-def _adds_up(shares: Sides[Shares], place: Way) -> bool:
-    """Has a place after the merge what both sides added to it, and nothing that one took away?"""
+def _adds_up(indexes: Sides[AnchorIndex], place: Route) -> bool:
+    """Return whether the merged value reflects exactly both sides' additions and deletions."""
     original, upstream, local = (
         Counter(
             leaf
             for node in side.nodes.get(place, ())
             for leaf in _leaves(without_merge_keys(node.data))
         )
-        for side in shares
+        for side in indexes
     )
-    merged = shares.local.merged.at(place)
+    merged = indexes.local.merged.at(place)
     upstream.update(local)
     upstream.subtract(original)
     return +upstream == Counter(() if merged is None else _leaves(merged))
 
 
-def _leaves(value: Value, above: Way = ()) -> Iterator[tuple[Way, Hashable]]:
-    """The single values in a value, each with the keys around it."""
+def _leaves(value: Value, above: Route = ()) -> Iterator[tuple[Route, Hashable]]:
+    """Yield each scalar with the keys that lead to it."""
     if isinstance(value, dict):
         for key, item in value.items():
             yield from _leaves(item, (*above, key))
@@ -240,37 +236,41 @@ def _leaves(value: Value, above: Way = ()) -> Iterator[tuple[Way, Hashable]]:
         yield above, freeze(value)
 
 
-def _was_there(original: Shares, other: Shares, way: Way, brought: list[Value]) -> bool:
-    """Did what new aliases bring stand there in part, or did the other side edit the place?"""
-    place = _place(way)
-    stood = [node.data for node in original.nodes.get(place, ()) if not isinstance(node, Alias)]
-    return (way[-1] is not None and original.spelled(place) != other.spelled(place)) or any(
-        _have_common(old, new) for old in stood for new in brought
-    )
+def _replaces_existing(
+    original: AnchorIndex, other: AnchorIndex, route: Route, aliased: list[Value]
+) -> bool:
+    """Return whether new aliases overlap the original value, or the other side edited it."""
+    place = _value_route(route)
+    old_values = [
+        node.data for node in original.nodes.get(place, ()) if not isinstance(node, Alias)
+    ]
+    return (
+        route[-1] is not None
+        and original.with_alias_routes(place) != other.with_alias_routes(place)
+    ) or any(_overlap(old, new) for old in old_values for new in aliased)
 
 
-def _is_written_out(original: Shares, side: Shares, way: Way, gone: list[Value]) -> bool:
-    """Does a side have the value, fields or items of its own for which it had aliases?
-
-    What has nothing in common with them is another value, which no change of theirs concerns.
-    """
-    if way[-1] == MERGE_KEY:
+def _is_expanded(
+    original: AnchorIndex, side: AnchorIndex, route: Route, removed: list[Value]
+) -> bool:
+    """Return whether a side replaced aliases with a literal value related to theirs."""
+    if route[-1] == MERGE_KEY:
         before, now = (
-            {key for node in s.nodes.get(_place(way), ()) for key in _keys(node.data)}
+            {key for node in s.nodes.get(_value_route(route), ()) for key in _keys(node.data)}
             for s in (original, side)
         )
-        brought = {*merged_fields(gone)}
-        return bool(now) and (brought <= now or not brought.isdisjoint(now - before))
-    stood, stands = (
-        [node.data for node in s.nodes.get(way, ()) if not isinstance(node, Alias)]
+        aliased = {*merged_fields(removed)}
+        return bool(now) and (aliased <= now or not aliased.isdisjoint(now - before))
+    old_values, new_values = (
+        [node.data for node in s.nodes.get(route, ()) if not isinstance(node, Alias)]
         for s in (original, side)
     )
-    return len(stood) < len(stands) and any(
+    return len(old_values) < len(new_values) and any(
         own == value
         or (isinstance(own, list) and isinstance(value, list))
         or not {*_keys(own)}.isdisjoint(_keys(value))
-        for own in stands
-        for value in gone
+        for own in new_values
+        for value in removed
     )
 
 
@@ -278,33 +278,35 @@ def _keys(value: Value) -> Iterable[Value]:
     return value if isinstance(value, dict) else ()
 
 
-def _place(way: Way) -> Way:
-    """Where the value is: with a merge key, the map that has it."""
-    return way[:-1] if way[-1] == MERGE_KEY else way
+def _value_route(route: Route) -> Route:
+    """Strip a trailing `<<` from a route."""
+    return route[:-1] if route[-1] == MERGE_KEY else route
 
 
-def _certain(place: Way) -> Way:
-    """The place, or the list around it that has an item without a name."""
+def _named_prefix(place: Route) -> Route:
+    """Cut a route before its first unnamed item."""
     return place[: place.index(None)] if None in place else place
 
 
-def _look_ahead(shares: Sides[Shares], document: Document, edits: list[Edit]) -> None:
-    """Tell all sides what the local document means after a merge with its aliases."""
+def _store_merged_values(
+    indexes: Sides[AnchorIndex], document: Document, edits: list[Edit]
+) -> None:
+    """Store the result of the plain merge in each side's index."""
     intent = Intent(document, group_edits(edits))
-    merged = Meaning(intent.data())
-    for side in shares:
+    merged = Resolved(intent.data())
+    for side in indexes:
         side.merged = merged
         for aliases in side.aliases.values():
             for to, alias in aliases.items():
-                if id(alias.target) not in side.becomes:
+                if id(alias.target) not in side.merged_values:
                     value = merged.at(to)
-                    if value is None:  # perhaps what tells the item is what was edited
-                        value = _in_its_place(alias.target, side, shares.original, intent)
-                    side.becomes[id(alias.target)] = value
+                    if value is None:  # the item may have been renamed
+                        value = _merged_anchor(alias.target, side, indexes.original, intent)
+                    side.merged_values[id(alias.target)] = value
 
 
-def _in_its_place(target: Node, side: Shares, original: Shares, intent: Intent) -> Value:
-    """What becomes of an anchored value: what local made of it, or what the merge does."""
+def _merged_anchor(target: Node, side: AnchorIndex, original: AnchorIndex, intent: Intent) -> Value:
+    """Return the merged value of an anchor, looking it up by name."""
     assert side.document is not None
     before = original.document.anchored.get(target.anchor, ()) if original.document else ()
     for node in intent.document.anchored.get(target.anchor, ()):
@@ -316,19 +318,19 @@ def _in_its_place(target: Node, side: Shares, original: Shares, intent: Intent) 
     return target.data
 
 
-def _follow(shares: Sides[Shares]) -> None:
-    """Let new aliases stand for what becomes of values that were shared before."""
-    original, upstream, local = shares
+def _follow_shared_anchors(indexes: Sides[AnchorIndex]) -> None:
+    """Make new aliases of already shared values expand to the merged value."""
+    original, upstream, local = indexes
     for side, other in ((upstream, local), (local, upstream)):
         known = original.shared | other.shared
-        for way, aliases in side.aliases.items():
+        for route, aliases in side.aliases.items():
             for to, alias in aliases.items():
-                if to in known and not original.share(way, to):
-                    side.follow[id(alias)] = side.becomes[id(alias.target)]
+                if to in known and not original.share(route, to):
+                    side.overrides[id(alias)] = side.merged_values[id(alias.target)]
 
 
-def _have_common(one: Value, other: Value) -> bool:
-    """Is any part of two values the same?"""
+def _overlap(one: Value, other: Value) -> bool:
+    """Return whether two values are equal in at least one field."""
     if isinstance(one, dict) and isinstance(other, dict):
-        return any(_have_common(one[key], other[key]) for key in one.keys() & other.keys())
+        return any(_overlap(one[key], other[key]) for key in one.keys() & other.keys())
     return one == other

@@ -1,4 +1,4 @@
-"""What a document shares by anchors, and what its places mean with all aliases written out."""
+"""Index the anchors and aliases of a document, and expand aliases on request."""
 
 from __future__ import annotations
 
@@ -21,25 +21,25 @@ from pkgupdate.document.write.edits import (
     SetValue,
 )
 from pkgupdate.merge.match.inferred_keys import item_names
-from pkgupdate.merge.slots import Slot, spelled, with_names
+from pkgupdate.merge.slots import Slot, replace_aliases, with_names
 from pkgupdate.paths import Path
 
-Way: TypeAlias = "tuple[Value | None, ...]"
-"""Keys, and the names of list items (None for one without), that lead to a value."""
+Route: TypeAlias = "tuple[Value | None, ...]"
+"""A path that is stable across versions: map keys and item names (None for an unnamed item)."""
 MERGE_KEY: Final = Typed("merge", "<<")
 
 
-class Meaning:
-    """What a document means, its merge keys taken over."""
+class Resolved:
+    """The data of a document with `<<` merge keys resolved."""
 
     def __init__(self, value: Value) -> None:
         self.value = without_merge_keys(value)
         self._items: dict[int, dict[Value, Value]] = {}
 
-    def at(self, way: Way) -> Value | None:
-        """What stands at a place, if it can be told."""
+    def at(self, route: Route) -> Value | None:
+        """Return the value at a route; None if it is absent or ambiguous."""
         value = self.value
-        for step in way:
+        for step in route:
             entries = self._named(value) if isinstance(value, list) else value
             if not isinstance(entries, dict) or step is None or step not in entries:
                 return None
@@ -52,41 +52,42 @@ class Meaning:
         return self._items[id(items)]
 
 
-class Shares:
-    """What a document shares by anchors.
+class AnchorIndex:
+    """The anchors and aliases of one document.
 
-    nodes: what stands at each place. aliases: the aliases there, by the place that they refer to;
-    those of a merge key are one place. follow: aliases that stand for another value than here.
-    paths: what reports call the places of aliases. merged: what the local document means after a
-    merge with its aliases; becomes: and what an anchored value does, by the identity of its node.
+    nodes: the nodes at each route.
+    aliases: the aliases at each route, by the route of their anchor.
+    overrides: values to use when expanding certain aliases.
+    paths: the report path of each alias.
+    merged, merged_values: the document and each anchored value after a merge without expansion.
     """
 
     def __init__(self, document: Document | None) -> None:
         self.document = document
-        self.nodes: dict[Way, list[Node]] = {}
-        self.aliases: dict[Way, dict[Way, Alias]] = {}
-        self.follow: dict[int, Value] = {}
-        self.paths: dict[Way, Path] = {}
-        self.merged = Meaning(NULL)
-        self.becomes: dict[int, Value] = {}
-        self._places: dict[Way, list[tuple[Collection, int]]] = {}
-        self._names: dict[int, Way] = {}
+        self.nodes: dict[Route, list[Node]] = {}
+        self.aliases: dict[Route, dict[Route, Alias]] = {}
+        self.overrides: dict[int, Value] = {}
+        self.paths: dict[Route, Path] = {}
+        self.merged = Resolved(NULL)
+        self.merged_values: dict[int, Value] = {}
+        self._places: dict[Route, list[tuple[Collection, int]]] = {}
+        self._names: dict[int, Route] = {}
         if document is not None and document.root is not None:
             self._visit(document.root, (), ())
 
     @property
-    def shared(self) -> set[Way]:
-        """The places whose values stand elsewhere, too, or may."""
+    def shared(self) -> set[Route]:
+        """The routes that have an anchor or an alias."""
         return {*self._names.values(), *self.aliases}
 
-    def share(self, way: Way, other: Way) -> bool:
-        """Do two places share a value?"""
-        one, two = ({place, *self.aliases.get(place, ())} for place in (way, other))
+    def share(self, route: Route, other: Route) -> bool:
+        """Return whether two routes share one anchored value."""
+        one, two = ({place, *self.aliases.get(place, ())} for place in (route, other))
         return not one.isdisjoint(two)
 
-    def groups(self, common: Set[Way]) -> dict[frozenset[Way], Way]:
-        """Which of these places have one value, and at which of them it is written."""
-        groups = {way: {way} for way in self._names.values()}
+    def groups(self, common: Set[Route]) -> dict[frozenset[Route], Route]:
+        """Map each set of routes that share a value to the route of its anchor."""
+        groups = {route: {route} for route in self._names.values()}
         for user, aliases in self.aliases.items():
             for owner in aliases if user[-1] != MERGE_KEY else ():
                 groups[owner].add(user)
@@ -94,56 +95,58 @@ class Shares:
             frozenset(common & places): owner for owner, places in groups.items() if owner in common
         }
 
-    def has_same(self, place: Way, original: Shares) -> bool:
-        """Does a place mean the same as in the original version, and by the same aliases?"""
+    def has_same(self, place: Route, original: AnchorIndex) -> bool:
+        """Return whether a route has the same value and aliases as in the original."""
         here, before = (side.nodes.get(place, ()) for side in (self, original))
         return [(n.data, with_names(n)) for n in here] == [(n.data, with_names(n)) for n in before]
 
-    def refers_to_items(self, way: Way) -> bool:
-        """Does an alias here stand for a value in a list?"""
+    def refers_to_items(self, route: Route) -> bool:
+        """Return whether an alias at the route points into a list."""
         paths = self.document.anchor_paths if self.document else {}
         return any(
             isinstance(step, int)
-            for alias in self.aliases.get(way, {}).values()
+            for alias in self.aliases.get(route, {}).values()
             for step in paths[id(alias.target)]
         )
 
-    def has_become(self, place: Way) -> bool:
-        """Does a place mean after the merge what it does here, or what became of its aliases?"""
+    def matches_result(self, place: Route) -> bool:
+        """Return whether the merged value equals this version's, allowing for merged anchors."""
         merged = self.merged.at(place)
         nodes = self.nodes.get(place)
         if merged is None or not nodes:
             return merged is None and not nodes
         # Of several aliases in items without names, only the last one is known.
-        followed = spelled(nodes[0], lambda a: self.becomes.get(id(a.target), a.target.data))
+        followed = replace_aliases(
+            nodes[0], lambda a: self.merged_values.get(id(a.target), a.target.data)
+        )
         return merged in (without_merge_keys(nodes[0].data), without_merge_keys(followed))
 
-    def slot(self, way: Way) -> Slot:
-        """What stands at a place."""
+    def slot(self, route: Route) -> Slot:
+        """Return the first slot at a route."""
         assert self.document is not None
-        node = self.nodes[way][0]
-        return Slot(self.document, *self._holders[id(node)], node)
+        node = self.nodes[route][0]
+        return Slot(self.document, *self._parents[id(node)], node)
 
-    def spelled(self, way: Way) -> list[Value]:
-        """What stands at a place, with each alias by the place that it refers to."""
+    def with_alias_routes(self, route: Route) -> list[Value]:
+        """Return the values at a route, with each alias replaced by its anchor's route."""
 
         def of_alias(alias: Alias) -> Value:
             return Typed("alias", self._names.get(id(alias.target)))
 
-        return [spelled(node, of_alias) for node in self.nodes.get(way, ())]
+        return [replace_aliases(node, of_alias) for node in self.nodes.get(route, ())]
 
-    def _visit(self, node: Node, way: Way, path: Path) -> None:
-        self.nodes.setdefault(way, []).append(node)
+    def _visit(self, node: Node, route: Route, path: Path) -> None:
+        self.nodes.setdefault(route, []).append(node)
         if node.anchor:
-            self._names[id(node)] = (*way, f"&{node.anchor}") if None in way else way
+            self._names[id(node)] = (*route, f"&{node.anchor}") if None in route else route
         if not isinstance(node, Mapping | Sequence):
             return
         for index, (entry, step) in enumerate(zip(node.entries, _steps(node), strict=True)):
-            inner = (*way, step)
+            inner = (*route, step)
             here = (*path, index if entry.key is None else key_text(key_data(entry)))
             aliases = [n for n in _bases(entry) if isinstance(n, Alias)]
             for alias in aliases:
-                if id(alias.target) in self._names:  # it is no key
+                if id(alias.target) in self._names:  # anchors on keys are not indexed
                     self.aliases.setdefault(inner, {})[self._names[id(alias.target)]] = alias
             if inner in self.aliases or _is_merge(entry):
                 self._places.setdefault(inner, []).append((node, index))
@@ -151,32 +154,31 @@ class Shares:
             if not _is_merge(entry):
                 self._visit(entry.value, inner, here)
 
-    def written_out(self, ways: list[Way], original: Shares) -> Document | None:
-        """The document with the aliases at these places written out, and what is in them, too.
-
-        original: how values are spelled that stand there already.
-        """
+    def expanded(self, routes: list[Route], original: AnchorIndex) -> Document | None:
+        """Expand the aliases at these routes recursively, reusing the original's formatting."""
         document = self.document
-        ways = [way for way in ways if way in self._places]
-        if document is None or not ways:
+        routes = [route for route in routes if route in self._places]
+        if document is None or not routes:
             return document
-        edits = [edit for way in ways for edit in self._written_out(way, original)]
+        edits = [edit for route in routes for edit in self._expansion_edits(route, original)]
         text = apply_edits(document, edits)
-        copy = Shares(Document(text, name=document.name, first_line=document.first_line))
-        inner = (w for w in copy._places if any(len(w) > len(o) and w[: len(o)] == o for o in ways))
-        return copy.written_out([*inner], original)
+        copy = AnchorIndex(Document(text, name=document.name, first_line=document.first_line))
+        inner = (
+            w for w in copy._places if any(len(w) > len(o) and w[: len(o)] == o for o in routes)
+        )
+        return copy.expanded([*inner], original)
 
-    def _written_out(self, way: Way, original: Shares) -> Iterator[Edit]:
-        for collection, index in self._places.get(way, ()):
+    def _expansion_edits(self, route: Route, original: AnchorIndex) -> Iterator[Edit]:
+        for collection, index in self._places.get(route, ()):
             entry = collection.entries[index]
-            values = [self.follow.get(id(node), node.data) for node in _bases(entry)]
+            values = [self.overrides.get(id(node), node.data) for node in _bases(entry)]
             if isinstance(collection, Mapping) and _is_merge(entry):
                 yield DeleteEntry(collection, index)
                 for key, value in merged_fields(values).items():
                     if collection.index(key) < 0:
                         yield InsertEntry(collection, index, key, FromData(value))
             elif isinstance(alias := entry.value, Alias):
-                same = [n for n in original.nodes.get(way, ()) if n.data == values[0]]
+                same = [n for n in original.nodes.get(route, ()) if n.data == values[0]]
                 content: Content = FromData(values[0])
                 if same and not isinstance(same[0], Alias):
                     content = original.content(same[0])
@@ -185,12 +187,12 @@ class Shares:
                 yield SetValue(collection, index, content)
 
     def content(self, node: Node) -> FromEntry:
-        """A value as content for a document."""
+        """Return a node as content for an edit."""
         assert self.document is not None
-        return FromEntry(self.document, *self._holders[id(node)])
+        return FromEntry(self.document, *self._parents[id(node)])
 
     @cached_property
-    def _holders(self) -> dict[int, tuple[Collection, int]]:
+    def _parents(self) -> dict[int, tuple[Collection, int]]:
         return places_of(self.document.root if self.document else None)
 
 
@@ -199,14 +201,14 @@ def _is_merge(entry: Entry) -> bool:
 
 
 def _bases(entry: Entry) -> list[Node]:
-    """The maps that a merge key takes over, else the value."""
+    """Return the maps that a `<<` entry inherits from, or any other entry's value."""
     if _is_merge(entry) and isinstance(entry.value, Sequence):
         return [item.value for item in entry.value.entries]
     return [entry.value]
 
 
 def _steps(node: Mapping | Sequence) -> list[Value | None]:
-    """What tells each entry from the others; items that are aliases are known by these."""
+    """Return the route segment of each entry. Alias items are unnamed."""
     if isinstance(node, Mapping):
         return [key_data(entry) for entry in node.entries]
     names = item_names([entry.value.data for entry in node.entries])
@@ -217,7 +219,7 @@ def _steps(node: Mapping | Sequence) -> list[Value | None]:
 
 
 def merged_fields(bases: list[Value]) -> dict[Value, Value]:
-    """What a merge key stands for: of several maps, the first one counts most."""
+    """Return the fields inherited through `<<`. Earlier maps take precedence."""
     fields: dict[Value, Value] = {}
     for base in reversed(bases):
         own = without_merge_keys(base)
@@ -226,7 +228,7 @@ def merged_fields(bases: list[Value]) -> dict[Value, Value]:
 
 
 def without_merge_keys(value: Value) -> Value:
-    """A value with the fields that its merge keys stand for."""
+    """Resolve all `<<` keys in a value."""
     if isinstance(value, list):
         return [without_merge_keys(item) for item in value]
     if not isinstance(value, dict):

@@ -13,7 +13,7 @@ from pkgupdate.merge.match.lists import Matching, match, match_filled
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.embedded import Combined, MergeData
 from pkgupdate.merge.rules.in_use import mounts_in
-from pkgupdate.merge.rules.setters import Filling, Setters
+from pkgupdate.merge.rules.setters import Setters, Substitution
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import InsertionPoint, SlotSides
 from pkgupdate.merge.three_way import Outcome
@@ -42,7 +42,7 @@ class Context(NamedTuple):
 
     record: Record
     options: Options
-    substitution: Filling
+    substitution: Substitution
     commented: set[EntryId]
     renamed_keys: set[Path]
     edited_flags: set[Path]

@@ -1,4 +1,4 @@
-"""Strings that both sides changed: JSON and YAML are merged as data, other texts by their lines."""
+"""Merge a string that both sides changed: as data if it is JSON or YAML, otherwise by line."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from pkgupdate.document.write.intent import apply_to_data
 from pkgupdate.document.write.joined_check import check_text, documents_after
 from pkgupdate.document.write.verify import same_value
 from pkgupdate.errors import DocumentError, WriteCheckError
-from pkgupdate.merge.comments.attachment import comments_in_place
+from pkgupdate.merge.comments.attachment import located_comments
 from pkgupdate.merge.comments.by_line import with_comments_by_lines
 from pkgupdate.merge.comments.headers import with_common_headers
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Place, Rule, Subject
@@ -33,21 +33,16 @@ from pkgupdate.paths import Foreign, Path, format_path, positions_in
 from pkgupdate.regex import regex
 
 MergeData: TypeAlias = "Callable[[Sides[Document | None], Policy], list[Decision]]"
-"""Merges three documents of which nothing is known; local is never None."""
+"""Merges three documents without a schema. Local is never None."""
 
 _TEMPLATE: Final = regex(r"\{\{|\$\{|\$\(")
-"""In a key, this means that a program makes the YAML out of the text."""
+"""Template syntax in a key."""
 _STATEMENT: Final = regex(r"\{[{%]")
-"""So does the statement of a template that stands in a comment."""
+"""Template syntax in a comment."""
 
 
 class Combined(NamedTuple):
-    """A merged value.
-
-    collides: did both sides change the same in it?
-    parts: what became of the places in it if not all of upstream's changes arrived, each with its
-        path in that.
-    """
+    """A value built from both sides. `parts` are its inner decisions, if any need reporting."""
 
     value: Value
     rule: Rule
@@ -57,15 +52,12 @@ class Combined(NamedTuple):
 
     @property
     def kind(self) -> Kind:
-        """What became of the value as a whole."""
+        """The kind of decision for the entire value."""
         return Kind.COLLISION if self.collides else Kind.APPLIED
 
 
 def combine(values: Sides[MaybeValue], policy: Policy, merge_data: MergeData) -> Combined | None:
-    """Merge three strings; None if they are neither JSON nor texts of lines.
-
-    policy: its choices are about what collides in the texts, as `parts` name it.
-    """
+    """Merge three strings, or return None. Paths in `policy.choices` are relative to the string."""
     tags = {value.tag if isinstance(value, Typed) else "" for value in values}
     if len(tags) == 1 and min(tags).startswith("!"):  # `!Sub |`
         inner = values.map(lambda value: value.value if isinstance(value, Typed) else value)
@@ -85,7 +77,7 @@ def _combine_strings(texts: Sides[str], policy: Policy, merge_data: MergeData) -
         if merged is not None:
             return merged
     has_lines = all("\n" in text for text in (texts.upstream, texts.local))
-    # Without a blank behind a comma or colon, it may be a pattern: `[a-z]`, `{a,b}`.
+    # Without a space after a comma or colon, it may be a glob: `[a-z]`, `{a,b}`.
     is_yaml = has_lines or (is_flow and any(", " in text or ": " in text for text in texts))
     note = ""
     if refinements.merges_yaml and is_yaml:
@@ -96,7 +88,7 @@ def _combine_strings(texts: Sides[str], policy: Policy, merge_data: MergeData) -
         if merged is not None:
             return merged
     bodies = [text.rstrip("\n") for text in texts]
-    # One of them may have lost all but a line, or have another end and nothing else.
+    # One version may be a single line, or differ only in its trailing newlines.
     is_long = sum("\n" in body for body in bodies) > 1 or len(set(bodies)) < len(bodies)
     if not is_long or not refinements.merges_lines:
         return None
@@ -124,7 +116,7 @@ def _looks_like_json(text: str) -> bool:
 
 
 def _combine_json(texts: Sides[str], policy: Policy, merge_data: MergeData) -> Combined | None:
-    """Merge as YAML flow documents, which JSON texts are; the local layout stays."""
+    """Merge JSON as YAML flow documents, keeping the local layout."""
     try:
         for text in texts:
             _load(text)
@@ -137,40 +129,41 @@ def _combine_json(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
     try:
         merged = apply_edits(documents.local, edits)
         _load(merged)
-        return _combined(_ended(merged, texts), Rule.JSON, decisions)
+        return _combined(_with_merged_ending(merged, texts), Rule.JSON, decisions)
     except (ValueError, DocumentError):
         pass
     if any(_load(d.text) != to_plain(d.data) for d in documents):
         return None  # to YAML, NaN and 1e400 are strings
-    return _combined(_ended(_dump_like(texts.local, intended), texts), Rule.JSON, decisions)
+    return _combined(
+        _with_merged_ending(_dump_like(texts.local, intended), texts), Rule.JSON, decisions
+    )
 
 
-def _ended(merged: str, texts: Sides[str]) -> str:
-    """The merged text, whose line ends at the end are merged by themselves."""
-    ends = texts.map(_end_of)
+def _with_merged_ending(merged: str, texts: Sides[str]) -> str:
+    """Merge the trailing newlines separately from the text."""
+    ends = texts.map(_trailing_newlines)
     end = ends.upstream if ends.local == ends.original else ends.local
     return merged.rstrip("\n") + end
 
 
-def _end_of(text: str) -> str:
+def _trailing_newlines(text: str) -> str:
     return text[len(text.rstrip("\n")) :]
 
 
 def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> Combined | None:
-    """Merge by fields, document by document; every other byte of the local text stays.
+    """Merge YAML by document and field, keeping the local layout.
 
-    None if a text is anything but maps and lists, may be the template of some, or if its documents
-    were reordered, or one deleted that the other side changed.
-    Raises WriteCheckError if the text would not be made of what was merged.
+    Return None for scalars, templates, reordered documents, or a document deleted on one side and
+    edited on the other. Raises WriteCheckError if the output fails verification.
     """
-    if len(set(map(_end_of, texts))) == len(texts):
+    if len(set(map(_trailing_newlines, texts))) == len(texts):
         return None
     try:
         streams = texts.map(lambda text: Stream(text.rstrip("\n") + "\n"))
         documents = streams.map(lambda stream: [part.document for part in stream.parts])
         if not all(_is_plain_data(document) for side in documents for document in side):
             return None
-        rows = _paired(documents)
+        rows = _match_documents(documents)
         if rows is None:
             return None
         decisions, changed = _merge_rows(rows, documents, policy, merge_data)
@@ -178,9 +171,9 @@ def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
         merged = streams.local.render(changed, added)
         parts = [part.text for part in streams.local.parts]
         check_text("", merged, documents_after(parts, changed, added))
-        merged = _ended(merged, texts)
-        lines = merge_lines(*texts)  # they keep the layout of both sides
-        if not lines.collisions and _mean_the_same(lines.text, merged):
+        merged = _with_merged_ending(merged, texts)
+        lines = merge_lines(*texts)  # preserves both sides' formatting
+        if not lines.collisions and _are_equivalent(lines.text, merged):
             merged = lines.text
         elif by_lines := with_comments_by_lines(texts, merged, decisions, policy):
             merged = "".join(by_lines)
@@ -202,33 +195,33 @@ def _merge_rows(
             decisions += applied_parts(Place(""), MISSING, new, (Foreign("+", upstream),))
         if local is None or (original is None and upstream is None):
             continue
-        here, start = documents.local[local], (local,) if are_several else ()
+        current, start = documents.local[local], (local,) if are_several else ()
         if upstream is None:
             changed[local] = None
-            decisions += applied_parts(Place(""), here.data, MISSING, start)
+            decisions += applied_parts(Place(""), current.data, MISSING, start)
             continue
         before = None if original is None else documents.original[original]
-        versions = with_common_headers(Sides(before, documents.upstream[upstream], here))
+        versions = with_common_headers(Sides(before, documents.upstream[upstream], current))
         found = merge_data(versions, choices_within(policy, Place(""), start))
         if edits := [edit for decision in found for edit in decision.edits]:
             assert versions.local is not None
             changed[local] = apply_edits(versions.local, edits)
-        decisions += (below(decision, start) for decision in found)
+        decisions += (nested_under(decision, start) for decision in found)
     return decisions, changed
 
 
-def _mean_the_same(a: str, b: str) -> bool:
-    """Do two texts hold the same documents, with keys and comments at the same places?"""
+def _are_equivalent(a: str, b: str) -> bool:
+    """Return whether two texts have the same data, key order and comment positions."""
     try:
         one, other = ([part.document for part in Stream(text).parts] for text in (a, b))
-        marks = [[[m for _, m in comments_in_place(d)] for d in side] for side in (one, other)]
+        marks = [[[m for _, m in located_comments(d)] for d in side] for side in (one, other)]
         return marks[0] == marks[1] and same_value([d.data for d in one], [d.data for d in other])
     except DocumentError:
         return False
 
 
-def _paired(documents: Sides[list[Document]]) -> list[Row] | None:
-    """Which documents are the same one; None if that cannot be merged safely."""
+def _match_documents(documents: Sides[list[Document]]) -> list[Row] | None:
+    """Match the documents of the three versions; None if they cannot be merged safely."""
     if all(len(side) == 1 for side in documents):
         return [Sides(0, 0, 0)]
     data = documents.map(lambda side: [document.data for document in side])
@@ -236,10 +229,10 @@ def _paired(documents: Sides[list[Document]]) -> list[Row] | None:
         return [Sides(0, 0, 0)]
     matching = match_resources(data)
     rows = matching.rows if matching else match_items(data)
-    is_gone = any(row.upstream is None and row.local is None for row in rows)
+    both_deleted = any(row.upstream is None and row.local is None for row in rows)
     have_new = (any(r.original is None and r[side] is not None for r in rows) for side in (1, 2))
-    if not matching and is_gone and all(have_new):
-        return None  # both sides put something else in the place of one
+    if not matching and both_deleted and all(have_new):
+        return None  # both sides replaced the same document
     if len({tuple(side) for side in orders(positions(rows)).common}) > 1:
         return None
     return None if any(_is_deleted_and_edited(row, documents) for row in rows) else rows
@@ -251,12 +244,11 @@ def _is_deleted_and_edited(row: Row, documents: Sides[list[Document]]) -> bool:
 
 
 def _contents(document: Document) -> tuple[Value, list[str]]:
-    """The data and the comments."""
     return document.data, [comment for _, comment in document.all_comments]
 
 
 def _added(rows: list[Row], upstream: Stream) -> Iterator[tuple[int, str]]:
-    """The documents that upstream alone has, each with the local one that it follows (-1: none)."""
+    """Yield each new upstream document with the index of its local predecessor, or -1."""
     places = positions(rows)
     for number, neighbour in insertion_points(places, places.local).items():
         row = rows[number]
@@ -266,25 +258,25 @@ def _added(rows: list[Row], upstream: Stream) -> Iterator[tuple[int, str]]:
 
 
 def _combined(text: str, rule: Rule, decisions: list[Decision]) -> Combined:
-    """The merged text, with the decisions within it if not all is as upstream or local has it."""
+    """Wrap a merged string, keeping the inner decisions if any need reporting."""
     collides = any(decision.kind is Kind.COLLISION for decision in decisions)
-    is_told = collides or any(
+    is_reported = collides or any(
         d.note or (d.kind is Kind.KEPT and d.original != d.upstream) for d in decisions
     )
-    parts = tuple(p for d in decisions for p in d.places) if is_told else ()
+    parts = tuple(p for d in decisions for p in d.places) if is_reported else ()
     return Combined(text, rule, collides, "", parts)
 
 
-def below(decision: Decision, path: Path) -> Decision:
-    """A decision about something within the value at the path."""
-    parts = tuple(below(part, path) for part in decision.parts)
+def nested_under(decision: Decision, path: Path) -> Decision:
+    """Prefix the paths of a decision and its parts."""
+    parts = tuple(nested_under(part, path) for part in decision.parts)
     unnamed = [""] * len(positions_in(path)) if decision.names else []
     names = (*unnamed, *decision.names)
     return decision._replace(path=(*path, *decision.path), parts=parts, names=names)
 
 
 def choices_within(policy: Policy, place: Place, path: Path) -> Policy:
-    """The policy with the choices for what lies within a value, as its own merge calls it."""
+    """Keep only the choices inside the value at `path`, and make their paths relative."""
     if not policy.choices or not path:
         return policy
     start = format_path(path)
@@ -296,19 +288,19 @@ def choices_within(policy: Policy, place: Place, path: Path) -> Policy:
 
 
 def _is_plain_data(document: Document) -> bool:
-    """Is it a map or list, and surely no template of one?"""
+    """Return whether the document is a map or list with no sign of templating."""
     return (
         document.root is not None
         and isinstance(document.data, dict | list)
         and not document.duplicate_keys
         and not any(_is_templated(key) for key in _keys(document.data))
-        and not any(map(_is_of_words, walk(document.root)))
+        and not any(map(_is_braced_text, walk(document.root)))
         and not any(_STATEMENT.search(comment) for _, comment in document.all_comments)
     )
 
 
-def _is_of_words(node: Node) -> bool:
-    """Is it a text in braces, as `{job="shop"}`, which reads as a key without a value?"""
+def _is_braced_text(node: Node) -> bool:
+    """Detect text such as `{job="shop"}`, which YAML parses as a key without a value."""
     return (
         isinstance(node, Mapping)
         and node.flow
@@ -320,13 +312,13 @@ def _is_of_words(node: Node) -> bool:
 
 
 def _is_templated(key: Value) -> bool:
-    """Does a program fill the key in? Without quotes, ``{{x}}`` reads as a map that is a key."""
+    """Detect a templated key. YAML parses unquoted ``{{x}}`` as a map used as a key."""
     is_map = isinstance(key, Typed) and key.tag == "complex"
     return is_map or _TEMPLATE.search(key_text(key)) is not None
 
 
 def _keys(value: Value) -> Iterator[Value]:
-    """The keys of all maps in a value."""
+    """Yield the keys of all nested maps."""
     if isinstance(value, dict):
         yield from value
     if isinstance(value, dict | list):
@@ -335,7 +327,7 @@ def _keys(value: Value) -> Iterator[Value]:
 
 
 def _load(text: str) -> Any:
-    """The data of a JSON text. Raises ValueError, also for a repeated key."""
+    """Parse JSON. Raises ValueError, also for a duplicate key."""
 
     def unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
         data = dict(pairs)
@@ -350,7 +342,7 @@ def _load(text: str) -> Any:
 
 
 def _dump_like(text: str, data: Any) -> str:
-    """The data as JSON, laid out as the text is: compact, on one line, or indented."""
+    """Serialize JSON in the style of `text`: compact, single-line or indented."""
     body = text.strip()
     end = text[len(text.rstrip()) :]
     if "\n" in body:

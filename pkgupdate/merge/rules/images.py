@@ -1,15 +1,10 @@
-"""References to container images: `registry/path`, tag and digest are units of their own.
+"""Merge the name and the version of a container image separately.
 
-So a registry that mirrors images here and a new tag from upstream combine. Where upstream has an
-image from another registry, the mirror stays; another owner or folder is followed there, or it
-collides. A digest belongs to its tag: the two always come from one side.
+A local registry mirror therefore combines with a new upstream tag. Tag and digest always come from
+the same side. The rules also cover references split over several fields, as in Helm values.
 
-What upstream deleted goes if nothing but the registry of its images changed here, unless upstream
-only put the images into another place: there they would come from the registry that nobody can
-reach here.
-
-A reference may be spread over the fields of a map: an item of `images` in a kustomization, the
-`image` in a chart's values. The same holds for these.
+Mirroring an image does not prevent upstream from deleting its container. It does if upstream only
+moved the image, because the new location would bypass the mirror.
 """
 
 from __future__ import annotations
@@ -45,23 +40,21 @@ from pkgupdate.references.image_ref import (
 
 
 def combine_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combined | None:
-    """Merge three references by their parts; a tag that collides is decided alone.
+    """Merge three references to one image by their parts; None if they do not combine.
 
-    None if they are no legal references of images whose last names are the same, or if nothing of
-    both sides can be combined. So where the names collide: no tag of upstream's may exist under the
-    name that the image has here. So where one side gives the version elsewhere.
+    Colliding names never combine: upstream's tag may not exist under the local name.
     """
     original, upstream, local = map(parse_image, values)
     if original is None or upstream is None or local is None:
         return None
     for one, other in ((upstream, local), (local, upstream)):
         if one.version == ("", "") != original.version and other.name != original.name:
-            return None  # a kustomization may give it, to the image that has the one's name
+            return None  # a kustomization may set the version, keyed by the old name
     name = _merged_name(original.name, upstream.name, local.name)
     if name is None:
         return None
-    tag = _merged(original.tag, upstream.tag, local.tag)
-    digest = _merged(original.digest, upstream.digest, local.digest)
+    tag = _merged_part(original.tag, upstream.tag, local.tag)
+    digest = _merged_part(original.digest, upstream.digest, local.digest)
     fits = (tag, digest) in (upstream.version, local.version)
     winner = local if on_conflict is OnConflict.LOCAL else upstream
     version = (tag or "", digest or "") if fits else winner.version
@@ -71,28 +64,22 @@ def combine_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combin
     return Combined(merged, Rule.IMAGE_PARTS, not fits, "" if fits else "collides in the tag")
 
 
-def combine_stated_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combined | None:
-    """The same for texts whose field does not say that they are images, as arguments of programs.
-
-    None also if they do not state a registry and a version, as nothing but an image does, or if
-    they are for different options.
-    """
-    stated = [split_qualified(value) for value in values if isinstance(value, str)]
-    options = {option for option, _ in stated}
-    if len(options) > 1 or not all(image for _, image in stated) or len(stated) < len(values):
+def combine_qualified_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combined | None:
+    """Merge strings such as `--image=…` that have the same prefix, a registry and a version."""
+    qualified = [split_qualified(value) for value in values if isinstance(value, str)]
+    options = {option for option, _ in qualified}
+    if len(options) > 1 or not all(image for _, image in qualified) or len(qualified) < len(values):
         return None
-    combined = combine_images(Sides(*(image for _, image in stated)), on_conflict)
+    combined = combine_images(Sides(*(image for _, image in qualified)), on_conflict)
     return combined and combined._replace(value=f"{options.pop()}{combined.value}")
 
 
 class ImageFields(NamedTuple):
-    """The fields of a map that hold parts of a reference which have to come from one side.
+    """Fields of a split image reference that must come from one side.
 
-    winner: that side, if it is known.
-    about: the image that upstream has there, if it is another one here by a field that is none of
-        these.
-    result: what stands, if it is the name that the image has here in the fields that upstream has
-        for it now.
+    winner: that side, if the fields do not collide.
+    about: upstream's image, if local selects a different one through a field outside the group.
+    result: the local image name, rewritten into upstream's new field layout.
     """
 
     names: frozenset[str] = frozenset()
@@ -101,7 +88,7 @@ class ImageFields(NamedTuple):
     result: Mapping[Value, Value] | None = None
 
 
-def fields_of_one_image(maps: Sides[dict[Value, Value]]) -> tuple[ImageFields, ...]:
+def image_field_groups(maps: Sides[dict[Value, Value]]) -> tuple[ImageFields, ...]:
     """Return the groups of fields of a split image reference that must come from one side.
 
     Tag and digest form a group. The name joins it if the two sides' names do not combine.
@@ -127,19 +114,19 @@ def _field_groups(
     if not is_split and merged is not None:
         return (_from_one_side(maps, version),)
     if merged and with_registry.original == with_registry.local != with_registry.upstream:
-        group = ImageFields(fields, "upstream", about, _spread(merged, name, maps.upstream))
+        group = ImageFields(fields, "upstream", about, _split_like(merged, name, maps.upstream))
     elif merged in (names.upstream, names.local):
         group = ImageFields(fields, "local" if merged == names.local else "upstream", about)
     elif merged == f"{maps.local.get(REGISTRY)}/{maps.upstream.get(name)}":
         group = ImageFields(frozenset({REGISTRY}), "local")
     else:
-        fields -= {REGISTRY} if _has_another_registry(maps, name) else set()
+        fields -= {REGISTRY} if _only_registry_changed(maps, name) else set()
         return (_from_one_side(maps, (*fields, *version), about),)
     return group, _from_one_side(maps, version)
 
 
-def _spread(image: str, name: str, like: dict[Value, Value]) -> Mapping[Value, Value]:
-    """The name of an image in the fields that another map has for it."""
+def _split_like(image: str, name: str, like: dict[Value, Value]) -> Mapping[Value, Value]:
+    """Split an image name into the fields that `like` uses."""
     registry, _, rest = full_name(image).partition("/")
     if REGISTRY not in like:
         return {name: image}
@@ -149,26 +136,26 @@ def _spread(image: str, name: str, like: dict[Value, Value]) -> Mapping[Value, V
 def _from_one_side(
     maps: Sides[dict[Value, Value]], names: Iterable[str], about: str = ""
 ) -> ImageFields:
-    """The fields as one unit, in which an empty digest means the same as none: it pins nothing."""
+    """Group the fields, treating an empty digest as absent."""
     fields = frozenset(names)
     empty, digest_keys = ("", NULL), profiles.names("images", "digest")
-    meant = maps.map(
+    effective = maps.map(
         lambda side: {
             key: value
             for key, value in side.items()
             if key in fields and not (key in digest_keys and value in empty)
         }
     )
-    digests = {key for side in meant for key in side if key in digest_keys}
+    digests = {key for side in effective for key in side if key in digest_keys}
     if not digests:
         return ImageFields(fields.difference(digest_keys), about=about)
-    outcome = decide(*meant)
+    outcome = decide(*effective)
     is_clear = outcome is not None and outcome.kind is not Kind.COLLISION and not about
     return ImageFields(fields, outcome.winner if outcome and is_clear else None, about)
 
 
-def _has_another_registry(maps: Sides[dict[Value, Value]], name: str) -> bool:
-    """Did local change no more of the place than the registry, which upstream left as it was?"""
+def _only_registry_changed(maps: Sides[dict[Value, Value]], name: str) -> bool:
+    """Return whether only local changed the registry, and it kept the name."""
     original, upstream, local = maps
     return (
         all(REGISTRY in side for side in maps)
@@ -178,10 +165,7 @@ def _has_another_registry(maps: Sides[dict[Value, Value]], name: str) -> bool:
 
 
 def unmirrored(original: MaybeValue, local: Value, key: object = "") -> Value:
-    """The local value, but that images from another registry are as the original has them.
-
-    key: under which the value stands.
-    """
+    """Revert registry-only changes in the local value, which is stored under `key`."""
     if isinstance(original, dict) and isinstance(local, dict):
         if REPOSITORY in local and REGISTRY in original and REGISTRY in local:
             local = {**local, REGISTRY: original[REGISTRY]}
@@ -195,28 +179,22 @@ def unmirrored(original: MaybeValue, local: Value, key: object = "") -> Value:
 
 
 def has_moved(deleted: Value, before: Counter[str], after: Counter[str], key: object = "") -> bool:
-    """Does upstream name an image of what it deleted as often as the original does?
+    """Heuristic: return whether upstream still uses an image of a deleted value equally often.
 
-    Images that others use, too (`busybox`), count only if it has no other ones.
-    before, after: the images around the deleted value, and where it may be now (see `images_in`).
-    key: under which it stood.
+    Shared images such as `busybox` count only if the value has no others. `before` and `after` come
+    from `count_images`.
     """
     images = count_images([deleted], key)
     own = [image for image, number in images.items() if number == before[image]]
     return any(after[image] >= before[image] for image in own or images)
 
 
-def is_name_alone(deleted: Value, key: object = "") -> bool:
-    """Did what upstream deleted name an image that may still be used, from wherever it comes now?
-
-    So do overrides of a kustomization, of which Argo CD has a form of its own, and one field of a
-    map of which the others stay.
-    key: under which it stood.
-    """
+def is_image_override(deleted: Value, key: object = "") -> bool:
+    """Return whether a deleted value only overrides the name of an image that may still be used."""
     if isinstance(deleted, dict):
-        return overrides_image(deleted) or any(map(is_name_alone, deleted.values()))
+        return overrides_image(deleted) or any(map(is_image_override, deleted.values()))
     if isinstance(deleted, list):
-        return any(map(is_name_alone, deleted))
+        return any(map(is_image_override, deleted))
     option = split_qualified(deleted)[0] if isinstance(deleted, str) else ""
     is_split = any(key == row["name"] for row in profiles.rows("images", "split"))
     return is_split or option[:1] not in ("", "-")
@@ -237,27 +215,26 @@ def _without_registries(text: str) -> str:
 
 
 def _merged_name(original: str, upstream: str, local: str) -> str | None:
-    """The name, as a side writes it; None for several images, or if it collides."""
+    """Merge three names of one image; None for different images or a collision."""
     names = (original, upstream, local)
     if len({name.rpartition("/")[2] for name in names}) > 1:
         return None
     spellings = {full_name(name): name for name in names}
-    merged = _merged(*map(full_name, names))
-    return _followed(*names) if merged is None else spellings[merged]
+    merged = _merged_part(*map(full_name, names))
+    return _mirrored_name(*names) if merged is None else spellings[merged]
 
 
-def _followed(original: str, upstream: str, local: str) -> str | None:
-    """The name here of an image that upstream put elsewhere; None if nobody can tell.
+def _mirrored_name(original: str, upstream: str, local: str) -> str | None:
+    """Heuristic: return the mirror's name for an image that upstream relocated, or None.
 
-    A mirror stands for the registry, so that another one changes nothing, unless the mirror may
-    have a folder for each. Another owner may have another program, or other tags: the name changes
-    at the mirror, too, if it ends there as upstream's did.
+    A new upstream registry changes nothing, unless the mirror has a folder per registry. A new
+    owner is applied to the mirror if the local name ends with the old upstream path.
     """
     before, after = full_name(original), full_name(upstream)
     (registry, _, old), (new_registry, _, new) = before.partition("/"), after.partition("/")
     short = old.removeprefix(OFFICIAL), new.removeprefix(OFFICIAL)
     ends = [(before, after), (old, new), short]
-    ends += [(end, end) for _, end in ends]  # where the team followed already
+    ends += [(end, end) for _, end in ends]  # local may already use the new path
     found = [(end, now) for end, now in ends if _is_mirrored(end, local)]
     if not found and short[0] != short[1]:
         return None
@@ -270,13 +247,13 @@ def _followed(original: str, upstream: str, local: str) -> str | None:
 
 
 def _is_mirrored(name: str, local: str) -> bool:
-    """Does a name here end with all of another one, its owner too, behind the place of a mirror?"""
+    """Return whether the local name is a mirror prefix followed by all of `name`."""
     is_whole = repository_path(local) == name and has_registry(local)
     return is_whole or ("/" in name and local.endswith(f"/{name}"))
 
 
-def _merged(original: str, upstream: str, local: str) -> str | None:
-    """One part, None if it collides."""
+def _merged_part(original: str, upstream: str, local: str) -> str | None:
+    """Merge one part of a reference; None if it collides."""
     outcome = decide(original, upstream, local)
     if outcome is None:
         return local

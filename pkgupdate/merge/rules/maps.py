@@ -1,12 +1,8 @@
-"""Maps of free keys, such as labels, and lists with merge keys: absent means the same as empty.
+"""Rules for a map or list that one side deleted or emptied.
 
-Where one side took such a map away and the other one added keys to it or changed some, each key is
-decided on its own: what was added stays or arrives, the rest is gone. So is each item of a list
-that one side took away and to which the other one added some.
-
-In the values of a chart, a key that is gone is read no more, whatever somebody keeps there. And a
-selector is no such map: without any condition it selects everything, and with a rest of them
-almost nothing.
+For open maps (user-defined keys, such as labels) and keyed lists, absent means empty, so each entry
+is decided separately. There are two exceptions. A Helm chart no longer reads a key removed from its
+values. An empty selector or allow list matches everything.
 """
 
 from __future__ import annotations
@@ -67,7 +63,7 @@ def is_deleted_and_grown(node: Node) -> bool:
         return bool(found and found.has_keys and any(row.original is None for row in found.rows))
     if not (_is_open_map(node) and (is_map(original) or was_empty) and is_map(grown)):
         return False
-    if fields_of(grown) and deleted is MISSING and _is_chart_value(grown, node.path):
+    if fields_of(grown) and deleted is MISSING and _is_helm_value(grown, node.path):
         return False
     return _is_flat_and_edited(fields_of(original), fields_of(grown))
 
@@ -79,8 +75,8 @@ def _is_flat_and_edited(before: dict[Value, Value], after: dict[Value, Value]) -
     return any(before.get(k, MISSING) != v for k, v in after.items()) if after else bool(before)
 
 
-def _is_chart_value(slot: Slot, path: Path) -> bool:
-    """Is it in the values of a chart, rather than a field of a resource?"""
+def _is_helm_value(slot: Slot, path: Path) -> bool:
+    """Return whether the path is in non-KRM YAML or in inline Helm values."""
     data = slot.document.data
     is_resource = isinstance(data, dict) and "apiVersion" in data and "kind" in data
     return not is_resource or any(
@@ -89,10 +85,7 @@ def _is_chart_value(slot: Slot, path: Path) -> bool:
 
 
 def is_deleted_and_shrunk(node: Node) -> bool:
-    """Did one side take a map of free keys away, or a list with merge keys, the other one a part?
-
-    Then nothing is left that anybody wants to keep.
-    """
+    """Return whether one side deleted an open map or keyed list, and the other only entries."""
     original, *changed = node.values
     if changed.count(MISSING) != 1:
         return False
@@ -106,7 +99,7 @@ def is_deleted_and_shrunk(node: Node) -> bool:
 
 
 def is_deleted_and_edited(sides: SlotSides) -> bool:
-    """Did upstream delete or clear a map or list that local changed?"""
+    """Return whether upstream deleted or nulled a collection that local changed."""
     original, upstream, local = sides
     outcome = decide(*sides, same=same_value)
     return (
@@ -114,14 +107,14 @@ def is_deleted_and_edited(sides: SlotSides) -> bool:
         and outcome.kind is Kind.COLLISION
         and data_of(upstream) in (MISSING, NULL)
         and any(
-            is_one(local) and (is_one(original) or data_of(original) == NULL)
-            for is_one in (is_map, is_list)
+            is_type(local) and (is_type(original) or data_of(original) == NULL)
+            for is_type in (is_map, is_list)
         )
     )
 
 
 def is_deleted_and_extended(sides: SlotSides) -> bool:
-    """Did upstream delete a map to which local added something, at any depth?"""
+    """Return whether upstream deleted a map to which local added a key at any depth."""
     original, upstream, local = sides
     is_deleted = isinstance(upstream, Missing) and is_map(local)
     return is_deleted and _is_extended(data_of(original), data_of(local))
@@ -134,15 +127,12 @@ def _is_extended(original: MaybeValue, local: MaybeValue) -> bool:
 
 
 def is_unsafe_to_mix(sides: SlotSides, path: Path) -> bool:
-    """Would a mixture of both sides select everything, or almost nothing?"""
-    return _is_emptied_selector(sides, path) or _leaves_nothing(sides, path)
+    """Return whether combining both sides would select everything or almost nothing."""
+    return _is_emptied_selector(sides, path) or _empties_allow_list(sides, path)
 
 
 def _is_emptied_selector(sides: SlotSides, path: Path) -> bool:
-    """Did one side take all conditions out of a selector, and the other one change them?
-
-    Each condition on nodes makes sense without the others.
-    """
+    """Return whether one side emptied a selector that the other side changed."""
     name = path[-1] if path else None
     is_selector = isinstance(name, str) and name.lower().endswith("selector")
     if not is_selector or name in profiles.names("merge_rules", "open_map"):
@@ -158,11 +148,8 @@ def _is_emptied_selector(sides: SlotSides, path: Path) -> bool:
     )
 
 
-def _leaves_nothing(sides: SlotSides, path: Path) -> bool:
-    """Did each side take away what the other one left of a restriction?
-
-    Without anything in it, it allows or selects everything.
-    """
+def _empties_allow_list(sides: SlotSides, path: Path) -> bool:
+    """Return whether the two sides' deletions together would empty an allow list."""
     name = path[-1] if path else None
     if not isinstance(name, str) or not _allow_list().fullmatch(name):
         return False
@@ -186,7 +173,7 @@ def _parts(value: MaybeValue) -> list[Value]:
 
 
 def report_as_open(record: Record, first: int) -> None:
-    """Say of the keys that go with upstream's map, decided from `first` on, by which rule."""
+    """Relabel upstream's deletions, from decision `first` on, with the rule `free-keys`."""
     for i, decision in enumerate(record.decisions[first:], first):
         if decision.rule is Rule.UPSTREAM_ONLY:
             record.decisions[i] = decision._replace(rule=Rule.FREE_KEYS)
@@ -201,7 +188,7 @@ def restore_entries(node: Node, matching: Matching | None) -> None:
     for key, old, slot in _entries(sides, matching):
         value = edited_by_upstream(old, slot, node.setters)
         if value != data_of(old):
-            value = substitution.arriving(slot).node.data
+            value = substitution.incoming(slot).node.data
         values = Sides[MaybeValue](data_of(old), value, MISSING)
         outcome = decide(*values)
         assert outcome is not None
@@ -211,18 +198,18 @@ def restore_entries(node: Node, matching: Matching | None) -> None:
     results = [verdict.result for verdict in verdicts]
     edits: tuple[Edit, ...] = ()
     if any(not isinstance(result, Missing) for result in results):
-        part = _part(substitution.arriving(upstream), results)
+        part = _filtered_copy(substitution.incoming(upstream), results)
         edits = edits_for(part, local, insertion_point)
     for verdict in verdicts:
-        arrives = not isinstance(verdict.result, Missing)
-        record.add(verdict, edits if arrives else ())
-        edits = () if arrives else edits
+        is_applied = not isinstance(verdict.result, Missing)
+        record.add(verdict, edits if is_applied else ())
+        edits = () if is_applied else edits
 
 
 def _entries(
     sides: SlotSides, matching: Matching | None
 ) -> Iterator[tuple[Segment, Slot | Missing, Slot]]:
-    """The entries that upstream has, in its order: their names, and where they are and were."""
+    """Yield the path segment, original slot and upstream slot of each upstream entry."""
     found: list[tuple[Segment, SlotSides]]
     if matching is None:
         fields = Fields(sides)
@@ -237,9 +224,9 @@ def _entries(
         yield name, old, new
 
 
-def _part(upstream: Slot, results: list[MaybeValue]) -> FromEntry:
-    """Upstream's map or list with these values in it, and with the comments on them."""
-    alone = _with_value(upstream.content())
+def _filtered_copy(upstream: Slot, results: list[MaybeValue]) -> FromEntry:
+    """Copy upstream's collection, with its comments, replacing its values by `results`."""
+    alone = _standalone(upstream.content())
     entries = collection_in(alone)
     edits: list[Edit] = []
     for i, (entry, result) in enumerate(zip(entries.entries, results, strict=True)):
@@ -251,8 +238,8 @@ def _part(upstream: Slot, results: list[MaybeValue]) -> FromEntry:
     return FromEntry(document, _root(document), 0)
 
 
-def _with_value(content: Content) -> Slot:
-    """The content as the one value of a document of its own."""
+def _standalone(content: Content) -> Slot:
+    """Copy the content into a new document."""
     empty = Document("map:\n")
     document = Document(apply_edits(empty, [SetValue(_root(empty), 0, content)]))
     return Slot(document, _root(document), 0, _root(document).entries[0].value)

@@ -1,4 +1,4 @@
-"""Values of which the policy lets upstream change only a part."""
+"""Split an added, deleted or replaced value when the policy withholds only part of it."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from pkgupdate.schema import Schema
 
 
 class Withheld(NamedTuple):
-    """A part of a value that upstream may not change, and what says so."""
+    """A part that upstream may not change, and the reason."""
 
     path: Path
     value: Value
@@ -28,27 +28,23 @@ class Withheld(NamedTuple):
 
 
 PartOf: TypeAlias = Callable[[Value], Sides[MaybeValue]]
-"""What rules of the policy are asked about for a part of a value."""
+"""Builds the three versions of a part, on which policy rules are evaluated."""
 
 
 def added(part: Value) -> Sides[MaybeValue]:
-    """The versions of a part that upstream adds."""
+    """Return the versions of a part that upstream adds."""
     return Sides(MISSING, part, MISSING)
 
 
 def deleted(part: Value) -> Sides[MaybeValue]:
-    """The versions of a part that upstream deletes."""
+    """Return the versions of a part that upstream deletes."""
     return Sides(part, MISSING, part)
 
 
 def allowed_part(
     record: Record, value: MaybeValue, path: Path, schema: Schema, part_of: PartOf
 ) -> tuple[MaybeValue, list[Withheld]]:
-    """The value without the parts that upstream may not change, and these parts.
-
-    MISSING if nothing is left. What a person chose upstream's side for may be changed. part_of:
-    where the sides collide, each part stands for all that does.
-    """
+    """Split a value into what upstream may change (or MISSING) and the withheld parts."""
     if isinstance(value, Missing):
         return MISSING, []
     is_leaf = not (isinstance(value, dict | list) and value)
@@ -78,7 +74,7 @@ def allowed_part(
         withheld += below
         if not isinstance(part, Missing):
             kept_items.append(part)
-    record.policy = policy  # positions in another version of the list are others
+    record.policy = policy  # item positions differ between versions
     return kept_items or MISSING, withheld
 
 

@@ -1,8 +1,4 @@
-"""A second look at what collides as a whole: do its parts collide, too?
-
-Where both sides changed a value, setters may have filled it in, and images and strings are put
-together from what each side changed. Of what one side deleted, only edits by hand count.
-"""
+"""Value rules that avoid a collision by combining both edits or discounting mechanical ones."""
 
 from __future__ import annotations
 
@@ -20,19 +16,19 @@ from pkgupdate.document.values import (
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.rules.context import Node, Proposal
-from pkgupdate.merge.rules.embedded import Combined, below, choices_within, combine
+from pkgupdate.merge.rules.embedded import Combined, choices_within, combine, nested_under
 from pkgupdate.merge.rules.images import (
     combine_images,
-    combine_stated_images,
+    combine_qualified_images,
     has_moved,
-    is_name_alone,
+    is_image_override,
     unmirrored,
 )
 from pkgupdate.merge.rules.setters import (
     SUBSTITUTED,
     edited_by_upstream,
-    filled_again,
     has_new_pattern,
+    resubstitute,
     unsubstituted,
 )
 from pkgupdate.merge.slots import Slot, SlotSides, data_of, written
@@ -44,24 +40,23 @@ from pkgupdate.references.image_fields import count_images, image_keys, override
 
 _DERIVED: Final = Outcome(Kind.APPLIED, Rule.DERIVED, "upstream")
 _NUMBERS: Final = {"int", "float"}
-"""Types that are one where a number belongs."""
 
 
 def new_setter_pattern(node: Node, proposal: Proposal) -> Proposal | None:
     """Substitute the setters again if upstream changed the value's pattern."""
     if proposal.rule is Rule.EDIT_EDIT or not (node.setters and has_new_pattern(node.sides)):
         return None
-    value = filled_again(node.sides, node.setters)
+    value = resubstitute(node.sides, node.setters)
     present = getattr(node.values, proposal.outcome.winner if proposal.outcome else "local")
     if isinstance(value, Missing) or value == present:
         return None
-    return Proposal(_DERIVED, _filled(value), SUBSTITUTED)
+    return Proposal(_DERIVED, _from_setters(value), SUBSTITUTED)
 
 
 def deleted_locally(node: Node, proposal: Proposal) -> Proposal | None:
     """Keep a local deletion if upstream's only edits come from its setters."""
     original, upstream, local = node.sides
-    if isinstance(upstream, Missing) or not _is_gone(proposal, Rule.EDIT_DELETE, local):
+    if isinstance(upstream, Missing) or not _is_deleted(proposal, Rule.EDIT_DELETE, local):
         return None
     is_unedited = edited_by_upstream(original, upstream, node.setters) == node.values.original
     return Proposal(Outcome(Kind.KEPT, Rule.LOCAL_ONLY, "local")) if is_unedited else None
@@ -69,7 +64,9 @@ def deleted_locally(node: Node, proposal: Proposal) -> Proposal | None:
 
 def deleted_upstream(node: Node, proposal: Proposal) -> Proposal | None:
     """Apply upstream's deletion if all local edits are mechanical."""
-    if _is_gone(proposal, Rule.DELETE_EDIT, node.sides.upstream) and (rule := _rule_of_edits(node)):
+    if _is_deleted(proposal, Rule.DELETE_EDIT, node.sides.upstream) and (
+        rule := _mechanical_edit_rule(node)
+    ):
         return Proposal(Outcome(Kind.APPLIED, rule, "upstream"))
     return None
 
@@ -78,9 +75,9 @@ def combine_edits(node: Node, proposal: Proposal) -> Proposal | None:
     """Combine both sides' edits of one value."""
     if proposal.rule is not Rule.EDIT_EDIT:
         return None
-    combined = _put_together(node)
+    combined = _combine(node)
     if combined is None:
-        return Proposal(_DERIVED) if _rule_of_edits(node) is Rule.DERIVED else None
+        return Proposal(_DERIVED) if _mechanical_edit_rule(node) is Rule.DERIVED else None
     if combined.kind is Kind.APPLIED and combined.value == node.values.local:
         return Proposal(Outcome(Kind.KEPT, combined.rule, "local"), combined, combined.note)
     return Proposal(Outcome(combined.kind, combined.rule, "upstream"), combined, combined.note)
@@ -95,16 +92,16 @@ def shared_words(node: Node, proposal: Proposal) -> Proposal | None:
     return Proposal(proposal.outcome._replace(rule=Rule.WORDS)) if has_words else None
 
 
-def _filled(value: Value) -> Combined:
+def _from_setters(value: Value) -> Combined:
     return Combined(value, Rule.DERIVED, False, SUBSTITUTED)
 
 
-def _put_together(node: Node) -> Combined | None:
+def _combine(node: Node) -> Combined | None:
     """Try setters, then a type change, image parts, and finally embedded data or lines."""
     sides, values, path, record = node.sides, node.values, node.path, node.record
-    filled = filled_again(sides, node.setters)
-    if not isinstance(filled, Missing):
-        return _filled(filled)
+    substituted = resubstitute(sides, node.setters)
+    if not isinstance(substituted, Missing):
+        return _from_setters(substituted)
     choice = record.choice(path)
     if choice == "protect":
         return None
@@ -113,27 +110,25 @@ def _put_together(node: Node) -> Combined | None:
     by_policy = record.policy.ends_collision(in_secret=record.case(path, values).is_secret)
     winner = OnConflict(choice) if isinstance(choice, str) else by_policy
     if record.policy.refinements.splits_images:
-        if _names_image(sides, path):
+        if _is_image_field(sides, path):
             return combine_images(values, winner)
-        if combined := combine_stated_images(values, winner):
+        if combined := combine_qualified_images(values, winner):
             return combined
     policy = choices_within(record.policy, record.place, path)
     policy = Policy(winner, choices=policy.choices, kpt_compat=policy.kpt_compat)
     merged = combine(values, policy, node.context.options.merge_data)
     if record.policy.refinements.merges_lines and (merged is None or merged.collides):
-        merged = _by_folds(sides) or merged
+        merged = _combine_folded(sides) or merged
     if merged is None or not merged.parts:
         return merged
-    parts = tuple(below(part, path)._replace(text=path) for part in merged.parts)
+    parts = tuple(nested_under(part, path)._replace(text=path) for part in merged.parts)
     return merged._replace(parts=parts)
 
 
 def _retyped(sides: SlotSides) -> Value | None:
-    """The text of one side in the type of the other one, if that changed nothing else.
+    """Combine a type-only change (`80` to `"80"`) with the other side's new text, if valid.
 
-    None if it cannot have that type, as `abc` cannot be a number. What upstream only spelled in
-    another way says nothing against the value here, and what turns something off stays that: in
-    quotes, `false` and `null` are true to the template of a chart.
+    `false` and `null` are never quoted, because Helm templates treat those strings as true.
     """
     nodes = [
         slot.node for slot in sides if isinstance(slot, Slot) and isinstance(slot.node, Scalar)
@@ -142,44 +137,46 @@ def _retyped(sides: SlotSides) -> Value | None:
         return None
     if len(nodes) < len(sides):
         is_same = len({node.text for node in nodes}) == 1 < len(nodes)
-        has_to_be_text = any(
+        needs_quotes = any(
             isinstance(node.data, Typed) and node.data.tag in AS_WRITTEN for node in nodes
         )
-        return nodes[0].text if is_same and has_to_be_text else None
+        return nodes[0].text if is_same and needs_quotes else None
     return _with_new_type(*nodes)
 
 
 def _with_new_type(original: Scalar, upstream: Scalar, local: Scalar) -> Value | None:
-    if _meaning(upstream.data) == _meaning(original.data):
+    if _normalized(upstream.data) == _normalized(original.data):
         return local.data
-    like, other = (upstream, local) if upstream.text == original.text else (local, upstream)
-    if like.text != original.text or NULL in (original.data, like.data):
+    retyped, other = (upstream, local) if upstream.text == original.text else (local, upstream)
+    if retyped.text != original.text or NULL in (original.data, retyped.data):
         return None
-    is_switch = _is_truth(other.data) and not (_is_truth(original.data) or _is_truth(like.data))
-    if is_switch or other.data == NULL:
+    became_boolean = _is_boolean(other.data) and not (
+        _is_boolean(original.data) or _is_boolean(retyped.data)
+    )
+    if became_boolean or other.data == NULL:
         return other.data if other is local else None
-    if isinstance(like.data, str):
+    if isinstance(retyped.data, str):
         return other.text
     value = resolve_plain(other.text)
     is_same_type = isinstance(value, Typed) and (
-        value.tag == like.data.tag or {value.tag, like.data.tag} == _NUMBERS
+        value.tag == retyped.data.tag or {value.tag, retyped.data.tag} == _NUMBERS
     )
     return value if is_same_type else None
 
 
-def _is_truth(value: Value) -> bool:
+def _is_boolean(value: Value) -> bool:
     return isinstance(value, Typed) and value.tag in ("bool", "bool11")
 
 
-def _meaning(value: Value) -> Value:
-    """The value in one spelling for all that say nothing, and for all that say yes or no."""
+def _normalized(value: Value) -> Value:
+    """Normalize YAML 1.1 booleans, and treat the empty string as null."""
     if isinstance(value, Typed) and value.tag == "bool11":
         return Typed("bool", value.value.lower() in ("y", "yes", "on"))
     return NULL if value == "" else value
 
 
-def _names_image(sides: SlotSides, path: Path) -> bool:
-    """Does the value name an image, as the `name` of one in a kustomization does, too?"""
+def _is_image_field(sides: SlotSides, path: Path) -> bool:
+    """Return whether the field holds an image, including `name` in a kustomize override."""
     if not path or path[-1] != "name":
         return bool(path) and path[-1] in image_keys()
     return all(
@@ -187,8 +184,8 @@ def _names_image(sides: SlotSides, path: Path) -> bool:
     )
 
 
-def _by_folds(sides: SlotSides) -> Combined | None:
-    """Merge texts that go on over several lines by these, where no line collides."""
+def _combine_folded(sides: SlotSides) -> Combined | None:
+    """Merge folded scalars by their source lines; None if any line collides."""
     texts = [text for slot in sides if isinstance(data_of(slot), str) and (text := written(slot))]
     lines = [text.folds() for text in texts]
     if len(texts) < len(sides) or not all(lines) or len({text.style for text in texts}) > 1:
@@ -198,13 +195,13 @@ def _by_folds(sides: SlotSides) -> Combined | None:
     return None if value is None else Combined(value, Rule.TEXT, False, "")
 
 
-def _is_gone(proposal: Proposal, deletion: Rule, side: Slot | Missing) -> bool:
-    """Did one side delete what the other one edited, or all that was in it?"""
+def _is_deleted(proposal: Proposal, deletion: Rule, side: Slot | Missing) -> bool:
+    """Return whether `side` deleted or emptied a value that the other side edited."""
     is_emptied = proposal.rule is Rule.EDIT_EDIT and data_of(side) in (NULL, [], {})
     return proposal.rule is deletion or is_emptied
 
 
-def _rule_of_edits(node: Node) -> Rule | None:
+def _mechanical_edit_rule(node: Node) -> Rule | None:
     """Return the rule that explains all local edits: setters, bulk edits or a registry mirror."""
     (original, _, local), path, record, setters = node.sides, node.path, node.record, node.setters
     if isinstance(original, Missing) or isinstance(local, Missing):
@@ -219,11 +216,11 @@ def _rule_of_edits(node: Node) -> Rule | None:
             return Rule.UPSTREAM_ONLY
     if not record.policy.refinements.splits_images or unmirrored(before, now, key) != before:
         return None
-    if is_name_alone(before, key):
+    if is_image_override(before, key):
         return None
-    there = record.documents.upstream
+    document = record.documents.upstream
     images = (
         count_images([original.document.data]),
-        count_images([] if there is None else [there.data]),
+        count_images([] if document is None else [document.data]),
     )
     return None if has_moved(before, *images, key) else Rule.IMAGE_PARTS

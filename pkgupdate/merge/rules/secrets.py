@@ -1,8 +1,4 @@
-"""What SOPS encrypted together: values of two sides in one such file are of no use to anybody.
-
-It has a code over all of its values, and the key of them, which is encrypted for the people who may
-read it.
-"""
+"""Detect secret values that must not be mixed: SOPS, Sealed Secrets and `stringData`."""
 
 from __future__ import annotations
 
@@ -20,11 +16,11 @@ if TYPE_CHECKING:
 
 _VALUE = "ENC[AES256_GCM,"
 _SOPS = regex(r"""(?m)^(?:sops:|[ \t]*"sops":|sops_mac=|\[sops\])""")
-"""Its own part of a file: in YAML, JSON, a file of variables or one of settings."""
+"""The SOPS metadata in YAML, JSON, env and INI files."""
 
 
 def is_encrypted(text: str) -> bool:
-    """Is it a text that SOPS encrypted?"""
+    """Return whether SOPS encrypted the text. Its MAC covers all values, so a merge breaks it."""
     return _VALUE in text and _SOPS.search(text) is not None
 
 
@@ -38,15 +34,12 @@ def is_resealed(values: Sides[MaybeValue], path: Path) -> bool:
 
 
 def shadowing_paths(documents: Sides[Document | None], policy: Policy) -> frozenset[Path]:
-    """Where upstream's placeholder would hide the value that a Secret has here.
-
-    Kubernetes takes a key of `stringData` before the same one of `data`.
-    """
+    """Return upstream's `stringData` keys that would override a locally edited `data` key."""
     is_local_kept = policy.ends_collision(in_secret=True) is OnConflict.LOCAL
     if not is_local_kept or not documents.local or not documents.upstream:
         return frozenset()
-    data = documents.map(lambda document: _keys_in(document, "data"))
-    texts = documents.map(lambda document: _keys_in(document, "stringData"))
+    data = documents.map(lambda document: _secret_field(document, "data"))
+    texts = documents.map(lambda document: _secret_field(document, "stringData"))
     return frozenset(
         ("stringData", key_text(key))
         for key in (data.local.keys() & texts.upstream.keys()) - texts.local.keys()
@@ -54,8 +47,8 @@ def shadowing_paths(documents: Sides[Document | None], policy: Policy) -> frozen
     )
 
 
-def _keys_in(document: Document | None, name: str) -> dict[Value, Value]:
-    """A map at the top of a Secret; empty if there is none."""
+def _secret_field(document: Document | None, name: str) -> dict[Value, Value]:
+    """Return a top-level map of a Secret; empty if there is none."""
     data = document.data if document else None
     found = data.get(name) if isinstance(data, dict) and data.get("kind") == "Secret" else None
     return found if isinstance(found, dict) else {}

@@ -1,7 +1,4 @@
-"""The patterns of setters: which value one gives, and what a value says of its setters.
-
-kpt's function `apply-setters` fills them in. See `setters` for what a merge makes of them.
-"""
+"""Parse and substitute `# kpt-set:` patterns, as kpt's `apply-setters` function does."""
 
 from __future__ import annotations
 
@@ -18,18 +15,17 @@ if TYPE_CHECKING:
     from pkgupdate.document.document import Document
 
 MARK: Final = "# kpt-set: "
-"""How the comment begins."""
 
 _NAME: Final = regex(r"\$\{([^}]*)\}")
 
 
 def names_in(pattern: str) -> list[str]:
-    """The setters in a pattern."""
+    """Return the setter names in a pattern."""
     return _NAME.findall(pattern)
 
 
 def pattern_of(slot: Slot | Missing) -> str:
-    """The pattern in the comment beside a value, or beside the key of a list; empty without one."""
+    """Return the pattern in a value's line comment; empty if there is none."""
     if isinstance(slot, Missing) or slot.collection is None:
         return ""
     comment = slot.document.comments(slot.collection, slot.position).line
@@ -37,7 +33,7 @@ def pattern_of(slot: Slot | Missing) -> str:
 
 
 def pattern_at(document: Document, *path: str) -> str:
-    """The pattern of a value, given by the keys that lead to it; empty if it has none."""
+    """Return the pattern of the value at a key path; empty if there is none."""
     slot = root_slot(document)
     for key in path:
         if isinstance(slot, Missing) or not isinstance(slot.node, nodes.Mapping):
@@ -48,10 +44,7 @@ def pattern_at(document: Document, *path: str) -> str:
 
 
 def parts_in(pattern: str, value: MaybeValue) -> dict[str, str]:
-    """What a text holds for each setter of its pattern; nothing if that cannot be told.
-
-    Where there are several ways to read it, the first setters have as much as they can.
-    """
+    """Extract each setter's value from a substituted string, greedily; empty if it does not fit."""
     first, *texts = _NAME.split(pattern)[::2]
     names = names_in(pattern)
     if not texts or not all(texts[:-1]) or isinstance(value, Missing):
@@ -67,13 +60,12 @@ def parts_in(pattern: str, value: MaybeValue) -> dict[str, str]:
     return parts if all(parts.values()) else {}
 
 
-def fill_in(
+def substitute(
     pattern: str, values: Mapping[str, str], like: Value, parts: Mapping[str, str]
 ) -> MaybeValue:
-    """The pattern with its setters filled in, as a value of the same type as the one before.
+    """Substitute setters into a pattern, giving a value of the same type as `like`.
 
-    parts: what stands for setters that have no value. If none has one, the text is not filled in.
-    Maps never are.
+    `parts` supplies undefined setters. Return MISSING for a map, or if no setter is defined.
     """
     if isinstance(like, list):
         name = _NAME.fullmatch(pattern)
@@ -88,11 +80,8 @@ def fill_in(
     return resolve_plain(text) if text and not isinstance(like, str) else text
 
 
-def has_filled_in(pattern: str, values: Mapping[str, str], text: Value) -> bool:
-    """Does a text hold these values already, whatever stands for the other setters?
-
-    Where parts can be told in several ways, kpt's function puts the values in once more.
-    """
+def contains_values(pattern: str, values: Mapping[str, str], text: Value) -> bool:
+    """Return whether the text fits the pattern, with undefined setters as wildcards."""
 
     from fnmatch import fnmatchcase
     from glob import escape
@@ -107,8 +96,7 @@ def has_filled_in(pattern: str, values: Mapping[str, str], text: Value) -> bool:
 def fillable(
     document: Document, values: Mapping[str, str]
 ) -> Iterator[tuple[Slot, MaybeValue, list[str]]]:
-    """Each value with a pattern that names one of these setters, what the function makes of it, and
-    the names in the pattern that have no value (it fails then)."""
+    """Yield each slot that uses these setters, its substituted value and its undefined setters."""
     root = root_slot(document)
     pending = [root] if isinstance(root, Slot) else []
     while pending:
@@ -118,16 +106,16 @@ def fillable(
         if not values.keys().isdisjoint(names) and not is_map(slot):
             old = slot.node.data
             parts = parts_in(pattern, old)
-            lacking = [name for name in names if name not in values and name not in parts]
-            is_filled = parts and has_filled_in(pattern, values, old)
-            yield slot, old if is_filled else fill_in(pattern, values, old, parts), lacking
+            undefined = [name for name in names if name not in values and name not in parts]
+            is_current = parts and contains_values(pattern, values, old)
+            yield slot, old if is_current else substitute(pattern, values, old, parts), undefined
         elif is_map(slot) or is_list(slot):
             count = len(collection_in(slot).entries)
             pending += (child(slot, index) for index in reversed(range(count)))
 
 
 def _list(text: str) -> MaybeValue:
-    """The list that a setter holds as YAML."""
+    """Parse the YAML value of a list setter."""
     from pkgupdate.document.document import Document
 
     try:

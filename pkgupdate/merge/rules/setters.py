@@ -1,14 +1,10 @@
-"""Values that setters own: kpt's function `apply-setters` fills them in, nobody edits them by hand.
-
-A comment beside such a value, or beside the key of a list, is its pattern:
+"""Merge values that kpt's `apply-setters` function generates from a pattern.
 
     image: shop/web:1.4 # kpt-set: shop/web:${tag}
 
-Where both sides changed the value, and the local one is what the local setters give, it is filled
-in again: from upstream's pattern, if that is new, and with the merged setters. Where only some
-setters of a pattern have a value, the function leaves the other parts of the text as they are, and
-they are merged like values. What upstream deleted goes if setters alone changed it here, and what
-arrives from there is filled in, too, unless the setters are the same.
+A local value that equals its substituted pattern is not an edit. It is generated again from the
+merged pattern and setters; parts without a setter value are merged three ways. Values added by
+upstream are also substituted.
 """
 
 from __future__ import annotations
@@ -41,12 +37,12 @@ from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.match.maps import Fields
 from pkgupdate.merge.rules.setter_patterns import (
     MARK,
-    fill_in,
+    contains_values,
     fillable,
-    has_filled_in,
     names_in,
     parts_in,
     pattern_of,
+    substitute,
 )
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import (
@@ -62,17 +58,14 @@ from pkgupdate.merge.slots import (
 from pkgupdate.merge.three_way import decide
 
 SUBSTITUTED: Final = "filled in from the setters"
-"""What reports say of such values."""
-GIVEN_HERE: Final = "its setters have other values here"
-"""What they say of those that upstream did not change, since it lost their setters."""
+_OVERRIDDEN: Final = "its setters have other values here"
 
-_As: TypeAlias = Literal["merged", "arriving", "alike"]
-"""What setters fill in: their merged values, these in what arrives, or one value for all."""
+_Mode: TypeAlias = Literal["merged", "incoming", "placeholder"]
+"""Substitute all merged values, only those that differ from upstream's, or one placeholder."""
 
 
 class Setters(NamedTuple):
-    """The values, by name, that one run of the functions fills in: now, after the merge, and in
-    both of upstream's versions of the package."""
+    """The setter values of one pipeline run, in each version of the package and after the merge."""
 
     local: Mapping[str, str]
     merged: Mapping[str, str]
@@ -81,32 +74,29 @@ class Setters(NamedTuple):
 
     @property
     def are_upstreams(self) -> bool:
-        """Do all end with upstream's values? Then what arrives is as upstream wants it."""
+        """Whether all merged values equal upstream's."""
         return self.merged == self.upstream
 
     def are_upstreams_in(self, pattern: str) -> bool:
-        """Do all in a pattern end with upstream's values?"""
+        """Return whether the merged values that a pattern uses equal upstream's."""
         names = names_in(pattern)
         return all(self.merged.get(name) == self.upstream.get(name) for name in names)
 
     def within(self, outer: Setters) -> Setters:
-        """What is filled in if the functions of a package around this one run after it."""
+        """Return the effective values when a parent package's pipeline runs afterwards."""
         return Setters(*({**a, **b} for a, b in zip(self, outer, strict=True)))
 
     def has_own(self, name: str) -> bool:
-        """Was the setter known here before upstream had it, or did it get another value since?"""
+        """Return whether a local setter predates this update or differs from upstream's value."""
         is_known = name in self.local
         return is_known and (name in self.original or self.local[name] != self.upstream.get(name))
 
 
-def filled_again(sides: SlotSides, runs: Sequence[Setters]) -> MaybeValue:
-    """What the setters make of a value that upstream changed, or its pattern.
+def resubstitute(sides: SlotSides, runs: Sequence[Setters]) -> MaybeValue:
+    """Generate a value from the merged pattern, with the first run that explains the local value.
 
-    runs: what may have filled in the local value; the first that gives it counts.
-
-    MISSING if the local value is not what its pattern gives, nor the original one, if a part of the
-    text has no setter and both sides changed it, or if both sides changed the pattern, or upstream
-    the value by hand where the pattern is new here.
+    Return MISSING if local edited the value manually, if both sides changed the pattern or a part
+    without a setter, or if upstream edited a value for which local added a pattern.
     """
     original, upstream, local = sides
     if (
@@ -121,41 +111,41 @@ def filled_again(sides: SlotSides, runs: Sequence[Setters]) -> MaybeValue:
     parts = Sides(*map(parts_in, patterns, sides.map(data_of)))
     before = like = local.node.data
     if isinstance(before, str) and isinstance(upstream.node.data, Typed):
-        like = upstream.node.data  # the text stood for a number, say
-    elif isinstance(upstream.node.data, str) and _are_of_one_type(data_of(original), before):
-        like = upstream.node.data  # it got quotes there
-    is_as_fetched = data_of(original) == before
-    if is_as_fetched and runs[0].are_upstreams_in(pattern):
+        like = upstream.node.data  # upstream made it a number or boolean
+    elif isinstance(upstream.node.data, str) and _have_same_type(data_of(original), before):
+        like = upstream.node.data  # upstream quoted it
+    is_unedited = data_of(original) == before
+    if is_unedited and runs[0].are_upstreams_in(pattern):
         return MISSING
     if patterns.local not in patterns[:2]:
-        # Setters of the team's own say nothing of what upstream changed by hand.
+        # A locally added pattern must not hide a manual upstream edit.
         value, setters = upstream.node.data, (values.upstream for values in runs)
         if patterns.upstream != patterns.original or not any(
-            fill_in(patterns.upstream, given, value, parts.upstream) == value for given in setters
+            substitute(patterns.upstream, given, value, parts.upstream) == value
+            for given in setters
         ):
             return MISSING
     for values in runs:
-        if is_as_fetched or fill_in(patterns.local, values.local, before, parts.local) == before:
-            return fill_in(pattern, values.merged, like, _merged(parts))
+        if is_unedited or substitute(patterns.local, values.local, before, parts.local) == before:
+            return substitute(pattern, values.merged, like, _merged_parts(parts))
     return MISSING
 
 
-def _are_of_one_type(a: MaybeValue, b: Value) -> bool:
+def _have_same_type(a: MaybeValue, b: Value) -> bool:
     return isinstance(a, Typed) and isinstance(b, Typed) and a.tag == b.tag
 
 
 def has_new_pattern(sides: SlotSides) -> bool:
-    """Did upstream change the pattern of a value?"""
+    """Return whether upstream added or changed the value's pattern."""
     original, upstream, _ = map(pattern_of, sides)
     return original != upstream != ""
 
 
 def loses_setter(sides: SlotSides, runs: Sequence[Setters]) -> bool:
-    """Did upstream exchange a setter that has another value here for one that says nothing here?
+    """Return whether upstream replaced a locally customized setter, which would reset the value.
 
-    It may be the same one under a new name: then the value would go back to upstream's. One that
-    came with an earlier merge says nothing, either, as long as it has upstream's value. Nor does a
-    text in place of a setter that upstream has nowhere any more.
+    The replacement is either a setter with no local value (perhaps a rename), or a literal where
+    upstream no longer defines the setter.
     """
     original, upstream, local = sides
     if not runs or isinstance(upstream, Missing) or isinstance(local, Missing):
@@ -167,16 +157,16 @@ def loses_setter(sides: SlotSides, runs: Sequence[Setters]) -> bool:
     if new and all(map(runs[0].has_own, new)):
         return False
     if not new:
-        takes_nothing = [local.node.data, NULL, [], {}, *([] if names.upstream else [value])]
-        if not pattern or upstream.node.data in takes_nothing:
+        harmless = [local.node.data, NULL, [], {}, *([] if names.upstream else [value])]
+        if not pattern or upstream.node.data in harmless:
             return False
         lost -= runs[0].upstream.keys()
     now = {name: runs[0].local[name] for name in lost}
     if pattern and isinstance(value, list):
-        return fill_in(pattern, now, value, {}) not in (MISSING, value)
+        return substitute(pattern, now, value, {}) not in (MISSING, value)
     before = {**runs[0].original, **parts_in(pattern, value)}
-    set_here = {name for name in lost if now[name] != runs[0].original.get(name)}
-    return any(before.get(name, now[name]) != now[name] for name in set_here)
+    set_locally = {name for name in lost if now[name] != runs[0].original.get(name)}
+    return any(before.get(name, now[name]) != now[name] for name in set_locally)
 
 
 def is_setter_list(sides: SlotSides, runs: Sequence[Setters]) -> bool:
@@ -186,7 +176,7 @@ def is_setter_list(sides: SlotSides, runs: Sequence[Setters]) -> bool:
     outcome = decide(*sides, same=same_value)
     is_changed = outcome is not None and outcome.rule in (Rule.EDIT_EDIT, Rule.UPSTREAM_ONLY)
     return (is_changed or has_new_pattern(sides)) and (
-        filled_again(sides, runs) is not MISSING
+        resubstitute(sides, runs) is not MISSING
         or is_substituted(sides.original, sides.local, runs)
         or (has_new_pattern(sides) and loses_setter(sides, runs))
         or would_undo(sides, data_of(sides.local), runs)
@@ -194,7 +184,7 @@ def is_setter_list(sides: SlotSides, runs: Sequence[Setters]) -> bool:
 
 
 def _setters_at(slot: Slot | Missing) -> set[str]:
-    """The setters in the pattern of a value, or in those of its parts."""
+    """Return the setters used by a value or its descendants."""
     if isinstance(slot, Missing):
         return set()
     patterns = [pattern_of(slot)]
@@ -206,10 +196,7 @@ def _setters_at(slot: Slot | Missing) -> set[str]:
 
 
 def would_undo(sides: SlotSides, result: MaybeValue, runs: Sequence[Setters]) -> bool:
-    """Would the functions undo what one side made of a value, as its pattern is new on the other?
-
-    result: the merged value. An upstream pattern that is new takes the place of the local one.
-    """
+    """Return whether a pattern added on one side would overwrite the other's edit in `result`."""
     original, upstream, local = sides
     if not runs or isinstance(result, Missing):
         return False
@@ -217,37 +204,35 @@ def would_undo(sides: SlotSides, result: MaybeValue, runs: Sequence[Setters]) ->
     if patterns.upstream == patterns.local:
         return False
     by_upstream = patterns.upstream != patterns.original
-    pattern, its, other = (
+    pattern, owner, other = (
         (patterns.upstream, upstream, local) if by_upstream else (patterns.local, local, upstream)
     )
-    if data_of(other) == data_of(original) or result == data_of(its):
+    if data_of(other) == data_of(original) or result == data_of(owner):
         return False
     values = runs[0].merged
-    given = fill_in(pattern, values, result, parts_in(pattern, result))
-    return given not in (MISSING, result) and not has_filled_in(pattern, values, result)
+    given = substitute(pattern, values, result, parts_in(pattern, result))
+    return given not in (MISSING, result) and not contains_values(pattern, values, result)
 
 
 def substitute_incoming(document: Document, setters: Setters) -> Document:
-    """Upstream's document as it comes here: values stay whose setters end as upstream has them."""
-    return _filled(document, setters.merged, setters.are_upstreams_in)
+    """Substitute the setters whose merged values differ from upstream's into its document."""
+    return _substituted(document, setters.merged, setters.are_upstreams_in)
 
 
-def _filled(
-    document: Document, values: Mapping[str, str], stays: Callable[[str], bool] = lambda _: False
+def _substituted(
+    document: Document,
+    values: Mapping[str, str],
+    unchanged: Callable[[str], bool] = lambda _: False,
 ) -> Document:
-    """The document as the functions fill it in with these setters; the same one if that changes
-    nothing.
-
-    stays: is a value with this pattern left as it is?
-    """
+    """Substitute setters into a document, skipping patterns for which `unchanged` is true."""
     from pkgupdate.document.write.apply import apply_edits
 
     if MARK not in document.text:
         return document
     edits = [
         SetValue(slot.collection, slot.position, FromData(value))
-        for slot, value, lacking in fillable(document, values)
-        if slot.collection and not lacking and not stays(pattern_of(slot))
+        for slot, value, undefined in fillable(document, values)
+        if slot.collection and not undefined and not unchanged(pattern_of(slot))
         if not isinstance(value, Missing) and value != slot.node.data
     ]
     if not edits:
@@ -259,48 +244,43 @@ def _filled(
     return Document(text, name=document.name, first_line=document.first_line)
 
 
-class Filling:
-    """The documents of one merge as the functions fill them in after it."""
+class Substitution:
+    """Cached copies of one merge's documents with the first run's setters substituted."""
 
     def __init__(self, runs: Sequence[Setters], local: Document | None) -> None:
-        """`runs`: what may have filled in the local document; the first one counts."""
         self._runs = runs
         self._local = local
-        self._copies: dict[tuple[int, _As], _FilledCopy] = {}
+        self._copies: dict[tuple[int, _Mode], _SubstitutedCopy] = {}
 
     def lists(self, sides: SlotSides) -> tuple[SlotSides, SlotSides]:
-        """A list, filled in: there, items have one key on all sides if that is made of setters.
-
-        Once with the merged setters, and once with one value for all, whatever their names are.
-        """
+        """Return the lists with merged setters and with placeholders, so that item keys match."""
         found = [slot for slot in sides if isinstance(slot, Slot)]
         has_setters = any(_is_marked(s.document, s.node.start, s.node.end) for s in found)
         if not self._runs or not has_setters or any(map(pattern_of, sides)):
             return sides, sides
 
-        def filled(kind: _As) -> SlotSides:
+        def substituted(kind: _Mode) -> SlotSides:
             copies = (
                 slot if isinstance(slot, Missing) else self._copy(slot.document, kind).slot(slot)
                 for slot in sides
             )
             return Sides(*copies)
 
-        return filled("merged"), filled("alike")
+        return substituted("merged"), substituted("placeholder")
 
-    def arriving(self, slot: Slot) -> Slot:
-        """A value of upstream as it comes here."""
+    def incoming(self, slot: Slot) -> Slot:
+        """Return an upstream value with the merged setters substituted."""
         is_same = not self._runs or self._runs[0].are_upstreams
-        return slot if is_same else self._copy(slot.document, "arriving").slot(slot)
+        return slot if is_same else self._copy(slot.document, "incoming").slot(slot)
 
-    def arrival(self, decision: Decision) -> Decision:
-        """The decision with other values, where setters end with others than upstream has.
+    def apply(self, decision: Decision) -> Decision:
+        """Substitute setters into a decision's edits.
 
-        Where that is just what the local setters give here, too, nothing of upstream's arrives, and
-        the value stays as it is.
+        Withhold it if no effective change remains.
         """
         if not self._runs or self._runs[0].are_upstreams or not decision.edits:
             return decision
-        edits, stays = [], [decision.local]
+        edits, unchanged = [], [decision.local]
         result = decision.result
         for edit in decision.edits:
             if (
@@ -308,18 +288,18 @@ class Filling:
                 and not isinstance(content := edit.content, FromData)
                 and _has_setters(content)
             ):
-                new_content = self._copy(content.document, "arriving").content(content)
+                new_content = self._copy(content.document, "incoming").content(content)
                 old, new = _data_in(content), _data_in(new_content)
-                result = _exchanged(result, old, new)
+                result = _replaced(result, old, new)
                 if old != new and isinstance(edit, SetValue):
-                    stays.append(self._filled_here(edit))
+                    unchanged.append(self._rendered_local(edit))
                 edit = replace(edit, content=new_content)
             edits.append(edit)
         if result == decision.result:
             return decision._replace(edits=tuple(edits))
-        if result in stays:
+        if result in unchanged:
             withheld = decision._replace(kind=Kind.WITHHELD, rule=Rule.DERIVED, edits=())
-            return withheld._replace(result=decision.local, note=GIVEN_HERE)
+            return withheld._replace(result=decision.local, note=_OVERRIDDEN)
         return decision._replace(
             rule=Rule.DERIVED if decision.kind is Kind.APPLIED else decision.rule,
             upstream=result if decision.result == decision.upstream else decision.upstream,
@@ -328,64 +308,64 @@ class Filling:
             note="; ".join(filter(None, (decision.note, SUBSTITUTED))),
         )
 
-    def _filled_here(self, edit: SetValue) -> MaybeValue:
-        """What the functions make of the present value before the merge."""
-        return self._local_copy.twin(edit.collection).entries[edit.index].value.data
+    def _rendered_local(self, edit: SetValue) -> MaybeValue:
+        """Return the value that rendering the local package would give before the merge."""
+        return self._local_copy.counterpart(edit.collection).entries[edit.index].value.data
 
     @cached_property
-    def _local_copy(self) -> _FilledCopy:
+    def _local_copy(self) -> _SubstitutedCopy:
         assert self._local
-        return _FilledCopy(self._local, _filled(self._local, self._runs[0].local))
+        return _SubstitutedCopy(self._local, _substituted(self._local, self._runs[0].local))
 
-    def _copy(self, document: Document, kind: _As) -> _FilledCopy:
+    def _copy(self, document: Document, kind: _Mode) -> _SubstitutedCopy:
         key = id(document), kind
         if key not in self._copies:
-            if kind == "arriving":
+            if kind == "incoming":
                 new = substitute_incoming(document, self._runs[0])
             elif kind == "merged":
-                new = _filled(document, self._runs[0].merged)
+                new = _substituted(document, self._runs[0].merged)
             else:
-                new = _filled(document, dict.fromkeys(names_in(document.text), "${}"))
-            self._copies[key] = _FilledCopy(document, new)
+                new = _substituted(document, dict.fromkeys(names_in(document.text), "${}"))
+            self._copies[key] = _SubstitutedCopy(document, new)
         return self._copies[key]
 
 
-class _FilledCopy:
-    """A document beside the same one as the functions fill it in."""
+class _SubstitutedCopy:
+    """Maps the nodes of a document to those of its substituted copy."""
 
-    def __init__(self, document: Document, filled: Document) -> None:
-        self._filled = filled
+    def __init__(self, document: Document, substituted: Document) -> None:
+        self._substituted = substituted
         self._collections: dict[int, nodes.Collection] = {}
-        pending = [(document.root, filled.root)]
-        while pending and filled is not document:
+        pending = [(document.root, substituted.root)]
+        while pending and substituted is not document:
             one, other = pending.pop()
             if isinstance(one, nodes.Collection) and isinstance(other, nodes.Collection):
                 self._collections[id(one)] = other
                 pairs = zip(one.entries, other.entries, strict=False)  # a list may have grown
-                pending += ((entry.value, twin.value) for entry, twin in pairs)
+                pending += ((entry.value, counterpart.value) for entry, counterpart in pairs)
 
-    def twin(self, collection: nodes.Collection) -> nodes.Collection:
-        """The same collection, filled in."""
+    def counterpart(self, collection: nodes.Collection) -> nodes.Collection:
+        """Return the corresponding collection."""
         return self._collections.get(id(collection), collection)
 
     def slot(self, slot: Slot) -> Slot:
-        """The same place, filled in."""
+        """Return the corresponding slot."""
         if slot.collection is None:
-            return Slot(self._filled, None, 0, self._filled.root or slot.node)
+            return Slot(self._substituted, None, 0, self._substituted.root or slot.node)
         collection = self._collections.get(id(slot.collection))
         if collection is None:
             return slot
         node = collection.entries[slot.position].value
-        return Slot(self._filled, collection, slot.position, node)
+        return Slot(self._substituted, collection, slot.position, node)
 
     def content(self, content: FromEntry | FromRoot) -> FromEntry | FromRoot:
-        """The same content, filled in."""
+        """Return the corresponding content."""
         if isinstance(content, FromRoot):
-            return FromRoot(self._filled)
+            return FromRoot(self._substituted)
         collection = self._collections.get(id(content.collection))
         if collection is None:
             return content
-        return replace(content, document=self._filled, collection=collection)
+        return replace(content, document=self._substituted, collection=collection)
 
 
 def _has_setters(content: FromEntry | FromRoot) -> bool:
@@ -396,7 +376,7 @@ def _has_setters(content: FromEntry | FromRoot) -> bool:
 
 
 def _is_marked(document: Document, start: int, end: int) -> bool:
-    """Is there the comment of a setter in a part of the text, or beside its end?"""
+    """Return whether a setter comment is in the text range or on its last line."""
     return document.text.find(MARK, start, document.geometry.line_end(end)) >= 0
 
 
@@ -406,8 +386,8 @@ def _data_in(content: FromEntry | FromRoot) -> Value:
     return content.collection.entries[content.index].value.data
 
 
-def _exchanged(result: MaybeValue, old: Value, new: Value) -> MaybeValue:
-    """The result with a value exchanged: as a whole, or of several fields that are one unit."""
+def _replaced(result: MaybeValue, old: Value, new: Value) -> MaybeValue:
+    """Replace `old` with `new`, as the entire result or as a field of a union."""
     if result == old:
         return new
     if isinstance(result, dict):
@@ -416,17 +396,14 @@ def _exchanged(result: MaybeValue, old: Value, new: Value) -> MaybeValue:
 
 
 def is_substituted(original: Slot | Missing, local: Slot, runs: Sequence[Setters]) -> bool:
-    """Is the local value just what its pattern gives with the local setters?"""
+    """Return whether the local value equals its pattern with the local setters substituted."""
     pattern, data = pattern_of(local), local.node.data
     parts = parts_in(pattern, data_of(original))
-    return any(fill_in(pattern, values.local, data, parts) == data for values in runs)
+    return any(substitute(pattern, values.local, data, parts) == data for values in runs)
 
 
 def unsubstituted(original: Slot | Missing, local: Slot, runs: Sequence[Setters]) -> Value:
-    """The local value, in which all that setters filled in is as the original has it.
-
-    Where the pattern is another one, somebody edited it here.
-    """
+    """Revert the local changes that setters explain. A changed pattern remains an edit."""
     data = local.node.data
     if isinstance(original, Missing) or original.node.data == data or not runs:
         return data
@@ -448,7 +425,7 @@ def unsubstituted(original: Slot | Missing, local: Slot, runs: Sequence[Setters]
 
 
 def edited_by_upstream(original: Slot | Missing, upstream: Slot, runs: Sequence[Setters]) -> Value:
-    """Upstream's value, in which all that its own setters filled in is as the original has it."""
+    """Revert the upstream changes that upstream's setters explain."""
     return unsubstituted(original, upstream, upstream_setters(runs))
 
 
@@ -457,8 +434,8 @@ def upstream_setters(runs: Sequence[Setters]) -> list[Setters]:
     return [Setters(values.upstream, {}) for values in runs]
 
 
-def _merged(sides: Sides[dict[str, str]]) -> dict[str, str]:
-    """The parts of upstream's text, each as it is merged; without those that collide."""
+def _merged_parts(sides: Sides[dict[str, str]]) -> dict[str, str]:
+    """Merge the extracted setter values, omitting those that collide."""
     merged: dict[str, str] = {}
     for name in sides.upstream:
         part = Sides(*(parts.get(name, MISSING) for parts in sides))

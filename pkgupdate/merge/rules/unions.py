@@ -1,13 +1,8 @@
-"""Fields that exclude each other: one unit, because a mixture would be invalid.
+"""Decide a group of fields together when a mixture of both sides would be invalid or unsafe.
 
-A change on one side needs no care (the merge deletes one field and adds the other). If both sides
-changed such fields and end with different ones, the whole group collides: the outcome is one side's
-choice, never both fields and never none that nobody wanted. So does a group of which a side has
-several fields (name and tag of an image), unless the sides differ in only one. Where a field `type`
-tells the alternatives apart, the side that alone changed it wins.
-
-Lists of a rule for access exclude each other if each side adds to another one: together, a verb
-that is new here and a resource that is new there would allow what nobody granted.
+Groups are Kubernetes unions (`value` and `valueFrom`), split image references, and RBAC lists: a
+local new verb and an upstream new resource would grant what neither side did. If `type` selects the
+alternative, the only side that changed `type` wins.
 """
 
 from __future__ import annotations
@@ -32,7 +27,7 @@ from pkgupdate.merge.judge import ASKED, Restriction
 from pkgupdate.merge.match.cli_flags import has_script
 from pkgupdate.merge.match.maps import Fields
 from pkgupdate.merge.record import Record
-from pkgupdate.merge.rules.images import fields_of_one_image
+from pkgupdate.merge.rules.images import image_field_groups
 from pkgupdate.merge.rules.partial_policy import allowed_part
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, collection_in
@@ -42,27 +37,24 @@ from pkgupdate.schema import Schema
 
 
 class Group(NamedTuple):
-    """Alternatives of which an object has one.
+    """Fields that come from one side. `merge_rules.toml` describes the first four attributes.
 
-    besides: every field is one, except these.
-    default_type: the field `type` tells which one it is, and this is meant where it is missing.
-    is_one: the fields do not exclude each other, but make one thing together.
-    winner: the side that has the right ones if both changed some.
-    about: what the fields are about; with it, they collide also if upstream alone changed them.
-    result: what stands if the winner does, where that is no side's value.
+    winner: the side to take without a collision.
+    about: what the fields describe. If set, even an upstream-only change collides.
+    result: the value to write in place of the winner's.
     """
 
     fields: frozenset[str] = frozenset()
-    besides: frozenset[str] = frozenset()
+    excluded: frozenset[str] = frozenset()
     default_type: str | None = None
-    is_one: bool = False
+    together: bool = False
     winner: Winner | None = None
     about: str = ""
     result: Mapping[Value, Value] | None = None
 
     def has(self, key: Value) -> bool:
-        """Is the field one of the alternatives?"""
-        return key not in self.besides if self.besides else key in self.fields
+        """Return whether the field belongs to the group."""
+        return key not in self.excluded if self.excluded else key in self.fields
 
 
 FUNCTION: Final = "KptFunction"
@@ -87,9 +79,9 @@ def unions_of(type_name: str) -> tuple[Group, ...]:
 def merge_exclusive(
     record: Record, fields: Fields, path: Path, schema: Schema, as_fetched: Set[Path] = frozenset()
 ) -> set[Value]:
-    """Decide the groups on which the sides part ways; returns the keys that this decides.
+    """Decide the groups in which the sides diverge, and return their keys.
 
-    as_fetched: fields whose local edits are merged elsewhere; upstream's alternative is taken.
+    as_fetched: fields whose local edits are merged elsewhere, so upstream's alternative wins.
     """
     decided: set[Value] = set()
     if not record.policy.refinements.joins_alternatives:
@@ -105,39 +97,39 @@ def merge_exclusive(
         values: Sides[MaybeValue] = parts.map(lambda part: part or MISSING)
         restriction = _restriction_at(record, values, path, schema)
         verdict = record.judge(outcome, record.case(path, values), restriction)
-        result, is_free = verdict.result, isinstance(verdict.winner, FreeValue)
+        result, is_custom = verdict.result, isinstance(verdict.winner, FreeValue)
         if group.result is not None and verdict.winner == group.winner:
-            result, is_free = dict(group.result), True
-        record.add(verdict, _edits(fields, group, result, is_free), result=result, note=note)
+            result, is_custom = dict(group.result), True
+        record.add(verdict, _edits(fields, group, result, is_custom), result=result, note=note)
         decided.update(filter(group.has, fields.keys))
     return decided
 
 
 def _groups(fields: Fields, schema: Schema) -> tuple[Group, ...]:
-    if widened := _widened(fields.data):
-        return (Group(widened, is_one=True, about="one rule"),)
-    runs_scripts = {has_script([*_words_of(data)]) for data in fields.data[1:]}
+    if widened := _widened_rbac_lists(fields.data):
+        return (Group(widened, together=True, about="one rule"),)
+    runs_scripts = {has_script([*_command_line(data)]) for data in fields.data[1:]}
     command = frozenset(profiles.names("merge_rules", "command_line"))
     # A shell script and the flags of a program cannot be mixed.
-    program = (Group(command, is_one=True),) if len(runs_scripts) > 1 else ()
+    program = (Group(command, together=True),) if len(runs_scripts) > 1 else ()
     if schema.shape == "struct":
         return program + unions_of(schema.type_name)
     return program + tuple(
-        Group(present, is_one=True, winner=winner, about=about, result=result)
-        for names, winner, about, result in fields_of_one_image(fields.data)
+        Group(present, together=True, winner=winner, about=about, result=result)
+        for names, winner, about, result in image_field_groups(fields.data)
         if (present := names.intersection(fields.keys)) and (len(present) > 1 or winner or about)
     )
 
 
-def _words_of(container: dict[Value, Value]) -> Iterator[Value]:
-    """What a container runs, word by word."""
+def _command_line(container: dict[Value, Value]) -> Iterator[Value]:
+    """Yield a container's command and arguments."""
     for name in profiles.names("merge_rules", "command_line"):
         words = container.get(name)
         yield from words if isinstance(words, list) else ()
 
 
-def _widened(maps: Sides[dict[Value, Value]]) -> frozenset[str]:
-    """The lists of an RBAC rule to which the sides added, if each of them did to another one."""
+def _widened_rbac_lists(maps: Sides[dict[Value, Value]]) -> frozenset[str]:
+    """Return the widened lists of an RBAC rule, if the two sides widened different lists."""
     original, upstream, local = maps
     if "verbs" not in original:
         return frozenset()
@@ -151,7 +143,7 @@ def _widened(maps: Sides[dict[Value, Value]]) -> frozenset[str]:
 
 
 def _allows_more(new: Value | None, *others: Value | None) -> bool:
-    """Does a list allow more than the others, and not just to read? Without items, it does."""
+    """Return whether a list grants more than the others, beyond reading. Empty grants all."""
     known: list[Value] = [*profiles.names("merge_rules", "read_verb")]
     for other in others:
         if not isinstance(other, list) or not other:
@@ -178,7 +170,7 @@ def _propose(group: Group, parts: Sides[dict[Value, Value]]) -> tuple[Outcome, s
         outcome = Outcome(kind, Rule.IMAGE_PARTS, group.winner)
     names = types.map(lambda name: [name] if name else []) if is_typed else parts.map(_names)
     listed = dict.fromkeys(chain(names.original, names.local, names.upstream))
-    note = (" and " if group.is_one else " vs ").join(listed)
+    note = (" and " if group.together else " vs ").join(listed)
     return outcome, f"{note} of {group.about}" if group.about else note
 
 
@@ -186,11 +178,11 @@ def _can_mix(group: Group, parts: Sides[dict[Value, Value]]) -> bool:
     """Return whether a merge by field is certain to give one side's version of the group."""
     _, upstream, local = parts
     is_close = upstream.keys() == local.keys() and sum(upstream[k] != local[k] for k in local) < 2
-    return not group.about and (_holds_the_other(parts) or (is_close and not group.winner))
+    return not group.about and (_one_side_subsumes(parts) or (is_close and not group.winner))
 
 
-def _holds_the_other(parts: Sides[dict[Value, Value]]) -> bool:
-    """Did one side do all that the other one did, and more (pin a tag that is new on both)?"""
+def _one_side_subsumes(parts: Sides[dict[Value, Value]]) -> bool:
+    """Return whether one side made all of the other side's changes."""
     keys = {key for part in parts for key in part}
     original, upstream, local = parts.map(lambda part: [part.get(key, MISSING) for key in keys])
     return bool(parts.upstream and parts.local) and (
@@ -201,7 +193,7 @@ def _holds_the_other(parts: Sides[dict[Value, Value]]) -> bool:
 def _restriction_at(
     record: Record, values: Sides[MaybeValue], path: Path, schema: Schema
 ) -> Restriction:
-    """A unit of which a part is closed to upstream is closed as a whole."""
+    """Withhold the entire group if the policy withholds any part of it."""
     for value in (values.upstream, values.local):
         _, withheld = allowed_part(record, value, path, schema, lambda _: values)
         if withheld:
@@ -209,8 +201,8 @@ def _restriction_at(
     return ASKED
 
 
-def _edits(fields: Fields, group: Group, result: MaybeValue, is_free: bool) -> tuple[Edit, ...]:
-    """The edits that give the local map these fields of the group. is_free: a person wrote them."""
+def _edits(fields: Fields, group: Group, result: MaybeValue, is_custom: bool) -> tuple[Edit, ...]:
+    """Return the edits that set the group's local fields to `result`."""
     wanted = result if isinstance(result, dict) else {}
     edits: list[Edit] = []
     for key in dict.fromkeys((*fields.keys, *wanted)):
@@ -219,7 +211,7 @@ def _edits(fields: Fields, group: Group, result: MaybeValue, is_free: bool) -> t
             continue
         _, upstream, local = fields.slots(key)
         content: Content = FromData(wanted.get(key, ""))
-        if isinstance(upstream, Slot) and not is_free:
+        if isinstance(upstream, Slot) and not is_custom:
             content = upstream.content()
         if isinstance(local, Slot) and local.collection is not None:
             place = local.collection, local.position

@@ -7,7 +7,7 @@ from typing import Final
 
 from pkgupdate.document.values import MISSING, NULL, Missing, with_nulls_of
 from pkgupdate.document.write.edits import Content, FromData, FromEntry
-from pkgupdate.merge.comments.by_node import kept_out, left_behind, taken_along
+from pkgupdate.merge.comments.by_node import lost_local_note, lost_upstream_note, no_room_note
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule
 from pkgupdate.merge.judge import Restriction, Verdict
 from pkgupdate.merge.rules import scalars
@@ -16,7 +16,14 @@ from pkgupdate.merge.rules.embedded import Combined
 from pkgupdate.merge.rules.in_use import why_mounted, why_port_used
 from pkgupdate.merge.rules.maps import is_deleted_and_shrunk
 from pkgupdate.merge.rules.setters import loses_setter, would_undo
-from pkgupdate.merge.slots import Slot, as_spelled, as_spelled_here, edits_for, is_alias, same_value
+from pkgupdate.merge.slots import (
+    Slot,
+    edits_for,
+    in_local_style,
+    is_alias,
+    same_value,
+    with_aliases,
+)
 from pkgupdate.merge.three_way import Outcome, contested, decide
 
 
@@ -130,14 +137,14 @@ def record_value(node: Node, proposal: Proposal, restriction: Restriction) -> bo
     """Judge a proposal and record the decision. Return False if the local value is deleted."""
     (outcome, combined, note), sides, record = proposal, node.sides, node.record
     assert outcome is not None
-    verdict = record.judge(outcome, record.case(node.path, sides.map(as_spelled)), restriction)
+    verdict = record.judge(outcome, record.case(node.path, sides.map(with_aliases)), restriction)
     parts: tuple[Decision, ...] = ()
     if combined and _accepts(verdict, combined):
         verdict = verdict._replace(rule=combined.rule, winner=FreeValue(combined.value))
         parts = combined.parts
     is_free = isinstance(verdict.winner, FreeValue)
     is_kept = verdict.winner == "local" or (is_free and verdict.result == node.values.local)
-    content = as_spelled_here(content_of(verdict, sides.upstream), sides)
+    content = in_local_style(content_of(verdict, sides.upstream), sides)
     edits = () if is_kept else edits_for(content, sides.local, node.insertion_point)
     note = note or _comment_note(node, verdict, content, is_kept=is_kept)
     record.add(verdict, edits, note=note, parts=parts)
@@ -157,11 +164,11 @@ def _comment_note(node: Node, verdict: Verdict, content: Content | None, *, is_k
     is_manual = isinstance(verdict.winner, FreeValue) and bool(verdict.winner.text)
     if node.context.commented:
         if is_kept:
-            note = kept_out(node.sides)
+            note = lost_upstream_note(node.sides)
         elif isinstance(local, Slot) and not is_manual and (content is None or node.has_parts):
-            note = taken_along(original, local, is_deleted=content is None)
+            note = lost_local_note(original, local, is_deleted=content is None)
     if not note and node.insertion_point is not None and isinstance(content, FromEntry):
-        return left_behind(content, node.record.documents.local, node.insertion_point)
+        return no_room_note(content, node.record.documents.local, node.insertion_point)
     return note
 
 

@@ -1,4 +1,4 @@
-"""What became of the lines of a text, and of the words of a line: edits of one side."""
+"""Two-way diff of lines and words."""
 
 from __future__ import annotations
 
@@ -15,20 +15,17 @@ from pkgupdate.regex import regex
 
 WORD: Final = regex(r"[^\s,;&?|]+")
 _KEY: Final = regex(r"[^=:]*[=:]")
-_MARKS: Final = punctuation + whitespace
+_PUNCTUATION: Final = punctuation + whitespace
 _FIRST_WORD: Final = regex(r"\W*[\w.-]+")
-"""What tells a line from others when it has changed, and is no setting."""
-_MOST_PLACES: Final = 200
-"""Of those where an addition may stand; in a text of equal lines, there are as many as these."""
+"""Identifies an edited line that has no key."""
+_MAX_SLIDE: Final = 200
+"""The most positions to score for one insertion; this bounds the work on repetitive text."""
 Placing: TypeAlias = Literal["block", "low", "high"]
 PLACINGS: Final[tuple[Placing, ...]] = ("block", "low", "high")
 
 
 class LineEdit(NamedTuple):
-    """Lines `start:end` of the original become `lines`.
-
-    is_known: is it one line, known by how it begins?
-    """
+    """Replace original lines `start:end`. `is_known`: a single line, matched by its prefix."""
 
     start: int
     end: int
@@ -37,32 +34,29 @@ class LineEdit(NamedTuple):
 
 
 def edits_between(original: list[str], changed: list[str]) -> list[LineEdit]:
-    """What one side did to the lines of a text, in order; no two edits touch."""
+    """Return the edits from `original` to `changed`, in order. No two edits touch."""
     edits = []
     i = j = 0
-    for a, b in [*_same_places(original, changed), (len(original), len(changed))]:
+    for a, b in [*_unchanged_lines(original, changed), (len(original), len(changed))]:
         if a > i or b > j:
             edits.append(LineEdit(i, a, tuple(changed[j:b])))
         i, j = a + 1, b + 1
     return edits
 
 
-def placed(
+def slide_edits(
     original: list[str], edits: Sequence[LineEdit], placing: Placing = "block"
 ) -> list[LineEdit]:
-    """The edits, with additions and deletions that come to the same at several places at one.
-
-    placing: where they begin like a block, as far down as they can, or up.
-    """
+    """Slide ambiguous insertions and deletions to a block boundary, or fully down or up."""
     found: list[LineEdit] = []
     for number, edit in enumerate(edits):
-        up, down = _room(original, edit)
+        up, down = _slide_limits(original, edit)
         lowest = edits[number + 1].start - 1 if number + 1 < len(edits) else len(original)
         highest = found[-1].end if found else 0
         places = range(-min(up, edit.start - highest), min(down, lowest - edit.end) + 1)
         if placing == "block" and len(places) > 1:
-            moves = (_moved(edit, by) for by in places[-_MOST_PLACES:])
-            moved = min(reversed([*moves]), key=partial(_opening_of, original))
+            moves = (_moved(edit, by) for by in places[-_MAX_SLIDE:])
+            moved = min(reversed([*moves]), key=partial(_slide_penalty, original))
         else:
             moved = _moved(edit, places[0] if placing == "high" else places[-1])
         if found and found[-1].end == moved.start:
@@ -72,30 +66,30 @@ def placed(
     return found
 
 
-def _opening_of(original: list[str], edit: LineEdit) -> tuple[bool, int, bool]:
-    """How little the lines of an addition or deletion begin like a block."""
+def _slide_penalty(original: list[str], edit: LineEdit) -> tuple[bool, int, bool]:
+    """Score an insertion or deletion by its first line."""
     lines = edit.lines or original[edit.start : edit.end]
-    return _opening(lines[0], original[edit.start - 1] if edit.start else "")
+    return _start_penalty(lines[0], original[edit.start - 1] if edit.start else "")
 
 
-def _opening(line: str, above: str) -> tuple[bool, int, bool]:
-    """How little a line looks like the first one of a block: by its sense, and by its indent."""
+def _start_penalty(line: str, above: str) -> tuple[bool, int, bool]:
+    """Score a line as the start of a block; lower is better."""
     closes = _is_closing(line) and not line.rstrip().endswith(("{", "[", "("))
     return closes, len(line) - len(line.lstrip()), not _is_closing(above)
 
 
 def _moved(edit: LineEdit, by: int) -> LineEdit:
-    """An addition or deletion that comes to the same at another place."""
+    """Shift an insertion or deletion, rotating its lines."""
     turn = by % len(edit.lines) if edit.lines else 0
     lines = edit.lines[turn:] + edit.lines[:turn]
     return LineEdit(edit.start + by, edit.end + by, lines)
 
 
-def _same_places(original: list[str], changed: list[str]) -> Pairs:
-    """Which lines stayed; of copies of a passage, it is the first one that did.
+def _unchanged_lines(original: list[str], changed: list[str]) -> Pairs:
+    """Match unchanged lines, preferring the first copy of a repeated passage.
 
-    Where lines changed and a passage like theirs was added below, an alignment may take the end of
-    the new one for that of the old one. If nothing tells which is which, the end did not stay.
+    If a block was edited and a similar one added below, an alignment can confuse their endings.
+    When that is ambiguous, the ending counts as changed.
     """
     pairs = _aligned(original, changed)
     found: Pairs = []
@@ -115,13 +109,11 @@ def _same_places(original: list[str], changed: list[str]) -> Pairs:
 
 
 def _aligned(original: list[str], changed: list[str]) -> Pairs:
-    """As many lines as there can be, those first that say something."""
-    told, told_now = (
-        [i for i, x in enumerate(t) if not _is_closing(x)] for t in (original, changed)
-    )
+    """Align significant lines first, then the brackets and blank lines between them."""
+    old, new = ([i for i, x in enumerate(t) if not _is_closing(x)] for t in (original, changed))
     anchors = [
-        (told[a], told_now[b])
-        for a, b in align_longest([original[i] for i in told], [changed[j] for j in told_now])
+        (old[a], new[b])
+        for a, b in align_longest([original[i] for i in old], [changed[j] for j in new])
     ]
     pairs: Pairs = []
     i = j = 0
@@ -136,9 +128,9 @@ def _aligned(original: list[str], changed: list[str]) -> Pairs:
 def _first_copy(
     original: list[str], changed: list[str], begin: tuple[int, int], pairs: Pairs, number: int
 ) -> tuple[int, int, bool] | None:
-    """Where the lines behind a changed passage stand for the first time, how many, and if surely.
+    """Find an earlier copy of the lines after a change: its start, length and certainty.
 
-    begin: where the passage starts in both texts; number: the pair that it ends before.
+    begin: the start of the change in both texts. `number` is the first pair after it.
     """
     (i, j), (a, b) = begin, pairs[number]
     places = chain([a - i + j], range(j, b))
@@ -158,7 +150,10 @@ def _first_copy(
     if not size:
         return None
     below = start + whole
-    if _opening(changed[below], changed[below - 1])[:2] > _opening(changed[start], "")[:2]:
+    if (
+        _start_penalty(changed[below], changed[below - 1])[:2]
+        > _start_penalty(changed[start], "")[:2]
+    ):
         return None  # it is the passage above that is new
     between = list(dropwhile(_is_closing, changed[below : b - (start - j)]))
     if start - j in (0, a - i) and between != original[max(i - len(between), 0) : i]:
@@ -167,20 +162,17 @@ def _first_copy(
 
 
 def _is_closing(line: str) -> bool:
-    """Does the line say nothing, as a bracket, a blank one, or `{{- end }}`?"""
-    return line.strip(_MARKS) in ("", "end")
+    """Return whether the line is only punctuation, whitespace or `{{- end }}`."""
+    return line.strip(_PUNCTUATION) in ("", "end")
 
 
 def lines_now(text: str, changed: str, line: int, number: int) -> str | None:
-    """What became of so many lines of a text in a later one, the first of them being `line`.
-
-    None if they changed as one with others.
-    """
+    """Track `number` lines from `line` into `changed`; None if an edit crosses their boundary."""
     start, end = line - 1, line - 1 + number
     before = lines_of(text)
     edits = [
         edit
-        for edit in placed(before, edits_between(before, lines_of(changed)))
+        for edit in slide_edits(before, edits_between(before, lines_of(changed)))
         if (edit.start < end and edit.end > start) or edit.start == edit.end == start == end
     ]
     if edits and (edits[0].start < start or edits[-1].end > end):
@@ -191,27 +183,26 @@ def lines_now(text: str, changed: str, line: int, number: int) -> str | None:
 def unplaced_lines(
     original: str, upstream: str, local: str, *, belongs: Callable[[str], bool]
 ) -> frozenset[str]:
-    """New lines, without blanks around them, of which lines alone do not tell where they belong.
+    """Return the new lines selected by `belongs` whose position is ambiguous, stripped.
 
-    belongs: is a line about one beside it? It is open where that is if both sides added lines at
-    one place, and such a line is the last of them, or if one of equal lines came or went, and the
-    other side edited something between.
+    That is so if both sides insert at one position and such a line comes last, or if one side's
+    edit can slide over the other's.
     """
 
     def new(edit: LineEdit) -> list[str]:
-        """The lines that take the place of none."""
-        parts = by_lines(before, edit) if edit.start < edit.end else [edit]
+        """Return the lines that replace no original line."""
+        parts = split_edit(before, edit) if edit.start < edit.end else [edit]
         return [line for part in parts if not part.is_known for line in part.lines]
 
-    def ends_open(edit: LineEdit) -> bool:
+    def ends_ambiguously(edit: LineEdit) -> bool:
         last = next((line for line in reversed(edit.lines) if not line.isspace()), "")
         return belongs(last) or (edit.start < edit.end and any(map(belongs, new(edit))))
 
     before = lines_of(original)
     places = sorted(
-        (*_reach(before, edit), side, edit)
+        (*_slide_range(before, edit), side, edit)
         for side, text in enumerate((upstream, local))
-        for edit in placed(before, edits_between(before, lines_of(text)))
+        for edit in slide_edits(before, edits_between(before, lines_of(text)))
     )
     found: set[str] = set()
     near: list[tuple[int, int, LineEdit]] = []
@@ -219,8 +210,10 @@ def unplaced_lines(
         near = [place for place in near if place[0] >= start]
         for last, of, other in near:
             is_beside = of != side and (other.end <= edit.start or edit.end <= other.start)
-            is_open = _adds(edit) and _adds(other) and any(map(ends_open, (edit, other)))
-            if is_beside and (last > start or is_open):
+            is_ambiguous = (
+                _adds(edit) and _adds(other) and any(map(ends_ambiguously, (edit, other)))
+            )
+            if is_beside and (last > start or is_ambiguous):
                 found.update(map(str.strip, filter(belongs, new(edit) + new(other))))
         near.append((end, side, edit))
     return frozenset(found)
@@ -230,12 +223,9 @@ def _adds(edit: LineEdit) -> bool:
     return len(edit.lines) > edit.end - edit.start
 
 
-def reaches_into(original: list[str], moved: Iterable[LineEdit], others: list[LineEdit]) -> bool:
-    """Could an addition or deletion pass over a line that the other side changed?
-
-    Elsewhere, that change would be one of another line that is the same.
-    """
-    spans = [_reach(original, edit) for edit in moved]
+def slides_over(original: list[str], moved: Iterable[LineEdit], others: list[LineEdit]) -> bool:
+    """Return whether an insertion or deletion can slide over a line the other side changed."""
+    spans = [_slide_range(original, edit) for edit in moved]
     return any(
         start < edit.end and edit.start < end and edit.start < edit.end
         for start, end in spans
@@ -243,14 +233,14 @@ def reaches_into(original: list[str], moved: Iterable[LineEdit], others: list[Li
     )
 
 
-def _reach(original: list[str], edit: LineEdit) -> tuple[int, int]:
-    """The lines over which an addition or deletion can slide with the same result, and its own."""
-    up, down = _room(original, edit)
+def _slide_range(original: list[str], edit: LineEdit) -> tuple[int, int]:
+    """Return the range of original lines that an edit can slide across."""
+    up, down = _slide_limits(original, edit)
     return edit.start - up, edit.end + down
 
 
-def _room(original: list[str], edit: LineEdit) -> tuple[int, int]:
-    """How far an addition or deletion can slide up and down with the same result."""
+def _slide_limits(original: list[str], edit: LineEdit) -> tuple[int, int]:
+    """Return how far an insertion or deletion can slide up and down with the same result."""
     start, end, lines = edit.start, edit.end, edit.lines
     run = list(lines) if start == end else original[start:end]
     if not run or (lines and start < end):
@@ -263,8 +253,8 @@ def _room(original: list[str], edit: LineEdit) -> tuple[int, int]:
     return up, down
 
 
-def by_lines(original: list[str], edit: LineEdit) -> Iterator[LineEdit]:
-    """The edit line by line, as far as its lines are known."""
+def split_edit(original: list[str], edit: LineEdit) -> Iterator[LineEdit]:
+    """Split an edit at the lines that `same_lines` matches."""
     start, first = edit.start, 0
     for i, j in same_lines(original[start : edit.end], edit.lines):
         line = edit.start + i
@@ -277,26 +267,22 @@ def by_lines(original: list[str], edit: LineEdit) -> Iterator[LineEdit]:
 
 
 def same_lines(before: Sequence[str], after: Sequence[str]) -> Pairs:
-    """Which lines of a passage that was rewritten are the same ones with other contents.
-
-    Those that set the same key, or all of them if none begins with another word: else it may be a
-    paragraph whose words moved to other lines.
-    """
-    words = [_beginnings(_FIRST_WORD, lines) for lines in (before, after)]
+    """Match rewritten lines by key, or by position if all keep their distinct first words."""
+    words = [_prefixes(_FIRST_WORD, lines) for lines in (before, after)]
     if words[0] == words[1] and len({*words[0]}) == len(before):
         return [(number, number) for number in range(len(before))]
-    return align_unique(_beginnings(_KEY, before), _beginnings(_KEY, after))
+    return align_unique(_prefixes(_KEY, before), _prefixes(_KEY, after))
 
 
-def _beginnings(pattern: re.Pattern[str], lines: Sequence[str]) -> list[str]:
-    """What the lines begin with; all of one in which that is not found."""
+def _prefixes(pattern: re.Pattern[str], lines: Sequence[str]) -> list[str]:
+    """Return each line's matching prefix, or the entire line."""
     return [found[0] if (found := pattern.match(line)) else line for line in lines]
 
 
 def rewritten(
     original: list[str], edits: Sequence[LineEdit], start: int, end: int
 ) -> tuple[str, ...]:
-    """The lines `start:end` of the original after these edits of them."""
+    """Apply edits to the original lines `start:end`."""
     out: list[str] = []
     for edit in edits:
         out += original[start : edit.start]
@@ -308,10 +294,7 @@ def rewritten(
 def differing_words(
     original: str, *others: str, word: re.Pattern[str] = WORD
 ) -> list[list[tuple[int, int]]]:
-    """Where the words of texts differ: spans in the original, then in each of the others.
-
-    Nothing is marked where they have no word in common: there all of it differs.
-    """
+    """Return the spans of differing words in each text; none if the texts share no word."""
     spans = [[match.span() for match in word.finditer(text)] for text in (original, *others)]
     first, *rest = (word.findall(text) for text in (original, *others))
     pairs = [align(first, words) for words in rest]

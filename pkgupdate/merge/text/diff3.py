@@ -1,9 +1,8 @@
-"""Three-way merge of lines, for multi-line strings and for files that are merged as text.
+"""Three-way merge of lines, for multi-line strings and text files.
 
-Two edits combine if they change different lines of the original; neighbouring lines count as
-different ones. Insertions at one point, and edits that overlap or that touch an insertion, are one
-hunk. If both sides did not do the same there, it is taken apart into the lines that are still known
-by how they begin. What both sides changed of these collides.
+Edits of different lines combine, even adjacent ones. Insertions at one point, and edits that
+overlap or touch an insertion, form a hunk. A colliding hunk is split at lines that can be matched
+by their key, and only the parts that both sides changed collide.
 """
 
 from __future__ import annotations
@@ -22,11 +21,11 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff import (
     PLACINGS,
     LineEdit,
-    by_lines,
     edits_between,
-    placed,
-    reaches_into,
     rewritten,
+    slide_edits,
+    slides_over,
+    split_edit,
 )
 from pkgupdate.merge.three_way import Winner, decide, includes
 from pkgupdate.regex import regex
@@ -38,7 +37,7 @@ _COMMA: Final = regex(r"(,?)(?=\s*\Z)")
 
 
 class Hunk(NamedTuple):
-    """A place where the sides collide. `line`: 1-based, where it begins in the merged text."""
+    """A collision, starting at the 1-based `line` of the merged text."""
 
     line: int
     original: str
@@ -46,7 +45,7 @@ class Hunk(NamedTuple):
     local: str
 
     def written(self, answer: FreeValue) -> str:
-        """The lines that a person wrote, the last one ended as those of the sides are."""
+        """Return the user's text, with a final newline if the hunk has one."""
         text = "" if isinstance(answer.value, Missing) else str(answer.value)
         end = "\n" if (self.local or self.upstream).endswith("\n") else ""
         return text.removesuffix("\n") + end if text else ""
@@ -59,10 +58,7 @@ class TextMerge(NamedTuple):
     collisions: tuple[Hunk, ...]
 
     def with_answers(self, winners: Iterable[Winner | FreeValue]) -> str:
-        """The text with other lines where the sides collide, of a merge in which local wins.
-
-        winners: one for each hunk.
-        """
+        """Apply one winner per hunk to a merge in which local won."""
         lines, newline = lines_of(self.text), newline_of(self.text)
         for hunk, winner in reversed(list(zip(self.collisions, winners, strict=True))):
             if winner == "local":
@@ -86,12 +82,10 @@ def merge_lines(
     marker_size: int = 7,
     adds_beside: bool = False,
 ) -> TextMerge:
-    """Merge three texts by lines.
+    """Merge three texts by line, keeping local line endings. The final newline merges separately.
 
-    on_conflict: who wins a colliding hunk. markers: write git's conflict markers there instead.
-    adds_beside: may a line that one side added stand beside one that the other side changed?
-    If one side uses other line ends than the local text throughout, its line ends do not count.
-    Whether the last line has an end is decided on its own.
+    markers: write Git's conflict markers in place of the `on_conflict` winner.
+    adds_beside: let an insertion combine with the other side's edit of an adjacent line.
     """
     newline = newline_of(local)
     ends = [text.endswith("\n") for text in (original, upstream, local)]
@@ -141,10 +135,10 @@ def _merge(
     out: list[str] = []
     collisions: list[Hunk] = []
     position = 0
-    passages = _best_passages(original, upstream, local)
+    regions = _best_regions(original, upstream, local)
     if markers is None:
-        passages = _closed(original, passages)
-    for start, end, sides in _with_commas(passages):
+        regions = _balanced(original, regions)
+    for start, end, sides in _with_commas(regions):
         out += original[position:start]
         position = end
         winner, collides = _winner(sides, on_conflict)
@@ -153,7 +147,7 @@ def _merge(
             continue
         if collides:
             line, parts = len(out) + 1, sides.map("".join)
-            if collisions and collisions[-1].line == line:  # nothing stands between them
+            if collisions and collisions[-1].line == line:  # adjacent to the previous collision
                 _, *before = collisions.pop()
                 parts = Sides(*(a + b for a, b in zip(before, parts, strict=True)))
             collisions.append(Hunk(line, *parts))
@@ -174,7 +168,7 @@ def _merge(
 
 
 def _keeps_json(sides: Sides[tuple[str, ...]], merge: TextMerge, on_conflict: OnConflict) -> bool:
-    """Is the merge of JSON texts JSON, whoever wins?"""
+    """Return False if the inputs are JSON but the result, for either winner, is not."""
     if not all(map(_is_json, sides.map("".join))):
         return True
     wins = on_conflict is OnConflict.LOCAL
@@ -192,8 +186,8 @@ def _is_json(text: str) -> bool:
     return True
 
 
-class _Passage(NamedTuple):
-    """Lines `start:end` of the original, and what they are on each side."""
+class _Region(NamedTuple):
+    """Original lines `start:end`, and each side's version of them."""
 
     start: int
     end: int
@@ -201,89 +195,85 @@ class _Passage(NamedTuple):
 
     @property
     def collides(self) -> bool:
-        """Did both sides change it differently?"""
+        """Whether the sides changed the region differently."""
         return _winner(self.sides, OnConflict.RULES)[1]
 
 
-def _best_passages(original: list[str], upstream: list[str], local: list[str]) -> list[_Passage]:
-    """What changed, with additions among equal lines where they get in the way of nothing."""
-    found: list[_Passage] = []
+def _best_regions(original: list[str], upstream: list[str], local: list[str]) -> list[_Region]:
+    """Return the changed regions, sliding ambiguous edits if that avoids all collisions."""
+    found: list[_Region] = []
     first: list[list[LineEdit]] = []
     unplaced = [edits_between(original, side) for side in (upstream, local)]
     for placing in PLACINGS:
-        edits = [placed(original, side, placing) for side in unplaced]
+        edits = [slide_edits(original, side, placing) for side in unplaced]
         if edits == first:
             continue
         first = first or edits
         if any(
-            reaches_into(original, set(now) - set(before), others)
+            slides_over(original, set(now) - set(before), others)
             for now, before, others in zip(edits, first, reversed(first), strict=True)
         ):
             continue
-        passages = list(_passages(original, *edits))
-        if not any(passage.collides for passage in passages):
-            return passages
-        found = found or passages
+        regions = list(_regions(original, *edits))
+        if not any(region.collides for region in regions):
+            return regions
+        found = found or regions
     return found
 
 
-def _passages(
+def _regions(
     original: list[str], upstream: list[LineEdit], local: list[LineEdit]
-) -> Iterator[_Passage]:
-    """What changed, in order; what collides is as short as it can be, and not in pieces."""
+) -> Iterator[_Region]:
+    """Yield the changed regions in order, with collisions minimized and adjacent ones joined."""
     for hunk in _hunks(upstream, local):
-        passage = _passage(original, *hunk)
-        if not passage.collides:
-            yield passage
+        region = _region(original, *hunk)
+        if not region.collides:
+            yield region
             continue
-        by_line = ([part for edit in side for part in by_lines(original, edit)] for side in hunk)
-        before: _Passage | None = None
+        by_line = ([part for edit in side for part in split_edit(original, edit)] for side in hunk)
+        before: _Region | None = None
         for part in _hunks(*by_line):
-            passage = _passage(original, *part)
-            if before and before.end == passage.start and before.collides and passage.collides:
-                passage = _joined(before, passage)
+            region = _region(original, *part)
+            if before and before.end == region.start and before.collides and region.collides:
+                region = _joined(before, region)
             elif before:
                 yield before
-            before = passage
+            before = region
         if before:
             yield before
 
 
-def _passage(original: list[str], upstream: list[LineEdit], local: list[LineEdit]) -> _Passage:
+def _region(original: list[str], upstream: list[LineEdit], local: list[LineEdit]) -> _Region:
     start = min(edit.start for edit in upstream + local)
     end = max(edit.end for edit in upstream + local)
     sides = (rewritten(original, edits, start, end) for edits in (upstream, local))
-    return _Passage(start, end, Sides(tuple(original[start:end]), *sides))
+    return _Region(start, end, Sides(tuple(original[start:end]), *sides))
 
 
-def _closed(original: list[str], passages: list[_Passage]) -> list[_Passage]:
-    """The passages, with those in one that have to be decided as one for brackets to be closed.
-
-    Where the sides of a collision open or close different brackets, the shortest run of passages
-    counts in which they do the same.
-    """
-    found = passages.copy()
-    while run := _open_run(found):
+def _balanced(original: list[str], regions: list[_Region]) -> list[_Region]:
+    """Join regions so that brackets stay balanced whichever side wins a collision."""
+    found = regions.copy()
+    while run := _unbalanced_run(found):
         first, *others = found[run.start : run.stop]
-        for passage in others:
-            between = tuple(original[first.end : passage.start])
-            apart = _Passage(first.end, passage.start, Sides(between, between, between))
-            first = _joined(_joined(first, apart), passage)
+        for region in others:
+            between = tuple(original[first.end : region.start])
+            unchanged = _Region(first.end, region.start, Sides(between, between, between))
+            first = _joined(_joined(first, unchanged), region)
         found[run.start : run.stop] = [first]
     return found
 
 
-def _open_run(passages: Sequence[_Passage]) -> range | None:
-    """The passages to decide as one, about the first collision that needs it."""
+def _unbalanced_run(regions: Sequence[_Region]) -> range | None:
+    """Return the shortest balanced run of regions around the first unbalanced collision."""
     depths = [Counter[str]()]
-    for _, _, (_, upstream, local) in passages:
+    for _, _, (_, upstream, local) in regions:
         depths.append(Counter(depths[-1]))
-        depths[-1].update(_opened(upstream))
-        depths[-1].subtract(_opened(local))
-    if depths[-1] != depths[0]:  # a text that leaves some open anyway
+        depths[-1].update(_bracket_balance(upstream))
+        depths[-1].subtract(_bracket_balance(local))
+    if depths[-1] != depths[0]:  # the inputs themselves are unbalanced
         return None
-    for number, passage in enumerate(passages):
-        if depths[number] != depths[number + 1] and passage.collides:
+    for number, region in enumerate(regions):
+        if depths[number] != depths[number + 1] and region.collides:
             runs = (
                 range(start, end)
                 for end in range(number + 1, len(depths))
@@ -294,57 +284,54 @@ def _open_run(passages: Sequence[_Passage]) -> range | None:
     return None
 
 
-def _opened(lines: Iterable[str]) -> Counter[str]:
-    """How many brackets of each kind the lines open and do not close."""
+def _bracket_balance(lines: Iterable[str]) -> Counter[str]:
+    """Count opening minus closing brackets of each kind."""
     counts = Counter(chain.from_iterable(lines))
     return Counter({pair: counts[pair[0]] - counts[pair[1]] for pair in ("{}", "[]", "()")})
 
 
-def _with_commas(passages: list[_Passage]) -> list[_Passage]:
-    """The passages, with a comma at the end of a line decided by what comes next.
-
-    It goes with that if it collides, else it is merged by itself.
-    """
-    found: list[_Passage] = []
-    for passage in reversed(passages):
-        is_line = all(len(side) == 1 for side in passage.sides)
-        lines = [_COMMA.split(side[0], maxsplit=1) for side in passage.sides] if is_line else []
+def _with_commas(regions: list[_Region]) -> list[_Region]:
+    """Merge a trailing comma separately, or with the next region if that collides."""
+    found: list[_Region] = []
+    for region in reversed(regions):
+        is_line = all(len(side) == 1 for side in region.sides)
+        lines = [_COMMA.split(side[0], maxsplit=1) for side in region.sides] if is_line else []
         before, theirs, ours = (comma for _, comma, _ in lines) if lines else [""] * 3
         if theirs == ours:
-            found.append(passage)
-        elif found and found[-1].start == passage.end and found[-1].collides:
-            found.append(_joined(passage, found.pop()))
+            found.append(region)
+        elif found and found[-1].start == region.end and found[-1].collides:
+            found.append(_joined(region, found.pop()))
         else:
             comma = ours if theirs == before else theirs
             merged: list[tuple[str, ...]] = [(f"{body}{comma}{end}",) for body, _, end in lines]
-            found.append(passage._replace(sides=Sides(*merged)))
+            found.append(region._replace(sides=Sides(*merged)))
     return found[::-1]
 
 
-def _joined(one: _Passage, other: _Passage) -> _Passage:
-    """Two passages that touch as one."""
+def _joined(one: _Region, other: _Region) -> _Region:
+    """Join two adjacent regions."""
     sides = zip(one.sides, other.sides, strict=True)
-    return _Passage(one.start, other.end, Sides(*(a + b for a, b in sides)))
+    return _Region(one.start, other.end, Sides(*(a + b for a, b in sides)))
 
 
 def _winner(sides: Sides[tuple[str, ...]], on_conflict: OnConflict) -> tuple[Winner, bool]:
-    """Who wins the hunk, and whether it collides. No lines at all are a deletion."""
+    """Return a hunk's winner and whether it collides. An empty side is a deletion."""
     outcome = decide(*(side or MISSING for side in sides))
     if outcome is None:
         return "local", False
     if outcome.kind is Kind.COLLISION:
         original, upstream, local = sides
-        if _goes_on(original, upstream, local):
+        if _subsumes(original, upstream, local):
             return "local", False
-        if _goes_on(original, local, upstream):
+        if _subsumes(original, local, upstream):
             return "upstream", False
     if outcome.kind is not Kind.COLLISION or on_conflict is OnConflict.RULES:
         return outcome.winner, outcome.kind is Kind.COLLISION
     return "upstream" if on_conflict is OnConflict.UPSTREAM else "local", True
 
 
-def _goes_on(original: tuple[str, ...], one: tuple[str, ...], other: tuple[str, ...]) -> bool:
-    """Did the other side make the same change, and one more in the next lines, or behind them?"""
+def _subsumes(original: tuple[str, ...], one: tuple[str, ...], other: tuple[str, ...]) -> bool:
+    """Return whether `other` makes the same change as `one`, and possibly more."""
     if len(original) == len(one) == len(other):
         return includes(original, one, other)
     return 0 < len(one) >= len(original) and other[: len(one)] == one
@@ -353,10 +340,7 @@ def _goes_on(original: tuple[str, ...], one: tuple[str, ...], other: tuple[str, 
 def with_additions(
     original: tuple[str, ...], one: tuple[str, ...], other: tuple[str, ...]
 ) -> tuple[str, ...]:
-    """What one side made of the lines, with what the other one added above and below them.
-
-    Nothing if neither side left the original lines as they are.
-    """
+    """Surround one side's edit with the other's additions; empty if both edited the lines."""
     if not original:
         return ()
     size = len(original)
@@ -373,7 +357,7 @@ def with_additions(
 def _hunks(
     upstream: list[LineEdit], local: list[LineEdit]
 ) -> list[tuple[list[LineEdit], list[LineEdit]]]:
-    """Edits of both sides in order; those that get in each other's way are in one hunk."""
+    """Group the edits of both sides that overlap or touch."""
 
     def place(tagged: tuple[LineEdit, int]) -> tuple[int, bool, bool, int]:
         edit, _ = tagged
@@ -406,7 +390,7 @@ class _Markers(NamedTuple):
     newline: str
 
     def write(self, out: list[str], sides: Sides[tuple[str, ...]]) -> list[str]:
-        """The lines so far and the marked hunk; what both sides share stays outside of it."""
+        """Append a hunk with conflict markers, leaving shared lines outside them."""
         head = tail = 0
         local, upstream = sides.local, sides.upstream
         if self.style != "diff3":
@@ -427,7 +411,7 @@ class _Markers(NamedTuple):
         return [mark * self.size + (f" {label}" if label else "") + self.newline]
 
     def _whole(self, lines: Sequence[str]) -> list[str]:
-        """The lines, the last one ended."""
+        """Ensure that the last line ends with a newline."""
         if lines and not lines[-1].endswith("\n"):
             return [*lines[:-1], lines[-1] + self.newline]
         return list(lines)
