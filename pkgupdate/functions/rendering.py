@@ -34,7 +34,6 @@ from pkgupdate.functions.metadata_functions import (
 )
 from pkgupdate.functions.replacements import apply_replacements
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.merge.match.inferred_keys import image_name
 from pkgupdate.merge.rules.setter_patterns import MARK, fillable
 from pkgupdate.package.assemble.layout import with_documents
 from pkgupdate.package.changes import FileChange
@@ -48,6 +47,7 @@ from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tre
 from pkgupdate.patch.json_values import Map, same
 from pkgupdate.patch.kubernetes_data import resource_data
 from pkgupdate.patch.writeback import write_back
+from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import SchemaSet
 
 Function: TypeAlias = "Callable[[Sequence[Map], Map], None]"

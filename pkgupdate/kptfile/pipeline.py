@@ -1,17 +1,13 @@
-"""The Kptfile, and the merger of its function pipeline.
+"""Merge a Kptfile and its function pipeline.
 
-One key is chosen for the whole Kptfile, over mutators and validators and all three sides:
+One merge key is chosen for all mutators and validators of all three versions:
 
-1. every function has a `name`: associative by name;
-2. no function has one, and no list holds an image twice: associative by image without tag and
-   digest, or by `exec`;
-3. otherwise upstream's list replaces the local one if upstream changed it, else local's stays. Each
-   local function that is lost this way is reported whole, and each that is back after it was
-   deleted here. With the fallback `align`, where upstream only moved or added functions, or gave
-   them other images, where nothing but the images is another one here, and where one is protected,
-   they pair by name, image, order and similarity instead, and none is lost.
-
-Inside a function the field rules hold; `selectors` and `exclude` are one value each.
+1. `name`, if every function has one;
+2. the image without its version, or `exec`, if no function has a name and no image repeats;
+3. otherwise none: if both sides changed a list, upstream's replaces it, and each lost or restored
+   function collides. Functions are aligned by similarity instead if the fallback is `align`, a
+   function is protected, local changed only images, or upstream only added or moved functions or
+   changed their images.
 """
 
 from __future__ import annotations
@@ -25,21 +21,14 @@ from typing import TYPE_CHECKING, Final
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.document.write.edits import FromData
 from pkgupdate.kptfile.kptfile import FOLLOWED, OWN_FIELDS, STATUS, git_fields
+from pkgupdate.matching.engine import Pass
+from pkgupdate.matching.thresholds import SIMILAR_ITEM
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
 from pkgupdate.merge.judge import Allowed, Case, Restriction, Verdict, judge
-from pkgupdate.merge.match.inferred_keys import image_name
-from pkgupdate.merge.match.lists import (
-    KeyOf,
-    Matching,
-    by_name,
-    by_position,
-    items_of,
-    join_renamed,
-    join_rows,
-    keys_of,
-    match_by_key,
-)
+from pkgupdate.merge.match.item_names import KeyOf, by_name, keys_of
+from pkgupdate.merge.match.lists import RowPass, join_renamed, join_rows, match_by_key
 from pkgupdate.merge.match.positional import match_items
+from pkgupdate.merge.match.rows import Matching, items_of
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import Record
@@ -50,6 +39,7 @@ from pkgupdate.merge.slots import SlotSides, data_of, edits_for, freeze
 from pkgupdate.merge.three_way import decide
 from pkgupdate.merge.walk import Walk
 from pkgupdate.paths import Foreign, Keyed, Path, Segment
+from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import ListRule, Schema
 from pkgupdate.schema.schema import Children
 
@@ -78,9 +68,14 @@ _KPTFILE: Final = Schema(
 )
 _WITHOUT_TYPES: Final = Schema(lambda: Children({"pipeline": _PIPELINE}), is_known=False)
 _RENDERED: Final = "Rendered"
-"""The condition by which kpt notes how the functions of this very package ended."""
+"""The condition in which kpt records the result of rendering this copy of the package."""
 _LOST: Final = "this local function is lost: upstream's list replaced it"
 _BACK: Final = "this function was deleted here, and is back with upstream's list"
+IMAGE_PASSES: Final[tuple[RowPass, ...]] = (
+    Pass("function-registry", "heuristic", lambda m: m.by_item(_without_registry)),
+    Pass("function-image-name", "heuristic", lambda m: m.by_item(_image_base_name)),
+)
+"""Follow a function that is keyed by image to a different registry."""
 
 
 def merge_kptfiles(
@@ -91,28 +86,24 @@ def merge_kptfiles(
     is_root: bool,
     moved: MaybeValue = MISSING,
 ) -> list[Decision]:
-    """Merge a Kptfile; decisions about a function carry its short name.
+    """Merge a Kptfile. Raises DocumentError as `merge_documents` does.
 
-    sides: local is never None. is_root: the package that is being updated, which keeps its own
-    name and its own `upstream` and `upstreamLock`. In packages inside of it these are fields like
-    any other, but where both sides changed what is followed, the local sections stand as a whole.
-    A local `status` stays, and is no change that anybody made.
-    moved: the function, as it was, whose configuration upstream moved to a file, or from there into
-    the Kptfile; what was edited in it is merged in its new place.
-
-    Raises DocumentError as `merge_documents` does.
+    is_root: this is the package being updated, which keeps its name, `upstream` and `upstreamLock`.
+        A subpackage merges those fields, but keeps both sections if both sides changed its source.
+    moved: the original function whose config upstream moved between the Kptfile and a file. Local
+        edits of that config are merged in its new location.
     """
     data = sides.map(lambda document: MISSING if document is None else document.data)
     key_of = choose_key(data)
     has_key = key_of is not None or policy.pipeline_fallback == "align"
-    apart = None if is_root else _followed_apart(data, place, policy)
-    own = OWN_FIELDS if is_root else _noted(data)
+    diverged = None if is_root else _diverged_source(data, place, policy)
+    own = OWN_FIELDS if is_root else _local_status(data)
     walk = Walk(
         sides,
         place,
         policy,
         list_merges={path: partial(_merge_functions, key_of) for path in FUNCTION_LISTS},
-        ignored=_ignored(own if apart is None else (*own, *FOLLOWED), data, policy),
+        ignored=_ignored(own if diverged is None else (*own, *FOLLOWED), data, policy),
         as_fetched=frozenset(
             {(*path, key, f) for path in FUNCTION_LISTS for f in ("configMap", "configPath")}
             if key_of and not isinstance(moved, Missing) and (key := key_of(moved))
@@ -120,16 +111,13 @@ def merge_kptfiles(
         ),
         emptied=_EMPTIED if has_key and policy.refinements.empties_pipelines else frozenset(),
     )
-    if apart is not None:
-        walk.record.add(apart)
+    if diverged is not None:
+        walk.record.add(diverged)
     return walk.run(_KPTFILE if policy.refinements.tells_types else _WITHOUT_TYPES)
 
 
-def _followed_apart(data: Sides[MaybeValue], place: Place, policy: Policy) -> Verdict | None:
-    """The verdict that keeps what the local package follows, where both sides follow another one.
-
-    A ref of one side beside the lock of the other would name what nobody ever fetched.
-    """
+def _diverged_source(data: Sides[MaybeValue], place: Place, policy: Policy) -> Verdict | None:
+    """Keep the local source if both sides changed it, so that ref and lock stay consistent."""
 
     follows: Sides[MaybeValue] = data.map(lambda side: git_fields(side, "upstream") or MISSING)
     outcome = decide(*follows)
@@ -140,8 +128,8 @@ def _followed_apart(data: Sides[MaybeValue], place: Place, policy: Policy) -> Ve
     return verdict if verdict.winner == "local" else None
 
 
-def _noted(kptfiles: Sides[MaybeValue]) -> tuple[Path, ...]:
-    """The `status`, if a tool changed the local one."""
+def _local_status(kptfiles: Sides[MaybeValue]) -> tuple[Path, ...]:
+    """Return the path of `status` if a tool changed it locally."""
     original, _, local = kptfiles.map(_status)
     return () if original == local else (STATUS,)
 
@@ -151,7 +139,7 @@ def _status(kptfile: MaybeValue) -> MaybeValue:
 
 
 def _ignored(own: tuple[Path, ...], kptfiles: Sides[MaybeValue], policy: Policy) -> frozenset[Path]:
-    """What is not merged: the own fields, but for conditions in `status` that upstream added."""
+    """Return the paths to skip: `own`, except for status conditions that upstream added."""
     path = (*STATUS, "conditions")
     conditions = kptfiles.map(lambda kptfile: _at(kptfile, path))
     original, upstream, local = kptfiles.map(_status)
@@ -159,8 +147,8 @@ def _ignored(own: tuple[Path, ...], kptfiles: Sides[MaybeValue], policy: Policy)
         types = [c.get("type") for c in conditions.upstream if isinstance(c, dict)]
         if list(upstream) == ["conditions"] and _RENDERED not in types:
             return frozenset(own) - {STATUS}  # the first ones that the package states
-    are_told_apart = policy.refinements.tells_types and conditions.upstream and conditions.local
-    if STATUS not in own or not are_told_apart:
+    are_keyed = policy.refinements.tells_types and conditions.upstream and conditions.local
+    if STATUS not in own or not are_keyed:
         return frozenset(own)
     known = {_RENDERED}
     for condition in (*conditions.original, *conditions.local):
@@ -180,7 +168,7 @@ def _ignored(own: tuple[Path, ...], kptfiles: Sides[MaybeValue], policy: Policy)
 
 
 def choose_key(kptfiles: Sides[MaybeValue]) -> KeyOf | None:
-    """The key of all functions of the three Kptfiles, None if there is none."""
+    """Return the merge key that fits all functions of the three Kptfiles, if any."""
     function_lists = [_at(kptfile, path) for kptfile in kptfiles for path in FUNCTION_LISTS]
     functions = list(chain.from_iterable(function_lists))
     if all(by_name(function) for function in functions):
@@ -190,7 +178,7 @@ def choose_key(kptfiles: Sides[MaybeValue]) -> KeyOf | None:
 
 
 def by_image(function: Value) -> Keyed | None:
-    """A function by its image without tag and digest, or by its command."""
+    """Key a function by its image without tag and digest, or by its command."""
     if not isinstance(function, dict):
         return None
     image, command = function.get("image"), function.get("exec")
@@ -200,7 +188,7 @@ def by_image(function: Value) -> Keyed | None:
 
 
 def short_name(function: Value) -> str:
-    """What people call a function: its name, else the last part of its image or command."""
+    """Return a function's name, or else the final path component of its image or command."""
     if not isinstance(function, dict):
         return ""
     key = by_name(function) or by_image(function)
@@ -213,33 +201,30 @@ def short_name(function: Value) -> str:
 
 
 def _merge_functions(key_of: KeyOf | None, walk: Walk, sides: SlotSides, path: Path) -> None:
-    """Merge one list of functions: the rule at the head of this module."""
     items = sides.map(items_of)
     matching = match_by_key(items, key_of) if key_of is not None else None
     if matching is not None and key_of is by_name and walk.policy.refinements.follows_contents:
         matching = join_renamed(matching, items, sides, ["name"])
     if matching is not None and key_of is by_image:
-        matching = join_rows(matching, items, _apart_from_registry)
-        if walk.policy.refinements.splits_images:
-            matching = join_rows(matching, items, _last_part)
+        passes = IMAGE_PASSES if walk.policy.refinements.splits_images else IMAGE_PASSES[:1]
+        matching = join_rows(matching, items, passes)
     if matching is None:
         outcome = decide(*sides.map(data_of))
         both_changed = outcome is not None and outcome.kind is Kind.COLLISION
-        known = items.map(lambda side: list(map(_apart_from_image, side)))
+        known = items.map(lambda side: list(map(_fingerprint, side)))
         is_kept = walk.policy.refinements.pairs_items and (
-            _holds(known.upstream, known.original)
+            Counter(known.original) <= Counter(known.upstream)
             or known.local == known.original
             or walk.record.restriction_at(path, is_leaf=False)
             == Restriction(Allowed.PART, Rule.PROTECTED)
         )
         names = items.map(
-            lambda side: {i: by_name(f) or _apart_from_image(f) for i, f in enumerate(side)}
+            lambda side: {i: by_name(f) or _fingerprint(f) for i, f in enumerate(side)}
         )
-        rows = match_items(items, _function_similarity, names)
+        matching = match_items(items, _function_similarity, names)
         if both_changed and not is_kept and walk.policy.pipeline_fallback == "replace":
-            _replace_list(walk, sides, path, _disputed(items, rows))
+            _replace_list(walk, sides, path, _disputed(items, matching.rows))
             return
-        matching = by_position(rows)
     first = len(walk.record.decisions)
     walk.merge_items(
         sides, path, _FUNCTIONS, matching, lambda item: by_name(item) or by_image(item)
@@ -247,23 +232,18 @@ def _merge_functions(key_of: KeyOf | None, walk: Walk, sides: SlotSides, path: P
     _name_functions(walk.record, first, path, _names(matching, items))
 
 
-def _holds(functions: Iterable[Hashable], others: Iterable[Hashable]) -> bool:
-    """Are all the others among the functions?"""
-    return Counter(others) <= Counter(functions)
-
-
 def _disputed(
     items: Sides[list[Value]], rows: Iterable[Sides[int | None]]
 ) -> Mapping[Segment, Sides[MaybeValue]]:
-    """The local functions that upstream's list lacks, and those of it that were deleted here."""
+    """Return the local functions that upstream's list would drop, and those it would restore."""
     known = {freeze(function) for function in (*items.upstream, *items.original)}
-    before, here = (Counter(map(_apart_from_image, side)) for side in (items.original, items.local))
+    before, here = (Counter(map(_fingerprint, side)) for side in (items.original, items.local))
     found: dict[Segment, Sides[MaybeValue]] = {}
     for original, upstream, local in rows:
         if original is None or upstream is None or local is not None:
             continue
         function = items.original[original]
-        if _apart_from_image(function) in before - here:  # and was not only moved
+        if _fingerprint(function) in before - here:  # and was not only moved
             found[Foreign("+", upstream)] = Sides(function, items.upstream[upstream], MISSING)
     for i, function in enumerate(items.local):
         if freeze(function) not in known:
@@ -274,7 +254,7 @@ def _disputed(
 def _replace_list(
     walk: Walk, sides: SlotSides, path: Path, disputed: Mapping[Segment, Sides[MaybeValue]]
 ) -> None:
-    """Upstream's list replaces the local one; each of the disputed functions is a collision."""
+    """Replace the local list by upstream's, with a collision for each disputed function."""
     record = walk.record
     values = sides.map(data_of)
     outcome = decide(*values)
@@ -309,26 +289,24 @@ def _replace_list(
     _name_functions(record, first, path, names)
 
 
-def _apart_from_image(function: Value) -> Hashable:
-    """All of a function that has an image but the registry and the version of that."""
-    return _apart_from_registry(function) or freeze(function)
+def _fingerprint(function: Value) -> Hashable:
+    return _without_registry(function) or freeze(function)
 
 
-def _apart_from_registry(function: Value) -> Hashable | None:
-    """The last part of the image and all of the configuration: what a move to a registry keeps."""
+def _without_registry(function: Value) -> Hashable | None:
+    """Return a function without its image's registry and version, or None if it has no image."""
     if not isinstance(function, dict) or "image" not in function:
         return None
     return freeze({**function, "image": short_name({"image": function["image"]})})
 
 
-def _last_part(function: Value) -> str | None:
-    """The last part of the image."""
+def _image_base_name(function: Value) -> str | None:
     has_image = isinstance(function, dict) and "image" in function
     return short_name(function) or None if has_image else None
 
 
 def _function_similarity(a: Value, b: Value) -> float:
-    """Names decide; without them the image, its last part, then the configuration."""
+    """Score two functions by name, else by image, then by config."""
     name_a, name_b = by_name(a), by_name(b)
     if name_a and name_b:
         return 1.0 if name_a == name_b else 0.0
@@ -336,12 +314,12 @@ def _function_similarity(a: Value, b: Value) -> float:
     if image_a is None or image_b is None:
         return similarity(a, b)
     if image_a == image_b:
-        return 0.5 + similarity(a, b) / 2
+        return SIMILAR_ITEM + (1 - SIMILAR_ITEM) * similarity(a, b)
     return similarity(a, b) if short_name(a) == short_name(b) else 0.0
 
 
 def _is_key(key_of: KeyOf, function_lists: Iterable[list[Value]]) -> bool:
-    """Has every function a key that its list holds only once?"""
+    """Return whether every function has a key that is unique in its list."""
     keys = [keys_of(functions, key_of) for functions in function_lists]
     return all(side is not None and len(set(side)) == len(side) for side in keys)
 
@@ -353,7 +331,7 @@ def _at(value: MaybeValue, path: Path) -> list[Value]:
 
 
 def _name_functions(record: Record, first: int, path: Path, names: dict[Segment, str]) -> None:
-    """Give the decisions from `first` on the short name of the function that they are about."""
+    """Label the decisions from index `first` with the short name of their function."""
     for i, decision in enumerate(record.decisions[first:], first):
         segment = decision.path[len(path) : len(path) + 1]
         if segment and segment[0] in names:

@@ -22,7 +22,7 @@ from pkgupdate.merge.judge import (
     restriction_at,
     ruling_on,
 )
-from pkgupdate.merge.match.inferred_keys import item_keys, item_names
+from pkgupdate.merge.match.item_names import item_keys, item_names
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome, decide

@@ -29,17 +29,10 @@ from pkgupdate.merge.comments.by_node import (
 )
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import ASKED, Allowed, Verdict
-from pkgupdate.merge.match.lists import (
-    KeyOf,
-    Matching,
-    items_of,
-    keys_of,
-    policy_names_of,
-    positions,
-    slots_of,
-)
+from pkgupdate.merge.match.item_names import KeyOf, keys_of, policy_names_of
 from pkgupdate.merge.match.maps import Fields
 from pkgupdate.merge.match.order import insertion_points, orders
+from pkgupdate.merge.match.rows import Matching, items_of, positions, slots_of
 from pkgupdate.merge.match.split_join import Regrouped
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import EditFilter, Record

@@ -17,9 +17,15 @@ from pkgupdate.kptfile.pipeline import FUNCTION_LISTS, choose_key
 from pkgupdate.kptfile.pipeline import short_name as function_name
 from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.judge import Case, remark
-from pkgupdate.merge.match.inferred_keys import fields_of, item_keys, item_names
-from pkgupdate.merge.match.listed_resources import by_identity
-from pkgupdate.merge.match.lists import KeyOf, keys_of, segments_of
+from pkgupdate.merge.match.item_names import (
+    KeyOf,
+    by_identity,
+    fields_of,
+    item_keys,
+    item_names,
+    keys_of,
+    segments_of,
+)
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.policy import short_name as in_short
 from pkgupdate.merge.sides import Sides

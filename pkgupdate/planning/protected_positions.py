@@ -13,7 +13,7 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError
-from pkgupdate.merge.match.inferred_keys import item_keys
+from pkgupdate.merge.match.item_names import item_keys
 from pkgupdate.merge.policy import Target
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.load.file_types import Route, route_of

@@ -14,7 +14,7 @@ from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.document.merge_comment import without_mark
 from pkgupdate.document.values import key_text, resolve_plain
-from pkgupdate.merge.match.lists import segments_of
+from pkgupdate.merge.match.item_names import segments_of
 from pkgupdate.paths import Keyed
 from pkgupdate.provenance.marks import Marks, part_of
 from pkgupdate.regex import regex

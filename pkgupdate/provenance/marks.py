@@ -14,7 +14,8 @@ from typing import Final, NamedTuple, TypeAlias
 from pkgupdate.document.nodes import key_data
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.kptfile.pipeline import FUNCTION_LISTS
-from pkgupdate.merge.match.lists import KeyOf, keys_of, match, segments_of
+from pkgupdate.merge.match.item_names import KeyOf, keys_of, segments_of
+from pkgupdate.merge.match.lists import match
 from pkgupdate.merge.policy import Refinements
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, child, collection_in, data_of, is_list, is_map

@@ -18,7 +18,7 @@ from pkgupdate.inspect.text_trees import with_marks_of
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
 from pkgupdate.kptfile.rewrite import with_fields_of
-from pkgupdate.merge.match.listed_resources import by_identity
+from pkgupdate.merge.match.item_names import by_identity
 from pkgupdate.package.load.identity import identity_of_part
 from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.tree import MemoryTree, Tree

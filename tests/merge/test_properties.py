@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Kind
-from pkgupdate.merge.match.lists import segments_of
+from pkgupdate.merge.match.item_names import segments_of
 from pkgupdate.merge.policy import OnConflict, Target
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.provenance.marks import mark_at

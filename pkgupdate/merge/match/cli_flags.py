@@ -1,121 +1,98 @@
-"""Options in `args` and `command`: what they are called, and the values that they take along."""
+"""Recognize command-line flags and their values in lists such as `args` and `command`."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from itertools import pairwise
 from typing import Final, TypeGuard
 
-from pkgupdate.document.values import Value
-from pkgupdate.merge.sides import Sides
+from pkgupdate.document.values import Value, key_text
+from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, Row
 from pkgupdate.merge.slots import freeze
 from pkgupdate.regex import regex
 
-_OPTION: Final = regex("--?[A-Za-z]")
+_FLAG: Final = regex("--?[A-Za-z]")
 _SHELL: Final = regex("(.*/)?[a-z]*sh")
-_RUNS: Final = regex("-[a-z]*c")
-"""The option of a shell before what it shall run: `-c`, or `-ec`."""
+_SCRIPT_FLAG: Final = regex("-[a-z]*c")
 
 
-def is_option(item: Value) -> TypeGuard[str]:
-    """Is it ``-x`` or ``--name``, perhaps with a value? No ``-1`` is, nor ``---``."""
-    return isinstance(item, str) and _OPTION.match(item) is not None
+def is_flag(item: Value) -> TypeGuard[str]:
+    """Return whether an item starts like `-x` or `--name`."""
+    return isinstance(item, str) and _FLAG.match(item) is not None
 
 
-def are_two_options(a: Value, b: Value) -> bool:
-    """Do both give a value, but to different keys?"""
-    texts = [text for text in (a, b) if is_option(text)]
-    keys = {text.partition("=")[0] for text in texts if "=" in text}
-    return len(keys) == 2
+def are_different_flags(a: Value, b: Value) -> bool:
+    """Return whether both items have the form `--key=value`, with different keys."""
+    return len({item.partition("=")[0] for item in (a, b) if is_flag(item) and "=" in item}) == 2
 
 
-def is_option_of(a: str, b: str) -> bool:
-    """Do both give a value to one key, as in ``--port=80`` and ``--port=81``?"""
-    option, separator, _ = a.partition("=")
-    return bool(separator) and b.startswith(option + separator)
+def assign_same_key(a: str, b: str) -> bool:
+    """Return whether both strings assign to one key, as `--port=80` and `--port=81` do."""
+    key, separator, _ = a.partition("=")
+    return bool(separator) and b.startswith(key + separator)
 
 
 def has_script(items: list[Value]) -> bool:
-    """Does it give a shell something to run, as in ``sh -c "a && b"``?
-
-    The shell itself may stand elsewhere (in `command`, not in `args`): then blanks tell a script.
-    """
+    """Detect `sh -c SCRIPT`. Spaces identify the script if the shell is in a different field."""
+    words = [item if isinstance(item, str) else "" for item in items]
     return any(
-        isinstance(option, str)
-        and isinstance(script, str)
-        and _RUNS.fullmatch(option) is not None
-        and (len(script.split()) > 1 or (isinstance(shell, str) and _SHELL.fullmatch(shell)))
-        for shell, option, script in zip(["", *items], items, items[1:], strict=False)
+        _SCRIPT_FLAG.fullmatch(flag) and (len(script.split()) > 1 or _SHELL.fullmatch(shell))
+        for shell, flag, script in zip(["", *words], words, items[1:], strict=False)
+        if isinstance(script, str)
     )
 
 
-def option_name(item: Value) -> str:
-    """`--port` of `--port=80`; nothing of `--set=a=b`, which may well come again."""
-    name, _, value = item.partition("=") if isinstance(item, str) else ("", "", "")
-    return name if is_option(name) and value and "=" not in value else ""
+def flag_name(item: Value) -> str:
+    """Return `--port` for `--port=80`, but '' for `--set=a=b`, which is usually repeatable."""
+    name, _, value = item.partition("=") if is_flag(item) else ("", "", "")
+    return name if value and "=" not in value else ""
 
 
-def may_take_next(items: list[Value], place: int) -> bool:
-    """Is it an option such as ``--set``, which may come again with another argument behind it?"""
-    item, behind = items[place], items[place + 1 : place + 2]
-    return (
-        is_option(item)
-        and "=" not in item
-        and any(not is_option(b) and not isinstance(b, dict | list) for b in behind)
-    )
+def may_take_value(items: list[Value], index: int) -> bool:
+    """Return whether an item is a bare flag followed by a scalar that is not a flag."""
+    if not is_flag(item := items[index]) or "=" in item or index + 1 == len(items):
+        return False
+    return not is_flag(items[index + 1]) and not isinstance(items[index + 1], dict | list)
 
 
-def options_with_values(items: Sides[list[Value]]) -> set[Value]:
-    """The options that have a word of their own behind them wherever they stand.
+def flags_with_values(items: Items) -> set[Value]:
+    """Return the flags that are followed by their own value wherever they appear.
 
-    A word that stands without any option on another side is not its own.
+    A word is a positional argument instead if some version has it without the flag.
     """
-    if not any(is_option(item) for side in items for item in side):
-        return set()
-    alone = [
-        {
-            freeze(item)
-            for place, item in enumerate(s)
-            if not place or not may_take_next(s, place - 1)
-        }
-        for s in items
+    bare = [(s, i) for s in items for i, item in enumerate(s) if is_flag(item) and "=" not in item]
+    positional = [
+        (s, {freeze(item) for i, item in enumerate(s) if not i or not may_take_value(s, i - 1)})
+        for s in (items if bare else ())
     ]
-    found: dict[bool, set[Value]] = {True: set(), False: set()}
-    for side in items:
-        for place, item in enumerate(side):
-            if is_option(item) and "=" not in item:
-                is_valued = may_take_next(side, place) and not any(
-                    freeze(side[place + 1]) in words and item not in other
-                    for words, other in zip(alone, items, strict=True)
-                )
-                found[is_valued].add(item)
-    return found[True] - found[False]
+
+    def has_value(side: list[Value], i: int) -> bool:
+        return may_take_value(side, i) and not any(
+            freeze(side[i + 1]) in words and side[i] not in other for other, words in positional
+        )
+
+    return {side[i] for side, i in bare} - {side[i] for side, i in bare if not has_value(side, i)}
 
 
-def with_their_values(valued: set[Value], items: list[Value]) -> list[tuple[int, ...]]:
-    """The positions of items, those of an option and its value together."""
-    units: list[tuple[int, ...]] = []
-    place = 0
-    while place < len(items):
-        item = items[place]
-        length = 2 if isinstance(item, str) and item in valued else 1
-        units.append(tuple(range(place, place + length)))
-        place += length
-    return units
+def group_with_values(flags: set[Value], items: list[Value]) -> dict[tuple[int, ...], Value]:
+    """Return the items by position, joining each of `flags` with its value as `flag=value`."""
+    groups: dict[tuple[int, ...], Value] = {}
+    for i, item in enumerate(items):
+        if isinstance(item, str) and item in flags:
+            groups[i, i + 1] = f"{item}={key_text(items[i + 1])}"
+        elif (i - 1, i) not in groups:
+            groups[(i,)] = item
+    return groups
 
 
-def edited_options(items: Sides[list[Value]], rows: list[Sides[int | None]]) -> list[int]:
-    """The rows of options that one side deleted, while the other one gave them another value."""
-    found = []
-    for number, (row, behind) in enumerate(pairwise(rows)):
-        left = [
-            (side, i, k)
-            for side, i, k in zip(items[1:], row[1:], behind[1:], strict=True)
-            if i is not None and k is not None
-        ]
-        if row.count(None) == behind.count(None) == 1 == len(left):
-            (side, i, k), old = left[0], items.original
-            if row.original is not None and behind.original == row.original + 1:
-                is_same = may_take_next(old, row.original) and old[row.original] == side[i]
-                if is_same and old[behind.original] != side[k]:
-                    found.append(number)
-    return found
+def edited_flags(items: Items, rows: list[Row]) -> Iterator[int]:
+    """Yield the row numbers of flags that one side deleted while the other changed their value."""
+    old = items.original
+    for number, (flag, value) in enumerate(pairwise(rows)):
+        x, side = flag.original, UPSTREAM if flag.local is None else LOCAL
+        i, k = flag[side], value[side]
+        if x is None or i is None or k is None or None not in flag or None not in value:
+            continue
+        is_pair = value.original == x + 1 and may_take_value(old, x)
+        if is_pair and old[x] == items[side][i] and old[x + 1] != items[side][k]:
+            yield number

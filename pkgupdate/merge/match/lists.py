@@ -1,422 +1,320 @@
-"""Lists: how the items of the three sides find their partners.
+"""Match the items of the three versions of a list.
 
-The first of these that fits:
-
-1. a schema (Kubernetes, CRD, policy) calls the list atomic: it is one value;
-2. it is a set by schema: items are their own keys;
-3. it has merge keys by schema: associative by these; an item that has another key on one side is
-   known by its `name`, if it has one (a port whose number changed), or by all its other contents;
-4. its items are resources: associative by group, kind, namespace and name;
-5. nothing is known, and every item on all sides has a distinct scalar `name`: associative by it,
-   and an item that has another name on one side is known by all its other contents;
-6. otherwise positional: items pair by value, by what tells them apart, by similarity and by
-   place (see `sequence`).
-
-Keys that repeat (2, 3, 4) make the list positional; a note says so. A positional list is one value
-if both sides changed it and one of them replaced all of its items: two commands make no third. So
-is one that both sides created, unless it holds nothing but maps.
+Items are keyed by the schema's merge keys, by value in a set, by identity if they are resources,
+or by `name` if there is no schema. Further passes then join the two rows of an item whose key
+changed. A list with missing or repeated keys is matched by `positional`.
 """
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Hashable, Sequence
+from collections import Counter
+from collections.abc import Callable, Collection, Hashable, Iterable
 from functools import partial
 from itertools import product
-from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
+from typing import Final, TypeAlias
 
 from pkgupdate.document.nodes import Alias, walk
-from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Typed, Value, key_text
+from pkgupdate.document.values import Missing, Typed, Value, key_text
 from pkgupdate.document.write.anchors import is_same_anchor
-from pkgupdate.merge.match.cli_flags import edited_options
-from pkgupdate.merge.match.inferred_keys import (
-    fields_of,
-    image_name,
-    overrides_image,
-    tells_it,
-    texts_in,
+from pkgupdate.matching.engine import Basis, Evidence, Matcher, Pairs, Pass
+from pkgupdate.merge.match.cli_flags import edited_flags
+from pkgupdate.merge.match.item_names import (
+    KeyOf,
+    by_identity,
+    by_name,
+    by_rule,
+    by_value,
+    keys_of,
+    profile,
 )
 from pkgupdate.merge.match.item_references import is_named_anew
-from pkgupdate.merge.match.listed_resources import by_former_identity, by_identity
 from pkgupdate.merge.match.positional import match_items, replaces_all
-from pkgupdate.merge.match.same_item import without_keys
+from pkgupdate.merge.match.rows import LOCAL, ORIGINAL, UPSTREAM, Items, Matching, Row, items_of
+from pkgupdate.merge.match.same_item import (
+    is_distinctive,
+    renamed_namespaces,
+    strings_in,
+    without_keys,
+)
 from pkgupdate.merge.policy import Refinements
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import Slot, SlotSides, child, collection_in, freeze, is_list, with_names
-from pkgupdate.paths import Foreign, Keyed, Path, Segment, format_path
-from pkgupdate.regex import regex
+from pkgupdate.merge.slots import Slot, SlotSides, collection_in, freeze, is_list, with_names
+from pkgupdate.paths import Keyed, Segment
+from pkgupdate.references.image_fields import overrides_image
+from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import ListRule, Schema
 
-if TYPE_CHECKING:
-    from pkgupdate.document.document import Document
 
-KeyOf: TypeAlias = "Callable[[Value], Keyed | None]"
-"""What tells an item of a list apart from the others: its merge key."""
+class RowMatcher(Matcher[Row]):
+    """Matches the rows that only version `old` has to those that only version `new` has."""
 
-Row = Sides[int | None]
-"""Which items of the three sides are the same one, by position."""
+    def __init__(
+        self, rows: Iterable[Row], items: Items, keys: Collection[str], old: int, new: int
+    ):
+        rows = [row for row in rows if old == ORIGINAL or row.original is None]
+        self.item = {
+            row: items[side][index]
+            for row, (side, other) in product(rows, ((old, new), (new, old)))
+            if (index := row[side]) is not None and row[other] is None
+        }
+        super().__init__(*([row for row in self.item if row[side] is None] for side in (new, old)))
+        self.items, self.keys = items, keys
+
+    def by_item(self, key: Callable[[Value], Hashable]) -> Pairs[Row]:
+        """Propose rows whose items have the same key."""
+        return self.by_key(lambda row: key(self.item[row]))
 
 
-_REFERENCES: Final = regex(r"\w*[rR]efs|services")
-"""Lists that name where requests go or whom to trust: what was replaced counts no more beside the
-new ones, though each of these has a name."""
-CLAIM: Final = "PersistentVolumeClaim"
-"""The type of what a StatefulSet makes a volume of for each pod."""
+RowPass: TypeAlias = Pass[RowMatcher, Row]
 
 
-class Matching(NamedTuple):
-    """The items of a list, one row for each; `segments` name them in paths.
+def _content(keys: Collection[str], item: Value) -> Hashable:
+    rest = without_keys(item, keys)
+    return freeze(rest) if is_distinctive(rest) else None
 
-    new_keys: the items that were renamed, with the fields that they were known by.
-    """
 
-    rows: list[Row]
-    segments: list[Segment]
-    has_repeats: bool = False
-    is_replaced: bool = False
-    """Is the list one value after all, since a side put another one in its place?"""
-    new_keys: frozenset[tuple[Segment, str]] = frozenset()
-    edited_options: frozenset[Segment] = frozenset()
-    """Options that one side deleted, while the other one gave them another value."""
+def _content_without_tag(keys: Collection[str], item: Value) -> Hashable:
+    if not isinstance(item, dict) or not isinstance(image := item.get("image"), str):
+        return None
+    rest = {k: v for k, v in item.items() if k != "image" and k not in keys}
+    return freeze({**rest, "image": image_name(image)}) if any(strings_in(rest)) else None
 
-    def replaces_references(self, path: Path) -> bool:
-        """Did one side put others in the place of all old references, and the other add some?"""
-        if not path or not _REFERENCES.fullmatch(str(path[-1])):
-            return False
-        old = [row for row in self.rows if row.original is not None]
-        new = [row for row in self.rows if row.original is None]
-        return bool(old) and any(
-            all(row[here] is None for row in old)
-            and any(row[here] is not None for row in new)
-            and any(row[here] is None for row in new)
-            for here in (1, 2)
-        )
 
-    def names(self, numbers: Sequence[int]) -> MaybeValue:
-        """How rows are called in paths."""
-        return [format_path((self.segments[number],)) for number in numbers]
+def _by_image_suffix(m: RowMatcher) -> Pairs[Row]:
+    """Match image overrides by the longest common end of their names, which a mirror keeps."""
+    names = {
+        row: tuple(image_name(name).split("/"))
+        for row, item in m.item.items()
+        if overrides_image(item) and isinstance(name := item.get("name"), str)
+    }
+    for length in range(max(map(len, names.values()), default=0), 0, -1):
+        suffixes = {row: name[-length:] for row, name in names.items() if len(name) >= length}
+        for old, new in m.by_key(suffixes.get):
+            del names[old], names[new]
+            yield old, new
 
-    @property
-    def has_keys(self) -> bool:
-        """Are the items known by keys, not by their positions?"""
-        return any(isinstance(segment, Keyed) for segment in self.segments)
 
-    def local_index(self, number: int | None) -> int:
-        """Where the item of a row is in the local list; -1: nowhere."""
-        index = None if number is None else self.rows[number].local
-        return -1 if index is None else index
+def _by_unique_name(m: RowMatcher) -> Pairs[Row]:
+    repeated = {
+        name for side in m.items for name, n in Counter(map(by_name, side)).items() if n > 1
+    }
+    return m.by_item(lambda item: None if by_name(item) in repeated else by_name(item))
+
+
+def _by_lone_port(m: RowMatcher) -> Pairs[Row]:
+    is_lone = all(len(side) == 1 for side in m.items)
+    return m.by_item(lambda item: by_name(item) or ()) if is_lone else ()
+
+
+def _by_renamed_namespace(m: RowMatcher) -> Pairs[Row]:
+    def identity(item: Value) -> dict[str, str]:
+        return {"namespace": "", **dict((by_identity(item) or Keyed(())).pairs)}
+
+    def former_identity(item: Value) -> Hashable:
+        namespace, *rest = identity(item).values()
+        return former.get(namespace, namespace), *rest
+
+    before, *after = ({identity(item)["namespace"] for item in side} for side in m.items)
+    former = {new: old for side in after for old, new in renamed_namespaces(before, side).items()}
+    return m.by_item(former_identity)
+
+
+NAME: Final[RowPass] = Pass("item-name", "exact", lambda m: m.by_item(by_name))
+UNIQUE_NAME: Final[RowPass] = Pass("item-name", "exact", _by_unique_name)
+REQUOTED: Final[RowPass] = Pass("item-requoted", "exact", lambda m: m.by_item(by_value))
+LONE_PORT: Final[RowPass] = Pass("item-lone-port", "heuristic", _by_lone_port)
+NAMESPACE: Final[RowPass] = Pass("item-namespace", "heuristic", _by_renamed_namespace)
+RENAME_PASSES: Final[tuple[RowPass, ...]] = (
+    Pass("item-content", "heuristic", lambda m: m.by_item(partial(_content, m.keys))),
+    Pass("item-content", "heuristic", lambda m: m.by_item(partial(_content_without_tag, m.keys))),
+    Pass("item-image-suffix", "heuristic", _by_image_suffix),
+)
+_CHANGED: Final = ((ORIGINAL, UPSTREAM), (ORIGINAL, LOCAL))
+_ADDED: Final = ((UPSTREAM, LOCAL),)
 
 
 def match(
-    sides: SlotSides,
-    schema: Schema,
-    refinements: Refinements,
-    in_use: Collection[Keyed] = frozenset(),
+    sides: SlotSides, schema: Schema, refinements: Refinements, in_use: Collection[Keyed] = ()
 ) -> Matching | None:
-    """Pair the items by the first rule that fits; None: the list is one value.
+    """Match the items of a list, or return None if it is atomic.
 
-    in_use: names that items have to keep.
+    in_use: names that are still referenced, so that their items must not be renamed.
     """
-    items = sides.map(items_of)
-    rule = schema.list_rule
-    if rule is not None and rule.kind == "atomic":
+    items, rule = sides.map(items_of), schema.list_rule
+    if rule.kind == "atomic" if rule else not refinements.pairs_items:
         return None
     key_of: KeyOf | None = None
     if rule is not None:
         key_of = by_value if rule.kind == "set" else by_rule(rule)
-    elif not refinements.pairs_items:
-        return None
-    elif schema.type_name == CLAIM and refinements.follows_contents:
-        named = items.map(lambda side: [_named_claim(item) for item in side])
+        if matching := match_by_key(items, key_of, "declared"):
+            return _follow_changed_keys(matching, sides, rule, refinements, in_use)
+    elif refinements.follows_contents and schema.type_name in profile("named_in_metadata"):
+        named = items.map(lambda side: [*map(_with_name_on_top, side)])
         if matching := match_by_key(named, by_name):
-            return by_position(join_renamed(matching, named, sides, ["name"], in_use).rows)
+            return join_renamed(matching, named, sides, ["name"], in_use).by_position()
     elif schema.items().is_resource:
         key_of = by_identity
-    has_repeats = False
-    if key_of is not None:
-        matching = match_resources(items) if key_of is by_identity else match_by_key(items, key_of)
-        if matching is not None and rule is not None and rule.kind == "set":
-            return by_position(matching.rows)
-        if matching is not None and rule is not None:
-            if refinements.follows_names:
-                is_port = "protocol" in rule.keys
-                is_only_one = is_port and all(len(side) == 1 for side in items)
-                matching = join_rows(matching, items, _name_or_none if is_only_one else by_name)
-                if is_port:
-                    matching = _join_added(matching, items, by_name)
-            if refinements.follows_contents:
-                matching = join_renamed(matching, items, sides, rule.keys, in_use)
-        if matching is not None:
+        if matching := match_resources(items):
             return matching
-        has_repeats = all(keys_of(side, key_of) is not None for side in items)
-    elif not schema.is_known:
-        matching = match_by_key(items, by_name)
-        if matching is not None:
-            return join_renamed(matching, items, sides, ["name"])
-    if not refinements.pairs_items:
-        return None
-    has_only_maps = all(isinstance(item, dict) for side in items for item in side)
-    if not is_list(sides.original) and not has_only_maps:
-        return None
-    names = sides.map(lambda slot: _names_in(slot, sides.local))
-    matching = by_position(match_items(items, names=names))
-    if {str, Typed} <= {type(item) for side in items for item in side}:
-        # one side may have put quotes around it
-        matching = _join_added(join_rows(matching, items, by_value), items, by_value)
-    rows = matching.rows
-    if refinements.follows_names and has_only_maps:
-        counts = [Counter(map(by_name, side)) for side in items]
-        repeated = {name for side in counts for name, count in side.items() if count > 1}
-        matching = join_rows(matching, items, partial(_only_name, repeated=repeated))
-    options = frozenset(matching.segments[number] for number in edited_options(items, rows))
-    return matching._replace(
-        has_repeats=has_repeats,
-        is_replaced=replaces_all(items, rows, names),
-        edited_options=options,
+    elif not schema.is_known and (matching := match_by_key(items, by_name)):
+        return join_renamed(matching, items, sides, ["name"])
+    matching = _match_unkeyed(sides, items, refinements) if refinements.pairs_items else None
+    has_repeats = key_of is not None and all(keys_of(side, key_of) is not None for side in items)
+    return matching and matching._replace(has_repeats=has_repeats)
+
+
+def _follow_changed_keys(
+    matching: Matching,
+    sides: SlotSides,
+    rule: ListRule,
+    options: Refinements,
+    in_use: Collection[Keyed],
+) -> Matching:
+    if rule.kind == "set":
+        return matching.by_position()
+    if not any(None in row for row in matching.rows):
+        return matching
+    items = sides.map(items_of)
+    if options.follows_names:
+        matching = join_rows(matching, items, [NAME])
+        if any(key in rule.keys for key in profile("port_key")):
+            matching = join_rows(join_rows(matching, items, [LONE_PORT]), items, [NAME], _ADDED)
+    if options.follows_contents:
+        matching = join_renamed(matching, items, sides, rule.keys, in_use)
+    return matching
+
+
+def _match_unkeyed(sides: SlotSides, items: Items, refinements: Refinements) -> Matching | None:
+    types = {type(item) for side in items for item in side}
+    if not is_list(sides.original) and not types <= {dict}:
+        return None  # two commands that were written independently do not combine
+    names = sides.map(lambda slot: _anchor_names(slot, sides.local))
+    matching = match_items(items, names=names)
+    if {str, Typed} <= types:
+        matching = join_rows(matching, items, [REQUOTED], _CHANGED + _ADDED)
+    matching = matching._replace(
+        is_replaced=replaces_all(items, matching.rows, names),
+        edited_options=frozenset(matching.segments[n] for n in edited_flags(items, matching.rows)),
     )
+    has_names = refinements.follows_names and types == {dict}
+    return join_rows(matching, items, [UNIQUE_NAME]) if has_names else matching
 
 
-def match_by_key(items: Sides[list[Value]], key_of: KeyOf) -> Matching | None:
-    """Pair items by key; None if an item has none or a side has one twice."""
-    keys = [keys_of(side, key_of) for side in items]
+def match_by_key(items: Items, key_of: KeyOf, basis: Basis = "exact") -> Matching | None:
+    """Match items by key, or return None if a key is missing or repeated."""
     found: list[dict[Segment, int]] = []
-    for side in keys:
-        if side is None or len(set(side)) < len(side):
+    for side in items:
+        found.append({key: i for i, key in enumerate(keys_of(side, key_of) or ())})
+        if len(found[-1]) < len(side):
             return None
-        found.append({key: i for i, key in enumerate(side)})
     original, upstream, local = found
     segments = list({**local, **upstream, **original})
     rows = [Sides(original.get(s), upstream.get(s), local.get(s)) for s in segments]
-    return Matching(rows, segments)
+    matched = ((s, row[s]) for row in rows if row.count(None) < 2 for s in (UPSTREAM, LOCAL))
+    return Matching(rows, segments, dict.fromkeys(matched, Evidence("item-key", basis)))
 
 
-def match_resources(items: Sides[list[Value]]) -> Matching | None:
-    """The same for resources, which are no others because all went into another namespace."""
+def match_resources(items: Items) -> Matching | None:
+    """Match resources by identity, following a renamed namespace."""
     matching = match_by_key(items, by_identity)
-    return matching and join_rows(matching, items, by_former_identity(items))
+    return matching and join_rows(matching, items, [NAMESPACE])
 
 
 def join_rows(
     matching: Matching,
-    items: Sides[list[Value]],
-    mark_of: Callable[[Value], Hashable | None],
-    *,
-    is_wanted: Callable[[Row, Row], bool] = lambda old, new: True,
+    items: Items,
+    passes: Iterable[RowPass],
+    versions: Iterable[tuple[int, int]] = _CHANGED,
+    keys: Collection[str] = (),
+    may_join: Callable[[Row, Value, Value], bool] = lambda row, old, new: True,
 ) -> Matching:
-    """Make one row of an item that has another key on one side: it goes by two rows so far.
+    """Join the two rows of each item that the passes find under a different key.
 
-    It keeps the name that it has here, else the old one.
-
-    mark_of: what tells that item by (None: nothing does). Items that share a mark stay apart.
-    is_wanted: may the row of an item, as it was, be joined with the row of a new one?
+    Every pass runs on both sides before the next, because both may have made the same rename.
     """
-    rows = dict(zip(matching.segments, matching.rows, strict=True))
-    for pick in (1, 2):
-        side = tuple(items)[pick]
-        gone, new = defaultdict(list), defaultdict(list)
-        for segment, row in rows.items():
-            index = tuple(row)[pick]
-            if row.original is not None and index is None:
-                gone[mark_of(items.original[row.original])].append(segment)
-            elif row.original is None and index is not None:
-                new[mark_of(side[index])].append(segment)
-        for mark in gone.keys() & new.keys() - {None}:
-            if len(gone[mark]) == len(new[mark]) == 1:
-                old_segment, new_segment = gone[mark][0], new[mark][0]
-                if is_wanted(rows[old_segment], rows[new_segment]):
-                    segments = (
-                        (new_segment, old_segment) if pick == 2 else (old_segment, new_segment)
-                    )
-                    _join(rows, *segments)
-    return matching._replace(rows=list(rows.values()), segments=list(rows))
+    for step, (old, new) in product(passes, versions):
+        incomplete = [row for row in matching.rows if None in row]
+        if len(incomplete) < 2:
+            break
+        m = RowMatcher(incomplete, items, keys, old, new).run([step])
+        pairs = [(a, b) for a, b in m.pairs.items() if may_join(a, m.item[a], m.item[b])]
+        matching = _joined(matching, new, [(a, b, m.evidence[a]) for a, b in pairs])
+    return matching
 
 
-def _join_added(matching: Matching, items: Sides[list[Value]], key_of: KeyOf) -> Matching:
-    """Make one row of an item that both sides added, though not alike, such as a port of one name.
+def _joined(matching: Matching, side: int, pairs: list[tuple[Row, Row, Evidence]]) -> Matching:
+    """Combine old rows with rows that `side` added. Only a local rename changes the segment."""
+    segments = dict(zip(matching.rows, matching.segments, strict=True))
+    rows, evidence = {s: row for row, s in segments.items()}, dict(matching.evidence)
+    for old, new, found in pairs:
+        columns = list(zip(old, new, strict=True))
+        if all(None in column for column in columns):
+            kept, dropped = (new, old) if side == LOCAL else (old, new)
+            del rows[segments[dropped]]
+            rows[segments[kept]] = Sides(*(b if a is None else a for a, b in columns))
+            evidence |= {(s, i): found for s, i in enumerate(new) if i is not None}
+    return matching._replace(rows=[*rows.values()], segments=[*rows], evidence=evidence)
 
-    Kubernetes lets no two ports of a service or container have the same name.
+
+def match_filled(matching: Matching, merged: Matching | None, blank: Matching | None) -> Matching:
+    """Combine three matchings of a list whose keys depend on setters.
+
+    `merged` uses the merged setter values and is the most reliable. `matching` (the values as
+    written) and `blank` (one value for all setters) also find items whose setter changed.
     """
-    rows = dict(zip(matching.segments, matching.rows, strict=True))
-    added: list[dict[Keyed | None, Segment]] = [
-        {
-            key_of(side[index]): segment
-            for segment, row in rows.items()
-            if (index := row[pick]) is not None and row.count(None) == 2
-        }
-        for pick, side in enumerate(items)
-    ]
-    _, upstream, local = added
-    for name in local.keys() & upstream.keys() - {None}:
-        _join(rows, local[name], upstream[name])
-    return matching._replace(rows=list(rows.values()), segments=list(rows))
-
-
-def _join(rows: dict[Segment, Row], kept: Segment, other: Segment) -> None:
-    pairs = list(zip(rows[kept], rows[other], strict=True))
-    if not any(a is not None and b is not None for a, b in pairs):
-        del rows[other]
-        rows[kept] = Sides(*(b if a is None else a for a, b in pairs))
-
-
-def match_filled(matching: Matching, merged: Matching | None, alike: Matching | None) -> Matching:
-    """Pair the items of a list in which setters fill in values.
-
-    matching: the items as they are. merged: with the merged values of the setters, which tell best
-        what is one item. alike: with one value for all setters. The first and the last one know an
-        item, too, that has another setter on one side.
-    """
-    found = [matching, *(m for m in (merged, alike) if m and m.has_keys == matching.has_keys)]
+    found = [matching, *(m for m in (merged, blank) if m and m.has_keys == matching.has_keys)]
     best = found[1] if merged in found and len(found[1].rows) <= len(matching.rows) else matching
-    rows = dict(zip(best.segments, best.rows, strict=True))
-    for pairs, pick in product(found, (1, 2)):
-        gone = {row.original: segment for segment, row in rows.items() if row[pick] is None}
-        new = {row[pick]: segment for segment, row in rows.items() if row.original is None}
-        for pair in pairs.rows:
-            if pair.original in gone and pair[pick] in new and None not in (pair[0], pair[pick]):
-                segments = gone[pair.original], new[pair[pick]]
-                _join(rows, *(segments if pick == 1 else reversed(segments)))
-    return best._replace(
-        rows=[*rows.values()],
-        segments=[*rows],
-        is_replaced=all(matching.is_replaced for matching in found),
-    )
+    for other, side in product(found, (UPSTREAM, LOCAL)):
+        removed = {row.original: row for row in best.rows if row[side] is None}
+        added = {row[side]: row for row in best.rows if row.original is None}
+        pairs = [
+            (removed[row.original], added[row[side]], other.evidence[side, row[side]])
+            for row in other.rows
+            if row.original in removed and row[side] in added and None not in (row[0], row[side])
+        ]
+        best = _joined(best, side, pairs)
+    return best._replace(is_replaced=all(m.is_replaced for m in found))
 
 
 def join_renamed(
     matching: Matching,
-    items: Sides[list[Value]],
+    items: Items,
     sides: SlotSides,
     keys: Collection[str],
-    in_use: Collection[Keyed] = frozenset(),
+    in_use: Collection[Keyed] = (),
 ) -> Matching:
-    """Make one row of an item that got another key on one side.
+    """Follow renamed items by their non-key fields, unless a reference would be left dangling."""
 
-    So the edits of the other side follow it, comments too, and what comes before it stays there.
-    Such an item is told by its contents, if they say enough: all its fields but the `keys`. Where
-    they say more than an image, that may have another tag. One that overrides an image is told by
-    the end of its name, the longest one that fits. The other side may have taken the new
-    key over already, in an earlier merge. It may also have added something that names the item by
-    the old key: that would name nothing any more, so that the two rows stay apart. So they do where
-    the old name is `in_use`.
-
-    sides: where the list is, in the documents that may name an item.
-    """
-
-    def is_free(old: Row, new: Row) -> bool:
-        was, now = (
-            next(side[i] for side, i in zip(items, row, strict=True) if i is not None)
-            for row in (old, new)
-        )
-        assert isinstance(was, dict) and isinstance(now, dict)
-        if by_name(was) in in_use:
-            return False
-        names = [key_text(was[key]) for key in keys if key in was and was[key] != now.get(key)]
-        return not any(
-            i is not None and is_named_anew(name, side, sides.original)
-            for side, i in zip(sides[1:], old[1:], strict=True)
-            for name in names
+    def is_unreferenced(row: Row, old: Value, new: Value) -> bool:
+        assert isinstance(old, dict) and isinstance(new, dict)
+        names = [key_text(old[key]) for key in keys if key in old and old[key] != new.get(key)]
+        return by_name(old) not in in_use and not any(
+            row[side] is not None and is_named_anew(name, sides[side], sides.original)
+            for side, name in product((UPSTREAM, LOCAL), names)
         )
 
-    def contents(item: Value) -> Hashable | None:
-        rest = without_keys(item, keys)
-        return freeze(rest) if tells_it(rest) else None
-
-    def contents_but_tag(item: Value) -> Hashable | None:
-        image = item.get("image") if isinstance(item, dict) else None
-        if not isinstance(item, dict) or not isinstance(image, str):
-            return None
-        rest = {k: v for k, v in item.items() if k != "image" and k not in keys}
-        return freeze({**rest, "image": image_name(image)}) if any(texts_in(rest)) else None
-
-    joined = matching
-    for mark_of in (contents, contents_but_tag):
-        joined = join_rows(joined, items, mark_of, is_wanted=is_free)
-    longest = max((len(_overridden_image(item)) for side in items for item in side), default=0)
-    for length in range(longest, 0, -1):
-        joined = join_rows(joined, items, partial(_end_of_image, length), is_wanted=is_free)
-    before = dict(zip(matching.segments, matching.rows, strict=True))
-    renamed = [s for s, row in zip(joined.segments, joined.rows, strict=True) if row != before[s]]
+    joined = join_rows(matching, items, RENAME_PASSES, _CHANGED, keys, is_unreferenced)
+    before = set(matching.rows)
+    renamed = [s for s, row in zip(joined.segments, joined.rows, strict=True) if row not in before]
     return joined._replace(new_keys=frozenset(product(renamed, keys)))
 
 
-def _overridden_image(item: Value) -> tuple[str, ...]:
-    """The parts of the name of an image that an item of a kustomization's `images` is about."""
-    name = item.get("name") if overrides_image(item) else None
-    return tuple(image_name(name).split("/")) if isinstance(name, str) else ()
+def _with_name_on_top(item: Value) -> Value:
+    if not isinstance(item, dict) or not isinstance(metadata := item.get("metadata"), dict):
+        return item
+    rest = without_keys(metadata, ["name"])
+    return {**item, "name": metadata["name"], "metadata": rest} if "name" in metadata else item
 
 
-def _end_of_image(length: int, item: Value) -> tuple[str, ...] | None:
-    """The last parts of that name; None if it has fewer.
-
-    Those before them are others here where all images come from a mirror.
-    """
-    name = _overridden_image(item)
-    return name[-length:] if len(name) >= length else None
-
-
-def _named_claim(claim: Value) -> Value:
-    """A template of a claim, which pods mount by the name in its metadata, with that as `name`."""
-    metadata = claim.get("metadata") if isinstance(claim, dict) else None
-    if not isinstance(claim, dict) or not isinstance(metadata, dict) or "name" not in metadata:
-        return claim
-    rest: dict[Value, Value] = {key: value for key, value in metadata.items() if key != "name"}
-    return {**claim, "name": metadata["name"], "metadata": rest}
-
-
-def by_position(rows: list[Row]) -> Matching:
-    """Name the items by their local position, and those that local lacks so that each is unique."""
-
-    def name(row: Row) -> Segment:
-        if row.local is not None:
-            return row.local
-        if row.upstream is not None:
-            return Foreign("+", row.upstream)
-        assert row.original is not None
-        return Foreign("~", row.original)
-
-    return Matching(rows, [name(row) for row in rows])
-
-
-def slots_of(sides: SlotSides, row: Row) -> SlotSides:
-    """Where the items of a row are."""
-    return Sides(
-        *(
-            MISSING if index is None or isinstance(slot, Missing) else child(slot, index)
-            for slot, index in zip(sides, row, strict=True)
-        )
-    )
-
-
-def positions(rows: Sequence[Row]) -> Sides[list[int]]:
-    """The numbers of the rows in the order of each side."""
-
-    def of_side(pick: int) -> list[int]:
-        places = [(tuple(row)[pick], number) for number, row in enumerate(rows)]
-        return [number for place, number in sorted((p, n) for p, n in places if p is not None)]
-
-    return Sides(of_side(0), of_side(1), of_side(2))
-
-
-def items_of(slot: Slot | Missing) -> list[Value]:
-    """The canonical value of a list, else no items."""
-    if is_list(slot):
-        assert isinstance(slot.node.data, list)
-        return slot.node.data
-    return []
-
-
-def _names_in(slot: Slot | Missing, local: Slot | Missing) -> dict[int, Hashable]:
-    """What tells items whose data depend on an anchor, or aliases on them, by position.
-
-    An alias is known by the name that its anchor has here.
-    """
+def _anchor_names(slot: Slot | Missing, local: Slot | Missing) -> dict[int, Hashable]:
+    """Key the items that involve anchors by anchor name, since their data can change elsewhere."""
     if not is_list(slot) or not slot.document.tree.aliases:
         return {}
     names: dict[int, Hashable] = {}
     for i, entry in enumerate(collection_in(slot).entries):
         value = entry.value
         if isinstance(value, Alias):
-            names[i] = f"*{_name_here(value, slot.document, local)}"
+            names[i] = f"*{_local_anchor_name(value, slot, local)}"
         elif value.anchor:
             names[i] = f"&{value.anchor}"
         elif any(isinstance(node, Alias) for node in walk(value)):
@@ -424,81 +322,9 @@ def _names_in(slot: Slot | Missing, local: Slot | Missing) -> dict[int, Hashable
     return names
 
 
-def _name_here(alias: Alias, source: Document, local: Slot | Missing) -> str:
-    here = None if isinstance(local, Missing) else local.document
-    if here is None or alias.name in here.anchored:
+def _local_anchor_name(alias: Alias, source: Slot, local: Slot | Missing) -> str:
+    if isinstance(local, Missing) or alias.name in local.document.anchored:
         return alias.name
-    targets = (target for named in here.anchored.values() for target in named)
-    same = (t.anchor for t in targets if is_same_anchor(here, t, source, alias.target))
-    return next(same, alias.name)
-
-
-def keys_of(items: Sequence[Value], key_of: KeyOf) -> list[Keyed] | None:
-    """The key of every item, None if one has none."""
-    keys = []
-    for item in items:
-        key = key_of(item)
-        if key is None:
-            return None
-        keys.append(key)
-    return keys
-
-
-def by_rule(rule: ListRule) -> KeyOf:
-    """Keys as a schema states them. A key that an item leaves out has its default, if any."""
-
-    def key_of(item: Value) -> Keyed | None:
-        if not isinstance(item, dict):
-            return None
-        pairs: list[tuple[str, str]] = []
-        for key in rule.keys:
-            value = item.get(key, NULL)
-            if isinstance(value, dict | list):
-                return None
-            if value != NULL:
-                pairs.append((key, key_text(value)))
-            elif key in rule.defaults:
-                pairs.append((key, rule.defaults[key]))
-        return Keyed(tuple(pairs)) if any(key in item for key in rule.keys) else None
-
-    return key_of
-
-
-def by_name(item: Value) -> Keyed | None:
-    """The scalar `name`, where nothing is known of a list."""
-    name = item.get("name", NULL) if isinstance(item, dict) else NULL
-    if name == NULL or isinstance(name, dict | list):
-        return None
-    return Keyed((("name", key_text(name)),))
-
-
-def _name_or_none(item: Value) -> Hashable:
-    """The same for an only item, which needs no name to be known."""
-    return by_name(item) or ()
-
-
-def _only_name(item: Value, repeated: Collection[Keyed | None]) -> Keyed | None:
-    """The same, unless several items of one side have it."""
-    name = by_name(item)
-    return None if name in repeated else name
-
-
-def by_value(item: Value) -> Keyed | None:
-    """A scalar in a set stands for itself."""
-    return None if isinstance(item, dict | list) else Keyed((("=", key_text(item)),))
-
-
-def segments_of(items: list[Value], schema: Schema) -> Sequence[Segment]:
-    """How the items of one list alone are named in paths."""
-    rule = schema.list_rule
-    key_of = by_name if rule is None else by_rule(rule)
-    keyed = (rule is not None and rule.kind == "map") or not schema.is_known
-    keys = keys_of(items, key_of) if keyed else None
-    return keys if keys is not None and len(set(keys)) == len(keys) else range(len(items))
-
-
-def policy_names_of(items: list[Value], schema: Schema) -> Sequence[Segment]:
-    """What policies call the items of one list: as paths do, else by any of their fields."""
-    segments = segments_of(items, schema)
-    has_positions = isinstance(segments, range)
-    return [fields_of(item) for item in items] if has_positions else segments
+    targets = (target for named in local.document.anchored.values() for target in named)
+    same = (t for t in targets if is_same_anchor(local.document, t, source.document, alias.target))
+    return next((target.anchor for target in same), alias.name)

@@ -1,4 +1,4 @@
-"""The fields of a map on all three sides."""
+"""Line up the fields of the three versions of a map."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ if TYPE_CHECKING:
 
 
 class Fields:
-    """The fields by key; a side that is no map has none.
+    """The fields of each version by key. A version that is not a map has none.
 
-    appends: new fields go to the end of the map, not beside their neighbours.
-    renamed: keys of one field on each side; it is known by the local one.
+    appends: insert new fields at the end of the map instead of beside their neighbours.
+    renamed: the three keys of each renamed field. The field is listed under the local key.
     """
 
     def __init__(
@@ -34,26 +34,26 @@ class Fields:
         for keys in renamed:
             named = zip(data, keys, strict=True)
             data = Sides(*(_renamed({own: keys.local}, fields) for fields, own in named))
-        new = _respelled(data)
+        new = _requoted_keys(data)
         self.data: Sides[dict[Value, Value]] = data.map(partial(_renamed, new)) if new else data
         self.requoted = [key for key in new.values() if key in data.original]
-        """The keys that upstream gave other quotes, or none any more, and that stay as they are."""
+        """Keys whose quoting upstream changed. They keep their local form."""
         self._positions = self.data.map(lambda data: {key: i for i, key in enumerate(data)})
         self._appends = appends
 
     @cached_property
     def keys(self) -> list[Value]:
-        """All keys: local's in their order, then upstream's new ones, then those that are gone."""
+        """All keys: the local ones in order, then upstream additions, then removed keys."""
         original, upstream, local = self.data
         keys = [*local, *(key for key in upstream if key not in local)]
         return keys + [key for key in original if key not in local and key not in upstream]
 
     def values(self, key: Value) -> Sides[MaybeValue]:
-        """The values of a key."""
+        """Return the three values of a key."""
         return self.data.map(lambda data: data.get(key, MISSING))
 
     def slots(self, key: Value) -> SlotSides:
-        """Where the values of a key are."""
+        """Return the three slots of a key."""
         return Sides(
             *(
                 child(slot, positions[key])
@@ -64,7 +64,7 @@ class Fields:
         )
 
     def insertion_point(self, key: Value) -> InsertionPoint | None:
-        """Where in the local map a key belongs that only upstream has."""
+        """Return where an upstream-only key belongs in the local map."""
         if key in self.data.local or isinstance(self.sides.local, Missing):
             return None
         positions = self._positions.local
@@ -76,7 +76,7 @@ class Fields:
         return InsertionPoint(collection_in(self.sides.local), position, key)
 
     def _needed_by(self, key: Value) -> Iterator[Value]:
-        """The keys of upstream's map below which an entry has to stand, for its aliases."""
+        """Yield the upstream keys that define anchors for this entry, and so must precede it."""
         upstream = self.sides.upstream
         if not isinstance(upstream, Slot) or not upstream.document.tree.aliases:
             return
@@ -90,13 +90,13 @@ class Fields:
 
     @cached_property
     def _neighbours(self) -> dict[Value, Value | None]:
-        """What new keys follow. The local order stays: that of keys means nothing to any reader."""
+        """The predecessor of each new key. Key order has no meaning, so the local order stays."""
         keys: Sides[list[Value]] = self.data.map(lambda data: list(data))
         return insertion_points(keys, keys.local)
 
 
 def fields_of(slot: Slot | Missing) -> dict[Value, Value]:
-    """The canonical value of a map, else no fields."""
+    """Return the fields of a map, or none if the slot holds something else."""
     if is_map(slot):
         assert isinstance(slot.node.data, dict)
         return slot.node.data
@@ -106,7 +106,7 @@ def fields_of(slot: Slot | Missing) -> dict[Value, Value]:
 def _with_common_keys(
     sides: SlotSides, data: Sides[dict[Value, Value]]
 ) -> Sides[dict[Value, Value]]:
-    """An alias as a key is known by its name: one key for it on all sides, local's if it has it."""
+    """Give a key that is an alias the same value in all versions, preferring the local one."""
     names = sides.map(_alias_keys)
     common = {**names.original, **names.upstream, **names.local}
 
@@ -117,15 +117,15 @@ def _with_common_keys(
 
 
 def _renamed(new: dict[Value, Value], fields: dict[Value, Value]) -> dict[Value, Value]:
-    """The fields with other keys; as they are if one of these stands there by itself, too."""
+    """Rename keys, unless that would merge two of them."""
     shared = {new.get(key, key): value for key, value in fields.items()}
     return shared if len(shared) == len(fields) else fields
 
 
-def _respelled(data: Sides[dict[Value, Value]]) -> dict[Value, Value]:
-    """Keys that one side quotes, or does no more, where the other one changed or deleted the value.
+def _requoted_keys(data: Sides[dict[Value, Value]]) -> dict[Value, Value]:
+    """Unify keys that one side quoted or unquoted while the other changed or deleted the value.
 
-    Each with the local one, if there is one. To YAML, `on` and `"on"` are two keys.
+    YAML treats `on` and `"on"` as different keys. The local form is preferred.
     """
     original, upstream, local = data
     found: dict[Value, Value] = {}
@@ -143,7 +143,6 @@ def _respelled(data: Sides[dict[Value, Value]]) -> dict[Value, Value]:
 
 
 def _alias_keys(slot: Slot | Missing) -> dict[str, Value]:
-    """The keys that are aliases, by their names."""
     if not is_map(slot) or not slot.document.tree.aliases:
         return {}
     entries = collection_in(slot).entries
@@ -151,15 +150,12 @@ def _alias_keys(slot: Slot | Missing) -> dict[str, Value]:
 
 
 def repeats_key(slot: Slot) -> bool:
-    """Does the map have a key twice?"""
+    """Return whether a map has a duplicate key."""
     return any(isinstance(key, Typed) and key.tag == "dup" for key in fields_of(slot))
 
 
 def repeated_key_error(documents: Sequence[Document], place: Place, path: Path) -> DocumentError:
-    """What stops the merge where both sides changed a map that repeats a key.
-
-    documents: those that are merged; the last one that repeats a key is named.
-    """
+    """Build the error for a map with a duplicate key that both sides changed."""
     repeats = [(d, d.duplicate_keys[0]) for d in documents if d.duplicate_keys]
     document, (key, line) = repeats[-1]
     return DocumentError(

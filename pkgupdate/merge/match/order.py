@@ -1,10 +1,8 @@
-"""The order rule, for list items and map keys alike.
+"""Merge the order of list items and map keys.
 
-If only one side reordered the common entries, its order is taken; where both did, they collide and
-local's stands. What only local has stays first or last, or between the entries that it was between.
-An entry added by upstream comes after the upstream neighbour that precedes it, one that upstream
-appended after all that both have, and after any local-only entries that follow there. But those
-that local appended stay last where upstream put the others into another order.
+If one side reordered the common entries, its order wins; if both did, local wins a collision. An
+upstream addition follows its upstream predecessor and any local additions there. Entries appended
+locally stay last when upstream reorders the list.
 """
 
 from __future__ import annotations
@@ -26,25 +24,21 @@ class Orders(NamedTuple, Generic[K]):
     local: Sequence[K]
 
     def upstream_first(self) -> list[K]:
-        """All local entries, the common ones in upstream's order.
-
-        Those that only local has stay first or last if they were; others stay behind and before as
-        many of the common ones as they can.
-        """
+        """Return the local entries in upstream's order, keeping local additions in context."""
         first, *between, last = self._gaps()
         places = {key: place for place, key in enumerate(self.common.upstream)}
-        here = [places[key] for key in self.common.local]
+        moved = [places[key] for key in self.common.local]
         at: dict[int, list[K]] = defaultdict(list)
         for number, gap in enumerate(between, 1):
             if gap:
-                at[_place_between(here[:number], here[number:])] += gap
+                at[_best_index(moved[:number], moved[number:])] += gap
         merged = [*first, *at[0]]
         for place, key in enumerate(self.common.upstream, 1):
             merged += [key, *at[place]]
         return [*merged, *last]
 
     def _gaps(self) -> list[list[K]]:
-        """The entries that only local has: before, between and after the common ones."""
+        """Return the local-only entries before, between and after the common ones."""
         common = set(self.common.local)
         gaps: list[list[K]] = [[]]
         for key in self.local:
@@ -56,16 +50,13 @@ class Orders(NamedTuple, Generic[K]):
 
 
 def orders(sides: Sides[list[K]]) -> Orders[K]:
-    """Compare the order of the entries that all three sides have (each entry once a side)."""
+    """Return the order of the entries that all versions have. Entries must be unique."""
     common = set(sides.original) & set(sides.upstream) & set(sides.local)
     return Orders(sides.map(lambda keys: [key for key in keys if key in common]), sides.local)
 
 
 def insertion_points(sides: Sides[list[K]], merged: Sequence[K]) -> dict[K, K | None]:
-    """For each entry that only upstream has to give: the local entry it follows (None: start).
-
-    merged: the local entries in the order they will have.
-    """
+    """Map each upstream-only entry to the entry of `merged` that it follows (None: the start)."""
     known = set(sides.original) | set(sides.upstream)
     position = {key: i for i, key in enumerate(merged)}
     common = [key for key in sides.upstream if key in position]
@@ -89,11 +80,10 @@ def insertion_points(sides: Sides[list[K]], merged: Sequence[K]) -> dict[K, K | 
     return points
 
 
-def _place_between(before: Sequence[int], after: Sequence[int]) -> int:
-    """How many entries should come before one that has had these before and after it.
+def _best_index(before: Sequence[int], after: Sequence[int]) -> int:
+    """Return the index that keeps most former predecessors before an entry and successors after it.
 
-    before, after: the places of entries now. Of places that suit as many, the one next to the entry
-    that came right before it, if that is one.
+    Both are given by their new positions. A tie favours the index after the direct predecessor.
     """
     count = len(before) + len(after)
     is_before = [False] * count

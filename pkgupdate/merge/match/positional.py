@@ -1,487 +1,345 @@
-"""Positional lists: which items of the three sides are the same one.
+"""Match the items of a list without merge keys.
 
-Each side is aligned with the original on its own: equal items first, in order; then whole maps and
-lists that moved (equal, and once on both sides); then maps that have in common what tells them
-apart; then, between these, items that are alike, since they are taken for edits of each other.
-Of several that are as much alike, none gets the other side's edits.
-Whatever is left over was deleted or added. So an item that one side edited and its neighbours that
-the other side edited all combine.
+Each side is matched to the original (`SIDE_PASSES`). The two results are then reconciled, and the
+items that both sides added are matched to each other (`ADDITION_PASSES`).
 """
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Hashable, Sequence
-from functools import cache, partial
+from collections.abc import Callable, Hashable, Iterator, Sequence
+from functools import cached_property, partial
 from itertools import product, zip_longest
-from typing import TypeAlias
+from typing import Final, TypeAlias
 
-from pkgupdate.document.alignment import Pairs, align, align_most
+from pkgupdate.document.alignment import align, align_most
 from pkgupdate.document.values import Value, key_text
-from pkgupdate.merge.match.cli_flags import (
-    are_two_options,
-    has_script,
-    may_take_next,
-    option_name,
-    options_with_values,
-    with_their_values,
-)
-from pkgupdate.merge.match.inferred_keys import TARGETS, are_two_files, is_file, marks_of
-from pkgupdate.merge.match.similarity import SIMILAR, is_old, is_still, similarity
-from pkgupdate.merge.match.split_join import give_joined
+from pkgupdate.matching import thresholds
+from pkgupdate.matching.engine import Evidence, Matcher, Pairs, Pass
+from pkgupdate.matching.scores import by_alignment
+from pkgupdate.merge.match import cli_flags
+from pkgupdate.merge.match.inferred_keys import InferredKey, infer_key
+from pkgupdate.merge.match.item_names import profile
+from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, Matching, Row
+from pkgupdate.merge.match.same_item import keeps_identity, resembles
+from pkgupdate.merge.match.similarity import are_unrelated, is_file, similarity
+from pkgupdate.merge.match.split_join import find_joined
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import freeze
 
 Similarity: TypeAlias = Callable[[Value, Value], float]
-
-_NO_NAMES: Sides[dict[int, Hashable]] = Sides({}, {}, {})
-
-_SIMILAR_ALONE = 0.25
-"""From this similarity on, a single item between two neighbours is an edit of the one there."""
-_MAX_CELLS = 2_500
-"""Gaps with more pairs than this are not searched for similarity."""
-_MAX_EDITS = 25_000
-"""Lists in which both sides may have made more edits than this are not searched for the same."""
+Names: TypeAlias = Sides[dict[int, Hashable]]
+"""Keys that stand in for the content of some items, by position, such as anchor names."""
+_NO_NAMES: Final[Names] = Sides({}, {}, {})
+_Keys: TypeAlias = Sides[list[Hashable]]
 
 
-def match_items(
-    items: Sides[list[Value]],
-    compare: Similarity = similarity,
-    names: Sides[dict[int, Hashable]] = _NO_NAMES,
-) -> list[Sides[int | None]]:
-    """One row for every item, with its position on each side (None where it is not).
+class SideMatcher(Matcher[int]):
+    """Matches positions in the original list (`x`) to positions on one side (`y`)."""
 
-    An option and its value behind it (``-n shop``) are matched as one, like ``-n=shop``.
-
-    names: what tells the items that are aliases (``*name``), have an anchor (``&name``) or hold
-        aliases, by position.
-    """
-    valued = set() if any(names) else options_with_values(items)
-    if not valued:
-        return _match(items, compare, names)
-    units = items.map(partial(with_their_values, valued))
-    joined = Sides(
-        *(
-            [
-                "=".join(key_text(side[i]) for i in unit) if len(unit) > 1 else side[unit[0]]
-                for unit in of
-            ]
-            for side, of in zip(items, units, strict=True)
+    def __init__(self, items: Items, frozen: _Keys, names: Names, side: int, compare: Similarity):
+        super().__init__(range(len(items.original)), range(len(items[side])))
+        self.before, self.after = items.original, items[side]
+        self.frozen_before, self.frozen = frozen.original, frozen[side]
+        self.keys = (
+            _with_names(frozen.original, names.original),
+            _with_names(self.frozen, names[side]),
         )
-    )
-    rows = []
-    for row in _match(joined, compare, _NO_NAMES):
-        places = [() if i is None else of[i] for i, of in zip(row, units, strict=True)]
-        rows += [Sides(*words) for words in zip_longest(*places)]
-    return rows
+        self.compare = compare
+        self.aligned = align_most(*self.keys)
+        self.replaced: dict[int, int] = {}
+        """Pairs that share a position but are too uncertain to carry the other side's edits."""
+        self._similarity: dict[tuple[int, int], float] = {}
+
+    @cached_property
+    def key(self) -> InferredKey | None:
+        """The inferred merge key. A custom `compare` replaces it."""
+        is_needed = self.compare is similarity and self.added()
+        return infer_key(self.before, self.after) if is_needed else None
+
+    def score(self, x: int, y: int, *, in_place: bool = False) -> float:
+        """Score a pair, or return 0 if they are different things. `in_place` is less strict."""
+        old, new, is_lone = self.before[x], self.after[y], len(self.old) == len(self.new) == 1
+        is_strict = self.compare is similarity and not in_place
+        if is_strict and not keeps_identity(old, new, is_lone=is_lone):
+            return 0.0
+        if self.key and self.key.separates(x, y, in_place=in_place):
+            return 0.0
+        if (x, y) not in self._similarity:
+            self._similarity[x, y] = self.compare(old, new)
+        return self._similarity[x, y]
+
+    def gaps(self) -> Iterator[tuple[list[int], list[int]]]:
+        """Yield the unmatched old and new positions between neighbours that kept their order."""
+        aligned, i, j = self.aligned, 0, 0
+        if self.key:
+            origins = {y: x for x, y in self.pairs.items()}
+            aligned = align_most(self.old, [origins.get(y, -1) for y in self.new])
+        for end_old, end_new in [*aligned, (len(self.old), len(self.new))]:
+            olds = [x for x in range(i, end_old) if x not in self.pairs]
+            if olds and (news := [y for y in range(j, end_new) if y not in self.taken]):
+                yield olds, news
+            i, j = end_old + 1, end_new + 1
+
+    def additions(self) -> dict[int, list[int]]:
+        """Group the unmatched new positions by the original item they follow (-1: none)."""
+        origins = {y: x for x, y in self.pairs.items()}
+        gaps: dict[int, list[int]] = {}
+        gap = -1
+        for y in self.new:
+            gap = origins.get(y, gap)
+            if y not in origins:
+                gaps.setdefault(gap, []).append(y)
+        return gaps
+
+    def new_values(self) -> set[Hashable]:
+        """Return the values that no original item became."""
+        return {*self.frozen} - {self.frozen[y] for y in self.taken}
+
+    def is_edited(self, x: int) -> bool:
+        """Return whether an original item is matched to a different value."""
+        return x in self.pairs and self.frozen[self.pairs[x]] != self.frozen_before[x]
 
 
-def _match(
-    items: Sides[list[Value]], compare: Similarity, names: Sides[dict[int, Hashable]]
-) -> list[Sides[int | None]]:
-    frozen = items.map(lambda side: [freeze(item) for item in side])
-    # What an alias stands for may change elsewhere, and what an anchor marks changes its aliases.
-    known = Sides(*map(_by_name, frozen, names))
-    upstream, theirs = _partners(
-        items.original, items.upstream, known.original, known.upstream, compare
-    )
-    local, ours = _partners(items.original, items.local, known.original, known.local, compare)
-    for i, j, k in _edited_alike(frozen, upstream, local):
-        upstream[i], local[i] = j, k
-    _part_new_ones((frozen.upstream, frozen.local), frozen.original, (upstream, local))
-    _add_replaced(
-        (frozen.upstream, frozen.local), frozen.original, (upstream, local), (theirs, ours)
-    )
-    for side, own, other in ((items.upstream, upstream, local), (items.local, local, upstream)):
-        give_joined(items.original, side, own, other)
-    rows: list[Sides[int | None]] = [
-        Sides(i, upstream.get(i), local.get(i)) for i in range(len(items.original))
-    ]
-    added = (
-        _additions(len(items.upstream), upstream),
-        _additions(len(items.local), local),
-    )
-    shared = {*names.upstream.values()} & {*names.local.values()}
-    new = Sides(
-        *(
-            _by_name(side, {i: name for i, name in own.items() if name in shared})
-            for side, own in zip(frozen, names, strict=True)
-        )
-    )
-    both = dict(_added_by_both(items, new, *added))
-    both.update(_added_apart(items, new, *added, both))
-    both.update(_added_options(items, *added, both))
-    rows += [Sides(None, both.get(k), k) for gap in added[1].values() for k in gap]
-    paired = set(both.values())
-    rows += [Sides(None, j, None) for gap in added[0].values() for j in gap if j not in paired]
-    return rows
-
-
-def _by_name(frozen: list[Hashable], names: dict[int, Hashable]) -> list[Hashable]:
-    """The items, but those that have a name are known by that."""
+def _with_names(frozen: list[Hashable], names: dict[int, Hashable]) -> list[Hashable]:
     return [("name", names[i]) if i in names else item for i, item in enumerate(frozen)]
 
 
-def replaces_all(
-    items: Sides[list[Value]],
-    rows: list[Sides[int | None]],
-    names: Sides[dict[int, Hashable]] = _NO_NAMES,
-) -> bool:
-    """Did both sides change the list, and one of them keep nothing that is like an old item?
+def _by_unique(m: Matcher[int], old: Sequence[Hashable], new: Sequence[Hashable]) -> Pairs[int]:
+    """Propose items whose key occurs once in each entire list, matched items included."""
+    counts = Counter([*old, *new])
+    return m.by_key(
+        lambda x: old[x] if old[x] != "" and counts[old[x]] == 2 else None, new.__getitem__
+    )
 
-    So it is, too, if only one of them still has a shell run it: what a script says is no program.
 
-    rows: what `match_items` found. names: as there; an item that keeps its name is an old one.
+def _by_flag(m: SideMatcher) -> Pairs[int]:
+    return _by_unique(m, *([*map(cli_flags.flag_name, side)] for side in (m.before, m.after)))
+
+
+def _by_inferred_key(m: SideMatcher) -> Pairs[int]:
+    if key := m.key:
+        for x, y in key.pairs({*m.removed()}, {*m.added()}).items():
+            if keeps_identity(m.before[x], m.after[y], has_key=key.is_name(x)):
+                yield x, y
+
+
+def _by_similarity(m: SideMatcher) -> Pairs[int]:
+    """Propose similar items in each gap, and set the doubtful pairs aside as `replaced`."""
+    for olds, news in m.gaps():
+        found = _align_gap(m, olds, news, m.score)
+        olds, news = sorted({*olds} - found.keys()), sorted({*news} - {*found.values()})
+        for x, y in found.items():
+            rivals = [*product([x], news), *product(olds, [y])]
+            m.scores[x, y] = m.score(x, y)
+            distance = thresholds.RIVAL_DISTANCE * (1 - m.scores[x, y])
+            is_scalar = not isinstance(m.before[x], dict | list)  # two edits of it always collide
+            if is_scalar or all(1 - m.score(*rival) >= distance for rival in rivals):
+                yield x, y
+            else:
+                m.replaced[x] = y
+        m.replaced |= _align_gap(m, olds, news, partial(m.score, in_place=True))
+
+
+def _align_gap(
+    m: SideMatcher, olds: list[int], news: list[int], score: Callable[[int, int], float]
+) -> dict[int, int]:
+    """Pair the items of a gap by score, or else equally many scalars by position."""
+    cells = len(olds) * len(news)
+    least = thresholds.SIMILAR_LONE_ITEM if cells == 1 else thresholds.SIMILAR_ITEM
+    pairs = dict(
+        by_alignment(olds, news, score, least) if cells <= thresholds.MAX_ITEM_PAIRS else ()
+    )
+    if not pairs and len(olds) == len(news):
+        for x, y in zip(olds, news, strict=True):
+            both = m.before[x], m.after[y]
+            if not any(isinstance(item, dict | list) for item in both) and not are_unrelated(*both):
+                pairs[x] = y
+    return pairs
+
+
+SIDE_PASSES: Final[tuple[Pass[SideMatcher, int], ...]] = (
+    Pass("item-equal", "exact", lambda m: m.aligned),
+    Pass("item-moved", "exact", lambda m: _by_unique(m, *m.keys)),
+    Pass("item-flag", "exact", _by_flag),
+    Pass("item-inferred-key", "heuristic", _by_inferred_key),
+    Pass("item-similar", "heuristic", _by_similarity),
+)
+SHARED_EDIT: Final[Pass[SideMatcher, int]] = Pass("item-shared-edit", "heuristic")
+REPLACED: Final[Pass[SideMatcher, int]] = Pass("item-position", "heuristic")
+JOINED: Final[Pass[SideMatcher, int]] = Pass("item-joined", "heuristic")
+
+
+def _reconcile(upstream: SideMatcher, local: SideMatcher) -> None:
+    """Correct each side's matches with the evidence of the other side."""
+    for x, j, k in _shared_edits(upstream, local):
+        upstream.accept(SHARED_EDIT, [(x, j)])
+        local.accept(SHARED_EDIT, [(x, k)])
+    directions = (upstream, local), (local, upstream)
+    new = {side: side.new_values() for side in (upstream, local)}
+    for own, other in directions:
+        for x in [*filter(own.is_edited, other.pairs)]:
+            if not other.is_edited(x) and own.frozen[own.pairs[x]] in new[other]:
+                own.unmatch(x)  # the other side has both items, so they are different things
+    for own, pairs in [(own, [*_safe_replacements(own, other)]) for own, other in directions]:
+        own.accept(REPLACED, pairs)
+    for own, other in directions:
+        for absorbed, x, y in [*find_joined(own.before, own.after, own.pairs, other.pairs)]:
+            if absorbed in own.pairs:
+                own.unmatch(absorbed)
+            own.accept(JOINED, [(x, y)])
+
+
+def _safe_replacements(own: SideMatcher, other: SideMatcher) -> Pairs[int]:
+    """Propose the doubtful pairs that carry no edit, unless the other side added the new item."""
+    new = other.new_values()
+    for x, y in own.replaced.items():
+        agree = x in other.replaced and other.frozen[other.replaced[x]] == own.frozen[y]
+        if not other.is_edited(x) and (agree or own.frozen[y] not in new):
+            yield x, y
+
+
+def _shared_edits(upstream: SideMatcher, local: SideMatcher) -> list[tuple[int, ...]]:
+    """Find rows for unmatched items in which one side's edit includes the other side's."""
+    unmatched = {*upstream.removed(), *local.removed()}
+    theirs, ours = _occupants(upstream), _occupants(local)
+    if sum(len(theirs[x]) * len(ours[x]) for x in unmatched) > thresholds.MAX_SHARED_EDITS:
+        return []
+    added_by_both = upstream.new_values() & local.new_values()
+    edits = [
+        (size, x, j, k)
+        for x in unmatched
+        for j, k in product(theirs[x], ours[x])
+        if added_by_both.isdisjoint((upstream.frozen[j], local.frozen[k]))
+        and (size := _edit_size(local.frozen_before[x], upstream.frozen[j], local.frozen[k]))
+    ]
+    found: list[tuple[int, ...]] = []
+    for _, *row in sorted(edits):  # the smallest edit is the best evidence
+        if not any(a == b for other in found for a, b in zip(row, other, strict=True)):
+            found.append(tuple(row))
+    return found
+
+
+def _occupants(m: SideMatcher) -> list[list[int]]:
+    """Return, for each original item, its match or else the new items in its gap."""
+    added, found, gap = m.additions(), [], -1
+    for x in m.old:
+        gap = x if x in m.pairs else gap
+        found.append([m.pairs[x]] if x in m.pairs else added.get(gap, []))
+    return found
+
+
+def _edit_size(old: Hashable, one: Hashable, other: Hashable) -> int:
+    """Return the size of the larger of two edits of a map if it includes the smaller, else 0.
+
+    The smaller edit may only change values, and the rest of the larger one no target field.
+    """
+    maps = [item for item in (one, other) if isinstance(item, frozenset)]
+    if not isinstance(old, frozenset) or len(maps) < 2:
+        return 0
+    less, more = sorted((old ^ item for item in maps), key=len)
+    changes_values = len(less) == 2 * len(dict(less)) > 0
+    includes = less <= more and dict((more - less) & old).keys().isdisjoint(profile("target"))
+    return len(more) if changes_values and includes else 0
+
+
+class AdditionMatcher(Matcher[int]):
+    """Matches the positions of local additions to those of upstream additions."""
+
+    def __init__(self, items: Items, keys: _Keys, upstream: SideMatcher, local: SideMatcher):
+        super().__init__(local.added(), upstream.added())
+        self.items, self.keys = items, keys
+        self.upstream, self.local = upstream.additions(), local.additions()
+
+    def by_new_key(self, keys: _Keys) -> Pairs[int]:
+        """Propose items whose key occurs once on each side and not in the original."""
+        return _by_unique(self, [*keys.local, *keys.original], keys.upstream)
+
+
+def _added_in_same_gap(m: AdditionMatcher) -> Pairs[int]:
+    for gap, ours in m.local.items():
+        theirs = m.upstream.get(gap, [])
+        a, b = [m.keys.local[k] for k in ours], [m.keys.upstream[j] for j in theirs]
+        for x, y in align(a, b):
+            places = (m.items.local, ours[x]), (m.items.upstream, theirs[y])
+            if a == b or not any(cli_flags.may_take_value(*place) for place in places):
+                yield ours[x], theirs[y]
+
+
+def _added_elsewhere(m: AdditionMatcher) -> Pairs[int]:
+    """Propose equal items in different gaps, unless their meaning may depend on a flag."""
+    has_flags = any(cli_flags.may_take_value(side, i) for side in m.items for i in range(len(side)))
+    return () if has_flags else m.by_new_key(m.keys)
+
+
+def _added_flags(m: AdditionMatcher) -> Pairs[int]:
+    return m.by_new_key(m.items.map(lambda side: [*map(cli_flags.flag_name, side)]))
+
+
+ADDITION_PASSES: Final[tuple[Pass[AdditionMatcher, int], ...]] = (
+    Pass("item-equal", "exact", _added_in_same_gap),
+    Pass("item-moved", "exact", _added_elsewhere),
+    Pass("item-flag", "exact", _added_flags),
+)
+
+
+def match_items(
+    items: Items, compare: Similarity = similarity, names: Names = _NO_NAMES
+) -> Matching:
+    """Match unkeyed items. A flag and its value (`-n`, `shop`) count as one item, `-n=shop`."""
+    flags = set() if any(names) else cli_flags.flags_with_values(items)
+    if not flags:
+        return _match(items, compare, names)
+    groups = items.map(partial(cli_flags.group_with_values, flags))
+    joined = _match(groups.map(lambda side: [*side.values()]), compare, names)
+    words = groups.map(lambda side: dict[int | None, tuple[int, ...]](enumerate(side)))
+    spans = ([words[side].get(i, ()) for side, i in enumerate(row)] for row in joined.rows)
+    rows = [Sides(*row) for span in spans for row in zip_longest(*span)]
+    evidence = ((s, words[s][i], found) for (s, i), found in joined.evidence.items())
+    return Matching(rows, [], {(s, i): e for s, span, e in evidence for i in span}).by_position()
+
+
+def _match(items: Items, compare: Similarity, names: Names) -> Matching:
+    frozen = items.map(lambda side: [*map(freeze, side)])
+    upstream, local = (
+        SideMatcher(items, frozen, names, side, compare).run(SIDE_PASSES)
+        for side in (UPSTREAM, LOCAL)
+    )
+    _reconcile(upstream, local)
+    shared = {*names.upstream.values()} & {*names.local.values()}
+    names = names.map(lambda side: {i: name for i, name in side.items() if name in shared})
+    added = AdditionMatcher(items, Sides(*map(_with_names, frozen, names)), upstream, local)
+    added.run(ADDITION_PASSES if added.new else ())
+    rows: list[Row] = [Sides(x, upstream.pairs.get(x), local.pairs.get(x)) for x in local.old]
+    rows += [Sides(None, added.pairs.get(k), k) for k in added.old]
+    rows += [Sides(None, j, None) for j in added.added()]
+    evidence: dict[tuple[int, int | None], Evidence] = {}
+    for side, m in ((UPSTREAM, upstream), (LOCAL, local), (UPSTREAM, added)):
+        evidence |= {(side, y): m.evidence[x] for x, y in m.pairs.items()}
+    return Matching(rows, [], evidence).by_position()
+
+
+def replaces_all(items: Items, rows: list[Row], names: Names = _NO_NAMES) -> bool:
+    """Return whether both sides changed a list and one kept nothing that resembles an old item.
+
+    Switching between a program's arguments and a shell script also replaces the list.
     """
     original, upstream, local = items
     if upstream == local or original in ([], upstream, local):
         return False
     if all(is_file(item) for side in items for item in side):
         return False
-    if has_script(upstream) != has_script(local):
+    if cli_flags.has_script(upstream) != cli_flags.has_script(local):
         return True
     if [] in (upstream, local):
         return any(row.original is None for row in rows)
 
-    def keeps(side: list[Value], own: dict[int, Hashable], places: list[int | None]) -> bool:
-        pairs = zip((row.original for row in rows), places, strict=True)
-        return any(
-            (i in names.original and names.original[i] == own.get(k))
-            or is_old(original[i], side[k])
-            or _only_retyped(original[i], side[k])
-            for i, k in pairs
-            if i is not None and k is not None
-        )
+    def is_kept(side: int, row: Row) -> bool:
+        if (x := row.original) is None or (y := row[side]) is None:
+            return False
+        old, new = original[x], items[side][y]
+        keeps_name = x in names.original and names.original[x] == names[side].get(y)
+        is_requoted = not isinstance(old, dict | list) and key_text(old) == key_text(new)
+        return keeps_name or is_requoted or resembles(old, new)
 
-    keeps_upstream = keeps(upstream, names.upstream, [row.upstream for row in rows])
-    return not (keeps_upstream and keeps(local, names.local, [row.local for row in rows]))
-
-
-def _only_retyped(old: Value, new: Value) -> bool:
-    """Are these scalars with one text, that perhaps has quotes in one of them?"""
-    return not isinstance(old, dict | list) and key_text(old) == key_text(new)
-
-
-def _partners(
-    a: list[Value],
-    b: list[Value],
-    frozen_a: Sequence[Hashable],
-    frozen_b: Sequence[Hashable],
-    compare: Similarity,
-) -> tuple[dict[int, int], dict[int, int]]:
-    """The position in `b` of the items of `a` that are still there; and of what replaced others."""
-    aligned = align_most(frozen_a, frozen_b)
-    partners = dict(aligned)
-    partners.update(_moved(a, b, frozen_a, frozen_b, partners))
-    taken = set(partners.values())
-    marks = None
-    if compare is similarity and len(partners) < min(len(a), len(b)):
-        marks = marks_of(dict(enumerate(a)), dict(enumerate(b)))
-    if marks is not None:
-        told = marks.pairs({*range(len(a))} - partners.keys(), {*range(len(b))} - taken)
-        partners.update(
-            (x, y) for x, y in told.items() if is_still(a[x], b[y], is_told=marks.is_name(x))
-        )
-        taken = set(partners.values())
-        places = {y: x for x, y in partners.items()}
-        aligned = align_most(range(len(a)), [places.get(y, -1) for y in range(len(b))])
-
-    @cache  # what replaced no item by the first look is looked at again
-    def likeness(x: int, y: int, *, is_in_place: bool = True) -> float:
-        are_apart = marks is not None and marks.are_apart(x, y, is_in_place=is_in_place)
-        return 0.0 if are_apart else compare(a[x], b[y])
-
-    def edited(x: int, y: int) -> float:
-        is_alone = len(a) == len(b) == 1
-        is_other = compare is similarity and not is_still(a[x], b[y], is_alone=is_alone)
-        return 0.0 if is_other else likeness(x, y, is_in_place=False)
-
-    replaced: dict[int, int] = {}
-    i = j = 0
-    for end_a, end_b in [*aligned, (len(a), len(b))]:
-        left = [x for x in range(i, end_a) if x not in partners]
-        right = [y for y in range(j, end_b) if y not in taken]
-        if left and right:
-            found = dict(_edited(a, b, left, right, edited))
-            left = [x for x in left if x not in found]
-            right = [y for y in right if y not in found.values()]
-            for x, y in found.items():
-                others = [*((x, other) for other in right), *((other, y) for other in left)]
-                # texts that both changed collide wherever they end
-                is_sure = not isinstance(a[x], dict | list) or _is_nearest((x, y), others, edited)
-                (partners if is_sure else replaced)[x] = y
-            replaced.update(_edited(a, b, left, right, likeness) if left and right else [])
-        i, j = end_a + 1, end_b + 1
-    return partners, replaced
-
-
-def _moved(
-    a: list[Value],
-    b: list[Value],
-    frozen_a: Sequence[Hashable],
-    frozen_b: Sequence[Hashable],
-    partners: dict[int, int],
-) -> Pairs:
-    """What both sides have once, and only a move keeps apart; of an option, its name is enough."""
-    pairs: Pairs = []
-    taken = set(partners.values())
-    for keys_a, keys_b in ((frozen_a, frozen_b), ([*map(option_name, a)], [*map(option_name, b)])):
-        if len(partners) + len(pairs) == len(a):
-            break
-        once_a, once_b = Counter(keys_a), Counter(keys_b)
-        places = {key: y for y, key in enumerate(keys_b)}
-        known = {*partners, *(x for x, _ in pairs)}
-        new = [
-            (x, places[key])
-            for x, key in enumerate(keys_a)
-            if x not in known and key != "" and once_a[key] == once_b[key] == 1
-        ]
-        pairs += [(x, y) for x, y in new if y not in taken]
-        taken |= {y for _, y in pairs}
-    return pairs
-
-
-def _edited(
-    a: list[Value],
-    b: list[Value],
-    left: list[int],
-    right: list[int],
-    likeness: Callable[[int, int], float],
-) -> Pairs:
-    """Pair the items between two neighbours by similarity, keeping their order."""
-    if len(left) == len(right) == 1:
-        x, y = left[0], right[0]
-        return [(x, y)] if _may_be_one(a[x], b[y]) or likeness(x, y) >= _SIMILAR_ALONE else []
-    pairs: Pairs = []
-    if len(left) * len(right) <= _MAX_CELLS:
-        pairs = _most_similar(left, right, likeness)
-    if not pairs and len(left) == len(right):
-        pairs = [(x, y) for x, y in zip(left, right, strict=True) if _may_be_one(a[x], b[y])]
-    return pairs
-
-
-def _is_nearest(
-    pair: tuple[int, int], others: Pairs, likeness: Callable[[int, int], float]
-) -> bool:
-    """Are these two clearly more alike than any others that one of them might belong to?"""
-    distance = 1 - likeness(*pair)
-    return all(1 - likeness(*other) >= 2 * distance for other in others)
-
-
-def _may_be_one(a: Value, b: Value) -> bool:
-    """Are both scalars, of which one may stand where the other one stood?"""
-    is_collection = isinstance(a, dict | list) or isinstance(b, dict | list)
-    return not (is_collection or are_two_options(a, b) or are_two_files(a, b))
-
-
-def _most_similar(
-    left: list[int], right: list[int], likeness: Callable[[int, int], float]
-) -> Pairs:
-    """The pairing in order with the greatest sum of similarity."""
-    scores = [[likeness(x, y) for y in right] for x in left]
-    best = [[0.0] * (len(right) + 1)]
-    for row_scores in scores:
-        above, row = best[-1], [0.0]
-        for k, score in enumerate(row_scores):
-            paired = above[k] + score if score >= SIMILAR else 0.0
-            row.append(max(paired, above[k + 1], row[k]))
-        best.append(row)
-    pairs: Pairs = []
-    i, k = len(left), len(right)
-    while i and k:
-        if best[i][k] == best[i - 1][k]:
-            i -= 1
-        elif best[i][k] == best[i][k - 1]:
-            k -= 1
-        else:
-            i, k = i - 1, k - 1
-            pairs.append((left[i], right[k]))
-    return pairs
-
-
-def _part_new_ones(
-    sides: tuple[list[Hashable], list[Hashable]],
-    original: list[Hashable],
-    partners: tuple[dict[int, int], dict[int, int]],
-) -> None:
-    """Take no item for an edit of an old one that the other side has beside the old one."""
-    new = [*map(_new_items, sides, partners)]
-    for this, other in ((0, 1), (1, 0)):
-        for i, j in [*partners[this].items()]:
-            item, twin = sides[this][j], partners[other].get(i)
-            is_left = twin is not None and sides[other][twin] == original[i]
-            if is_left and item != original[i] and item in new[other]:
-                del partners[this][i]
-
-
-def _add_replaced(
-    sides: tuple[list[Hashable], list[Hashable]],
-    original: list[Hashable],
-    partners: tuple[dict[int, int], dict[int, int]],
-    replaced: tuple[dict[int, int], dict[int, int]],
-) -> None:
-    """Take what an item was replaced by for an edit of it, too.
-
-    Not so if the other side's edits would end there, or if that side has the same new item beside
-    what it made of the old one.
-    """
-    new = [*map(_new_items, sides, partners)]
-    edited = [
-        {i for i, j in own.items() if side[j] != original[i]}
-        for side, own in zip(sides, partners, strict=True)
-    ]
-    for this, other in ((0, 1), (1, 0)):
-        taken = {*partners[this].values()}
-        for i, j in replaced[this].items():
-            item, twin = sides[this][j], replaced[other].get(i)
-            is_beside = item in new[other] and (twin is None or sides[other][twin] != item)
-            if (
-                i not in edited[other]
-                and i not in partners[this]
-                and j not in taken
-                and not is_beside
-            ):
-                partners[this][i] = j
-
-
-def _edited_alike(
-    frozen: Sides[list[Hashable]], upstream: dict[int, int], local: dict[int, int]
-) -> list[tuple[int, ...]]:
-    """Old items that a side seems to lack, and what both sides made of them by one edit."""
-    number = len(frozen.original)
-    theirs = _in_place(number, len(frozen.upstream), upstream)
-    ours = _in_place(number, len(frozen.local), local)
-    lacking = [i for i in range(number) if i not in upstream or i not in local]
-    if sum(len(theirs[i]) * len(ours[i]) for i in lacking) > _MAX_EDITS:
-        return []
-    common = _new_items(frozen.upstream, upstream) & _new_items(frozen.local, local)
-    edits = [
-        (size, i, j, k)
-        for i in lacking
-        for j, k in product(theirs[i], ours[i])
-        if common.isdisjoint((frozen.upstream[j], frozen.local[k]))
-        and (size := _shared_edit(frozen.original[i], frozen.upstream[j], frozen.local[k]))
-    ]
-    found: list[tuple[int, ...]] = []
-    for _, *row in sorted(edits):  # the smallest edit tells best what an item was
-        if not any(a == b for other in found for a, b in zip(row, other, strict=True)):
-            found.append(tuple(row))
-    return found
-
-
-def _new_items(side: list[Hashable], partners: dict[int, int]) -> set[Hashable]:
-    """What no old item has become."""
-    return {*side} - {side[j] for j in partners.values()}
-
-
-def _in_place(number: int, length: int, partners: dict[int, int]) -> list[list[int]]:
-    """What stands in the place of each old item: its partner, or all that is new there."""
-    added = _additions(length, partners)
-    found, gap = [], -1
-    for i in range(number):
-        gap = i if i in partners else gap
-        found.append([partners[i]] if i in partners else added.get(gap, []))
-    return found
-
-
-def _shared_edit(old: Hashable, one: Hashable, other: Hashable) -> int:
-    """How much was changed in a map by the side that did all that the other one did, if not more.
-
-    0: neither did, or it may be another thing. So it may be if the lesser edit did not only give
-    fields other values, or if the greater one alone changed for what the item holds.
-    """
-    maps = [item for item in (one, other) if isinstance(item, frozenset)]
-    if not isinstance(old, frozenset) or len(maps) < 2:
-        return 0
-    less, more = sorted((old ^ item for item in maps), key=len)
-    has_values = len(less) == 2 * len(dict(less)) > 0
-    is_same = less <= more and dict((more - less) & old).keys().isdisjoint(TARGETS)
-    return len(more) if has_values and is_same else 0
-
-
-def _additions(length: int, partners: dict[int, int]) -> dict[int, list[int]]:
-    """New items of a side, by the original item that they follow (-1: none)."""
-    originals = {place: i for i, place in partners.items()}
-    gaps: dict[int, list[int]] = {}
-    gap = -1
-    for place in range(length):
-        if place in originals:
-            gap = originals[place]
-        else:
-            gaps.setdefault(gap, []).append(place)
-    return gaps
-
-
-def _added_by_both(
-    items: Sides[list[Value]],
-    frozen: Sides[list[Hashable]],
-    upstream: dict[int, list[int]],
-    local: dict[int, list[int]],
-) -> Pairs:
-    """Pairs (local, upstream) of equal items that both sides added at the same place."""
-    pairs: Pairs = []
-    for gap, in_local in local.items():
-        in_upstream = upstream.get(gap, [])
-        of_local = [frozen.local[k] for k in in_local]
-        of_upstream = [frozen.upstream[j] for j in in_upstream]
-        is_same_run = of_local == of_upstream
-        pairs += (
-            (in_local[x], in_upstream[y])
-            for x, y in align(of_local, of_upstream)
-            if is_same_run
-            or not any(
-                may_take_next(side, place)
-                for side, place in ((items.local, in_local[x]), (items.upstream, in_upstream[y]))
-            )
-        )
-    return pairs
-
-
-def _added_apart(
-    items: Sides[list[Value]],
-    frozen: Sides[list[Hashable]],
-    upstream: dict[int, list[int]],
-    local: dict[int, list[int]],
-    both: dict[int, int],
-) -> Pairs:
-    """Pairs (local, upstream) of equal items that both sides added, at different places.
-
-    Only what either side has just once: an item that repeats means something at each of its places,
-    and so may one behind an option word.
-    """
-    place = {frozen.upstream[j]: j for gap in upstream.values() for j in gap}
-    apart = [(k, frozen.local[k]) for gap in local.values() for k in gap if k not in both]
-    apart = [(k, item) for k, item in apart if item in place]
-    if not apart or any(may_take_next(side, place) for side in items for place in range(len(side))):
-        return []
-    counts = frozen.map(Counter)
-    return [
-        (k, place[item])
-        for k, item in apart
-        if not counts.original[item] and counts.upstream[item] == counts.local[item] == 1
-    ]
-
-
-def _added_options(
-    items: Sides[list[Value]],
-    upstream: dict[int, list[int]],
-    local: dict[int, list[int]],
-    both: dict[int, int],
-) -> Pairs:
-    """Pairs (local, upstream) of one option that both sides added, each with a value of its own."""
-    if not upstream or not local:
-        return []
-    counts = items.map(lambda side: Counter(map(option_name, side)))
-    taken = set(both.values())
-    place = {option_name(items.upstream[j]): j for gap in upstream.values() for j in gap}
-    return [
-        (k, place[option])
-        for gap in local.values()
-        for k in gap
-        if (option := option_name(items.local[k])) in place
-        and option
-        and not counts.original[option]
-        and counts.upstream[option] == counts.local[option] == 1
-        and k not in both
-        and place[option] not in taken
-    ]
+    return not all(any(is_kept(side, row) for row in rows) for side in (UPSTREAM, LOCAL))

@@ -1,64 +1,191 @@
-"""What got another name and is still the same thing: by what it says beside that.
-
-Its contents have to be enough to tell it by. So they do for the items of lists (see `pairing` and
-`sequence`) and for maps under free keys (see `renamed_keys`).
-"""
+"""Heuristics that decide whether a changed item is an edit of an old item or a different one."""
 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterator, Set
+from collections.abc import Collection, Hashable, Iterator, Mapping, Set
+from contextlib import suppress
+from functools import lru_cache
+from ipaddress import ip_network
+from itertools import product
 from typing import Final, TypeAlias
 
 from pkgupdate.document.values import Value, key_text
-from pkgupdate.merge.match.inferred_keys import VERSIONS, image_name, tells_it
+from pkgupdate.matching.engine import unambiguous
+from pkgupdate.matching.thresholds import MAJORITY, SIMILAR_ITEM
+from pkgupdate.merge.match.cli_flags import assign_same_key
+from pkgupdate.merge.match.item_names import fits_pattern, profile
+from pkgupdate.merge.match.similarity import differ_in_version, similarity, word_similarity
+from pkgupdate.merge.slots import freeze
+from pkgupdate.references.image_ref import image_name
+from pkgupdate.regex import regex
 
-_WITH_TAGS: Final = frozenset(("image", "uses"))
-"""Fields that hold a name with a version: an image, the action of a workflow's step."""
-_WITH_TAG: Final = "name with its tag"
-_TAGS: Final = frozenset(("tag", "digest"))
-"""Fields of an image in which one thing may differ from itself."""
+_ONE_WORD: Final = regex(r"[\w.^~*+<>=-]+")
+_WITH_VERSION: Final = "name with its version"
+_network = lru_cache(maxsize=1 << 13)(ip_network)  # lists of networks are compared pairwise
 
 Leaf: TypeAlias = tuple[int, str, Value]
-"""A scalar, with its depth and the last key on the way to it. Those between may be names."""
+"""A scalar with its depth and innermost key. Outer keys are omitted: they may be renamed too."""
 
 
 def without_keys(item: Value, keys: Collection[str]) -> dict[Value, Value]:
-    """What an item says beside its keys; nothing if it is no more than the value of a variable."""
+    """Return an item's non-key fields. A lone scalar `value` identifies nothing and is dropped."""
     rest = {k: v for k, v in item.items() if k not in keys} if isinstance(item, dict) else {}
     is_pair = rest.keys() == {"value"} and not isinstance(rest["value"], dict | list)
     return {} if is_pair else rest
 
 
-def is_one(old: Value, new: Value, shared: Set[Leaf] = frozenset()) -> bool:
-    """Has nothing in a map another value now, and is enough still there to tell it by?
+def is_distinctive(rest: dict[Value, Value]) -> bool:
+    """Return whether the non-key fields are specific enough to identify a renamed item.
 
-    Parts may have come, up to half of the old ones gone; images and actions may have another tag.
-    shared: what other maps beside them hold, too.
+    Numbers, booleans and a single enum-like word are not. An item with a version is identified by
+    its name alone.
     """
+    strings = [*strings_in(rest)]
+    return not any(key_text(key) in profile("version") for key in rest) and (
+        len(strings) > 1 or any(is_name or not _ONE_WORD.fullmatch(s) for s, is_name in strings)
+    )
+
+
+def strings_in(value: Value, is_name: bool = False) -> Iterator[tuple[str, bool]]:
+    """Yield each non-empty string in a value, and whether it references something by name."""
+    if isinstance(value, dict):
+        for key, item in value.items():
+            yield from strings_in(item, is_name or fits_pattern("reference_pattern", key_text(key)))
+    elif isinstance(value, list):
+        for item in value:
+            yield from strings_in(item, is_name)
+    elif isinstance(value, str) and value:
+        yield value, is_name
+
+
+def has_same_content(old: Value, new: Value, boilerplate: Set[Leaf] = frozenset()) -> bool:
+    """Return whether most scalars remain, only versions changed, and the rest is distinctive."""
     before, after = (Counter(leaves_of(value)) for value in (old, new))
     common = before & after
-    gone, came = ({leaf[:2] for leaf in rest} for rest in (before - after, after - before))
-    if any(name != _WITH_TAG for _, name in gone & came) or 2 * common.total() <= before.total():
-        return False
+    removed, added = ({leaf[:2] for leaf in rest} for rest in (before - after, after - before))
+    is_edited = any(name != _WITH_VERSION for _, name in removed & added)
     own: dict[Value, list[Value]] = defaultdict(list)
-    for depth, name, value in common.keys() - shared:
-        is_version = name in VERSIONS and depth > 1  # of something in it
-        if name not in _WITH_TAGS and not is_version:  # many may have it; with its tag it counts
+    for depth, name, value in common.keys() - boilerplate:
+        if name not in profile("versioned") and not (name in profile("version") and depth > 1):
             own[name].append(value)
-    return tells_it(dict(own))
+    return not is_edited and common.total() > MAJORITY * before.total() and is_distinctive({**own})
 
 
 def leaves_of(value: Value, depth: int = 0, name: str = "") -> Iterator[Leaf]:
-    """The scalars in a value."""
+    """Yield the scalars in a value. An image or action appears with and without its version."""
     if isinstance(value, dict):
         for key, item in value.items():
             yield from leaves_of(item, depth + 1, key_text(key))
     elif isinstance(value, list):
         for item in value:
             yield from leaves_of(item, depth + 1, name)
-    elif name in _WITH_TAGS and isinstance(value, str):
+    elif name in profile("versioned") and isinstance(value, str):
         yield depth, name, image_name(value)
-        yield depth, _WITH_TAG, value
-    elif name not in _TAGS:
+        yield depth, _WITH_VERSION, value
+    elif name not in profile("image_version"):
         yield depth, name, value
+
+
+def resembles(old: Value, new: Value) -> bool:
+    """Return whether enough of an old value survives to call the new one an edit of it.
+
+    A string must keep its final path component or half of its words: `/usr/bin/server` resembles
+    `/bin/server`, and `/bin/sleep` does not.
+    """
+    if not isinstance(old, str) or not isinstance(new, str):
+        rest = without_keys(old, ["name"]), without_keys(new, ["name"])
+        return similarity(old, new, ignore_extra=True) >= SIMILAR_ITEM or has_same_content(*rest)
+    name = _final_component(old)
+    keeps_name = bool(name) and not name.isdigit() and name == _final_component(new)
+    return keeps_name or assign_same_key(old, new) or word_similarity(old, new) >= SIMILAR_ITEM
+
+
+def _final_component(text: str) -> str:
+    if "://" in text:  # many URLs end in the same file name
+        return "/".join(text.split("/")[-2:])
+    return text.rpartition("/")[2].partition(":")[0]
+
+
+def keeps_identity(old: Value, new: Value, *, has_key: bool = False, is_lone: bool = False) -> bool:
+    """Return whether the other side's edits of an unkeyed map may follow it to `new`.
+
+    The map must keep its label or everything else. Without a label or an inferred key (`has_key`),
+    it must keep most fields. It must always keep its peers; for a lone item that is enough.
+    """
+    if not isinstance(old, dict) or not isinstance(new, dict):
+        return True
+    before, after = _scalars_by_field(old), _scalars_by_field(new)
+    both = before.keys() & after.keys()
+    for field in both.intersection(profile("peer")):
+        if not _is_mostly_kept(before[field], after[field]) and _adds_peer(old[field], new[field]):
+            return False
+    if is_lone:
+        return True
+    label = next(filter(both.__contains__, profile("label")), "")
+    labels = [field for field in (label, *profile("action")) if field in both]
+    for field in labels:
+        if not _is_mostly_kept(before[field], after[field]):
+            del before[field], after[field]
+            return bool(before) and before == after
+    kept = sum(_is_mostly_kept(before[field], after[field]) for field in both)
+    total = min(len(before), len(after))
+    return has_key or bool(labels) or (kept > 0 and (kept + 1 >= total or kept > MAJORITY * total))
+
+
+def _adds_peer(old: Value, new: Value) -> bool:
+    if not isinstance(old, list) or not isinstance(new, list):
+        return False
+    return not all(any(_is_within(peer, other) for other in old) for peer in new)
+
+
+def _is_within(peer: Value, other: Value) -> bool:
+    match peer, other:
+        case {"ipBlock": {"cidr": str(part), **own}}, {"ipBlock": {"cidr": str(whole), **more}}:
+            return own | more == own and is_subnet(part, whole)
+    return peer == other
+
+
+def is_subnet(part: str, whole: str) -> bool:
+    """Return whether both are CIDR ranges and the first lies within the second."""
+    with suppress(TypeError, ValueError):  # mixed address families, or not addresses
+        return _network(part).subnet_of(_network(whole))  # type: ignore[arg-type]
+    return False
+
+
+def _scalars_by_field(item: Mapping[Value, Value]) -> dict[str, Set[Hashable]]:
+    found: dict[str, Set[Hashable]] = {}
+    for key, value in item.items():
+        if isinstance(value, dict) and value:
+            found |= {f"{key_text(key)}.{k}": v for k, v in _scalars_by_field(value).items()}
+        else:
+            found[key_text(key)] = {*_scalars(value)}
+    return found
+
+
+def _scalars(value: Value) -> list[Hashable]:
+    if isinstance(value, dict):
+        return [(key_text(key), leaf) for key, item in value.items() for leaf in _scalars(item)]
+    return [s for v in value for s in _scalars(v)] if isinstance(value, list) else [freeze(value)]
+
+
+def _is_mostly_kept(old: Set[Hashable], new: Set[Hashable]) -> bool:
+    if old <= new or new <= old:
+        return True
+    if len(old) == len(new) == 1:
+        strings = [part for part in (*old, *new) if isinstance(part, str)]
+        return len(strings) == 2 and (resembles(*strings) or differ_in_version(*strings))
+    # Unrelated maps often share fields, so exactly half is not enough for them.
+    are_fields = any(isinstance(part, tuple) for part in old & new)
+    return len(old & new) >= MAJORITY * (min(len(old), len(new)) + are_fields)
+
+
+def renamed_namespaces(before: Set[str], after: Set[str]) -> Mapping[str, str]:
+    """Guess the new names of vacated namespaces: the only candidate, or `team-dev` for `dev`."""
+    pairs = [*product(before - after, after - before)]
+    return unambiguous(pair for pair in pairs if len(pairs) == 1 or shares_words(*pair))
+
+
+def shares_words(one: str, other: str) -> bool:
+    """Return whether one hyphenated name contains the other as whole words."""
+    return f"-{one}-" in f"-{other}-" or f"-{other}-" in f"-{one}-"

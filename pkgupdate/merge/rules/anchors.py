@@ -20,7 +20,7 @@ from pkgupdate.document.write.edits import (
     InsertEntry,
     SetValue,
 )
-from pkgupdate.merge.match.inferred_keys import item_names
+from pkgupdate.merge.match.item_names import item_names
 from pkgupdate.merge.slots import Slot, replace_aliases, with_names
 from pkgupdate.paths import Path
 

@@ -9,7 +9,8 @@ from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.merge.comments.attachment import EntryId
 from pkgupdate.merge.decisions import Rule, Subject
-from pkgupdate.merge.match.lists import Matching, match, match_filled
+from pkgupdate.merge.match.lists import match, match_filled
+from pkgupdate.merge.match.rows import Matching
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.embedded import Combined, MergeData
 from pkgupdate.merge.rules.in_use import mounts_in

@@ -21,9 +21,10 @@ from pkgupdate.merge.comments.by_line import with_comments_by_lines
 from pkgupdate.merge.comments.headers import with_common_headers
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, applied_parts, judge
-from pkgupdate.merge.match.lists import Row, match_resources, positions
+from pkgupdate.merge.match.lists import match_resources
 from pkgupdate.merge.match.order import insertion_points, orders
 from pkgupdate.merge.match.positional import match_items
+from pkgupdate.merge.match.rows import Row, positions
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
@@ -228,7 +229,7 @@ def _match_documents(documents: Sides[list[Document]]) -> list[Row] | None:
     if len({tuple(map(type, side)) for side in data}) == len(data.local) == 1:
         return [Sides(0, 0, 0)]
     matching = match_resources(data)
-    rows = matching.rows if matching else match_items(data)
+    rows = (matching or match_items(data)).rows
     both_deleted = any(row.upstream is None and row.local is None for row in rows)
     have_new = (any(r.original is None and r[side] is not None for r in rows) for side in (1, 2))
     if not matching and both_deleted and all(have_new):

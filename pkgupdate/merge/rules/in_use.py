@@ -11,7 +11,8 @@ from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.document.values import NULL, MaybeValue, Missing, key_text
-from pkgupdate.merge.match.lists import by_name, items_of
+from pkgupdate.merge.match.item_names import by_name
+from pkgupdate.merge.match.rows import items_of
 from pkgupdate.merge.slots import Slot, SlotSides, data_of
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.references.items import maps_in, scalar_field

@@ -18,8 +18,8 @@ from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Value,
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import Content, DeleteEntry, Edit, FromData, FromEntry, SetValue
 from pkgupdate.merge.decisions import Kind, Rule
-from pkgupdate.merge.match.lists import Matching, positions, slots_of
 from pkgupdate.merge.match.maps import Fields, fields_of
+from pkgupdate.merge.match.rows import Matching, positions, slots_of
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.rules.setters import edited_by_upstream

@@ -9,7 +9,7 @@ from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_t
 from pkgupdate.document.write.edits import FromData
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.judge import ASKED, Allowed, Restriction, winner_of
-from pkgupdate.merge.match.lists import policy_names_of, segments_of
+from pkgupdate.merge.match.item_names import policy_names_of, segments_of
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.sides import Sides

@@ -31,7 +31,7 @@ from pkgupdate.package.load.file_types import is_kustomization
 from pkgupdate.package.load.identity import identity_of_part
 from pkgupdate.package.load.sources import folders_of, new_path, old_path
 from pkgupdate.package.load.stage import Loaded
-from pkgupdate.package.match.files import Successors
+from pkgupdate.package.match.directories import Successors
 from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.tree import FileState
 from pkgupdate.package.write_check import check_write

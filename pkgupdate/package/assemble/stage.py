@@ -21,7 +21,8 @@ from pkgupdate.package.load.file_types import (
 )
 from pkgupdate.package.load.sources import Sources, folders_of, path_in
 from pkgupdate.package.load.stage import Loaded
-from pkgupdate.package.match.files import find_left_behind, judge_move
+from pkgupdate.package.match.directories import find_left_behind
+from pkgupdate.package.match.files import judge_move
 from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.write_check import check_write

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from pkgupdate.package.load.resource_index import LocalFinder
     from pkgupdate.package.load.setters import PackageSetters
     from pkgupdate.package.load.sources import Sources
-    from pkgupdate.package.match.files import Successors
+    from pkgupdate.package.match.directories import Successors
     from pkgupdate.package.tree import FileState
 
 

@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
+from pkgupdate.matching.scores import similarity
+from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.merge.decisions import Kind, Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations
 from pkgupdate.package.load.file_types import Route, is_kustomization, route_of
 from pkgupdate.package.load.resource_index import resources_of
 from pkgupdate.package.load.sources import old_path
 from pkgupdate.package.match.paths import are_variants
-from pkgupdate.package.similarity import THRESHOLD, similarity
 from pkgupdate.references.files import files_named_in
 
 
@@ -72,15 +73,15 @@ def _is_copy(ctx: CheckContext, path: str, other: str) -> bool:
         other in paths for paths in ctx.local_successors().files.values()
     ):
         return False
-    marks, others = (
+    features, others = (
         {
-            r.identity and r.identity.renamed("", r.identity.name): r.marks
+            r.identity and r.identity.renamed("", r.identity.name): r.features
             for r in resources_of(ctx.sources.local, file)
             if not r.part.is_empty
         }
         for file in (path, other)
     )
     return any(
-        similarity(marks[identity], others[identity]) >= THRESHOLD
-        for identity in marks.keys() & others.keys()
+        similarity(features[identity], others[identity]) >= SIMILAR_CONTENT
+        for identity in features.keys() & others.keys()
     )

@@ -13,7 +13,7 @@ from typing import Any, Final, TypeAlias
 from pkgupdate import profiles
 from pkgupdate.document.stream import Part
 from pkgupdate.merge.decisions import Kind, Place
-from pkgupdate.merge.match.similarity import is_subnet
+from pkgupdate.merge.match.same_item import is_subnet
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.references.fields import get
 from pkgupdate.references.index import Manifest

@@ -7,10 +7,13 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import cache, partial
 from typing import Final
 
+from pkgupdate.matching.engine import Matcher
+from pkgupdate.matching.scores import Features, by_score, similarity
+from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.merge.decisions import Place, Rule
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.similarity import THRESHOLD, Marks, line_marks, pair_similar, similarity
+from pkgupdate.package.similarity import line_features
 
 MAX_NEW_IN_FILE: Final = 3
 """A shared file is no evidence of a rename if it gained more resources of the kind than this."""
@@ -74,8 +77,8 @@ def _successor(
     same_name = [r for r in new.get(old.identity[2:], ()) if not unrelated(old, r)]
     same_identity = [r for r in same_name if old.identity.is_named and r.identity == old.identity]
     if same_identity:
-        closest = max(same_identity, key=lambda r: similarity(old.marks, r.marks))
-        is_other = similarity(old.marks, closest.marks) < THRESHOLD
+        closest = max(same_identity, key=lambda r: similarity(old.features, r.features))
+        is_other = similarity(old.features, closest.features) < SIMILAR_CONTENT
         why = "is too different to be merged with it" if is_other else "may be another one"
         return f"the new one in {closest.path} {why}"
     names = _similar_resources(old, same_name, new)
@@ -98,7 +101,7 @@ def _similar_resources(old: Resource, same_name: list[Resource], new: _Groups) -
             *of_other_kind,
             *(in_same_file if len(in_same_file) <= MAX_NEW_IN_FILE else ()),
         ]
-        if similarity(old.marks, resource.marks) >= THRESHOLD
+        if similarity(old.features, resource.features) >= SIMILAR_CONTENT
     ]
     return " or ".join(dict.fromkeys(successors))
 
@@ -107,13 +110,13 @@ def _similar_file(old: Resource, new: _Groups) -> str:
     score, path = max(
         ((_file_similarity(old, r), r.path) for r in new.get((), ())), default=(0, "")
     )
-    return path if score >= THRESHOLD else ""
+    return path if score >= SIMILAR_CONTENT else ""
 
 
 def _file_similarity(old: Resource, new: Resource) -> float:
     """Compare by values and by lines, which tolerates a renamed top-level key."""
-    lines = (line_marks(resource.part.text) for resource in (old, new))
-    return max(similarity(old.marks, new.marks), similarity(*lines))
+    lines = (line_features(resource.part.text) for resource in (old, new))
+    return max(similarity(old.features, new.features), similarity(*lines))
 
 
 def renamed_on_both_sides(ctx: CheckContext) -> Iterator[Finding]:
@@ -125,14 +128,14 @@ def renamed_on_both_sides(ctx: CheckContext) -> Iterator[Finding]:
     local = _by_kind(ctx.finder.all_here())
     for kind in gone.keys() & new.keys() & local.keys():
         own = [resource for resource in local[kind] if resource.identity not in known]
-        others = [resource.marks for resource in local[kind] if resource.identity in known]
+        others = [resource.features for resource in local[kind] if resource.identity in known]
         ours, theirs = (
-            {id(one): other for one, other in pair_similar(gone[kind], side, _marks, others)[0]}
+            dict(by_score(Matcher(gone[kind], side), gone[kind], side, _features, others))
             for side in (own, new[kind])
         )
         for old in gone[kind]:
-            if id(old) in ours and id(old) in theirs:
-                mine, other = ours[id(old)], theirs[id(old)]
+            if old in ours and old in theirs:
+                mine, other = ours[old], theirs[old]
                 place = Place(other.path, str(other.identity))
                 note = f"may be the same as {_name(mine)} in {mine.path}: both were {_name(old)}"
                 yield Finding(place, note)
@@ -146,8 +149,8 @@ def _by_kind(resources: Iterable[Resource | None]) -> _Groups:
     return found
 
 
-def _marks(resource: Resource) -> Marks:
-    return resource.marks
+def _features(resource: Resource) -> Features:
+    return resource.features
 
 
 def _name(resource: Resource) -> str:

@@ -20,7 +20,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.file_types import is_kustomization
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.sources import new_path, old_path
-from pkgupdate.package.match.files import Successors
+from pkgupdate.package.match.directories import Successors
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.match.stage import Matched
 from pkgupdate.paths import Path

@@ -6,8 +6,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Entry, Mapping, Node, Sequence, key_data
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.kptfile.pipeline import by_image
-from pkgupdate.merge.match.listed_resources import by_identity
-from pkgupdate.merge.match.lists import by_value
+from pkgupdate.merge.match.item_names import by_identity, by_value
 from pkgupdate.merge.slots import Slot
 from pkgupdate.paths import Keyed, Path, Segment
 

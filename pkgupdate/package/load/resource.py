@@ -1,4 +1,4 @@
-"""A document of a file, and what tells which one it is."""
+"""A document of a file, with the cached properties that identify it."""
 
 from __future__ import annotations
 
@@ -9,24 +9,25 @@ from typing import Final
 from pkgupdate.document.document import BOM
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
+from pkgupdate.matching.scores import Feature, Features
 from pkgupdate.merge.rules.setter_patterns import MARK, pattern_at
 from pkgupdate.merge.rules.setters import Setters, substitute_incoming
 from pkgupdate.package.load.document_text import core_text
 from pkgupdate.package.load.identity import Identity, identity_of_part, identity_when_fetched
 from pkgupdate.package.load.normalize import without_fetch_marks
-from pkgupdate.package.similarity import FILE, Mark, Marks, line_marks, texts_of, value_marks
+from pkgupdate.package.similarity import FILE, line_features, string_features, value_features
 from pkgupdate.regex import regex
 
 _HASH: Final = regex(r"-[bcdfghkmt2456789]{10}\Z")
-"""What kustomize makes of the data, at the end of the name."""
+"""The content hash that kustomize appends to a generated name."""
 _SETTER: Final = regex(r"\$\{[^}]*\}")
 _NO_WORDS: Final = regex(r"\$\{[^}]*\}|-")
 
 
 class Resource:
-    """A document of a file: a resource, or data without identity (`identity` is None).
+    """A KRM resource, or a non-KRM document (`identity` is None).
 
-    as_upstream: the same one as upstream has it, if the setters here fill in other values.
+    as_upstream: upstream's version, if local setter values were substituted into this one.
     """
 
     def __init__(
@@ -39,25 +40,22 @@ class Resource:
 
     @cached_property
     def identity(self) -> Identity | None:
-        """What it is called now."""
+        """The current group, kind, namespace and name."""
         return identity_of_part(self.part)
 
     @property
     def is_named(self) -> bool:
-        """Can it be told from others of its kind by what it is called?"""
+        """Whether a name distinguishes it from other resources of its kind."""
         return self.identity is not None and self.identity.is_named
 
     @cached_property
     def fetched(self) -> Identity | None:
-        """What it was called when it was fetched, as far as a merge comment tells."""
+        """The identity at fetch time, according to its merge comment."""
         return identity_when_fetched(self.part, self.identity)
 
     @cached_property
     def patterns(self) -> tuple[str, str] | None:
-        """Its name and namespace, or what they are made of; None if nothing makes them.
-
-        Setters do, and kustomize gives a generated ConfigMap or Secret a new name with new data.
-        """
+        """The name and namespace as setter patterns or without a hash; None if both are literal."""
         if not self.identity or not self.identity.is_named:
             return None
         name = namespace = ""
@@ -73,24 +71,24 @@ class Resource:
 
     @property
     def is_named_by_setters(self) -> bool:
-        """Do setters make its name, or a part of it?"""
+        """Whether the name depends on setters."""
         return self.patterns is not None and "${" in self.patterns[0]
 
     @cached_property
     def name_setters(self) -> Set[str]:
-        """The setters that make its name, or a part of it."""
+        """The setters that the name depends on."""
         return set(_SETTER.findall(self.patterns[0])) if self.patterns else set()
 
     @cached_property
     def own_name(self) -> str:
-        """Its name without what setters make of it: `web` of `web-${env}`. Empty without any."""
+        """The literal part of the name: `web` for `web-${env}`."""
         name = self.identity.name if self.identity else ""
         if self.is_named_by_setters and self.patterns:
             name = "-".join(filter(None, _NO_WORDS.split(self.patterns[0])))
         return name
 
     def as_filled(self, runs: Sequence[Setters]) -> Resource:
-        """The same as the functions here fill it in. They see nothing but resources."""
+        """Substitute the local setter values. Functions never see non-KRM documents."""
         if not runs or runs[0].are_upstreams or not self.identity or MARK not in self.part.text:
             return self
         try:
@@ -105,29 +103,29 @@ class Resource:
 
     @cached_property
     def core(self) -> str:
-        """The text that tells whether it changed."""
+        """The normalized text, for detecting changes."""
         return core_text(self.part.text)
 
     @cached_property
-    def marks(self) -> Marks:
-        """What it is compared by: its data, and of a resource its file's name and folder."""
+    def features(self) -> Features:
+        """The values to compare, plus a resource's file name and directory."""
         try:
-            marks = value_marks(without_fetch_marks(self.part.document.data))
+            features = value_features(without_fetch_marks(self.part.document.data))
         except DocumentError:
-            marks = line_marks(self.part.text)
+            features = line_features(self.part.text)
         if self.identity:
             folder, _, name = self.path.rpartition("/")
-            marks.update([(("", "folder"), folder), (FILE, name)])
-        return marks
+            features.update([(("", "folder"), folder), (FILE, name)])
+        return features
 
     @cached_property
-    def texts(self) -> Set[Mark]:
-        """Those of the marks that tell it from others."""
-        return texts_of(self.marks)
+    def strings(self) -> Set[Feature]:
+        """The features that can identify it."""
+        return string_features(self.features)
 
     @cached_property
     def role(self) -> str:
-        """What a binding grants, empty for others. Kubernetes lets no binding change its role."""
+        """A binding's `roleRef`, which is immutable; '' for other resources."""
         if not self.identity or self.identity.group != "rbac.authorization.k8s.io":
             return ""
         try:
@@ -138,10 +136,10 @@ class Resource:
 
     @property
     def directory(self) -> str:
-        """Where its file is."""
+        """The directory of its file."""
         return self.path.rpartition("/")[0]
 
     @property
     def file_name(self) -> str:
-        """What its file is called, without the folder."""
+        """The base name of its file."""
         return self.path.rpartition("/")[2]

@@ -1,4 +1,4 @@
-"""Looking for a local resource in files that upstream did not touch."""
+"""Find local resources in files that upstream did not touch."""
 
 from __future__ import annotations
 
@@ -16,29 +16,25 @@ from pkgupdate.package.tree import FileKind
 
 
 def resources_of(source: Source, path: str) -> list[Resource]:
-    """The documents of a file, the empty ones too; none if the file is not there, or is no text."""
+    """Return a file's documents, including empty ones; none if it is missing or binary."""
     stream = source.body(path)
     return [Resource(path, i, part) for i, part in enumerate(stream.parts if stream else ())]
 
 
 def unnamed_in(source: Source, path: str) -> set[Identity | None]:
-    """What a file holds that has no name to be found by: the kinds of it, None for mere data."""
+    """Return the kinds of a file's unnamed resources, and None for non-KRM documents."""
     documents = (r for r in resources_of(source, path) if not r.part.is_empty)
     return {r.identity for r in documents if not r.identity or not r.identity.is_named}
 
 
 def _package_of(source: Source, path: str) -> str:
-    """The folder of the innermost package that a file is in; empty for the root."""
+    """Return the directory of the innermost package around a file; '' for the root."""
     folders = (f for f in ancestors(path) if path_in(f, KPTFILE) in source.paths)
     return next(folders, "")
 
 
 class LocalFinder:
-    """Finds resources that were moved or added locally.
-
-    Only files that differ from the original are looked at; those of a directory are read and
-    indexed at the first question about it.
-    """
+    """Finds locally moved or added resources. Changed files are indexed lazily, by directory."""
 
     def __init__(self, sources: Sources, ignore: Ignore) -> None:
         self._sources = sources
@@ -50,15 +46,14 @@ class LocalFinder:
         self._left_out: Set[str] = frozenset()
 
     def leave_out(self, paths: Set[str]) -> None:
-        """Do not look into these files from now on."""
+        """Exclude these files from later searches."""
         self._left_out = paths
         self._found.clear()
 
     def find(self, identity: Identity, directory: str | None = None) -> list[Resource]:
-        """Resources of this identity, in all files or those of one directory.
+        """Return the resources with this identity that are new in their file.
 
-        A resource that the original has in the same file is not meant. The same objects come at
-        every question, as pairing goes by them.
+        Repeated calls return the same objects, because matching compares them by object identity.
         """
         question = (identity, directory)
         if question not in self._found:
@@ -71,19 +66,19 @@ class LocalFinder:
         return self._found[question]
 
     def all_before(self) -> Iterator[Resource]:
-        """All resources of the original."""
+        """Yield all resources of the original."""
         for path in sorted(self._sources.original.paths):
             if self._holds_resources(path):
                 yield from self._before(path)
 
     def all_here(self) -> Iterator[Resource]:
-        """All local resources, unchanged ones too."""
+        """Yield all local resources."""
         for paths in self._directories.values():
             for path in paths:
                 yield from resources_of(self._sources.local, path)
 
     def all_there(self) -> Iterator[Resource]:
-        """The same, but as upstream has them in files that it changed."""
+        """Yield the local resources, with upstream's version of each file that it changed."""
         original, upstream, local = self._sources
         for path in sorted(upstream.paths | local.paths):
             if self._holds_resources(path):
@@ -91,18 +86,15 @@ class LocalFinder:
                 yield from resources_of(upstream if is_changed else local, path)
 
     def added_here(self) -> list[Resource]:
-        """What is new here in files that are not left out, and did not come from another file."""
+        """Return the resources that local added, not merely moved, outside the excluded files."""
         return self._added_to(self._sources.local)
 
     def added_there(self) -> list[Resource]:
-        """The same of upstream."""
+        """Return the resources that upstream added, likewise."""
         return self._added_to(self._sources.upstream)
 
     def is_for_others(self, old: Resource, new: Resource, *, is_here: bool = False) -> bool:
-        """Are these data for the functions of two packages?
-
-        new: is upstream's, or was made here.
-        """
+        """Return whether both are function configs of different packages, upstream or locally."""
         side = self._sources.local if is_here else self._sources.upstream
         is_for_functions = old.identity is not None and not old.identity.is_of_cluster
         return is_for_functions and _package_of(side, old.path) != _package_of(side, new.path)
@@ -122,9 +114,8 @@ class LocalFinder:
         return [resource for resource in new if resource.identity not in gone]
 
     def _before(self, path: str) -> list[Resource]:
-        """The documents of a file of the original."""
         original, _, local = self._sources
-        is_as_fetched = original.entry(path) == local.entry(path)  # and is at hand
+        is_as_fetched = original.entry(path) == local.entry(path)  # cheaper to read
         return resources_of(local if is_as_fetched else original, path)
 
     @cached_property

@@ -22,8 +22,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.pipeline import by_image, merge_kptfiles
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.merge.judge import Case, Verdict, judge
-from pkgupdate.merge.match.inferred_keys import image_name
-from pkgupdate.merge.match.lists import by_name
+from pkgupdate.merge.match.item_names import by_name
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.setter_patterns import MARK
 from pkgupdate.merge.rules.setters import Setters
@@ -35,6 +34,7 @@ from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import resources_of
 from pkgupdate.package.load.sources import Source, Sources, ancestors, folders_of, path_in
 from pkgupdate.paths import Path
+from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import SchemaSet
 
 FUNCTION: Final = "apply-setters"

@@ -4,27 +4,23 @@ from __future__ import annotations
 
 import posixpath
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator
 from itertools import product
 
+from pkgupdate.matching.engine import Pairs
+from pkgupdate.matching.thresholds import MAJORITY, MIN_ABBREVIATION, MIN_TYPO_LENGTH
+from pkgupdate.merge.match.similarity import WORDS
 from pkgupdate.package.load.file_types import is_kustomization
-from pkgupdate.package.load.sources import (
-    Source,
-    below,
-    folders_of,
-)
+from pkgupdate.package.load.sources import Source, below, folders_of
 from pkgupdate.package.tree import FileEntry
 from pkgupdate.regex import regex
 
 _WORD = regex(r"(?<![^\W_])(?!v?[0-9]+(?![^\W_]))[^\W_]+")
-"""In the name of a file, but for numbers and versions."""
-_PART = regex(r"[^\W_]+")
-_SHORT = 5
-"""Words of so many letters may be two that differ in one: `prod` and `prd`, `east` and `est`."""
+"""A word of a file name that is not a number or version."""
 
 
-def ends(path: str) -> Iterator[str]:
-    """The ends of the path, from the whole one down to the last name."""
+def suffixes(path: str) -> Iterator[str]:
+    """Yield the path without 0, 1, 2… of its leading directories."""
     yield path
     while "/" in path:
         path = path.partition("/")[2]
@@ -32,19 +28,19 @@ def ends(path: str) -> Iterator[str]:
 
 
 def in_moved_folders(before: Collection[str], after: Collection[str]) -> Iterator[tuple[str, str]]:
-    """Pairs of which one is the end of the other, with its folder: `dev/a` and `envs/dev/a`."""
-    for paths, others, is_back in ((before, after, False), (after, before, True)):
+    """Propose paths that gained or lost leading directories: `dev/a` and `envs/dev/a`."""
+    for paths, others, is_reversed in ((before, after, False), (after, before, True)):
         for path in others:
-            for end in ends(path):
+            for end in suffixes(path):
                 if end in paths and end != path and "/" in end:
-                    yield (path, end) if is_back else (end, path)
+                    yield (path, end) if is_reversed else (end, path)
 
 
 def in_renamed_folders(before: Iterable[str], after: Iterable[str]) -> set[tuple[str, str]]:
-    """Pairs of paths that differ in the names of outer folders, if it can be told which is which.
+    """Propose paths that differ in the names of outer directories.
 
-    No other has the same folder in it (`overlays/dev/a` and `envs/dev/a`), or one name begins with
-    the other (`dev/a` and `development/a`).
+    Either the inner directory is unique (`overlays/dev/a` and `envs/dev/a`), or one name
+    abbreviates the other (`dev/a` and `development/a`).
     """
     places: dict[tuple[str, str], tuple[dict[str, str], dict[str, str]]]
     places = defaultdict(lambda: ({}, {}))
@@ -59,43 +55,27 @@ def in_renamed_folders(before: Iterable[str], after: Iterable[str]) -> set[tuple
     for (_, rest), (olds, news) in places.items():
         if "/" in rest and len(olds) == len(news) == 1:
             pairs |= set(zip(olds.values(), news.values(), strict=True))
-        pairs |= {(path, news[at]) for name, path in olds.items() for at in _starts(name, news)}
-        pairs |= {(olds[at], path) for name, path in news.items() for at in _starts(name, olds)}
+        pairs |= {(path, news[at]) for name, path in olds.items() for at in _prefixes(name, news)}
+        pairs |= {(olds[at], path) for name, path in news.items() for at in _prefixes(name, olds)}
     return {(path, new_path) for path, new_path in pairs if path != new_path}
 
 
 def words_of(path: str) -> frozenset[str]:
-    """All words and numbers in a path, without the ending of the file."""
-    return frozenset(_PART.findall(posixpath.splitext(path)[0]))
+    """Return the words and numbers in a path, without the file extension."""
+    return frozenset(WORDS.findall(posixpath.splitext(path)[0]))
 
 
-def pairs_by_words(before: Iterable[str], after: Iterable[str]) -> Mapping[str, str]:
-    """The paths after a renaming that have all words of one from before, or none but these.
-
-    Only those of which no other path could be meant.
-    """
-    words, new_words = ({path: words_of(path) for path in side} for side in (before, after))
-    return clear_pairs(
-        (path, new)
-        for (path, old), (new, now) in product(words.items(), new_words.items())
-        if old <= now or now <= old
-    )
-
-
-def clear_pairs(pairs: Iterable[tuple[str, str]]) -> Mapping[str, str]:
-    """Those of the pairs of paths of which neither is in another pair."""
-    pairs = list(pairs)
-    times, new_times = map(Counter, zip(*pairs, strict=True)) if pairs else ({}, {})
-    return {path: new for path, new in pairs if times[path] == new_times[new] == 1}
+def pairs_by_words(before: Iterable[str], after: Iterable[str]) -> Pairs[str]:
+    """Propose pairs in which one path has all the words of the other."""
+    old, new = ({path: words_of(path) for path in side} for side in (before, after))
+    return ((a, b) for a, b in product(old, new) if old[a] <= new[b] or new[b] <= old[a])
 
 
 def are_variants(path: str, other: str, *versions: Source) -> bool:
-    """Do the paths name two variants of one thing?
+    """Return whether two paths look like variants, such as `values-prod` and `values-stage`.
 
-    As `values-prod.yaml` and `values-stage.yaml` do, or `prod/values.yaml` and `stage/values.yaml`,
-    unless the one folder became the other one with all that was in it.
-
-    versions: the ones that have the paths; without them, only the names tell.
+    `prod/values.yaml` and `stage/values.yaml` are variants too, unless the two `versions` of the
+    package show that the entire directory was renamed.
     """
     names, others = path.split("/"), other.split("/")
     differing = [pair for pair in zip(names, others, strict=False) if pair[0] != pair[1]]
@@ -107,44 +87,40 @@ def are_variants(path: str, other: str, *versions: Source) -> bool:
         if old.isdisjoint(new):
             return False
     own = [*product(old - new, new - old)]
-    if not own or any(_is_one_word(*pair) or _is_one_word(*pair[::-1]) for pair in own):
+    if not own or any(_is_same_word(*pair) or _is_same_word(*pair[::-1]) for pair in own):
         return False
-    return not versions or not _went_with_folder(path, other, *versions)
+    return not versions or not _moved_with_directory(path, other, *versions)
 
 
-def _went_with_folder(path: str, other: str, before: Source, after: Source) -> bool:
-    """Did the folder around a file get another name, as at least half of its other files tell?
+def _moved_with_directory(path: str, other: str, before: Source, after: Source) -> bool:
+    """Return whether at least half of a file's neighbours moved with it, unchanged.
 
-    They do if they are the same there. What is in further folders, too, tells nothing, nor does a
-    kustomization: variants have both in common.
+    Kustomizations and files with copies elsewhere do not count, because variants share them.
     """
-    end = next((end for end in ends(path) if other.endswith(f"/{end}")), "")
+    end = next((end for end in suffixes(path) if other.endswith(f"/{end}")), "")
     old, new = (name.removesuffix(f"/{end}") for name in (path, other))
     if not end or old in folders_of(after.paths) or new in folders_of(before.paths):
         return False
 
     def own_files(side: Source, folder: str) -> set[tuple[str, FileEntry | None]]:
-        times = Counter(map(side.entry, side.paths))
+        counts = Counter(map(side.entry, side.paths))
         inside = (p for p in side.paths if below(p, folder) and p not in (path, other))
         files = ((p.removeprefix(folder), side.entry(p)) for p in inside if not is_kustomization(p))
-        return {(name, entry) for name, entry in files if times[entry] == 1}
+        return {(name, entry) for name, entry in files if counts[entry] == 1}
 
-    gone = own_files(before, old)
-    return 0 < len(gone) <= 2 * len(gone & own_files(after, new))
-
-
-def _is_one_word(word: str, other: str) -> bool:
-    """Does the word begin with the other one, or is that the same one with a typing error?"""
-    return word.startswith(other) or other in _mistyped(word)
+    removed = own_files(before, old)
+    return 0 < MAJORITY * len(removed) <= len(removed & own_files(after, new))
 
 
-def _mistyped(word: str) -> Iterator[str]:
-    """A long word without one of its letters, and with two of them in the wrong order."""
-    for i in range(len(word) if len(word) > _SHORT and word.isalpha() else 0):
-        yield word[:i] + word[i + 1 :]
-        yield word[:i] + word[i + 1 : i + 2] + word[i] + word[i + 2 :]
+def _is_same_word(word: str, other: str) -> bool:
+    """Return whether `other` abbreviates the word, drops one letter or swaps two."""
+    return word.startswith(other) or any(
+        other in (word[:i] + word[i + 1 :], word[:i] + word[i : i + 2][::-1] + word[i + 2 :])
+        for i in range(len(word) if len(word) >= MIN_TYPO_LENGTH and word.isalpha() else 0)
+    )
 
 
-def _starts(name: str, others: Collection[str]) -> Iterator[str]:
-    """Which of the others does the name begin with, as `development` with `dev`?"""
-    return (name[:i] for i in range(2, len(name)) if name[i:].isalpha() and name[:i] in others)
+def _prefixes(name: str, others: Collection[str]) -> Iterator[str]:
+    """Yield the other names that abbreviate this one, such as `dev` for `development`."""
+    lengths = range(MIN_ABBREVIATION, len(name))
+    return (name[:i] for i in lengths if name[i:].isalpha() and name[:i] in others)

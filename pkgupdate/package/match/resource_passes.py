@@ -1,609 +1,399 @@
-"""Which resources of two versions are one and the same.
-
-`Pairing` has the list of rules, in their order. Pairing is by dictionaries; only what is left over
-is compared one by one.
-"""
+"""The passes that match the documents of two versions. The tables are at the end."""
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
+from collections import Counter
+from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from functools import partial
 from itertools import product
+from operator import attrgetter
+from types import MappingProxyType
 from typing import Final, TypeAlias
 
-from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, remark
-from pkgupdate.merge.rules.setter_patterns import MARK
-from pkgupdate.merge.rules.setters import Setters
+from pkgupdate.matching import thresholds
+from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
+from pkgupdate.matching.scores import Features, by_score, distinctive_similarity, similarity
+from pkgupdate.merge.match.item_names import profile
 from pkgupdate.package.load.file_types import is_kustomization
-from pkgupdate.package.load.identity import Identity
-from pkgupdate.package.load.normalize import has_same_data, is_unchanged
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.sources import Source
-from pkgupdate.package.match.paths import (
-    are_variants,
-    in_moved_folders,
-    in_renamed_folders,
-    pairs_by_words,
-    words_of,
-)
-from pkgupdate.package.match.rename_evidence import References
-from pkgupdate.package.match.surroundings import Finder, Surroundings
-from pkgupdate.package.similarity import (
-    THRESHOLD,
-    Marks,
-    common_texts,
-    has_same_values,
-    line_marks,
-    own_similarity,
-    pair_similar,
-    similarity,
-)
+from pkgupdate.package.match import paths
+from pkgupdate.package.match.rename_evidence import confirms_rename, name_of
+from pkgupdate.package.match.surroundings import Finder, Surroundings, Version, index, kind_of
+from pkgupdate.package.similarity import common_strings, has_same_values, line_features
 from pkgupdate.references.files import files_named_in
 
-_FORMER_GROUPS: Final = frozenset({"extensions"})
-"""API groups that were dissolved, their kinds going to other groups."""
-_SAME_THING: Final = 0.5
-"""How alike resources of one name have to be in order to be one that went elsewhere."""
-_FEW_PAIRS: Final = 400
-"""So many are compared in any case, more only if something speaks for it."""
-_MANY_PAIRS: Final = 1_000_000
-"""Of more, not even the names are compared."""
-_REWRITTEN_AND_MOVED: Final = 0.8
-"""How alike resources without a name have to be in order to be one that went to another file."""
 
-_Key: TypeAlias = Callable[[Resource], Hashable]
-"""What resources are grouped by; None: the resource is in no group."""
+class ResourceMatcher(Matcher[Resource]):
+    """Matches the documents of the original to those of one side.
 
-
-class Pairing:
-    """Pairs the resources of two versions, rule by rule; what is paired is not looked at again."""
+    any_name: accept a rename on distinctive content alone. Unsafe if edits will follow the match.
+    sources: the files of both versions, if available.
+    config_paths: the new path of each function config that the side's Kptfile moved.
+    """
 
     def __init__(
         self,
-        ones: Sequence[Resource],
-        others: Sequence[Resource],
+        old: Sequence[Resource],
+        new: Sequence[Resource],
         finder: Finder,
+        sources: Sequence[Source] = (),
+        config_paths: Mapping[str, str] = MappingProxyType({}),
         *,
         any_name: bool = False,
-        around: Callable[[], Iterable[Resource]] | None = None,
-        doubts_names: bool = False,
-        setters: Callable[[str], Sequence[Setters]] = lambda _: (),
-        versions: Sequence[Source] = (),
+        is_upstream: bool = False,
     ) -> None:
-        """Name the versions, and what tells more of them.
+        super().__init__(old, new)
+        self.finder, self.sources, self.config_paths = finder, sources, config_paths
+        self.any_name, self.is_upstream = any_name, is_upstream
+        after = Version(new, finder.all_there if is_upstream else finder.all_here)
+        self.around = Surroundings(Version(old, finder.all_before), after)
+        self.edited: set[Resource] = set()
+        """The originals that the other side changed. Matching them needs more evidence."""
+        self.repeated: list[tuple[Resource, bool]] = []
+        """Resources that one file holds more than once, and whether the copies were matched."""
+        self._copies = [Counter((r.path, r.identity) for r in side) for side in (old, new)]
 
-        around: what is in the files beside `others`; what is here, by default.
-        doubts_names: do edits need more than a similar name to follow? What the team calls by one
-            is its own thing.
-        setters: what may have filled in values of a file of `others`.
-        versions: all files of both, if they are at hand.
-        """
-        self._ones = list(ones)
-        self._others = list(others)
-        self._any_name = any_name
-        self._doubts_names = doubts_names
-        self._setters = setters
-        self._versions = versions
-        around = around or finder.all_here
-        self._around = Surroundings(self._ones, self._others, finder.all_before, around)
-        self._references = References(self._around)
-        self._partners: dict[int, Resource] = {}
-        self._taken: set[int] = set()
-        self._copies = Counter((r.path, r.identity) for r in self._ones)
-        self._other_copies = Counter((r.path, r.identity) for r in self._others)
-        self.notes: list[Decision] = []
+    def copies(self, resource: Resource) -> set[int]:
+        """Count the documents with this identity in its file, in each version."""
+        return {side[resource.path, resource.identity] for side in self._copies}
 
-    def by_name(self) -> None:
-        """The rules that go by what resources are called. The same file comes first."""
-        self._same_text_here()
-        self._same_name_here(lambda r: r.identity)
-        self._same_name_here(lambda r: r.fetched)
-        self._same_patterns_here()
-        self._lone_documents()
-
-    def by_word(self, moved: Mapping[str, str]) -> None:
-        """Follow what the second version says of its files: where those are that held something.
-
-        That may have another name there, as functions take what the file holds.
-        """
-        for ones, others in self._groups(
-            lambda r: (moved[r.path], r.identity[:2]) if r.path in moved and r.identity else None,
-            lambda r: r.identity and (r.path, r.identity[:2]),
-        ):
-            if len(ones) == len(others) == 1:
-                self._pair(ones[0], others[0])
-
-    def by_similarity(self, is_wanted: Callable[[Resource], bool]) -> None:
-        """The rules that need a similarity, too. is_wanted: of which of the first version a partner
-        has to be found at any cost."""
-        wanted = {id(one) for one in self.left_over() if is_wanted(one)}
-        self._same_name_near()
-        self._same_folder(in_moved_folders, are_alike, with_namespace=True)
-        self._same_folder(in_moved_folders, are_alike, with_namespace=False)
-        is_told = partial(self._is_told_by_path, wanted)
-        self._same_folder(in_renamed_folders, is_told, with_namespace=True)
-        self._same_text_elsewhere(wanted)
-        self._same_words()
-        self._same_name_elsewhere(lambda r: r.identity, wanted)
-        self._renamed_namespaces()
-        self._other_group_or_namespace(wanted, is_here=True)
-        self._renamed(wanted, is_here=True)
-        self._kustomizations()
-        self._rewritten(wanted, is_here=True)
-        self._same_name_elsewhere(lambda r: r.fetched, wanted)
-        self._other_group_or_namespace(wanted, is_here=False)
-        self._renamed(wanted, is_here=False)
-        self._rewritten(wanted, is_here=False)
-
-    def as_additions(self) -> None:
-        """The rules for what both sides added: only what is called the same can be one thing."""
-        self._same_text_here()
-        self._same_name_here(lambda r: r.identity)
-        self._same_name_here(lambda r: r.fetched)
-        self._lone_documents()
-        self._same_name_near()
-
-    def partner(self, one: Resource) -> Resource | None:
-        """What belongs to one of the first version."""
-        return self._partners.get(id(one))
-
-    def has_changed(self, one: Resource, *, moves_count: bool = False) -> bool:
-        """Is it another one in the second version, or gone? Values of setters do not count."""
-        other = self.partner(one)
-        if other is None or (moves_count and other.path != one.path):
-            return True
-        if is_unchanged(one.part, other.part):
+    def is_moved(self, old: Resource, new: Resource) -> bool:
+        """Confirm a match by name, ruling out namesakes such as a `setters` in every directory."""
+        if not are_similar(old, new):
             return False
-        runs = self._setters(other.path) if MARK in other.part.text else ()
-        return not runs or not has_same_data(one.part, other.part, runs)
+        if old not in self.edited or old.path == new.path:
+            return True
+        assert old.identity
+        if not old.identity.is_of_cluster and self.around.left_its_neighbours(old, new):
+            return False
+        is_unique = not self.around.namesakes(old, new) or self.have_unique_text(old, new)
+        return is_unique or self._keeps_distinctive_features(old, new)
 
-    def left_over(self) -> list[Resource]:
-        """Those of the first version without a partner."""
-        return [one for one in self._ones if id(one) not in self._partners]
+    def is_in_renamed_directory(self, old: Resource, new: Resource) -> bool:
+        """Confirm a match by path: what distinguished it from its namesakes must remain."""
+        if not are_similar(old, new) or self.around.left_its_neighbours(old, new):
+            return False
+        if old.core == new.core or old not in self.edited:
+            return True
+        own = {*old.features}.difference(*(r.features for r in self.around.namesakes(old, new)))
+        return all(path[:1] == ("",) for path, _ in own) or self._keeps_distinctive_features(
+            old, new
+        )
 
-    def unpaired_others(self) -> list[Resource]:
-        """Those of the second version without a partner."""
-        return [other for other in self._others if id(other) not in self._taken]
+    def _keeps_distinctive_features(self, old: Resource, new: Resource) -> bool:
+        holders = Counter(
+            f for r in (old, new, *self.around.namesakes(old, new)) for f in r.features
+        )
+        score = self.scores[old, new] = distinctive_similarity(old.features, new.features, holders)
+        return score >= thresholds.SIMILAR_NAMESAKE
 
-    def identities_now(self, one: Resource) -> Iterator[Identity]:
-        """What one of the first version may be called: the same, or so in a renamed namespace."""
-        if known := one.identity:
-            yield known
-            if known.namespace and (
-                namespace := self._around.renamed_namespaces.get(known.namespace)
+    def have_unique_text(self, old: Resource, new: Resource) -> bool:
+        """Return whether both have the same text, and no namesake has."""
+        return old.core == new.core and all(
+            r.core != old.core for r in self.around.namesakes(old, new)
+        )
+
+    def may_be_one_file(self, old: Resource, new: Resource) -> bool:
+        """Rule out non-KRM files that are variants, or that share only keys and comments."""
+        is_variant = paths.are_variants(old.path, new.path, *self.sources)
+        return not is_variant and has_same_values(old.features, new.features)
+
+
+def are_similar(old: Resource, new: Resource) -> bool:
+    """Confirm a match by name. Unlike cluster objects, unrelated function configs share names."""
+    identity = old.identity
+    if old.core == new.core or (identity and identity == new.identity and identity.is_of_cluster):
+        return True
+    if identity and identity.group in profile("retired_group"):
+        return True
+    return similarity(old.features, new.features) >= thresholds.SIMILAR_NAMESAKE
+
+
+def _same_text(m: ResourceMatcher) -> Pairs[Resource]:
+    """Match equal documents in a file, unless only their order can show which copy changed."""
+    for olds, news in m.groups(lambda r: (r.path, r.core)):
+        if len(olds) == len(news) or len(m.copies(olds[0])) > 1:
+            yield from zip(olds, news, strict=False)
+
+
+def _same_identity(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
+    """Match by identity within a file, and equally many copies by their order."""
+    for olds, news in m.groups(
+        lambda r: (r.path, r.identity, r.part.is_empty),
+        lambda r: (r.path, identity(r), r.part.is_empty),
+    ):
+        if olds[0].is_named and max(m.copies(olds[0])) > 1:
+            m.repeated.append((olds[0], len(olds) == len(news)))
+        if len(olds) == len(news):
+            yield from zip(olds, news, strict=True)
+
+
+def _same_name_pattern(m: ResourceMatcher) -> Pairs[Resource]:
+    return m.by_key(lambda r: r.patterns and (r.path, kind_of(r), r.patterns))
+
+
+def _same_name_without_setters(m: ResourceMatcher) -> Pairs[Resource]:
+    return m.by_key(
+        lambda r: (r.path, kind_of(r), r.own_name) if r.own_name else None,
+        when=lambda old, new: old.is_named_by_setters or new.is_named_by_setters,
+    )
+
+
+def _extended_name_pattern(m: ResourceMatcher) -> Pairs[Resource]:
+    """Match a name made only of setters to one with more setters, or with literal words."""
+
+    def is_extended(old: Resource, new: Resource) -> bool:
+        before, after = old.name_setters, new.name_setters
+        if not (before <= after or after <= before) or (old.own_name and new.own_name):
+            return False
+        if not old.own_name and not new.own_name:
+            return similarity(old.features, new.features) >= thresholds.SIMILAR_NAMESAKE
+        names = name_of(old), name_of(new)  # a word can mean a different object, so be strict
+        return common_strings(old.features.keys(), new.features.keys(), *names) is not None
+
+    return m.by_key(lambda r: (r.path, kind_of(r)) if r.name_setters else None, when=is_extended)
+
+
+def _lone_document(m: ResourceMatcher) -> Pairs[Resource]:
+    """Match the last document of a file if it gained or lost its identity or name.
+
+    An unnamed resource may also change kind within its group, as from Kustomization to Component.
+    """
+
+    def is_compatible(old: Resource, new: Resource) -> bool:
+        if (a := old.identity) is None or (b := new.identity) is None:
+            return True
+        if a.is_named or b.is_named:
+            return a.kind == b.kind and a.is_named != b.is_named
+        return a.kind == b.kind or a.group == b.group
+
+    return m.by_key(lambda r: (r.path, r.part.is_empty), when=is_compatible)
+
+
+def _moved_config(m: ResourceMatcher) -> Pairs[Resource]:
+    moved = m.config_paths
+    return m.by_key(
+        lambda r: (moved[r.path], kind_of(r)) if r.path in moved and r.identity else None,
+        lambda r: (r.path, kind_of(r)),
+    )
+
+
+def _same_directory(m: ResourceMatcher) -> Pairs[Resource]:
+    return m.by_key(lambda r: (r.directory, r.identity) if r.is_named else None)
+
+
+def _by_paths(
+    m: ResourceMatcher,
+    related: Callable[[Collection[str], Collection[str]], Pairs[str]],
+    identity: Key[Resource],
+) -> Pairs[Resource]:
+    """Propose documents with the same identity in files whose paths are related."""
+    olds, news = ([r for r in side if not r.part.is_empty] for side in (m.removed(), m.added()))
+    before, after = index(olds, lambda r: r.path), index(news, lambda r: (r.path, identity(r)))
+    for path, new_path in related({r.path for r in olds}, {r.path for r in news}):
+        yield from ((old, new) for old in before[path] for new in after[new_path, identity(old)])
+
+
+def _moved_directory(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
+    return (pair for pair in _by_paths(m, paths.in_moved_folders, identity) if are_similar(*pair))
+
+
+def _renamed_directory(m: ResourceMatcher) -> Pairs[Resource]:
+    pairs = _by_paths(m, paths.in_renamed_folders, _identity)
+    return (pair for pair in pairs if m.is_in_renamed_directory(*pair))
+
+
+def _same_text_elsewhere(m: ResourceMatcher) -> Pairs[Resource]:
+    def is_moved(old: Resource, new: Resource) -> bool:
+        if old.is_named:
+            return m.is_moved(old, new)
+        is_separated = m.around.left_its_neighbours(old, new)
+        return not is_separated or (old.identity is None and m.have_unique_text(old, new))
+
+    return m.by_key(lambda r: None if r.part.is_empty else (r.identity, r.core), when=is_moved)
+
+
+def _same_path_words(m: ResourceMatcher) -> Pairs[Resource]:
+    """Distinguish identical non-KRM files by the words in their paths."""
+    for group in m.groups(lambda r: r.core if _is_non_krm(r) else None):
+        before, after = ({r.path: r for r in side} for side in group)
+        yield from ((before[a], after[b]) for a, b in paths.pairs_by_words(before, after))
+
+
+def _same_file_name_words(m: ResourceMatcher) -> Pairs[Resource]:
+    return m.by_key(
+        lambda r: (r.directory, paths.words_of(r.file_name)) if _is_non_krm(r) else None,
+        when=lambda old, new: has_same_values(old.features, new.features),
+    )
+
+
+def _same_identity_elsewhere(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
+    return m.by_key(
+        lambda r: r.identity if r.is_named else None,
+        lambda r: identity(r) if r.is_named else None,
+        lambda old, new: old.directory == new.directory or m.is_moved(old, new),
+    )
+
+
+def _renamed_namespace(m: ResourceMatcher) -> Pairs[Resource]:
+    def renamed(r: Resource) -> Hashable:
+        if (
+            r.identity
+            and (name := m.around.renamed_namespaces.get(r.identity.namespace)) is not None
+        ):
+            return r.path, r.identity._replace(namespace=name)
+        return None
+
+    if all(any(r.identity and r.identity.namespace for r in s) for s in (m.removed(), m.added())):
+        yield from m.by_key(renamed, lambda r: (r.path, r.identity))
+
+
+def _changed(field: str, scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
+    """Match resources within a scope whose identities differ only in `field`."""
+    return m.by_key(partial(_identity_without, field, scope), when=m.is_moved)
+
+
+def _identity_without(field: str, scope: Key[Resource], r: Resource) -> Hashable:
+    fields = (f for f in ("group", "kind", "namespace", "name") if f != field)
+    return (scope(r), *(getattr(r.identity, f) for f in fields)) if r.is_named else None
+
+
+def _renamed(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
+    """Match resources whose strings differ only by the name, if the package confirms a rename."""
+    for olds, news in m.groups(partial(_identity_without, "name", lambda r: (scope(r), r.role))):
+        size, similar = len(olds) * len(news), []
+        for old, new in product(olds, news) if size <= thresholds.MAX_NAME_PAIRS else ():
+            a, b = name_of(old), name_of(new)
+            is_candidate = a != b and (size <= thresholds.MAX_RENAME_PAIRS or a in b or b in a)
+            if (
+                is_candidate
+                and (shared := common_strings(old.strings, new.strings, a, b)) is not None
             ):
-                yield known._replace(namespace=namespace)
-
-    def take(self, one: Resource, candidates: list[Resource]) -> None:
-        """Pair with the one candidate, if there is just one that is still free."""
-        free = [c for c in candidates if id(c) not in self._taken]
-        if len(free) == 1 and id(one) not in self._partners:
-            self._pair(one, free[0])
-
-    def _pair(self, one: Resource, other: Resource) -> None:
-        self._partners[id(one)] = other
-        self._taken.add(id(other))
-
-    def _groups(
-        self, key: _Key, other_key: _Key | None = None
-    ) -> Iterable[tuple[list[Resource], list[Resource]]]:
-        """What is left of both versions, by key."""
-        groups: Mapping[Hashable, tuple[list[Resource], list[Resource]]]
-        groups = defaultdict(lambda: ([], []))
-        for one in self.left_over():
-            if (k := key(one)) is not None:
-                groups[k][0].append(one)
-        for other in self.unpaired_others():
-            if (k := (other_key or key)(other)) is not None and k in groups:
-                groups[k][1].append(other)
-        return [group for group in groups.values() if group[1]]
-
-    def _same_text_here(self) -> None:
-        """Which of several same texts was changed, their order tells, if none came or went."""
-        for ones, others in self._groups(lambda r: (r.path, r.core)):
-            known = ones[0].path, ones[0].identity
-            if len(ones) == len(others) or self._copies[known] != self._other_copies[known]:
-                for one, other in zip(ones, others, strict=False):
-                    self._pair(one, other)
-
-    def _same_name_here(self, identity: Callable[[Resource], Identity | None]) -> None:
-        """What a file holds more than once is paired by position."""
-        for ones, others in self._groups(
-            lambda r: (r.path, r.identity, r.part.is_empty),
-            lambda r: (r.path, identity(r), r.part.is_empty),
-        ):
-            known = ones[0].identity
-            key = (ones[0].path, known)
-            if known and known.is_named and (self._copies[key] > 1 or self._other_copies[key] > 1):
-                self._note_repetition(ones[0], known, len(ones) == len(others))
-            if len(ones) == len(others):
-                for one, other in zip(ones, others, strict=True):
-                    self._pair(one, other)
-
-    def _same_patterns_here(self) -> None:
-        """What has another name of the same pattern, or one that differs in its setters alone."""
-
-        def patterns(r: Resource) -> Hashable:
-            return r.patterns and r.identity and (r.path, r.identity[:2], r.patterns)
-
-        def own_name(r: Resource) -> Hashable:
-            return (r.path, r.identity[:2], r.own_name) if r.identity and r.own_name else None
-
-        for ones, others in self._groups(patterns):
-            if len(ones) == len(others) == 1:
-                self._pair(ones[0], others[0])
-        for ones, others in self._groups(own_name):
-            is_set = any(resource.is_named_by_setters for resource in (*ones, *others))
-            if is_set and len(ones) == len(others) == 1:
-                self._pair(ones[0], others[0])
-        for ones, others in self._groups(
-            lambda r: (r.path, r.identity and r.identity[:2]) if r.name_setters else None
-        ):
-            if len(ones) == len(others) == 1 and _is_one_by_setters(ones[0], others[0]):
-                self._pair(ones[0], others[0])
-
-    def _lone_documents(self) -> None:
-        """A file of one document that gained or lost its identity, or its name.
-
-        A file without any data is none: what comes into it is new.
-        """
-        for ones, others in self._groups(lambda r: (r.path, r.part.is_empty)):
-            if len(ones) == len(others) == 1 and _is_one_by_place(ones[0], others[0]):
-                self._pair(ones[0], others[0])
-
-    def _same_name_near(self) -> None:
-        """In another file of the same directory."""
-        for ones, others in self._groups(
-            lambda r: (r.directory, r.identity) if r.is_named else None
-        ):
-            if len(ones) == len(others) == 1:
-                self._pair(ones[0], others[0])
-
-    def _same_folder(
-        self,
-        pairs_in: Callable[[Collection[str], Collection[str]], Iterable[tuple[str, str]]],
-        is_one: Callable[[Resource, Resource], bool],
-        *,
-        with_namespace: bool,
-    ) -> None:
-        """In a folder that went into another one or out of it, or got another name."""
-        before, after = (
-            _by_path(side, with_namespace=with_namespace)
-            for side in (self.left_over(), self.unpaired_others())
-        )
-        self._pair_if_clear(
-            (one, other)
-            for path, new_path in pairs_in(before.keys(), after.keys())
-            for identity, ones in before[path].items()
-            for one, other in product(ones, after[new_path].get(identity, ()))
-            if is_one(one, other)
-        )
-
-    def _is_told_by_path(self, wanted: set[int], one: Resource, other: Resource) -> bool:
-        """Is this one resource, given that their paths and names say so?
-
-        It is if it has nothing that others of its name have not, or took that along.
-        """
-        if not are_alike(one, other) or self._around.is_in_other_company(one, other):
-            return False
-        if one.core == other.core or id(one) not in wanted:
-            return True
-        variants = self._around.variants(one, {one.path, other.path})
-        holders = Counter(mark for r in (one, other, *variants) for mark in r.marks)
-        own = {mark for mark in one.marks if holders[mark] <= 1 + (mark in other.marks)}
-        if all(place[:1] == ("",) for place, _ in own):
-            return True
-        return own_similarity(one.marks, other.marks, holders) >= _SAME_THING
-
-    def _same_text_elsewhere(self, wanted: set[int]) -> None:
-        """In another file, with a text that no other has."""
-        for ones, others in self._groups(
-            lambda r: None if r.part.is_empty else (r.identity, r.core)
-        ):
-            if len(ones) == len(others) == 1:
-                one, other = ones[0], others[0]
-                if one.is_named:
-                    is_one = self._is_same_thing(one, other, wanted)
-                else:
-                    is_one = not self._around.is_in_other_company(one, other) or (
-                        one.identity is None and self._has_own_text(one, other)
-                    )
-                if is_one:
-                    self._pair(one, other)
-
-    def _same_words(self) -> None:
-        """Settings that are told by the words of their paths, in whatever order.
-
-        Of several with the same text, the one is meant whose path has all words of the old one, or
-        none but these. In a folder, it need not have the same text if its name has the same words.
-        """
-
-        def text(r: Resource) -> Hashable:
-            return None if r.identity or r.part.is_empty else r.core
-
-        def name(r: Resource) -> Hashable:
-            return text(r) and (r.directory, words_of(r.file_name))
-
-        for ones, others in self._groups(text):
-            before, after = ({r.path: r for r in side} for side in (ones, others))
-            for path, new_path in pairs_by_words(before, after).items():
-                self._pair(before[path], after[new_path])
-        for ones, others in self._groups(name):
-            if len(ones) == len(others) == 1 and has_same_values(ones[0].marks, others[0].marks):
-                self._pair(ones[0], others[0])
-
-    def _has_own_text(self, one: Resource, other: Resource) -> bool:
-        """Does nothing else say the same as these two, which do?"""
-        return one.core == other.core and all(
-            r.core != one.core for r in self._around.variants(one, {one.path, other.path})
-        )
-
-    def _same_name_elsewhere(
-        self, identity: Callable[[Resource], Identity | None], wanted: set[int]
-    ) -> None:
-        """In another file, if there is no doubt which."""
-        for ones, others in self._groups(
-            lambda r: r.identity if r.is_named else None,
-            lambda r: identity(r) if r.is_named else None,
-        ):
-            if len(ones) == len(others) == 1:
-                one, other = ones[0], others[0]
-                if one.directory == other.directory or self._is_same_thing(one, other, wanted):
-                    self._pair(one, other)
-
-    def _is_same_thing(self, one: Resource, other: Resource, wanted: set[int]) -> bool:
-        """Is this one resource, given that their names say so?
-
-        Others may be called the same (there is a `setters` in each folder, say): then they have to
-        have a text that these have not, or to be alike in what is their own.
-        """
-        if not are_alike(one, other) or id(one) not in wanted or one.path == other.path:
-            return are_alike(one, other)
-        assert one.identity
-        if not one.identity.is_of_cluster and self._around.is_in_other_company(one, other):
-            return False
-        if self._has_own_text(one, other):
-            return True
-        variants = self._around.variants(one, {one.path, other.path})
-        holders = Counter(mark for r in (one, other, *variants) for mark in r.marks)
-        return not variants or own_similarity(one.marks, other.marks, holders) >= _SAME_THING
-
-    def _other_group_or_namespace(self, wanted: set[int], *, is_here: bool) -> None:
-        """The same kind and name in another API group, or in the same file in another namespace."""
-
-        def without_group(r: Resource) -> Hashable:
-            i = r.identity
-            return (is_here and r.path, i.kind, i.namespace, i.name) if i and i.is_named else None
-
-        def without_namespace(r: Resource) -> Hashable:
-            i = r.identity
-            return (r.path, i.group, i.kind, i.name) if i and i.is_named else None
-
-        for key in (without_group, without_namespace) if is_here else (without_group,):
-            for ones, others in self._groups(key):
-                is_clear = len(ones) == len(others) == 1
-                if is_clear and self._is_same_thing(ones[0], others[0], wanted):
-                    self._pair(ones[0], others[0])
-
-    def _renamed_namespaces(self) -> None:
-        """The same kind and name in a namespace that is called otherwise now, beside others."""
-        sides = self.left_over(), self.unpaired_others()
-        if not all(any(r.identity and r.identity.namespace for r in side) for side in sides):
-            return
-        renamed = self._around.renamed_namespaces
-
-        def renamed_identity(r: Resource) -> Hashable:
-            if not r.identity or r.identity.namespace not in renamed:
-                return None
-            return r.path, r.identity._replace(namespace=renamed[r.identity.namespace])
-
-        for ones, others in self._groups(renamed_identity, lambda r: (r.path, r.identity)):
-            if len(ones) == len(others) == 1:
-                self._pair(ones[0], others[0])
-
-    def _renamed(self, wanted: set[int], *, is_here: bool) -> None:
-        """What got another name and is the same in all else, in its file or in its folder."""
-
-        def kind(r: Resource) -> Hashable:
-            i = r.identity
-            place = r.path if is_here else r.directory
-            return (place, i.group, i.kind, i.namespace, r.role) if i and i.is_named else None
-
-        for ones, others in self._groups(kind):
-            if len(ones) * len(others) <= _MANY_PAIRS:
-                self._pair_if_clear(self._renamed_pairs(ones, others, wanted))
-
-    def _pair_if_clear(self, candidates: Iterable[tuple[Resource, Resource]]) -> None:
-        """Take the pairs of which neither has another candidate."""
-        pairs = list(candidates)
-        times = Counter(id(resource) for pair in pairs for resource in pair)
-        for one, other in pairs:
-            if times[id(one)] == times[id(other)] == 1:
-                self._pair(one, other)
-
-    def _renamed_pairs(
-        self, ones: list[Resource], others: list[Resource], wanted: set[int]
-    ) -> list[tuple[Resource, Resource]]:
-        """Those of which no text differs but for the name, if there is more that tells it."""
-        alike = []
-        are_few = len(ones) * len(others) <= _FEW_PAIRS
-        names = [[(r, r.identity.name) for r in side if r.identity] for side in (ones, others)]
-        for (one, old), (other, new) in product(*names):
-            if old != new and (are_few or old in new or new in old):
-                texts = common_texts(one.texts, other.texts, old, new)
-                if texts is not None:
-                    alike.append((one, other, texts))
-        known = (*ones, *others, *self._around.siblings(ones, others)) if alike else ()
-        holders = Counter(text for resource in known for text in resource.texts)
-        pairs = []
-        for one, other, texts in alike:
-            own = {text for text in texts if holders[text] == 2}
-            if (self._any_name and own) or self._references.tell_renaming(
-                one, other, own, is_edited=self._doubts_names and id(one) in wanted
+                similar.append((old, new, shared))
+        known = (*olds, *news, *m.around.siblings(olds, news)) if similar else ()
+        holders = Counter(feature for resource in known for feature in resource.strings)
+        for old, new, shared in similar:
+            own = {feature for feature in shared if holders[feature] == 2}
+            is_edited = m.is_upstream and old in m.edited
+            if (m.any_name and own) or confirms_rename(
+                m.around, old, new, own, is_edited=is_edited
             ):
-                pairs.append((one, other))
-        return pairs
-
-    def _kustomizations(self) -> None:
-        """A kustomization is the one that names most of the files that it named."""
-        ones, others = (
-            [(r, {*files_named_in(r.path, r.part.text)}) for r in side if is_kustomization(r.path)]
-            for side in (self.left_over(), self.unpaired_others())
-        )
-        if not ones or not others:
-            return
-        now = {one.path: other.path for one in self._ones if (other := self.partner(one))}
-        before = {one.path for one in self._ones}
-        self._pair_if_clear(
-            (one, other)
-            for (one, files), (other, new_files) in product(ones, others)
-            if 2 * len({now.get(f) for f in files} & new_files) > len(files & before)
-        )
-
-    def _rewritten(self, wanted: set[int], *, is_here: bool) -> None:
-        """What has no name, and is clearly alike. Where several are about equally so, nothing is
-        done, and that is reported if one of them is wanted.
-        """
-
-        def kind(r: Resource) -> Hashable:
-            i = r.identity
-            is_known = r.is_named or (i is None and r.part.is_empty)
-            return None if is_known else (is_here and r.path, i and i[:2])
-
-        for ones, others in self._groups(kind):
-            if wanted.isdisjoint(map(id, ones)) and len(ones) * len(others) > _FEW_PAIRS:
-                continue
-            is_settings = ones[0].identity is None
-            if is_settings:  # of which the outermost key may have another name, too
-                self._pair_alike(ones, others, _lines, _REWRITTEN_AND_MOVED, is_here=is_here)
-            threshold = THRESHOLD if is_settings or is_here else _REWRITTEN_AND_MOVED
-            ambiguous = self._pair_alike(ones, others, _data, threshold, is_here=is_here)
-            if is_settings:
-                self._same_file_name()
-            for one, candidates in ambiguous:
-                if id(one) in wanted and id(one) not in self._partners:
-                    names = ", ".join(f"{c.path} {c.identity or ''}".rstrip() for c in candidates)
-                    note = f"it may have been moved, but several are equally alike: {names}"
-                    self.notes.append(_note(Rule.AMBIGUOUS, one, note))
-
-    def _same_file_name(self) -> None:
-        """Settings in another folder, in a file of a name that no other one around them has.
-
-        So they are told where others say much the same, and went along.
-        """
-        for ones, others in self._groups(
-            lambda r: r.file_name if r.identity is None and not r.part.is_empty else None
-        ):
-            self._pair_if_clear(
-                (one, other)
-                for one, other in product(ones, others)
-                if similarity(one.marks, other.marks) >= THRESHOLD
-                and self._may_be_one_file(one, other)
-                and self._around.has_own_file_name(one, other)
-            )
-
-    def _pair_alike(
-        self,
-        ones: Iterable[Resource],
-        others: Iterable[Resource],
-        marks_of: Callable[[Resource], Marks],
-        threshold: float,
-        *,
-        is_here: bool,
-    ) -> list[tuple[Resource, list[Resource]]]:
-        """Pair what is clearly alike and not paired yet. Returns what has several candidates."""
-        ones = [one for one in ones if id(one) not in self._partners]
-        others = [other for other in others if id(other) not in self._taken]
-        if not ones or not others:
-            return []
-        siblings = map(marks_of, self._around.siblings(ones, others))
-        pairs, ambiguous = pair_similar(ones, others, marks_of, siblings, threshold)
-        for one, other in pairs:
-            if one.identity is None and not self._may_be_one_file(one, other):
-                continue
-            if is_here or not self._around.is_in_other_company(one, other):
-                self._pair(one, other)
-        return ambiguous
-
-    def _may_be_one_file(self, one: Resource, other: Resource) -> bool:
-        """May settings that are alike be the same ones, by their paths and values?"""
-        is_variant = are_variants(one.path, other.path, *self._versions)
-        return not is_variant and has_same_values(one.marks, other.marks)
-
-    def _note_repetition(self, one: Resource, identity: Identity, is_paired: bool) -> None:
-        note = f"the file holds {identity} more than once; " + (
-            "its copies are paired by their order"
-            if is_paired
-            else "their numbers differ, so that they are not paired"
-        )
-        self.notes.append(_note(Rule.REPEATED_IDENTITY, one, note))
+                yield old, new
 
 
-def _data(resource: Resource) -> Marks:
-    return resource.marks
+def _same_listed_files(m: ResourceMatcher) -> Pairs[Resource]:
+    """Match a kustomization to the one that lists the successors of most of its files."""
+    for group in m.groups(lambda r: is_kustomization(r.path) or None):
+        olds, news = ({r: {*files_named_in(r.path, r.part.text)} for r in side} for side in group)
+        successors = {old.path: m.pairs[old].path for old in m.old if old in m.pairs}
+        changed = {old.path for old in m.old}
+        for old, new in product(olds, news):
+            kept = {*map(successors.get, olds[old])} & news[new]
+            if len(kept) > thresholds.MAJORITY * len(olds[old] & changed):
+                yield old, new
 
 
-def _lines(resource: Resource) -> Marks:
-    return line_marks(resource.part.text)
+def _unnamed(
+    m: ResourceMatcher, scope: Key[Resource]
+) -> Iterator[tuple[list[Resource], list[Resource]]]:
+    """Group unnamed documents by kind. A large group is worth scoring only if it has edits."""
+    for olds, news in m.groups(
+        lambda r: (scope(r), kind_of(r)) if not r.is_named and not r.part.is_empty else None
+    ):
+        if len(olds) * len(news) <= thresholds.MAX_RENAME_PAIRS or not m.edited.isdisjoint(olds):
+            yield olds, news
 
 
-def _note(rule: Rule, resource: Resource, note: str) -> Decision:
-    place = Place(resource.path, str(resource.identity or ""))
-    return remark(Case(place, subject=Subject.RESOURCE), rule, note)
+def _similar(
+    scope: Key[Resource], m: ResourceMatcher, *, by_lines: bool = False
+) -> Pairs[Resource]:
+    """Match unnamed documents by their values, or by their lines, which survive a new top key."""
+
+    def features(r: Resource) -> Features:
+        return line_features(r.part.text) if by_lines else r.features
+
+    for olds, news in _unnamed(m, scope):
+        is_krm = olds[0].identity is not None
+        if by_lines and is_krm:
+            continue
+        is_strict = by_lines or (is_krm and scope is _package)
+        least = thresholds.SIMILAR_UNNAMED if is_strict else thresholds.SIMILAR_CONTENT
+        siblings = map(features, m.around.siblings(olds, news))
+        for old, new in by_score(m, olds, news, features, siblings, least):
+            if (is_krm or m.may_be_one_file(old, new)) and not m.around.left_its_neighbours(
+                old, new
+            ):
+                yield old, new
+        for old in olds if by_lines else ():
+            m.ambiguous.pop(old, None)  # only ties between values are reported
 
 
-def _by_path(
-    resources: Iterable[Resource], *, with_namespace: bool
-) -> Mapping[str, Mapping[Identity | None, list[Resource]]]:
-    found: dict[str, dict[Identity | None, list[Resource]]] = defaultdict(lambda: defaultdict(list))
-    for resource in resources:
-        if not resource.part.is_empty:
-            known = resource.identity
-            if known and not with_namespace:
-                known = known.renamed("", known.name)
-            found[resource.path][known].append(resource)
-    return found
+def _same_file_name(m: ResourceMatcher) -> Pairs[Resource]:
+    """Distinguish similar non-KRM files that moved together by their unique file names."""
+    for olds, news in _unnamed(m, lambda r: r.file_name):
+        for old, new in product(filter(_is_non_krm, olds), news):
+            score = m.scores[old, new] = similarity(old.features, new.features)
+            is_similar = score >= thresholds.SIMILAR_CONTENT and m.may_be_one_file(old, new)
+            if is_similar and m.around.has_unique_file_name(old, new):
+                yield old, new
 
 
-def _is_one_by_place(one: Resource, other: Resource) -> bool:
-    """Is this one thing, given that their file holds nothing else?
-
-    Another kind is another thing, as a `ConfigMapList` is for a `ConfigMap`; but what needs no name
-    may change between kinds of a group, as a `Kustomization` becomes a `Component`.
-    """
-    before, after = one.identity, other.identity
-    if before is None or after is None:
-        return True
-    if before.is_named or after.is_named:
-        return before.kind == after.kind and before.is_named != after.is_named
-    return before.kind == after.kind or before.group == after.group
+def _is_non_krm(r: Resource) -> bool:
+    return r.identity is None and not r.part.is_empty
 
 
-def _is_one_by_setters(one: Resource, other: Resource) -> bool:
-    """Did a name that was made of nothing but setters get others, or words, beside them?
-
-    Words may make another thing of it: with them, nothing else may differ.
-    """
-    before, after = one.name_setters, other.name_setters
-    if not (before <= after or after <= before) or (one.own_name and other.own_name):
-        return False
-    if not one.own_name and not other.own_name:
-        return similarity(one.marks, other.marks) >= _SAME_THING
-    assert one.identity and other.identity
-    old, new = one.identity.name, other.identity.name
-    return common_texts(one.marks.keys(), other.marks.keys(), old, new) is not None
+def _without_namespace(r: Resource) -> Hashable:
+    return r.identity and r.identity.renamed("", r.identity.name)
 
 
-def are_alike(one: Resource, other: Resource) -> bool:
-    """Is this one resource, given that their names say so?
+def _package(_: Resource) -> Hashable:
+    return ""
 
-    Data for functions may be called the same and serve different folders.
-    """
-    known = one.identity
-    if one.core == other.core or (known and known.group in _FORMER_GROUPS):
-        return True
-    if known and known == other.identity and known.is_of_cluster:
-        return True
-    return similarity(one.marks, other.marks) >= _SAME_THING
+
+_identity, _fetched, _file, _directory = map(
+    attrgetter, ("identity", "fetched", "path", "directory")
+)
+
+ResourcePass: TypeAlias = Pass[ResourceMatcher, Resource]
+_EQUAL: Final[tuple[ResourcePass, ...]] = (
+    Pass("resource-text", "exact", _same_text),
+    Pass("resource-identity", "exact", partial(_same_identity, _identity)),
+    Pass("resource-merge-comment", "declared", partial(_same_identity, _fetched)),
+)
+_LONE: Final[ResourcePass] = Pass("resource-lone-document", "heuristic", _lone_document)
+_SAME_DIRECTORY: Final[ResourcePass] = Pass("resource-identity", "exact", _same_directory)
+ADDITION_PASSES: Final = (*_EQUAL, _LONE, _SAME_DIRECTORY)
+"""For resources that both sides added."""
+NAME_PASSES: Final[tuple[ResourcePass, ...]] = (
+    *_EQUAL,
+    Pass("resource-name-pattern", "declared", _same_name_pattern),
+    Pass("resource-name-pattern", "declared", _same_name_without_setters),
+    Pass("resource-extended-pattern", "heuristic", _extended_name_pattern),
+    _LONE,
+    Pass("resource-config-path", "declared", _moved_config),
+)
+MOVE_PASSES: Final[tuple[ResourcePass, ...]] = (
+    _SAME_DIRECTORY,
+    Pass("resource-directory", "heuristic", partial(_moved_directory, _identity)),
+    Pass("resource-directory", "heuristic", partial(_moved_directory, _without_namespace)),
+    Pass("resource-directory", "heuristic", _renamed_directory),
+    Pass("resource-text", "exact", _same_text_elsewhere),
+    Pass("resource-path-words", "heuristic", _same_path_words),
+    Pass("resource-path-words", "heuristic", _same_file_name_words),
+    Pass("resource-identity", "exact", partial(_same_identity_elsewhere, _identity)),
+    Pass("resource-namespace", "heuristic", _renamed_namespace),
+    Pass("resource-group", "heuristic", partial(_changed, "group", _file)),
+    Pass("resource-namespace", "heuristic", partial(_changed, "namespace", _file)),
+    Pass("resource-references", "heuristic", partial(_renamed, _file)),
+    Pass("resource-listed-files", "heuristic", _same_listed_files),
+    Pass("resource-similar", "heuristic", partial(_similar, _file, by_lines=True)),
+    Pass("resource-similar", "heuristic", partial(_similar, _file)),
+    Pass("resource-merge-comment", "declared", partial(_same_identity_elsewhere, _fetched)),
+    Pass("resource-group", "heuristic", partial(_changed, "group", _package)),
+    Pass("resource-references", "heuristic", partial(_renamed, _directory)),
+    Pass("resource-similar", "heuristic", partial(_similar, _package, by_lines=True)),
+    Pass("resource-similar", "heuristic", partial(_similar, _package)),
+    Pass("resource-file-name", "heuristic", _same_file_name),
+)
+"""These run after `NAME_PASSES` on both sides have determined `ResourceMatcher.edited`."""

@@ -1,36 +1,47 @@
-"""Which resources of the three versions are one and the same.
-
-Upstream's and the local ones are each paired with the original's (see `partners`), then what both
-sides added with one another.
-"""
+"""Match the resources of three versions: each side to the original, then the additions."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
-from typing import Final, TypeAlias
+from typing import Final, NamedTuple, TypeAlias
 
-from pkgupdate.merge.decisions import Decision, Rule
+from pkgupdate.matching.engine import Evidence, Pass
+from pkgupdate.matching.scores import similarity
+from pkgupdate.matching.thresholds import SIMILAR_CONTENT
+from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
+from pkgupdate.merge.judge import Case, remark
+from pkgupdate.merge.rules.setter_patterns import MARK
 from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.merge.sides import Sides
+from pkgupdate.package.load.normalize import has_same_data, is_unchanged
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.sources import Source, Sources
-from pkgupdate.package.match.resource_passes import Pairing, are_alike
+from pkgupdate.package.match.resource_passes import (
+    ADDITION_PASSES,
+    MOVE_PASSES,
+    NAME_PASSES,
+    ResourceMatcher,
+    ResourcePass,
+    are_similar,
+)
 from pkgupdate.package.match.surroundings import Finder
-from pkgupdate.package.similarity import THRESHOLD, similarity
-
-_UNTOLD: Final[Sides[Mapping[str, str]]] = Sides({}, {}, {})
 
 Unit: TypeAlias = "Sides[Resource | None]"
-"""The versions of one resource."""
+"""The three versions of one resource."""
+_SettersOf: TypeAlias = Callable[[str], Sequence[Setters]]
+_NO_PATHS: Final[Sides[Mapping[str, str]]] = Sides({}, {}, {})
+# These two search the local files that upstream did not touch.
+_FOUND: Final[ResourcePass] = Pass("resource-identity", "exact")
+_FOUND_IN_NAMESPACE: Final[ResourcePass] = Pass("resource-namespace", "heuristic")
 
 
-@dataclass(slots=True)
-class Matching:
-    """The units, in the order of upstream's files, then the original's, then local ones."""
+class Matching(NamedTuple):
+    """The original resources, then upstream's additions, then the local additions."""
 
-    units: list[Unit] = field(default_factory=list)
-    notes: list[Decision] = field(default_factory=list)
+    units: list[Unit]
+    notes: list[Decision]
+    evidence: Mapping[Resource, Evidence]
+    """How each upstream or local resource was matched."""
 
 
 def match(
@@ -38,96 +49,101 @@ def match(
     finder: Finder,
     *,
     any_name: bool = False,
-    setters: Callable[[str], Sequence[Setters]] = lambda _: (),
-    told: Sides[Mapping[str, str]] = _UNTOLD,
+    setters: _SettersOf = lambda _: (),
+    config_paths: Sides[Mapping[str, str]] = _NO_PATHS,
     sources: Sources | None = None,
 ) -> Matching:
-    """Put the versions of each resource together.
+    """Group the versions of each resource. See `ResourceMatcher` for most arguments.
 
-    First by what they are called, then by similarity. Where that needs a closer look, only what one
-    side changed and the other one seems to have deleted gets it: nothing else could be lost.
-
-    any_name: may a new name have nothing to do with the old one? Not where changes of one side are
-        to land on what the other one has.
-    setters: what fills in the values of a file here, what arrives included.
-    told: where each side says that the setters of a file are now.
-    sources: all files of the versions, if they are at hand.
+    setters: returns the setter values that apply to a local file.
     """
-    there, here = ((sources.original, side) for side in sources[1:]) if sources else ((), ())
-    upstream = Pairing(
-        resources.original,
-        resources.upstream,
-        finder,
-        any_name=any_name,
-        around=finder.all_there,
-        doubts_names=True,
-        versions=there,
-    )
-    local = Pairing(
-        resources.original,
-        resources.local,
-        finder,
-        any_name=any_name,
-        setters=setters,
-        versions=here,
-    )
-    upstream.by_name()
-    upstream.by_word(told.upstream)
-    local.by_name()
-    local.by_word(told.local)
-    upstream.by_similarity(local.has_changed)
-    local.by_similarity(upstream.has_changed)
-    for original in local.left_over():
-        if original.is_named and upstream.has_changed(original, moves_count=True):
-            for identity in local.identities_now(original):
-                found = finder.find(identity)
-                near = [r for r in found if r.directory == original.directory]
-                alike = near or [r for r in found if are_alike(original, r)]
-                if len(alike) > 1:  # patches of it are called the same
-                    alike = [r for r in alike if similarity(original.marks, r.marks) >= THRESHOLD]
-                local.take(original, alike)
-    arriving = [r.as_filled(setters(r.path)) for r in upstream.unpaired_others()]
-    added = Pairing(arriving, local.unpaired_others(), finder)
-    added.as_additions()
-    for resource in added.left_over():
-        if resource.identity and resource.identity.is_named:
-            added.take(resource, finder.find(resource.identity, resource.directory))
-    units = _units(resources, upstream, local, arriving, added)
-    return Matching(units, _notes(upstream, local, added))
+
+    def start(side: int) -> ResourceMatcher:
+        files = (sources.original, sources[side]) if sources else ()
+        versions = resources.original, resources[side]
+        return ResourceMatcher(
+            *versions, finder, files, config_paths[side], any_name=any_name, is_upstream=side == 1
+        ).run(NAME_PASSES)
+
+    upstream, local = start(1), start(2)
+    upstream.edited = {old for old in upstream.removed() if _is_changed(old, local, setters)}
+    upstream.run(MOVE_PASSES)
+    local.edited = {old for old in local.removed() if _is_changed(old, upstream, lambda _: ())}
+    for old in local.run(MOVE_PASSES).removed():
+        if old.is_named and (old in local.edited or upstream.pairs[old].path != old.path):
+            _search_package(local, old)
+    arriving = [r.as_filled(setters(r.path)) for r in upstream.added()]
+    added = ResourceMatcher(arriving, local.added(), finder).run(ADDITION_PASSES)
+    for new in added.removed():
+        found = finder.find(new.identity, new.directory) if new.identity and new.is_named else []
+        added.accept(_FOUND, ((new, r) for r in found if r not in added.taken))
+    return _result(upstream, local, added)
 
 
 def pairs_of(
-    ones: Sequence[Resource], others: Sequence[Resource], finder: Finder, *versions: Source
-) -> Iterator[tuple[Resource, Resource]]:
-    """The resources that two versions have in common, wherever they are."""
-    pairing = Pairing(ones, others, finder, versions=versions)
-    pairing.by_name()
-    pairing.by_similarity(lambda _: True)
-    for one in ones:
-        if other := pairing.partner(one):
-            yield one, other
+    old: Sequence[Resource], new: Sequence[Resource], finder: Finder, *sources: Source
+) -> Mapping[Resource, Resource]:
+    """Match two versions, as strictly as if every resource had edits to carry."""
+    matcher = ResourceMatcher(old, new, finder, sources)
+    matcher.edited = set(old)
+    return matcher.run(NAME_PASSES + MOVE_PASSES).pairs
 
 
-def _units(
-    resources: Sides[list[Resource]],
-    upstream: Pairing,
-    local: Pairing,
-    arriving: list[Resource],
-    added: Pairing,
-) -> list[Unit]:
-    units: list[Unit] = [
-        Sides(original, upstream.partner(original), local.partner(original))
-        for original in resources.original
-    ]
-    units += (Sides(None, r, added.partner(r)) for r in arriving)
-    joined = {id(unit.local) for unit in units}
-    units += (Sides(None, None, r) for r in resources.local if id(r) not in joined)
-    return units
+def _is_changed(old: Resource, side: ResourceMatcher, setters: _SettersOf) -> bool:
+    """Return whether a side edited or removed a resource, ignoring substituted setter values."""
+    new = side.pairs.get(old)
+    if new is None or is_unchanged(old.part, new.part):
+        return new is None
+    runs = setters(new.path) if MARK in new.part.text else ()
+    return not runs or not has_same_data(old.part, new.part, runs)
 
 
-def _notes(*pairings: Pairing) -> list[Decision]:
-    notes: dict[tuple[str, str, Rule], Decision] = {}
-    for pairing in pairings:
-        for note in pairing.notes:
-            notes.setdefault((note.file, note.resource, note.rule), note)
-    return list(notes.values())
+def _search_package(local: ResourceMatcher, old: Resource) -> None:
+    """Look in all local files for a resource that seems to have been deleted."""
+    assert old.identity
+    searches, namespace = [(_FOUND, old.identity)], old.identity.namespace
+    if renamed := namespace and local.around.renamed_namespaces.get(namespace):
+        searches.append((_FOUND_IN_NAMESPACE, old.identity._replace(namespace=renamed)))
+    for step, identity in searches:
+        found = local.finder.find(identity)
+        near = [r for r in found if r.directory == old.directory]
+        found = near or [r for r in found if are_similar(old, r)]
+        if len(found) > 1:  # its patches have the same identity
+            found = [r for r in found if similarity(old.features, r.features) >= SIMILAR_CONTENT]
+        local.accept(step, ((old, r) for r in found if r not in local.taken))
+
+
+def _result(upstream: ResourceMatcher, local: ResourceMatcher, added: ResourceMatcher) -> Matching:
+    units: list[Unit] = [Sides(r, upstream.pairs.get(r), local.pairs.get(r)) for r in local.old]
+    units += (Sides(None, r, added.pairs.get(r)) for r in added.old)
+    units += (Sides(None, None, r) for r in added.added())
+    notes: dict[tuple[Place, Rule], Decision] = {}
+    evidence: dict[Resource, Evidence] = {}
+    for m in (upstream, local, added):
+        evidence |= {new: m.evidence[old] for old, new in m.pairs.items()}
+        for resource, rule, text in _doubts(m):
+            place = Place(resource.path, str(resource.identity or ""))
+            notes.setdefault(
+                (place, rule), remark(Case(place, subject=Subject.RESOURCE), rule, text)
+            )
+    return Matching(units, list(notes.values()), evidence)
+
+
+def _doubts(m: ResourceMatcher) -> Iterator[tuple[Resource, Rule, str]]:
+    for old, is_matched in m.repeated:
+        outcome = "its copies are paired by their order"
+        if not is_matched:
+            outcome = "their numbers differ, so that they are not paired"
+        yield (
+            old,
+            Rule.REPEATED_IDENTITY,
+            f"the file holds {old.identity} more than once; {outcome}",
+        )
+    for old, candidates in m.ambiguous.items():
+        if old in m.edited and old not in m.pairs:
+            names = ", ".join(f"{r.path} {r.identity or ''}".rstrip() for r in candidates)
+            yield (
+                old,
+                Rule.AMBIGUOUS,
+                f"it may have been moved, but several are equally alike: {names}",
+            )

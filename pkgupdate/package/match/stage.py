@@ -11,7 +11,9 @@ from pkgupdate.package.load.file_types import Route
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import resources_of, unnamed_in
 from pkgupdate.package.load.stage import Loaded, load
-from pkgupdate.package.match.files import Move, Successors, find_moves, find_renamed_here
+from pkgupdate.package.match.directories import Successors, find_renamed_here
+from pkgupdate.package.match.files import Move, find_moves
+from pkgupdate.package.match.resources import match as match_resources
 from pkgupdate.package.match.subpackages import (
     RenamedTree,
     find_renamed,
@@ -50,14 +52,16 @@ def match(loaded: Loaded) -> Matched:
     files, pool = _partition(loaded, {path for move in moves for path in move.paths})
     units = []
     if pool:
-        from pkgupdate.package.match.resources import match as match_resources
-
         pool += _with_unnamed_documents(loaded, pool) if follows else []
         resources = sources.map(lambda source: [r for p in pool for r in resources_of(source, p)])
         finder.leave_out({*pool, *loaded.as_text})
         setters = loaded.setters
         matching = match_resources(
-            resources, finder, setters=setters.around, told=setters.files(pool), sources=sources
+            resources,
+            finder,
+            setters=setters.around,
+            config_paths=setters.files(pool),
+            sources=sources,
         )
         units = matching.units
         notes += matching.notes

@@ -1,19 +1,21 @@
-"""Subpackages whose directory was renamed: changes of both sides meet in one place, edits and all.
+"""Detect subpackages whose directory was renamed.
 
-The merge sees all versions as if the directory had always had the name that it has in the end; what
-it gives is then turned into a move.
+The merge sees every version under the final directory name; its result is then turned into a move.
 """
 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Hashable, Iterable, Iterator, Mapping, Set
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Set
 from dataclasses import replace
+from functools import partial
 from glob import escape
-from typing import TypeAlias
+from typing import Final, TypeAlias
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
+from pkgupdate.matching.engine import Matcher, Pairs, Pass
+from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.decisions import Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import UNRESTRICTED, Case, Verdict, judge, restriction_at
 from pkgupdate.merge.policy import Policy
@@ -22,40 +24,33 @@ from pkgupdate.merge.three_way import decide
 from pkgupdate.package.changes import FileChange, PackageMerge
 from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.identity import identity_of_part
-from pkgupdate.package.load.sources import ancestors, files_of, new_path
+from pkgupdate.package.load.sources import ancestors, files_of, folders_of, new_path
 from pkgupdate.package.load.subpackages import kptfile_dirs, package_name
-from pkgupdate.package.match.paths import ends
+from pkgupdate.package.match.paths import suffixes
 from pkgupdate.package.tree import Entries, FileEntry, FileState, Tree, state_in
 
 
 def find_renamed(trees: Sides[Tree]) -> list[Sides[str]]:
-    """The directories of each subpackage that has not the same one in all versions.
-
-    A package is the same one if its Kptfile has the same name, or if it has at least half of its
-    objects for a cluster. What several new packages have tells nothing;
-    of those with one name the ends of the paths tell which is which. Where more than one fits, or
-    something else is in the new place, nothing is guessed.
-    """
+    """Return the three directories of each renamed subpackage whose new path is free."""
     dirs = trees.map(lambda tree: kptfile_dirs(tree.entries))
     if dirs.original <= dirs.upstream and dirs.original <= dirs.local:
         return []
-    taken = trees.map(lambda tree: _parents(tree) | tree.entries.keys())
+    taken = trees.map(lambda tree: folders_of(tree.entries) - {""} | tree.entries.keys())
     upstream, local = (
-        _renamed_in(tree, trees.original, present - taken.original, occupied)
-        for tree, present, occupied in (
-            (trees.upstream, dirs.upstream, taken.upstream),
-            (trees.local, dirs.local, taken.local),
-        )
+        PackageMatcher(trees.original, tree, dirs.original - occupied, present - taken.original)
+        .run(PACKAGE_PASSES)
+        .pairs
+        for tree, present, occupied in zip(trees[1:], dirs[1:], taken[1:], strict=True)
     )
     found = []
     for old in sorted(upstream.keys() | local.keys()):
         places = Sides(old, upstream.get(old, old), local.get(old, old))
-        is_there = places.upstream in dirs.upstream and places.local in dirs.local
+        exists = places.upstream in dirs.upstream and places.local in dirs.local
         is_free = places.upstream == places.local or (
             places.upstream not in taken.local - {old}
             and places.local not in taken.upstream - {old}
         )
-        if is_there and is_free:
+        if exists and is_free:
             found.append(places)
     return found
 
@@ -63,10 +58,7 @@ def find_renamed(trees: Sides[Tree]) -> list[Sides[str]]:
 def judge_renamed(
     moves: Iterable[Sides[str]], policy: Policy, local: Tree
 ) -> Iterator[tuple[Sides[str], Verdict]]:
-    """Where each package of several places ends: in upstream's if that wins, else in the local one.
-
-    One with a protected file does not move, say. moves: what `find_renamed` found.
-    """
+    """Decide each renamed subpackage's directory. A protected file keeps it from moving."""
     moves = list(moves)
     contents = files_of({places.local for places in moves}, local.entries)
     for places in moves:
@@ -82,10 +74,9 @@ def judge_renamed(
 
 
 class RenamedTree:
-    """A tree with some directories under other names."""
+    """A view of a tree with some directories renamed."""
 
     def __init__(self, tree: Tree, renamed: Mapping[str, str]) -> None:
-        """`renamed`: new names by the old ones."""
         self._tree = tree
         self._old = {new_path(path, renamed): path for path in tree.entries}
         self._entries = Entries(self._old, lambda path: tree.entries[self._old[path]])
@@ -96,12 +87,12 @@ class RenamedTree:
         return self._entries
 
     def read(self, path: str) -> bytes:
-        """The content of a file, or the target of a link."""
+        """Return the content of a file, or the target of a link."""
         return self._tree.read(self._old[path])
 
 
 def with_new_paths(policy: Policy, paths: Iterable[str], renamed: Mapping[str, str]) -> Policy:
-    """The policy, which holds for files in renamed folders by their old paths, too."""
+    """Extend a policy so that targets given by old paths also cover the new paths."""
     if not (policy.protected or policy.scope):
         return policy
     moves = [(path, new) for path in paths if (new := new_path(path, renamed)) != path]
@@ -118,7 +109,7 @@ def with_new_paths(policy: Policy, paths: Iterable[str], renamed: Mapping[str, s
 
 
 def as_moves(result: PackageMerge, local: Tree, renamed: Mapping[str, str]) -> PackageMerge:
-    """The result of a merge of `RenamedTree`s, for the local tree as it is."""
+    """Convert the result of merging `RenamedTree`s into changes to the actual local tree."""
     moved = {new_path(p, renamed): p for p in local.entries if new_path(p, renamed) != p}
     states: dict[str, FileState | None] = {new: state_in(local, old) for new, old in moved.items()}
     removals = [FileChange(moved[new], state, None) for new, state in states.items()]
@@ -129,70 +120,46 @@ def as_moves(result: PackageMerge, local: Tree, renamed: Mapping[str, str]) -> P
     return replace(result, changes=changes)
 
 
-def _parents(tree: Tree) -> set[str]:
-    """All directories that hold a file at any depth."""
-    found: set[str] = set()
-    for path in tree.entries:
-        found.update(ancestors(path))
-    return found
+class PackageMatcher(Matcher[str]):
+    """Matches the outermost removed subpackages to new ones, by directory."""
+
+    def __init__(self, original: Tree, tree: Tree, removed: Set[str], added: Set[str]) -> None:
+        super().__init__(
+            sorted(d for d in removed if removed.isdisjoint(ancestors(d))), sorted(added)
+        )
+        self.original, self.tree = original, tree
 
 
-def _outermost(directories: set[str]) -> list[str]:
-    return sorted(d for d in directories if directories.isdisjoint(ancestors(d)))
+_Features: TypeAlias = Mapping[str, set[Hashable]]
 
 
-def _renamed_in(tree: Tree, original: Tree, new: Set[str], occupied: Set[str]) -> dict[str, str]:
-    """The new directory of each package that the tree has under another name, by the old one.
-
-    new: where it could be. occupied: all places where the tree has something.
-    """
-    gone = _outermost(kptfile_dirs(original.entries) - occupied)
-    found: dict[str, str] = {}
-    for evidence in (_names, _things, _ends):
-        left = [old for old in gone if old not in found]
-        free = sorted(new - set(found.values()))
-        if left and free:
-            found |= _pairs(evidence(original, left), evidence(tree, free))
-    return found
+def _by_majority(features: Callable[[Tree, list[str]], _Features], m: PackageMatcher) -> Pairs[str]:
+    """Propose the package with half of an old one's features, ignoring those that several have."""
+    holders = defaultdict(list)
+    for new, found in features(m.tree, m.added()).items():
+        for feature in found:
+            holders[feature].append(new)
+    for old, found in features(m.original, m.removed() if holders else []).items():
+        own = [feature for feature in found if len(holders[feature]) < 2]
+        votes = Counter(new for feature in own for new in holders[feature])
+        yield from ((old, new) for new, count in votes.items() if count >= MAJORITY * len(own))
 
 
-_Evidence: TypeAlias = Mapping[str, set[Hashable]]
-"""What tells a package from others, by its directory."""
-
-
-def _pairs(old: _Evidence, new: _Evidence) -> dict[str, str]:
-    """Which of the old packages has at least half of what is its own in which one new package."""
-    holders: dict[Hashable, list[str]] = defaultdict(list)
-    for directory, marks in new.items():
-        for mark in marks:
-            holders[mark].append(directory)
-    pairs = []
-    for directory, marks in old.items():
-        own = [mark for mark in marks if len(holders.get(mark, ())) < 2]
-        common = Counter(holders[mark][0] for mark in own if mark in holders)
-        pairs += [(directory, to) for to, count in common.items() if 2 * count >= len(own)]
-    olds, news = Counter(a for a, _ in pairs), Counter(b for _, b in pairs)
-    return {a: b for a, b in pairs if olds[a] == 1 and news[b] == 1}
-
-
-def _names(tree: Tree, directories: list[str]) -> _Evidence:
+def _names(tree: Tree, directories: list[str]) -> _Features:
     names = {directory: package_name(directory, tree) for directory in directories}
     return {directory: {name} if name else set() for directory, name in names.items()}
 
 
-def _ends(tree: Tree, directories: list[str]) -> _Evidence:
-    """The name with each end of the path: `dev/db` may be in `envs/dev/db` now."""
+def _path_suffixes(tree: Tree, directories: list[str]) -> _Features:
+    """Distinguish packages with one name by the end of their path: `dev/db` in `envs/dev/db`."""
     return {
-        directory: {(name, end) for name in names for end in ends(directory)}
+        directory: {(name, end) for name in names for end in suffixes(directory)}
         for directory, names in _names(tree, directories).items()
     }
 
 
-def _things(tree: Tree, directories: list[str]) -> _Evidence:
-    """Its objects for a cluster. Only of a package without any, the rest counts.
-
-    Data for functions are much the same in all packages, and so are other files.
-    """
+def _objects(tree: Tree, directories: list[str]) -> _Features:
+    """Return the cluster objects. Other files are mostly boilerplate, and only a fallback."""
     found: dict[str, set[Hashable]] = {}
     for directory, paths in files_of(directories, tree.entries).items():
         objects: set[Hashable] = set()
@@ -208,3 +175,10 @@ def _things(tree: Tree, directories: list[str]) -> _Evidence:
                 others.add((name, tree.entries[path]))
         found[directory] = objects or others
     return found
+
+
+PACKAGE_PASSES: Final[tuple[Pass[PackageMatcher, str], ...]] = (
+    Pass("package-name", "exact", partial(_by_majority, _names)),
+    Pass("package-objects", "heuristic", partial(_by_majority, _objects)),
+    Pass("package-name", "exact", partial(_by_majority, _path_suffixes)),
+)

@@ -1,148 +1,139 @@
-"""What is around the resources of two versions of a package, and what that tells of two of them.
-
-Others may be called the same, or say much the same: then it takes more to tell that one resource
-went from one place to another.
-"""
+"""Lazy indexes of the rest of a package, which show whether a resemblance is unique."""
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping, Sequence, Set
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import chain
 from posixpath import commonpath
-from typing import Protocol
+from typing import Protocol, TypeAlias
 
-from pkgupdate.merge.match.listed_resources import renamed_namespaces
+from pkgupdate.matching.thresholds import MAX_CANDIDATES
+from pkgupdate.merge.match.same_item import renamed_namespaces
 from pkgupdate.package.load.identity import Identity
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.sources import below
-from pkgupdate.package.similarity import MAX_CANDIDATES
+from pkgupdate.references.mentions import index_by_token
+
+_Index: TypeAlias = Mapping[Hashable, list[Resource]]
 
 
 class Finder(Protocol):
-    """Looks for local resources, also in files that take no part in the merge otherwise."""
+    """Finds resources, including those in files that the merge would not otherwise read."""
 
     def find(self, identity: Identity, directory: str | None = None) -> list[Resource]:
-        """Those of this identity that were moved or added here, in all files or those of one
-        directory."""
+        """Return the locally moved or added resources with this identity."""
 
     def all_before(self) -> Iterable[Resource]:
-        """All resources of the original."""
+        """Return all resources of the original."""
 
     def all_here(self) -> Iterable[Resource]:
-        """All local resources, unchanged ones too."""
+        """Return all local resources."""
 
     def all_there(self) -> Iterable[Resource]:
-        """The same, but as upstream has them in files that it changed."""
+        """Return the local resources, with upstream's version of each file that it changed."""
 
 
 class NoFinder:
-    """Finds nothing: for two versions with nothing around them."""
+    """A `Finder` for resources that belong to no package."""
 
-    def find(self, identity: Identity, directory: str | None = None) -> list[Resource]:
-        """See `Finder`."""
+    def find(self, identity: object = None, directory: str | None = None) -> list[Resource]:
+        """Find nothing."""
         return []
 
-    def all_here(self) -> Iterable[Resource]:
-        """See `Finder`."""
-        return ()
+    all_before = all_there = all_here = find
 
-    all_before = all_there = all_here
+
+class Version:
+    """One version: the resources being matched, and a function that loads the entire package."""
+
+    def __init__(self, changed: Sequence[Resource], load: Callable[[], Iterable[Resource]]) -> None:
+        self.changed, self.load = changed, load
+
+    def __iter__(self) -> Iterator[Resource]:
+        return chain(self.changed, self.load())
+
+    @cached_property
+    def by_file_name(self) -> _Index:
+        """All resources by the name of their file."""
+        return index(self, lambda r: r.file_name)
+
+    @cached_property
+    def objects(self) -> Mapping[str, set[Identity]]:
+        """The identities of the cluster objects in each directory."""
+        found = defaultdict(set)
+        for resource in self.load():
+            if resource.identity and resource.identity.is_of_cluster:
+                found[resource.directory].add(resource.identity)
+        return found
 
 
 class Surroundings:
-    """The resources of two versions, and those beside them."""
+    """Answers questions about a candidate pair that need both entire versions."""
 
-    def __init__(
-        self,
-        ones: Sequence[Resource],
-        others: Sequence[Resource],
-        around_ones: Callable[[], Iterable[Resource]],
-        around_others: Callable[[], Iterable[Resource]],
-    ) -> None:
-        """Name what changed in both versions, and what may be in all other files of each."""
-        self.ones = ones
-        self.others = others
-        self.around_ones = around_ones
-        self.around_others = around_others
+    def __init__(self, before: Version, after: Version) -> None:
+        self._before, self._after = self._versions = before, after
 
-    def variants(self, one: Resource, places: Set[str]) -> list[Resource]:
-        """Others of the same identity, but for those in some files."""
-        known = self._of_kind(one.identity)
-        return [r for r in known if r.identity == one.identity and r.path not in places]
+    def namesakes(self, old: Resource, new: Resource) -> list[Resource]:
+        """Return the resources in other files that have the old resource's identity."""
+        same = (r for r in self._by_kind[kind_of(old)] if r.identity == old.identity)
+        return [r for r in same if r.path not in (old.path, new.path)]
 
-    def is_in_other_company(self, one: Resource, other: Resource) -> bool:
-        """Did the objects that were beside it go, and none of them to where the other one is?"""
-        if one.directory == other.directory:
+    def siblings(self, olds: list[Resource], news: list[Resource]) -> Iterator[Resource]:
+        """Yield the other resources of the candidates' kind, once each."""
+        seen = {(r.path, r.patterns or r.identity) for r in (*olds, *news)}
+        for r in self._by_kind[kind_of(olds[0])]:
+            if (key := (r.path, r.patterns or r.identity)) not in seen and len(
+                seen
+            ) < MAX_CANDIDATES:
+                seen.add(key)
+                yield r
+
+    def left_its_neighbours(self, old: Resource, new: Resource) -> bool:
+        """Return whether objects left the old directory, but none went to the new one."""
+        if old.directory == new.directory:
             return False
-        before, after = self._objects
-        gone = before[one.directory] - after[one.directory]
-        return bool(gone) and gone.isdisjoint(after[other.directory])
+        removed = self._before.objects[old.directory] - self._after.objects[old.directory]
+        return bool(removed) and removed.isdisjoint(self._after.objects[new.directory])
 
-    def has_own_file_name(self, one: Resource, other: Resource) -> bool:
-        """Have no files but these two their name, before and after, in the folder around both?"""
-        folder = commonpath((one.directory, other.directory))
+    def has_unique_file_name(self, old: Resource, new: Resource) -> bool:
+        """Return whether no other file below their common directory has their file name."""
+        root = commonpath((old.directory, new.directory))
         return all(
-            {path for path in paths[r.file_name] if below(path, folder)} == {r.path}
-            for r, paths in zip((one, other), self._files, strict=True)
+            {r.path for r in version.by_file_name[own.file_name] if below(r.path, root)}
+            == {own.path}
+            for own, version in ((old, self._before), (new, self._after))
         )
-
-    @cached_property
-    def _files(self) -> list[Mapping[str, set[str]]]:
-        """The paths of all files by their names, before and after."""
-        sides: list[Mapping[str, set[str]]] = []
-        for resources in (
-            chain(self.ones, self.around_ones()),
-            chain(self.others, self.around_others()),
-        ):
-            found: dict[str, set[str]] = defaultdict(set)
-            for resource in resources:
-                found[resource.file_name].add(resource.path)
-            sides.append(found)
-        return sides
-
-    @cached_property
-    def _objects(self) -> list[Mapping[str, set[Identity]]]:
-        """The objects for a cluster in each folder, before and after."""
-        sides: list[Mapping[str, set[Identity]]] = []
-        for resources in (self.around_ones(), self.around_others()):
-            found: dict[str, set[Identity]] = defaultdict(set)
-            for resource in resources:
-                if resource.identity and resource.identity.is_of_cluster:
-                    found[resource.directory].add(resource.identity)
-            sides.append(found)
-        return sides
 
     @cached_property
     def renamed_namespaces(self) -> Mapping[str, str]:
-        """The new names of namespaces that the whole package left, as far as they tell it."""
-        before, after = (
-            {r.identity.namespace for r in resources if r.identity}
-            for resources in (
-                chain(self.ones, self.around_ones()),
-                chain(self.others, self.around_others()),
-            )
-        )
-        return renamed_namespaces(before, after)
-
-    def siblings(self, ones: list[Resource], others: list[Resource]) -> Iterable[Resource]:
-        """Other resources of a kind, here and in both versions, each of them once."""
-        known = ones[0].identity
-        seen = {(r.path, r.patterns or r.identity) for r in (*ones, *others)}
-        for resource in self._of_kind(known):
-            place = (resource.path, resource.patterns or resource.identity)
-            if place not in seen and len(seen) < MAX_CANDIDATES:
-                seen.add(place)
-                yield resource
-
-    def _of_kind(self, known: Identity | None) -> Sequence[Resource]:
-        return self._by_kind[known and known[:2]]
+        """The new name of each namespace that the entire package left."""
+        names = ({r.identity.namespace for r in side if r.identity} for side in self._versions)
+        return renamed_namespaces(*names)
 
     @cached_property
-    def _by_kind(self) -> Mapping[tuple[str, ...] | None, list[Resource]]:
-        """All resources here and in both versions, by group and kind."""
-        found: dict[tuple[str, ...] | None, list[Resource]] = defaultdict(list)
-        for resource in chain(self.ones, self.others, self.around_ones()):
-            found[resource.identity and resource.identity[:2]].append(resource)
-        return found
+    def by_token(self) -> list[Mapping[str, list[Resource]]]:
+        """The resources of each version by the words in their text."""
+        changed = {r.path for version in self._versions for r in version.changed}
+        sides = (
+            [*v.changed, *(r for r in v.load() if r.path not in changed)] for v in self._versions
+        )
+        return [index_by_token(side, lambda r: r.part.text) for side in sides]
+
+    @cached_property
+    def _by_kind(self) -> _Index:
+        return index(chain(self._before.changed, self._after.changed, self._before.load()), kind_of)
+
+
+def kind_of(resource: Resource) -> tuple[str, ...] | None:
+    """Return the API group and kind, or None for non-KRM YAML."""
+    return resource.identity and resource.identity[:2]
+
+
+def index(resources: Iterable[Resource], key: Callable[[Resource], Hashable]) -> _Index:
+    """Group resources by key. An unknown key has an empty group."""
+    found = defaultdict(list)
+    for resource in resources:
+        found[key(resource)].append(resource)
+    return found

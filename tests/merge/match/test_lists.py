@@ -692,7 +692,7 @@ def item(**fields: int) -> Value:
 def test_an_item_is_an_edited_one_from_some_similarity_on(
     before: list[Value], after: list[Value], pairs: bool
 ) -> None:
-    rows = match_items(Sides(before, after, before))
+    rows = match_items(Sides(before, after, before)).rows
     assert (Sides(0, 0, 0) in rows) is pairs
 
 

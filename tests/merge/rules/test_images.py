@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from pkgupdate import merge_yaml
-from pkgupdate.merge.match.inferred_keys import image_name
+from pkgupdate.references.image_ref import image_name
 from tests.merge.helpers import merge, merge_kptfile
 
 A, B = (f"@sha256:{digit * 64}" for digit in "ab")

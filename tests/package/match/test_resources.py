@@ -7,8 +7,10 @@ from collections import Counter
 import pytest
 import yaml
 
+from pkgupdate.matching.engine import Matcher
+from pkgupdate.matching.scores import Features, by_score, similarity
 from pkgupdate.merge.decisions import Rule
-from pkgupdate.package.similarity import MAX_CANDIDATES, Marks, line_marks, pair_similar, similarity
+from pkgupdate.package.similarity import MAX_CANDIDATES, line_features
 from tests.package.support import Files, collisions, merge, resource, texts
 
 
@@ -585,7 +587,7 @@ def test_what_has_no_name_is_not_followed_to_where_an_unedited_one_went() -> Non
     assert merged == after | {"a/k.yaml": local["a/k.yaml"]}
 
 
-def marks(**values: str) -> Marks:
+def marks(**values: str) -> Features:
     return Counter(values.items())
 
 
@@ -596,19 +598,24 @@ def marks(**values: str) -> Marks:
         (marks(a="1"), marks(b="1"), 0.0),
         (marks(a="1", b="1"), marks(a="1", b="2"), 0.5),
         (marks(a="1", b="1"), marks(a="1"), 0.5),
-        (line_marks("a\nb\n\n  b\n"), line_marks("b\nb\nc\n"), 2 / 3),
+        (line_features("a\nb\n\n  b\n"), line_features("b\nb\nc\n"), 2 / 3),
     ],
 )
-def test_similarity(one: Marks, other: Marks, expected: float) -> None:
+def test_similarity(one: Features, other: Features, expected: float) -> None:
     assert similarity(one, other) == expected
 
 
-def ten(same: int, mark: str = "x") -> Marks:
+def pair_similar(old, new, *options):
+    matcher = Matcher(old, new)
+    return [*by_score(matcher, old, new, *options)], [*matcher.ambiguous.items()]
+
+
+def ten(same: int, mark: str = "x") -> Features:
     """Ten places, `same` of them as in every other one."""
     return marks(**{f"k{i}": "s" if i < same else mark for i in range(10)})
 
 
-def halves(first: int, second: int) -> Marks:
+def halves(first: int, second: int) -> Features:
     """Like `ten(10)` in some of its places, in the first half or the second one."""
     same = {*range(first), *range(10 - second, 10)}
     return marks(**{f"k{i}": "s" if i in same else f"{first}" for i in range(10)})
@@ -627,7 +634,7 @@ def halves(first: int, second: int) -> Marks:
     ],
 )
 def test_a_rename_has_to_be_clear(
-    others: list[Marks], siblings: list[Marks], expected: tuple[list[int], list[list[int]]]
+    others: list[Features], siblings: list[Features], expected: tuple[list[int], list[list[int]]]
 ) -> None:
     things = [ten(10), *others]
     pairs, ambiguous = pair_similar([0], list(range(1, len(things))), things.__getitem__, siblings)

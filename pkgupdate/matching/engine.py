@@ -1,0 +1,112 @@
+"""The matching engine: run ordered passes over the items that are still unmatched.
+
+A pass proposes pairs. The engine accepts a pair only if both items are unmatched and the pass
+proposed no other pair with either of them, and it records which pass found the pair.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Hashable, Iterable
+from typing import Generic, Literal, NamedTuple, Self, TypeAlias, TypeVar
+
+T = TypeVar("T", bound=Hashable)
+M = TypeVar("M")
+
+Basis: TypeAlias = Literal["exact", "declared", "heuristic"]
+"""exact: equal content or identity. declared: a schema, profile, merge comment or setter states
+the identity. heuristic: a guess from similarity or position."""
+Pairs: TypeAlias = Iterable[tuple[T, T]]
+Key: TypeAlias = Callable[[T], Hashable]
+"""Computes the value that items are grouped by, or None to leave an item out."""
+
+
+class Evidence(NamedTuple):
+    """How a match was found: the name and basis of its pass, and the similarity, if measured."""
+
+    name: str
+    basis: Basis
+    score: float | None = None
+
+
+class Pass(NamedTuple, Generic[M, T]):
+    """One way to find matches. A three-way step has no `propose` and calls `Matcher.accept`."""
+
+    name: str
+    basis: Basis
+    propose: Callable[[M], Pairs[T]] = lambda _: ()
+
+
+class Matcher(Generic[T]):
+    """The matches between two versions. Subclasses add the context that their passes need."""
+
+    def __init__(self, old: Iterable[T], new: Iterable[T]) -> None:
+        self.old, self.new = list(old), list(new)
+        self.pairs: dict[T, T] = {}
+        self.evidence: dict[T, Evidence] = {}
+        self.taken: set[T] = set()
+        self.scores: dict[tuple[T, T], float] = {}
+        """The similarity of the pairs that the current pass proposes, if it measures one."""
+        self.ambiguous: dict[T, list[T]] = {}
+        """Old items for which a scoring pass found several equally good candidates."""
+
+    def run(self, passes: Iterable[Pass[Self, T]]) -> Self:
+        """Run the passes in order, until every old item is matched."""
+        for step in passes:
+            if len(self.pairs) < len(self.old):
+                self.accept(step, step.propose(self))
+        return self
+
+    def accept(self, step: Pass[Self, T], proposed: Pairs[T]) -> None:
+        """Record the proposed pairs that are unambiguous and still unmatched."""
+        for old, new in unambiguous(proposed).items():
+            if old not in self.pairs and new not in self.taken:
+                self.pairs[old] = new
+                self.taken.add(new)
+                self.evidence[old] = Evidence(step.name, step.basis, self.scores.get((old, new)))
+        self.scores.clear()
+
+    def unmatch(self, old: T) -> None:
+        """Withdraw a match that the third version contradicts."""
+        self.taken.remove(self.pairs.pop(old))
+        del self.evidence[old]
+
+    def removed(self) -> list[T]:
+        """Return the unmatched old items."""
+        return [old for old in self.old if old not in self.pairs]
+
+    def added(self) -> list[T]:
+        """Return the unmatched new items."""
+        return [new for new in self.new if new not in self.taken]
+
+    def groups(self, key: Key[T], new_key: Key[T] | None = None) -> list[tuple[list[T], list[T]]]:
+        """Group the unmatched items by key, and return the groups that span both versions."""
+        groups: dict[Hashable, tuple[list[T], list[T]]] = {}
+        added = self.added()
+        for old in self.removed() if added else ():
+            if (value := key(old)) is not None:
+                groups.setdefault(value, ([], []))[0].append(old)
+        for new in added if groups else ():
+            if (value := (new_key or key)(new)) in groups:
+                groups[value][1].append(new)
+        return [group for group in groups.values() if group[1]]
+
+    def by_key(
+        self,
+        key: Key[T],
+        new_key: Key[T] | None = None,
+        when: Callable[[T, T], bool] = lambda old, new: True,
+    ) -> Pairs[T]:
+        """Propose the items that share a key with no third one, if `when` confirms them."""
+        for old, new in self.groups(key, new_key):
+            if len(old) == len(new) == 1 and when(old[0], new[0]):
+                yield old[0], new[0]
+
+
+def unambiguous(proposed: Pairs[T]) -> dict[T, T]:
+    """Keep the pairs whose items appear in no other pair."""
+    pairs = list(proposed)
+    if len(pairs) < 2:
+        return dict(pairs)
+    olds, news = map(Counter, zip(*pairs, strict=True))
+    return {old: new for old, new in pairs if olds[old] == news[new] == 1}

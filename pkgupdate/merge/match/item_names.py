@@ -1,0 +1,137 @@
+"""Read the keys and names of list items, for matching, reports and policies."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Sequence
+from functools import lru_cache, partial
+from itertools import chain
+from typing import TYPE_CHECKING, Final, TypeAlias
+
+from pkgupdate import profiles
+from pkgupdate.document.values import NULL, Value, key_text
+from pkgupdate.paths import Keyed, Segment
+
+if TYPE_CHECKING:
+    from pkgupdate.schema import ListRule, Schema
+
+KeyOf: TypeAlias = "Callable[[Value], Keyed | None]"
+"""Returns the merge key of a list item, or None if it has none."""
+
+profile: Final = partial(profiles.names, "matching")
+"""Returns the names in a table of `profiles/matching.toml`."""
+
+
+@lru_cache(maxsize=1024)
+def fits_pattern(table: str, field: str) -> bool:
+    """Return whether a field name matches a regular expression of the profile table."""
+    return any(re.fullmatch(pattern, field) for pattern in profile(table))
+
+
+def by_rule(rule: ListRule) -> KeyOf:
+    """Key items by a schema's merge keys, using its defaults for omitted keys."""
+
+    def key_of(item: Value) -> Keyed | None:
+        if not isinstance(item, dict):
+            return None
+        pairs: list[tuple[str, str]] = []
+        for key in rule.keys:
+            value = item.get(key, NULL)
+            if isinstance(value, dict | list):
+                return None
+            if value != NULL:
+                pairs.append((key, key_text(value)))
+            elif key in rule.defaults:
+                pairs.append((key, rule.defaults[key]))
+        return Keyed(tuple(pairs)) if any(key in item for key in rule.keys) else None
+
+    return key_of
+
+
+def by_name(item: Value) -> Keyed | None:
+    """Key an item by its scalar `name`."""
+    name = item.get("name", NULL) if isinstance(item, dict) else NULL
+    if name == NULL or isinstance(name, dict | list):
+        return None
+    return Keyed((("name", key_text(name)),))
+
+
+def by_value(item: Value) -> Keyed | None:
+    """Key a scalar by its text."""
+    return None if isinstance(item, dict | list) else Keyed((("=", key_text(item)),))
+
+
+def by_identity(item: Value) -> Keyed | None:
+    """Key a resource inside a list by group, kind, namespace and name."""
+    if not isinstance(item, dict) or not isinstance(metadata := item.get("metadata"), dict):
+        return None
+    group = key_text(item.get("apiVersion", "")).rpartition("/")[0]
+    key = {"group": group, "kind": key_text(item.get("kind", ""))}
+    key |= {field: key_text(metadata.get(field, "")) for field in ("namespace", "name")}
+    return Keyed(tuple(p for p in key.items() if p[1])) if key["kind"] and key["name"] else None
+
+
+def keys_of(items: Sequence[Value], key_of: KeyOf) -> list[Keyed] | None:
+    """Return the key of every item, or None if any item lacks one."""
+    keys = [key for key in map(key_of, items) if key is not None]
+    return keys if len(keys) == len(items) else None
+
+
+def segments_of(items: list[Value], schema: Schema) -> Sequence[Segment]:
+    """Return the path segments of a list's items: unique keys if possible, else positions."""
+    rule = schema.list_rule
+    keyed = (rule is not None and rule.kind == "map") or not schema.is_known
+    keys = keys_of(items, by_name if rule is None else by_rule(rule)) if keyed else None
+    return keys if keys is not None and len(set(keys)) == len(keys) else range(len(items))
+
+
+def policy_names_of(items: list[Value], schema: Schema) -> Sequence[Segment]:
+    """Return the segments by which a policy can select items: keys, else any scalar field."""
+    segments = segments_of(items, schema)
+    return [*map(fields_of, items)] if isinstance(segments, range) else segments
+
+
+def fields_of(item: Value) -> Keyed:
+    """Return all scalar fields of an item as one key."""
+    fields = item.items() if isinstance(item, dict) else ()
+    return Keyed(
+        tuple((key_text(k), key_text(v)) for k, v in fields if not isinstance(v, dict | list))
+    )
+
+
+def item_names(items: Sequence[Value]) -> list[str]:
+    """Return each item's display name: its first unique label, a numbered label, or ''."""
+    labels = [*map(_labels, items)]
+    counts = Counter(chain.from_iterable(labels))
+    seen: Counter[tuple[str, str]] = Counter()
+    names = []
+    for own in labels:
+        name = next((label[1] for label in own if counts[label] == 1), "")
+        if own and not name:
+            seen[own[0]] += 1
+            name = f"{own[0][1]} ({seen[own[0]]})"
+        names.append(name)
+    return names
+
+
+def item_keys(items: Sequence[Value]) -> list[Keyed | None]:
+    """Return each item's first unique scalar label, which a policy can use instead of an index."""
+    labels = [*map(_labels, items)]
+    counts = Counter(chain.from_iterable(labels))
+    return [
+        next((Keyed((n,)) for n in own if counts[n] == 1 and n in fields_of(item).pairs), None)
+        for item, own in zip(items, labels, strict=True)
+    ]
+
+
+def _labels(item: Value) -> list[tuple[str, str]]:
+    """Return the label fields that hold one word. A list is labelled by its first entry."""
+    labels = []
+    if isinstance(item, dict):
+        for field in profile("label"):
+            value = item.get(field, NULL)
+            value = value[0] if isinstance(value, list) and value else value
+            if value != NULL and not isinstance(value, dict | list):
+                labels.append((field, key_text(value)))
+    return [(field, text) for field, text in labels if text.split() == [text]]

@@ -1,0 +1,95 @@
+"""The result of matching the three versions of a list: one row of positions per item."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from types import MappingProxyType
+from typing import Final, NamedTuple, TypeAlias
+
+from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value
+from pkgupdate.matching.engine import Evidence
+from pkgupdate.merge.match.item_names import fits_pattern
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.slots import Slot, SlotSides, child, is_list
+from pkgupdate.paths import Foreign, Keyed, Path, Segment, format_path
+
+Row = Sides[int | None]
+"""An item's position in each version, or None where it is absent."""
+Items: TypeAlias = Sides[list[Value]]
+ORIGINAL: Final = 0
+UPSTREAM: Final = 1
+LOCAL: Final = 2
+
+
+class Matching(NamedTuple):
+    """The rows of a list, and the path segment of each."""
+
+    rows: list[Row]
+    segments: list[Segment]
+    evidence: Mapping[tuple[int, int | None], Evidence] = MappingProxyType({})
+    """How each item, given as (side, position), was matched to the rest of its row."""
+    has_repeats: bool = False
+    is_replaced: bool = False
+    """One side replaced every item, so the list merges as an atomic value."""
+    new_keys: frozenset[tuple[Segment, str]] = frozenset()
+    """The key fields of renamed items."""
+    edited_options: frozenset[Segment] = frozenset()
+    """Flags that one side deleted while the other changed their value."""
+
+    def replaces_references(self, path: Path) -> bool:
+        """Return whether one side replaced all backends of a list while the other added some."""
+        old = [row for row in self.rows if row.original is not None]
+        new = [row for row in self.rows if row.original is None]
+        return bool(path and old) and any(
+            all(row[side] is None for row in old)
+            and {row[side] is None for row in new} == {True, False}
+            and fits_pattern("backend_pattern", str(path[-1]))
+            for side in (UPSTREAM, LOCAL)
+        )
+
+    def names(self, numbers: Sequence[int]) -> MaybeValue:
+        """Format the segments of some rows."""
+        return [format_path((self.segments[number],)) for number in numbers]
+
+    @property
+    def has_keys(self) -> bool:
+        """Whether paths address the items by key rather than by position."""
+        return any(isinstance(segment, Keyed) for segment in self.segments)
+
+    def local_index(self, number: int | None) -> int:
+        """Return the local position of a row's item, or -1."""
+        index = None if number is None else self.rows[number].local
+        return -1 if index is None else index
+
+    def by_position(self) -> Matching:
+        """Address the items by local position, or by a foreign one if local lacks them."""
+        return Matching(self.rows, [*map(_position, self.rows)], self.evidence)
+
+
+def _position(row: Row) -> Segment:
+    if row.local is not None:
+        return row.local
+    return Foreign("~", row.original or 0) if row.upstream is None else Foreign("+", row.upstream)
+
+
+def slots_of(sides: SlotSides, row: Row) -> SlotSides:
+    """Return the slots of a row's items."""
+    pairs = zip(sides, row, strict=True)
+    return Sides(
+        *(MISSING if i is None or isinstance(s, Missing) else child(s, i) for s, i in pairs)
+    )
+
+
+def positions(rows: Sequence[Row]) -> Sides[list[int]]:
+    """Return the row numbers in the order of each side."""
+
+    def ordered(side: int) -> list[int]:
+        numbers = {i: number for number, row in enumerate(rows) if (i := row[side]) is not None}
+        return [numbers[i] for i in sorted(numbers)]
+
+    return Sides(ORIGINAL, UPSTREAM, LOCAL).map(ordered)
+
+
+def items_of(slot: Slot | Missing) -> list[Value]:
+    """Return the items of a list, or none if the slot holds something else."""
+    return slot.node.data if is_list(slot) and isinstance(slot.node.data, list) else []

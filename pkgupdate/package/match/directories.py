@@ -1,0 +1,206 @@
+"""Detect renamed directories, so that files which the other side added to them can follow."""
+
+from __future__ import annotations
+
+import posixpath
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
+from functools import cached_property
+from typing import Final
+
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.matching.engine import Matcher, Pairs, Pass
+from pkgupdate.matching.thresholds import MAJORITY
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.load.file_types import is_kustomization
+from pkgupdate.package.load.resource_index import resources_of, unnamed_in
+from pkgupdate.package.load.sources import (
+    Source,
+    Sources,
+    ancestors,
+    files_of,
+    folders_of,
+    new_path,
+    old_path,
+)
+from pkgupdate.package.match.files import FileMatcher, Move
+from pkgupdate.package.match.resources import pairs_of
+from pkgupdate.package.match.surroundings import Finder
+from pkgupdate.regex import regex
+
+_WORD: Final = regex(r"[\w./-]+")
+
+
+def find_left_behind(
+    sources: Sources, finder: Finder, is_plain: Callable[[str], bool]
+) -> list[Move]:
+    """Move local additions along with upstream's renames; from the root, only referenced files."""
+    original, upstream, local = sources
+    added = sorted(local.paths - original.paths - upstream.paths)
+    renamed = Successors(sources, upstream, finder, is_plain).renamed_around(added) if added else {}
+    if "" in renamed:
+        in_root = (local.text(path) for path in _in_root(original, is_plain) & local.paths)
+        named = {word.removeprefix("./") for text in in_root for word in _WORD.findall(text or "")}
+        added = [path for path in added if not named.isdisjoint((path, *ancestors(path)))]
+    moves = [(path, new_path(path, renamed)) for path in added]
+    return [Move(Sides(old, new, old), new) for old, new in moves if old != new]
+
+
+def find_renamed_here(
+    sources: Sources, finder: Finder, is_plain: Callable[[str], bool]
+) -> dict[str, str]:
+    """Return the local renames of directories that upstream changed, unless paths would clash."""
+    original, upstream, local = sources
+    missing = upstream.paths - local.paths
+    changed = [path for path in missing if upstream.entry(path) != original.entry(path)]
+    renamed = (
+        Successors(sources, local, finder, is_plain).renamed_around(changed) if changed else {}
+    )
+    for paths in (original.paths, upstream.paths):
+        if len({new_path(path, renamed) for path in paths}) < len(paths):
+            return {}
+    return renamed
+
+
+class Successors:
+    """Tracks where the original's files and directories are in another version."""
+
+    def __init__(
+        self, sources: Sources, other: Source, finder: Finder, is_plain: Callable[[str], bool]
+    ) -> None:
+        """`other` is one of the `sources`; `is_plain` selects the files without resources."""
+        self._sources, self.other, self._finder, self._is_plain = sources, other, finder, is_plain
+
+    @cached_property
+    def folders(self) -> Mapping[str, str]:
+        """The new name of each renamed directory."""
+        return self.renamed_around(self._sources.original.paths)
+
+    @cached_property
+    def files(self) -> Mapping[str, Set[str]]:
+        """The new files that hold the content of each removed file."""
+        return self._successors(self._sources.original.paths - self.other.paths)
+
+    def renamed_around(self, paths: Iterable[str]) -> dict[str, str]:
+        """Return the new names of the vacated directories that contain these paths.
+
+        The root ('') counts as vacated if its resources left. The Kptfile, hidden files and
+        entries that are still in the root then keep their paths.
+        """
+        original, upstream, local = self._sources
+        vacated: dict[str, Set[str]] = {}
+        vacated |= files_of(folders_of(paths) - folders_of(self.other.paths), original.paths)
+        in_root = _in_root(original, self._is_plain)
+        opposite = local if self.other is upstream else upstream
+        if in_root & opposite.paths and in_root.isdisjoint(self.other.paths):
+            vacated[""] = in_root
+        successors = self._successors(set().union(*vacated.values()))
+        renamed: dict[str, str] = {}
+        for directory, files in vacated.items():
+            renamed |= (
+                DirectoryMatcher(self, directory, files, successors).run(DIRECTORY_PASSES).pairs
+            )
+        if "" in renamed:
+            hidden = (p for side in self._sources for p in side.paths if p.startswith("."))
+            kept = {path.partition("/")[0] for path in (*self.other.paths, *hidden, KPTFILE)}
+            renamed = {name: name for name in kept} | renamed
+        return renamed
+
+    def _successors(self, removed: Set[str]) -> Mapping[str, Set[str]]:
+        original, other, is_plain = self._sources.original, self.other, self._is_plain
+        old, new = sorted(removed), sorted(other.paths - original.paths if removed else ())
+        plain = FileMatcher(original, [*filter(is_plain, old)], other, [*filter(is_plain, new)])
+        found = defaultdict(set, {path: {moved} for path, moved in plain.pairs.items()})
+        before = [r for path in old if not is_plain(path) for r in resources_of(original, path)]
+        after = [r for path in new if not is_plain(path) for r in resources_of(other, path)]
+        for resource, moved in pairs_of(before, after, self._finder, original, other).items():
+            found[resource.path].add(moved.path)
+        return dict(sorted(found.items()))
+
+    def shares_unnamed(self, old: str, new: str) -> bool:
+        """Return whether two files hold unnamed resources of the same kind."""
+        return not self._is_plain(old) and bool(
+            unnamed_in(self._sources.original, old) & unnamed_in(self.other, new)
+        )
+
+    def now(self, path: str) -> str:
+        """Return the single new location of an original path, or else the path itself."""
+        if self.has(path) or path not in self._fetched:
+            return path
+        places = (found[0] for found in self.places(path) if len(found) == 1)
+        return next(filter(self.has, places), path)
+
+    def has(self, path: str) -> bool:
+        """Return whether the version has this file or directory."""
+        return path in self._present
+
+    @cached_property
+    def _present(self) -> Set[str]:
+        return self.other.paths | folders_of(self.other.paths)
+
+    @cached_property
+    def _fetched(self) -> Set[str]:
+        return self._sources.original.paths | folders_of(self._sources.original.paths)
+
+    def origins(self, path: str) -> Iterator[str]:
+        """Yield the possible original locations of a path, most likely first."""
+        for old, new in self.files.items():
+            if path in new:
+                yield old
+            elif is_kustomization(old) and path in map(posixpath.dirname, new):
+                yield posixpath.dirname(old)
+        yield old_path(path, self.folders)
+
+    def places(self, path: str) -> Iterator[Sequence[str]]:
+        """Yield the possible new locations of a path, best first; several if it was split."""
+        yield sorted(self.files.get(path, ()))
+        for old, new in self.files.items():
+            if is_kustomization(old) and posixpath.dirname(old) == path:
+                yield sorted(map(posixpath.dirname, new))
+        yield [new_path(path, self.folders)]
+
+
+def _in_root(original: Source, is_plain: Callable[[str], bool]) -> Set[str]:
+    """Return the YAML files in the package root."""
+    return {p for p in original.paths if "/" not in p and p != KPTFILE and not is_plain(p)}
+
+
+def _same_file_names(m: DirectoryMatcher) -> Pairs[str]:
+    """Propose the directories that hold most of the old one's files under the same names."""
+    for place, moved in m.moved.items():
+        unnamed = [
+            path
+            for path, name in m.names.items()
+            if path not in moved and m.side.shares_unnamed(path, place + name)
+        ]
+        if len(moved) + len(unnamed) > MAJORITY * len(m.names):
+            yield m.old[0], place
+
+
+def _same_kustomization(m: DirectoryMatcher) -> Pairs[str]:
+    own = (p for p in m.names if is_kustomization(p) and posixpath.dirname(p) == m.old[0])
+    places = {posixpath.dirname(new) for path in own for new in m.successors.get(path, ())}
+    return ((m.old[0], place) for place in places & m.moved.keys())
+
+
+class DirectoryMatcher(Matcher[str]):
+    """Matches one vacated directory. Each has its own matcher, since several may be combined."""
+
+    def __init__(
+        self, side: Successors, directory: str, files: Set[str], successors: Mapping[str, Set[str]]
+    ) -> None:
+        self.side, self.successors = side, successors
+        self.names = {path: "/" + path.removeprefix(f"{directory}/") for path in files}
+        self.moved: dict[str, set[str]] = defaultdict(set)
+        """The files that each candidate directory received under their old names."""
+        for path, name in self.names.items():
+            for new in successors.get(path, ()):
+                if new.endswith(name):
+                    self.moved[new.removesuffix(name)].add(path)
+        super().__init__([directory], self.moved)
+
+
+DIRECTORY_PASSES: Final[tuple[Pass[DirectoryMatcher, str], ...]] = (
+    Pass("directory-kustomization", "heuristic", _same_kustomization),
+    Pass("directory-majority", "heuristic", _same_file_names),
+)
