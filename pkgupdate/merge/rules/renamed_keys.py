@@ -51,9 +51,11 @@ KEY_PASSES: Final[tuple[Pass[KeyMatcher, str]]] = (Pass("key-content", "heuristi
 def renamed_keys(sides: SlotSides, schema: Schema) -> list[Sides[Value]]:
     """Return the three keys of each renamed entry, unless a new reference needs the old key."""
     original, upstream, local = sides.map(fields_of)
-    if (schema.is_known and schema.shape != "map") or original.keys() <= upstream.keys() & local:
+    if original.keys() <= upstream.keys() & local:
         return []
     theirs, ours = (KeyMatcher(original, side).run(KEY_PASSES).pairs for side in (upstream, local))
+    if not (theirs or ours) or (schema.is_known and schema.shape != "map"):  # may load CRDs
+        return []
     found: list[Sides[Value]] = []
     for old in theirs | ours:
         names = theirs.get(old, old), old, ours.get(old, old)

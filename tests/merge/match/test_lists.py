@@ -712,7 +712,7 @@ def test_an_item_is_an_edited_one_from_some_similarity_on(
 )
 def test_similarity(one: object, other: object, expected: float) -> None:
     assert similarity(from_plain(one), from_plain(other)) == expected
-    assert similarity({}, from_plain({"a": one}), is_grown=True) == 0
+    assert similarity({}, from_plain({"a": one}), ignore_extra=True) == 0
 
 
 REPLACED = {
