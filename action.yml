@@ -21,6 +21,9 @@ inputs:
   on-conflict:
     description: Who wins a collision (rules, upstream, local or fail).
     default: rules
+  fail-on-warning:
+    description: If true, a package whose update has a warning is left out, and the job fails.
+    default: ""
   token:
     description: What opens pull requests. With the default one, they start no workflows.
     default: ${{ github.token }}
@@ -51,6 +54,7 @@ runs:
         BRANCH: ${{ inputs.branch }}
         REQUESTS: ${{ inputs.pull-requests }}
         PKGUPDATE_ON_CONFLICT: ${{ inputs.on-conflict }}
+        PKGUPDATE_FAIL_ON_WARNING: ${{ inputs.fail-on-warning }}
         GH_TOKEN: ${{ inputs.token }}
       run: >-
         python "$GITHUB_ACTION_PATH/tools/update_packages.py"

@@ -40,6 +40,7 @@ nav:
   - Guide:
       - Merge rules: merge-rules.md
       - Settings and policy: policy.md
+      - Warnings: warnings.md
       - Step by step: history.md
       - Who set this?: provenance.md
       - Review in a browser: review.md

@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.policy import OnConflict as OnConflict
     from pkgupdate.merge.policy import Policy as Policy
     from pkgupdate.merge.policy import Target as Target
+    from pkgupdate.merge.warnings import MergeWarning as MergeWarning
     from pkgupdate.package.changes import FileChange as FileChange
     from pkgupdate.package.changes import PackageMerge as PackageMerge
     from pkgupdate.paths import parse_pattern as parse_path
@@ -34,6 +35,7 @@ _HOMES = {
     "Kind": "merge.decisions",
     "ListRule": "schema.schema",
     "MergeResult": "api",
+    "MergeWarning": "merge.warnings",
     "OnConflict": "merge.policy",
     "PackageMerge": "package.changes",
     "PkgUpdateError": "errors",
@@ -53,6 +55,7 @@ __all__ = [
     "Kind",
     "ListRule",
     "MergeResult",
+    "MergeWarning",
     "OnConflict",
     "PackageMerge",
     "PkgUpdateError",

@@ -6,7 +6,7 @@ Its names are stable and are imported from `pkgupdate` itself.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from os import PathLike
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -15,6 +15,7 @@ from pkgupdate.errors import Location, PackageError
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree, MemoryTree, Tree, state_in
@@ -33,6 +34,7 @@ class MergeResult:
 
     text: str | None
     decisions: list[Decision]
+    warnings: list[MergeWarning] = field(default_factory=list, kw_only=True)
 
 
 def merge_yaml(
@@ -55,7 +57,9 @@ def merge_yaml(
     )
     merged = merge_package(*files, policy=policy, schema=schema)
     state = merged.result(name, state_in(MemoryTree(files.local), name))
-    return MergeResult(state.content.decode("utf-8") if state else None, merged.decisions)
+    return MergeResult(
+        state.content.decode("utf-8") if state else None, merged.decisions, warnings=merged.warnings
+    )
 
 
 def merge_package(

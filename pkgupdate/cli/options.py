@@ -39,6 +39,7 @@ class Format(StrEnum):
     DIFF = "diff"
     MUTATIONS = "mutations"
     HTML = "html"
+    SARIF = "sarif"
 
 
 def check_form(value: Any) -> Any:
@@ -102,6 +103,12 @@ def _flag(names: str, help_text: str, **more: Any) -> Any:
 _PLACE = "RESOURCE:PATH"
 
 
+FailOnWarningOption = Annotated[
+    bool | None,
+    _flag("--fail-on-warning/--no-fail-on-warning", "On a warning, exit 3 and write nothing."),
+]
+
+
 def policy_options(
     on_conflict: Annotated[
         OnConflictChoice | None,
@@ -133,6 +140,7 @@ def policy_options(
         bool | None,
         _flag("--kpt-compat/--no-kpt-compat", "Merge as coarsely as kpt does."),
     ] = None,
+    fail_on_warning: FailOnWarningOption = None,
     keep_secrets: Annotated[
         bool | None,
         _flag(

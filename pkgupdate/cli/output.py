@@ -36,7 +36,7 @@ def print_report(report: Report, form: Format, policy: Policy | None = None, **e
     if form == "html":
         print_page([PackageReport("", report)])
         return
-    console.result(rendered(report, form, policy, **extra), paged=form != "json")
+    console.result(rendered(report, form, policy, **extra), paged=form not in ("json", "sarif"))
 
 
 def rendered(report: Report, form: Format, policy: Policy | None = None, **extra: Any) -> str:
@@ -45,6 +45,8 @@ def rendered(report: Report, form: Format, policy: Policy | None = None, **extra
         from pkgupdate.report.as_json import render_json
 
         return render_json(report, **extra)
+    if form == "sarif":
+        return _sarif([report])
     if form == "markdown":
         from pkgupdate.report.markdown import render_markdown
 
@@ -75,6 +77,12 @@ def rendered(report: Report, form: Format, policy: Policy | None = None, **extra
         verbose=console.is_verbose(),
         width=console.width(sys.stdout),
     )
+
+
+def _sarif(reports: Iterable[Report]) -> str:
+    from pkgupdate.git.findings import as_sarif
+
+    return as_sarif([], [w.below(report.directory) for report in reports for w in report.warnings])
 
 
 def print_page(done: Sequence[PackageReport]) -> None:
@@ -160,6 +168,8 @@ def print_reports(
 
     if form == "json":
         text = several.render_json(done)
+    elif form == "sarif":
+        text = _sarif(package.report for package in done if package.report)
     elif form == "markdown":
         text = several.render_markdown(done)
     elif form == "diff":
@@ -183,7 +193,7 @@ def print_reports(
             table_width=console.table_width(),
         )
         text = console.fitted(text)
-    console.result(text, paged=form != "json")
+    console.result(text, paged=form not in ("json", "sarif"))
 
 
 def tell_errors(failed: Iterable[tuple[str, PkgUpdateError | None]]) -> None:

@@ -28,6 +28,7 @@ from pkgupdate.journal.stopped_walk import StoppedWalk
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.warnings import warning_refusal
 from pkgupdate.package.load.sources import ancestors, path_in
 from pkgupdate.package.tree import FileKind
 from pkgupdate.package.write_check import check_write
@@ -147,8 +148,7 @@ def _update(
     )
     if batch.detail is Detail.DOCUMENTS:
         outcome = replace(outcome, page=_page(report, plan, tree, upstreams))
-    if _is_refused(plan, config):
-        refusal = _refusal(plan.collisions)
+    if refusal := _why_refused(plan, config):
         return Made(order, replace(outcome, state=State.REFUSED, error=refusal), report)
     if batch.dry_run and not order.is_replacing:
         return Made(order, outcome, report)
@@ -166,10 +166,12 @@ def _page(report: Report, plan: Plan, tree: Tree, upstreams: Repositories) -> Pa
     return page._replace(sections=[(replace(s, items=()), c) for s, c in page.sections])
 
 
-def _is_refused(plan: Plan, config: Config) -> bool:
-    """Is there a collision that people have to decide first?"""
+def _why_refused(plan: Plan, config: Config) -> PkgUpdateError | None:
+    """Return the error for undecided collisions or fatal warnings, if there are any."""
     fails = config["on_conflict"] in ("fail", "ask")
-    return any(decision.keeps_from_writing(collisions_fail=fails) for decision in plan.decisions)
+    if any(decision.keeps_from_writing(collisions_fail=fails) for decision in plan.decisions):
+        return _refusal(plan.collisions)
+    return warning_refusal(plan.warnings)
 
 
 def _refusal(collisions: Sequence[Decision]) -> PkgUpdateError:
@@ -190,9 +192,7 @@ def _walk(
 
     def decide(merge: Callable[[Policy], Plan]) -> UpdateResult:
         plan = merge(options.policy)
-        return UpdateResult(
-            plan, refused_for(plan.collisions) if _is_refused(plan, config) else None
-        )
+        return UpdateResult(plan, _why_refused(plan, config))
 
     kptfile = read_kptfile(tree.read(KPTFILE))
     way = route(kptfile, None, order.target.ref, Pace(config["walk"]), upstreams, options)
@@ -207,7 +207,9 @@ def _walk(
         counts=dict(report.counts),
     )
     if not is_there:
-        refusal = _refusal([item.decision for item in report.of_kind(Kind.COLLISION)])
+        refusal = warning_refusal(report.warnings) or _refusal(
+            [item.decision for item in report.of_kind(Kind.COLLISION)]
+        )
         return Made(order, replace(outcome, state=State.REFUSED, error=refusal), report)
     drafts = [
         Draft(

@@ -5,12 +5,13 @@ from __future__ import annotations
 import hashlib
 import json
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass
 from enum import StrEnum
-from typing import Final
+from typing import Final, NamedTuple
 
 from pkgupdate import __version__
+from pkgupdate.merge.warnings import HINTS, MergeWarning
 from pkgupdate.printable import printable
 
 
@@ -55,47 +56,72 @@ class Finding:
         return self.code, self.file, self.message
 
 
-def as_text(findings: Sequence[Finding]) -> str:
+class _Entry(NamedTuple):
+    """A finding or a warning, ready for output."""
+
+    level: str
+    code: str
+    file: str
+    line: int
+    message: str
+    hint: str
+
+
+def _entries(findings: Sequence[Finding], warnings: Sequence[MergeWarning]) -> Iterator[_Entry]:
+    for f in findings:
+        yield _Entry("error", f.code.value, f.file, f.line, f.message, f.hint)
+    for w in warnings:
+        yield _Entry("error" if w.is_fatal else "warning", w.check, w.file, 0, w.text, w.hint)
+
+
+def as_text(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()) -> str:
     """One line for each, as compilers write them."""
     lines = []
-    for finding in findings:
+    for finding in _entries(findings, warnings):
         spot = f"{finding.file}:{finding.line}" if finding.line else finding.file
-        lines.append(f"{printable(spot)}: {finding.code.value}: {printable(finding.message)}")
+        spot += ": warning" * (finding.level == "warning")
+        lines.append(f"{printable(spot)}: {finding.code}: {printable(finding.message)}")
         if finding.hint:
             lines.append(f"  hint: {finding.hint}")
     return "".join(line + "\n" for line in lines)
 
 
-def as_json(findings: Sequence[Finding]) -> str:
+def as_json(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()) -> str:
     """A versioned object (docs/json.md)."""
     from pkgupdate.report.as_json import API_VERSION
+    from pkgupdate.report.warnings import warning_data
 
     report = {"apiVersion": API_VERSION, "kind": "CheckReport"}
-    return json.dumps(report | {"findings": [asdict(f) for f in findings]}, indent=2) + "\n"
+    lists = {"findings": [*map(asdict, findings)], "warnings": [*map(warning_data, warnings)]}
+    return json.dumps(report | lists, indent=2) + "\n"
 
 
-def as_github(findings: Sequence[Finding]) -> str:
+def as_github(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()) -> str:
     """Workflow commands that GitHub shows beside the lines of a change."""
     lines = []
-    for finding in findings:
+    for finding in _entries(findings, warnings):
         spot = f"file={_property(printable(finding.file))}"
         if finding.line:
             spot += f",line={finding.line}"
-        title = _property(f"pkgupdate {finding.code.value}")
-        lines.append(f"::error {spot},title={title}::{_data(printable(finding.message))}\n")
+        title = _property(f"pkgupdate {finding.code}")
+        lines.append(
+            f"::{finding.level} {spot},title={title}::{_data(printable(finding.message))}\n"
+        )
     return "".join(lines)
 
 
-def as_sarif(findings: Sequence[Finding]) -> str:
+def as_sarif(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()) -> str:
     """SARIF 2.1.0, for code scanning."""
     rules = [{"id": code.value, "shortDescription": {"text": _ABOUT[code]}} for code in Code]
+    checks = dict.fromkeys(warning.check for warning in warnings)
+    rules += ({"id": check, "help": {"text": HINTS.get(check, "")}} for check in checks)
     driver = {"name": "pkgupdate", "version": __version__, "rules": rules}
     seen: Counter[tuple[str, str, str]] = Counter()
     results = [
         {
             "partialFingerprints": {"pkgupdate/v1": _fingerprint(finding, seen)},
-            "ruleId": finding.code.value,
-            "level": "error",
+            "ruleId": finding.code,
+            "level": finding.level,
             "message": {"text": finding.message},
             "locations": [
                 {
@@ -106,7 +132,7 @@ def as_sarif(findings: Sequence[Finding]) -> str:
                 }
             ],
         }
-        for finding in findings
+        for finding in _entries(findings, warnings)
     ]
     log = {
         "$schema": "https://json.schemastore.org/sarif-2.1.0.json",
@@ -116,10 +142,11 @@ def as_sarif(findings: Sequence[Finding]) -> str:
     return json.dumps(log, indent=2) + "\n"
 
 
-def _fingerprint(finding: Finding, seen: Counter[tuple[str, str, str]]) -> str:
+def _fingerprint(finding: _Entry, seen: Counter[tuple[str, str, str]]) -> str:
     """The same for a finding as long as it is there, whatever line it has moved to."""
-    seen[finding.key] += 1
-    text = "\0".join((*finding.key, str(seen[finding.key])))
+    key = finding.code, finding.file, finding.message
+    seen[key] += 1
+    text = "\0".join((*key, str(seen[key])))
     return hashlib.sha256(text.encode("utf-8", "surrogateescape")).hexdigest()[:32]
 
 

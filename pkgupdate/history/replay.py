@@ -29,6 +29,7 @@ from pkgupdate.printable import printable
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
+    from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.package.changes import FileChange
     from pkgupdate.planning.update_options import UpdateOptions
 
@@ -40,6 +41,7 @@ class Replay:
     changes: list[FileChange] = field(default_factory=list)
     decisions: list[Decision] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
+    warnings: list[MergeWarning] = field(default_factory=list, kw_only=True)
 
 
 def replay_commits(commits: Sequence[str], onto: Path, options: UpdateOptions) -> Replay:
@@ -76,6 +78,7 @@ def replay_commits(commits: Sequence[str], onto: Path, options: UpdateOptions) -
                 )
                 workspace.take("", merge.changes)
                 result.decisions += merge.decisions
+                result.warnings += merge.warnings
                 result.notes.append(printable(f"{commit[:7]} {subject}, from {fork or 'the top'}"))
         if len(result.notes) == found:
             raise PackageError(

@@ -214,6 +214,7 @@ class Walk:
             ),
             changes=tuple(_joined(change for report in done for change in report.changes)),
             notes=(*dict.fromkeys(n for report in self.reports for n in report.notes), *notes),
+            warnings=tuple(dict.fromkeys(w for report in self.reports for w in report.warnings)),
             next_steps=tuple(next_steps),
             dry_run=self.dry_run,
             standing="" if self.steps[-1].outcome in _STOPS else last.standing,

@@ -192,7 +192,9 @@ class _Run:
             schema_entries=settings.schema,
             merge_comments=settings["merge_comments"],
         )
-        report = make_report("fn", merge.decisions, merge.changes, dry_run=is_trial)
+        report = make_report(
+            "fn", merge.decisions, merge.changes, dry_run=is_trial, warnings=merge.warnings
+        )
         return _Merged(report, merge.changes, [])
 
     def _findings(self) -> Iterator[Result]:

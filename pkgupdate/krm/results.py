@@ -67,6 +67,16 @@ def report_results(report: Report, locate: Locate, *, collisions_fail: bool) -> 
         if must_be_seen(item.decision):
             is_error = item.decision.keeps_from_writing(collisions_fail=collisions_fail)
             yield _decision(item, locate, ERROR if is_error else WARNING)
+    for warning in report.warnings:
+        found = result(
+            f"{warning.text}. {warning.hint}",
+            ERROR if warning.is_fatal else WARNING,
+            file=warning.file,
+            tags={"check": warning.check},
+        )
+        if place := locate(warning.file, warning.resource):
+            found["resourceRef"], found["file"]["index"] = place
+        yield found | ({"field": {"path": path_text(warning.path)}} if warning.path else {})
     for note in report.notes:
         yield result(note, WARNING)
     for package in report.packages:

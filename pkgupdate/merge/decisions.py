@@ -198,6 +198,8 @@ class Decision(NamedTuple):
     keys: tuple[Keyed | None, ...] = ()
     parts: tuple[Decision, ...] = ()
     text: Path | None = None
+    check: str = ""
+    """The name of a check, if this entry only restates one of its warnings."""
 
     @property
     def places(self) -> tuple[Decision, ...]:

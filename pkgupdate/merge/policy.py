@@ -83,6 +83,19 @@ def short_name(resource: str) -> str:
     return f"{kind}/{resource.rpartition('/')[2]}" if resource else ""
 
 
+class WarningRule(NamedTuple):
+    """Whether to `ignore`, `warn` or `fail` on a check (`*`: any) for some resources."""
+
+    check: str
+    then: str
+    target: Target = Target("*")
+
+
+def rules_inside(rules: tuple[WarningRule, ...], directory: str) -> tuple[WarningRule, ...]:
+    """Return the warning rules with file patterns relative to a subdirectory."""
+    return tuple(r._replace(target=inner) for r in rules if (inner := r.target.inside(directory)))
+
+
 class Refinements(NamedTuple):
     """Features that kpt lacks, in the order of docs/kpt-compat.md. `kpt_compat` disables all."""
 
@@ -163,6 +176,8 @@ class Policy:
     choices: the user's answers to individual decisions; they override everything else.
     rules: conditions with actions; the first match decides.
     origin_of: looks up who set a local value; None without Git history.
+    warning_rules: the first that matches a warning overrides `fail_on_warning`.
+    check_rows: additional profile rows for the post-merge checks.
     keep_secrets: local wins if both sides edited a Secret value. Default: on, unless `kpt_compat`.
     in_detail: produce a decision per field, even for resources that only upstream changed.
 
@@ -181,6 +196,9 @@ class Policy:
     origin_of: OriginOf | None = None
     in_detail: bool = False
     choices: Mapping[DecisionKey, Choice] = field(default_factory=dict)
+    fail_on_warning: bool = field(default=False, kw_only=True)
+    warning_rules: tuple[WarningRule, ...] = field(default=(), kw_only=True)
+    check_rows: tuple[Mapping[str, Any], ...] = field(default=(), kw_only=True)
 
     def __post_init__(self) -> None:
         """Convert strings to their types and reject invalid values."""

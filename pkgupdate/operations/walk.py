@@ -26,6 +26,7 @@ from pkgupdate.journal.stopped_walk import StoppedWalk, stopped_walk
 from pkgupdate.kptfile.kptfile import kptfile_of
 from pkgupdate.merge.decisions import Choices, Kind
 from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.warnings import warning_refusal
 from pkgupdate.operations.frontend import Frontend
 from pkgupdate.operations.target import Target, Targets
 from pkgupdate.planning.checkout import Checkout
@@ -181,6 +182,10 @@ def _stopped(root: Path, walk: Walk) -> PkgUpdateError:
     step, report = walk.steps[-1], walk.reports[-1]
     found = report.of_kind(Kind.COLLISION)
     again = f"pkgupdate update {quote(str(root))}"
+    if error := warning_refusal(report.warnings):
+        error.what = f"a warning stopped the walk before {step.commit[:7]}"
+        error.hint = f"{again} --continue --no-fail-on-warning, or --skip, or --abort"
+        return error
     return PkgUpdateError(
         "walk-stopped",
         f"the walk stopped before {step.commit[:7]} {printable(step.subject)}: "

@@ -10,6 +10,7 @@ from pkgupdate.package.write_check import check_write
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
+    from pkgupdate.merge.warnings import MergeWarning
 
 
 class FileChange(NamedTuple):
@@ -50,6 +51,7 @@ class PackageMerge:
     changes: list[FileChange]
     decisions: list[Decision]
     stats: Stats = field(default_factory=Stats)
+    warnings: list[MergeWarning] = field(default_factory=list, kw_only=True)
 
     def result(self, path: str, before: FileState | None) -> FileState | None:
         """Return a file's verified state after the merge. Raises WriteCheckError."""

@@ -93,5 +93,6 @@ def _check(
         renamed_folders=loaded.options.folders,
         setters=lambda: loaded.setters,
         local_successors=lambda: matched.in_local,
+        is_complete=loaded.options.writes,
     )
     return run_checks(context, loaded.stats)

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.journal.state import check_not_pending, locked, pending
+from pkgupdate.merge.warnings import MergeWarning, warning_refusal
 from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.paths import positions_in
@@ -53,6 +54,11 @@ class Plan:
             for package in self.packages
             for decision in package.decisions
         ]
+
+    @property
+    def warnings(self) -> list[MergeWarning]:
+        """The warnings of all packages, with paths relative to the root."""
+        return [w.below(package.directory) for package in self.packages for w in package.warnings]
 
     @property
     def collisions(self) -> list[Decision]:
@@ -212,6 +218,8 @@ def apply_plan(plan: Plan, *, is_step: bool = False) -> None:
         from pkgupdate.planning.refusals import refused_for
 
         raise refused_for(refused)
+    if error := warning_refusal(plan.warnings):
+        raise error
     if plan.changes:
         from pkgupdate.journal.journal import apply_changes
 

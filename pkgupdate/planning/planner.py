@@ -33,6 +33,7 @@ from pkgupdate.upstream.remote import same_repo
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
     from pkgupdate.merge.rules.setters import Setters
+    from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.upstream.refs import Resolved
     from pkgupdate.upstream.repository import Upstream
 
@@ -66,6 +67,7 @@ class PackagePlan:
     to_commit: str
     decisions: list[Decision] = field(default_factory=list)
     newer: str | None = ""
+    warnings: list[MergeWarning] = field(default_factory=list, kw_only=True)
 
 
 class Planner:
@@ -189,6 +191,7 @@ class Planner:
             merged = merge(taking_part, settings)
         self.workspace.take(directory, merged.changes)
         plan.decisions += merged.decisions
+        plan.warnings += merged.warnings
         self._note_skipped(plan)
         self._lock(directory, self.kptfile(directory), following, resolved)
         return plan

@@ -10,7 +10,7 @@ from pkgupdate.document.encoding import encode, encoding_of
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.origin import Origin
-from pkgupdate.merge.policy import Policy, Target
+from pkgupdate.merge.policy import Policy, Target, rules_inside
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, Tree, state_in
 from pkgupdate.paths import Path as FieldPath
@@ -99,6 +99,7 @@ def policy_in(policy: Policy, directory: str) -> Policy:
         protected=protected,
         scope=scope,
         choices=choices,
+        warning_rules=rules_inside(policy.warning_rules, directory),
         rules=tuple(rule.inside(directory) for rule in policy.rules),
         origin_of=inner_origin if origin_of else None,
     )

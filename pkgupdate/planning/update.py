@@ -14,6 +14,7 @@ from typing import NamedTuple
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Choices, Decision, Kind
 from pkgupdate.merge.policy import Target
+from pkgupdate.merge.warnings import warning_refusal
 from pkgupdate.planning.plan import Plan, apply_plan, exclusive
 from pkgupdate.planning.policies import with_protections
 from pkgupdate.planning.refusals import refused_for
@@ -71,7 +72,8 @@ def decide(
     protected: list[Target] = []
     plan = ask(merge, protected) if ask else merge({})
     plan.changes = with_protections(root, plan.changes, protected)
-    return UpdateResult(plan, refusal(config, plan.decisions, on_collisions), protected)
+    error = refusal(config, plan.decisions, on_collisions) or warning_refusal(plan.warnings)
+    return UpdateResult(plan, error, protected)
 
 
 def refusal(

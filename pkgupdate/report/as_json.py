@@ -12,6 +12,7 @@ from pkgupdate.merge.origin import Origin
 from pkgupdate.printable import clean, redact
 from pkgupdate.report.message import path_text
 from pkgupdate.report.report import Item, PackageLine, Report, StepLine, action
+from pkgupdate.report.warnings import warning_data
 
 API_VERSION = "pkgupdate.dev/v1alpha1"
 KIND = "UpdateReport"
@@ -44,6 +45,7 @@ def report_data(report: Report) -> dict[str, Any]:
             for change in report.changes
         ],
         "notes": list(report.notes),
+        "warnings": [warning_data(warning) for warning in report.warnings],
     } | ({"steps": [_step(step) for step in report.steps]} if report.steps else {})
 
 
@@ -64,6 +66,8 @@ def decision_data(item: Item) -> dict[str, Any]:
         "note": decision.note,
     }
     data |= {side: to_plain(getattr(decision, side), as_written=True) for side in SIDES}
+    if decision.check:
+        data["check"] = decision.check
     if decision.new_path:
         data["newPath"] = decision.new_path
     if decision.ruling:

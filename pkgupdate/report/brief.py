@@ -435,7 +435,7 @@ def remarks(report: Report) -> Iterator[Item]:
         value = decision._replace(subject=Subject.VALUE)
         is_left = decision.subject is Subject.COMMENT_LINE and value.key in replaced
         is_left_out = decision.subject in COMMENTS and decision.upstream != decision.original
-        has_note = decision.note not in ("", DOCUMENT)
+        has_note = decision.note not in ("", DOCUMENT) and not decision.check
         is_told = (is_left or is_left_out) and decision.kind is Kind.KEPT
         if is_left and is_told:
             note = decision.note or "beside a new value"

@@ -36,6 +36,7 @@ from pkgupdate.report.report import (
     step_text,
     summary,
 )
+from pkgupdate.report.warnings import grouped
 from pkgupdate.upstream.remote import Remote, parse_remote
 
 _ROOM: Final = 120
@@ -77,19 +78,28 @@ def details(report: Report, most: int = _LONGEST) -> str:
     most: so many characters may be in it, if what is not shortened leaves room.
     """
     names = Names(report.items)
-    collisions, *others = (
+    collisions, warnings, *others = (
         "\n".join(block)
         for block in (
             _collisions(report, names, most),
+            _warnings(report),
             _sentences("Not taken from upstream", report.of_kind(Kind.WITHHELD), names),
-            _sentences("To know", list(remarks(report)), names),
+            _sentences("Notes", list(remarks(report)), names),
             _changelog(report),
             _files(report),
         )
     )
-    room = max(most - len(collisions) - sum(map(len, others)), _LONGEST)
+    room = max(most - len(collisions + warnings) - sum(map(len, others)), _LONGEST)
     arrived = "\n".join(_arrived(report, room))
-    return "\n\n".join(filter(None, (collisions, arrived, *others)))
+    return "\n\n".join(filter(None, (collisions, warnings, arrived, *others)))
+
+
+def _warnings(report: Report) -> Iterator[str]:
+    if report.warnings:
+        yield f"### ⚠ Warnings ({len(report.warnings)})\n"
+    for (check, hint), warnings in grouped(report.warnings).items():
+        yield f"- **{escape(check)}**: {escape(hint)}"
+        yield from (f"  - {code(warning.file)} {escape(warning.text)}" for warning in warnings)
 
 
 def _title(report: Report) -> str:

@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from pkgupdate.document.values import MaybeValue
     from pkgupdate.errors import PkgUpdateError
     from pkgupdate.merge.policy import Policy
+    from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import Tree
     from pkgupdate.planning.plan import Plan
@@ -131,11 +132,12 @@ class Report(NamedTuple):
     directory: str = ""
     steps: tuple[StepLine, ...] = ()
     versions: Mapping[str, Tree] = {}
+    warnings: tuple[MergeWarning, ...] = ()
 
     @property
     def counts(self) -> Counter[Kind]:
-        """How many decisions there are of each kind."""
-        return Counter(item.decision.kind for item in self.items)
+        """The number of decisions of each kind, except those that restate warnings."""
+        return Counter(item.decision.kind for item in self.items if not item.decision.check)
 
     def of_kind(self, kind: Kind) -> list[Item]:
         """The items of one kind, in the order of the merge."""
@@ -179,7 +181,9 @@ def summary(report: Report) -> str:
     """The whole in one line."""
     if report.standing and not report.changes and not report.items:
         return printable(f"Nothing to do: {report.standing}")
-    return counted(len(report.changes), report.counts, dry_run=report.dry_run)
+    return counted(
+        len(report.changes), report.counts, dry_run=report.dry_run, warnings=len(report.warnings)
+    )
 
 
 def step_text(step: StepLine) -> str:
@@ -188,10 +192,11 @@ def step_text(step: StepLine) -> str:
     return printable(step.subject) + (f": {', '.join(parts)}" if parts else "")
 
 
-def counted(files: int, counts: Mapping[Kind, int], *, dry_run: bool) -> str:
+def counted(files: int, counts: Mapping[Kind, int], *, dry_run: bool, warnings: int = 0) -> str:
     """``3 files changed: 4 arrived, 1 collided.``"""
     names = NAMES | {Kind.KEPT: "of yours kept"}
     parts = [f"{counts[kind]} {name}" for kind, name in names.items() if counts.get(kind)]
+    parts += [count(warnings, "warning")] if warnings else []
     would = "would change" if dry_run else "changed"
     return f"{count(files, 'file')} {would}" + (f": {', '.join(parts)}." if parts else ".")
 
@@ -338,6 +343,7 @@ def make_report(
     changelog: Changelog | None = None,
     standing: str = UP_TO_DATE,
     directory: str = "",
+    warnings: Iterable[MergeWarning] = (),
 ) -> Report:
     """A report with everything secret taken out of its decisions and notes.
 
@@ -360,6 +366,7 @@ def make_report(
         changelog or {},
         standing,
         directory,
+        warnings=tuple(warnings),
     )
 
 
@@ -397,6 +404,7 @@ def report_plan(
         plan.changes,
         packages=package_lines(plan),
         notes=plan.notes,
+        warnings=plan.warnings,
         next_steps=next_steps,
         dry_run=dry_run,
         changelog=changelog,

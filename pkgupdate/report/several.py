@@ -130,17 +130,23 @@ def _parts_of_forks(members: Sequence[PackageReport]) -> Iterator[Part]:
         for item in items
     ]
     paths = set.intersection(*({change.path for change in report.changes} for report in reports))
+    warned = set.intersection(*(set(report.warnings) for report in reports))
 
     def part(report: Report, items: Iterable[Item], *, is_rest: bool) -> Report:
         changes = (change for change in report.changes if (change.path in paths) != is_rest)
         commits = {} if is_rest else report.changelog
-        return report._replace(items=tuple(items), changes=tuple(changes), changelog=commits)
+        return report._replace(
+            items=tuple(items),
+            changes=tuple(changes),
+            changelog=commits,
+            warnings=tuple(w for w in report.warnings if (w in warned) != is_rest),
+        )
 
     folders = tuple(member.folder for member in members)
     yield Part(folders, part(reports[0], shared, is_rest=False))
     for folder, report in zip(folders, reports, strict=True):
         rest = [item for item in report.items if _place(item) not in common]
-        if rest:
+        if rest or not warned.issuperset(report.warnings):
             yield Part((folder,), part(report, rest, is_rest=True), is_rest=True)
 
 
@@ -180,10 +186,11 @@ def render_markdown(packages: Sequence[PackageReport]) -> str:
         if part.report and (told := markdown_details(part.report)):
             alike.setdefault(told, []).append(part)
     for told, parts in alike.items():
-        has_collisions = parts[0].report and parts[0].report.counts[Kind.COLLISION]
+        report = parts[0].report
+        is_urgent = report and (report.counts[Kind.COLLISION] or report.warnings)
         names = ", ".join(escape_html(folder) for part in parts for folder in part.folders)
         names += _REST * parts[0].is_rest
-        start = "<details open>" if has_collisions else "<details>"
+        start = "<details open>" if is_urgent else "<details>"
         blocks.append(f"{start}\n<summary>{names}</summary>\n\n{told}\n\n</details>")
     return "\n\n".join(filter(None, blocks)) + "\n"
 
@@ -221,7 +228,9 @@ def summary(packages: Sequence[PackageReport]) -> str:
     reports = [report for report in reports if report.dry_run == is_dry]
     total: Counter[Kind] = sum((report.counts for report in reports), Counter())
     changed = sum(len(report.changes) for report in reports)
-    rest = f"; {counted(changed, total, dry_run=is_dry)}" if changed or total else "."
+    warnings = sum(len(report.warnings) for report in reports)
+    numbers = counted(changed, total, dry_run=is_dry, warnings=warnings)
+    rest = f"; {numbers}" if changed or total else "."
     return f"{count(len(packages), 'package')}: {parts}{rest}"
 
 

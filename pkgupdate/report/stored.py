@@ -15,6 +15,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.paths import Path, Wildcard, parse_pattern
 from pkgupdate.report.as_json import SIDES
 from pkgupdate.report.report import Item, PackageLine, Report
+from pkgupdate.report.warnings import read_warning
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
@@ -37,6 +38,7 @@ def read_report(
         tuple(data["notes"]),
         dry_run=True,
         directory=directory,
+        warnings=tuple(map(read_warning, data.get("warnings", ()))),
     )
 
 
@@ -67,6 +69,7 @@ def _read_item(data: Mapping[str, Any]) -> Item:
         kind=Kind(data["kind"]),
         new_path=data.get("newPath", ""),
         function=data.get("function", ""),
+        check=data.get("check", ""),
         ruling=_read_ruling(data.get("policyRule")),
         origin=_read_origin(data.get("localOrigin")),
         names=tuple(data.get("itemNames", ())),

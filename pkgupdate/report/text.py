@@ -41,6 +41,7 @@ from pkgupdate.report.fitting import WIDTH, Page
 from pkgupdate.report.folding import Row
 from pkgupdate.report.message import origin_text
 from pkgupdate.report.report import NAMES, Item, Report, letter, package_line, step_text, summary
+from pkgupdate.report.warnings import grouped
 
 Line: TypeAlias = "Change | Text | tuple[str, ...]"
 """What stands beside a name: a change, other words, or names of resources."""
@@ -118,12 +119,25 @@ def body(
     withheld = report.of_kind(Kind.WITHHELD)
     others = [
         list(_sentences("Not taken from upstream", withheld, names, page, elsewhere)),
-        list(_sentences("To know", list(remarks(report)), names, page, elsewhere)),
+        list(_sentences("Notes", list(remarks(report)), names, page, elsewhere)),
     ]
     taken = sum(len(block) + 1 for block in (collisions, *others) if block)
     yield collisions
+    yield _warnings(report, page)
     yield _arrived(report, page, None if verbose else taken if taken < _MANY else 0, elsewhere)
     yield from others
+
+
+def _warnings(report: Report, page: Page) -> Iterator[Text]:
+    if report.warnings:
+        yield Text(f"Warnings ({len(report.warnings)})", "bold")
+    for (check, hint), warnings in grouped(report.warnings).items():
+        yield Text(f"  {printable(check)}", "bold yellow")
+        for warning in warnings:
+            yield from page.wrap(
+                Text.assemble("    ", (printable(warning.file), "bold"), "  ", warning.text), 6
+            )
+        yield from page.wrap(Text(f"    hint: {printable(hint)}", "dim"), 6)
 
 
 def _wrapped(lines: Iterable[str], style: str, page: Page) -> Iterator[Text]:

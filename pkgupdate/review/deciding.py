@@ -21,6 +21,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, Kind
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.assemble.manual_values import written_at
 from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
@@ -73,6 +74,10 @@ class Outcome(Protocol):
     def changes(self) -> list[FileChange]:
         """What becomes of the local files."""
 
+    @property
+    def warnings(self) -> Sequence[MergeWarning]:
+        """The findings of the post-merge checks."""
+
 
 class Review:
     """A merge, as it becomes with the answers given.
@@ -113,6 +118,8 @@ class Review:
         self._answers = self._start = _Answers(choices or {}, tuple(protected))
         self._earlier: list[_Answers] = []
         self._is_alone: dict[frozenset[str], bool] = {}
+        self._warned_alone: dict[frozenset[str], Sequence[MergeWarning]] = {}
+        self.warnings: list[MergeWarning] = []
         self._decisions: dict[str, list[Decision]] = {}
         self._told = ToldItems(shows_secrets=shows_secrets)
         self._changes: dict[str, FileChange] = {}
@@ -120,7 +127,7 @@ class Review:
         self._contents: dict[int, Content] = {}  # of the section that was looked at last
         self.touched: set[int] = set()
         first = merge(self.choices)
-        self._show(first.decisions, first.changes)
+        self._show(first)
 
     def extend(self, outcome: Outcome, versions: Mapping[str, Tree]) -> None:
         """Show the whole of a merge of which there were only the first files.
@@ -130,7 +137,7 @@ class Review:
         given, earlier = self._answers, self._earlier
         self._versions, self._is_part, self._is_alone = versions, False, {}
         self._answers, self._earlier = self._start, []
-        self._show(outcome.decisions, outcome.changes)
+        self._show(outcome)
         if earlier:
             self._change(given, self._answered(self._start, given))
         self._earlier = earlier
@@ -282,7 +289,7 @@ class Review:
         Raises PkgUpdateError `plan-outdated`.
         """
         if {change.path: change for change in outcome.changes} != self._changes:
-            self._show(outcome.decisions, outcome.changes)
+            self._show(outcome)
             raise PkgUpdateError(
                 "plan-outdated",
                 "the package or its upstream changed since you looked at it",
@@ -306,10 +313,10 @@ class Review:
         try:
             if is_alone:
                 outcome = self._merged_alone(files)
-                self._show(outcome.decisions, outcome.changes, files)
+                self._show(outcome, files)
             else:
                 outcome = self._merge(answers.choices)
-                self._show(outcome.decisions, outcome.changes)
+                self._show(outcome)
         except BaseException:
             self._answers = earlier
             raise
@@ -321,6 +328,7 @@ class Review:
             return False
         if files not in self._is_alone:
             outcome = self._merged_alone(files)
+            self._warned_alone[files] = outcome.warnings
             shown = [d for file in files for d in _questions(self._decisions.get(file, ()))]
             known = {path: self._changes[path] for path in files if path in self._changes}
             self._is_alone[files] = {
@@ -338,13 +346,16 @@ class Review:
         )
         return self._merge_alone(Sides(original, upstream, local), self._answers.choices)
 
-    def _show(
-        self,
-        decisions: Iterable[Decision],
-        changes: Iterable[FileChange],
-        files: Iterable[str] | None = None,
-    ) -> None:
+    def _show(self, outcome: Outcome, files: Iterable[str] | None = None) -> None:
         """Put a merge in place of the one before it. files: those merged; None for all."""
+        decisions, changes = outcome.decisions, outcome.changes
+        if files is None:
+            self.warnings = list(outcome.warnings)
+        else:  # a partial merge cannot judge the package, but shows what the answer changed
+            old, new = self._warned_alone[frozenset(files)], outcome.warnings
+            self.warnings = [w for w in self.warnings if w in new or w not in old]
+            self.warnings += [w for w in new if w not in old and w not in self.warnings]
+            self._warned_alone[frozenset(files)] = new
         files = {*self._decisions, *self._changes} if files is None else files
         before = (d for file in files for d in self._decisions.pop(file, ()))
         origins = {d.key: d.origin for d in _questions(before)}

@@ -10,6 +10,7 @@ from pkgupdate.git.markers import side_lines
 from pkgupdate.git.open_files import OpenFile
 from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, FreeValue, Subject
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree
@@ -20,6 +21,7 @@ class Resolution(NamedTuple):
 
     decisions: list[Decision]
     changes: list[FileChange]
+    warnings: Sequence[MergeWarning] = ()
 
 
 class GitConflicts:

@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from jinja2 import Environment
 
     from pkgupdate.inspect.compared_versions import DiffType, Versions
+    from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.report.report import PackageReport
     from pkgupdate.review.content import Content
     from pkgupdate.review.sections import Section
@@ -41,6 +42,7 @@ class PackagePage(NamedTuple):
     summary: str
     notes: tuple[str, ...]
     sections: list[tuple[Section, Content]]
+    warnings: Sequence[MergeWarning] = ()
 
 
 def check_available() -> None:
@@ -97,6 +99,7 @@ def report_page(package: PackageReport) -> PackagePage:
         summary(report),
         (*steps, *report.notes),
         [(s, Content(s, texts)) for s in sections_of(report.items, report.changes)],
+        report.warnings,
     )
 
 

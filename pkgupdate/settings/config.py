@@ -62,6 +62,9 @@ class Config:
         """What the merge needs to know; `fail` and `ask` decide nothing and merge by the rules."""
         word = self["on_conflict"]
         by_rules = word in ("fail", "ask")
+        rules = [rule for file in self.policies for rule in file.warning_rules]
+        if self.values["fail_on_warning"] == (False, "flag"):
+            rules = [rule._replace(then="warn") if rule.then == "fail" else rule for rule in rules]
         return Policy(
             on_conflict=OnConflict.RULES if by_rules else OnConflict(word),
             protected=self.protected,
@@ -73,6 +76,9 @@ class Config:
             rules=self.rules,
             in_detail=in_detail,
             choices=choices or {},
+            fail_on_warning=self["fail_on_warning"],
+            warning_rules=tuple(rules),
+            check_rows=tuple(row for file in self.policies for row in file.check_rows),
         )
 
 

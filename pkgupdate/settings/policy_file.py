@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.errors import Location, PolicyError
 from pkgupdate.limits import read_limited
-from pkgupdate.merge.policy import Target
+from pkgupdate.merge.policy import Target, WarningRule, rules_inside
 from pkgupdate.paths import parse_pattern
 from pkgupdate.settings.field_reader import FieldReader, settings_text
 from pkgupdate.settings.table import BY_KEY, Where, checked, near_match
@@ -31,7 +31,8 @@ KIND: Final = "UpdatePolicy"
 SCHEMA: Final = ".pkgupdate/UpdatePolicy.json"
 """The JSON Schema of policy files for editors, in a repository: where nobody applies it."""
 _HEADER = ("apiVersion", "kind", "metadata")
-_LISTS = ("protect", "scope", "rules", "schema", "branches")
+_ROW_TABLES = ("references", "unions", "immutable")
+_LISTS = ("protect", "scope", "rules", "schema", "branches", "warnings", *_ROW_TABLES)
 _SCHEMA_FIELDS = ("resource", "path", "type", "keys", "defaults")
 _LIST_TYPES = ("map", "set", "atomic")
 
@@ -51,6 +52,8 @@ class SettingsFile(NamedTuple):
     schema: tuple[SchemaEntry, ...] = ()
     branches: tuple[str, ...] = ()
     rules: tuple[PolicyRule, ...] = ()
+    warning_rules: tuple[WarningRule, ...] = ()
+    check_rows: tuple[Mapping[str, Any], ...] = ()
 
     def inside(self, directory: str) -> SettingsFile:
         """The same as it reads in a directory below its own."""
@@ -59,7 +62,12 @@ class SettingsFile(NamedTuple):
             for targets in (self.protected, self.scope)
         )
         rules = tuple(rule.inside(directory) for rule in self.rules)
-        return self._replace(protected=protected, scope=scope, rules=rules)
+        return self._replace(
+            protected=protected,
+            scope=scope,
+            rules=rules,
+            warning_rules=rules_inside(self.warning_rules, directory),
+        )
 
 
 def only_one(paths: Sequence[str], exists: Callable[[str], bool]) -> str | None:
@@ -246,38 +254,39 @@ class _Reader(FieldReader):
         if self.where == "policy":
             self.check_header(root, self.path.name, API_VERSION, KIND)
         values: dict[str, Any] = {}
-        places: dict[str, tuple[Target, ...]] = {}
-        schema: tuple[SchemaEntry, ...] = ()
-        branches: tuple[str, ...] = ()
-        rules: tuple[PolicyRule, ...] = ()
+        file = SettingsFile(self.path, values)
         for entry in root.entries:
             key = str(key_data(entry))
             if key in _HEADER and self.where == "policy":
                 continue
-            if key in ("protect", "scope") and self.where == "policy":
-                places[key] = tuple(self._target(item, key) for item in self.items(entry.value))
-            elif key == "schema" and self.where == "policy":
-                schema = tuple(self._schema_entry(item) for item in self.items(entry.value))
-            elif key == "rules" and self.where == "policy":
-                items = enumerate(self.items(entry.value))
-                rules = tuple(self._rule(item, f"rules[{i}]") for i, item in items)
-            elif key == "branches" and self.where == "policy":
-                branches = tuple(self._branch(item) for item in self.items(entry.value))
-            else:
-                setting = BY_KEY.get(key)
-                if setting is None or (setting.where == "user" and self.where == "policy"):
-                    raise self.unknown(key, self._known(), entry.value)
-                plain = self.plain(entry.value)
-                values[setting.name] = checked(setting, plain, self.location(entry.value, key))
-        return SettingsFile(
-            self.path,
-            values,
-            places.get("protect", ()),
-            places.get("scope", ()),
-            schema,
-            branches,
-            rules,
-        )
+            if key in _LISTS and self.where == "policy":
+                file = self._with_list(file, key, self.items(entry.value))
+                continue
+            setting = BY_KEY.get(key)
+            if setting is None or (setting.where == "user" and self.where == "policy"):
+                raise self.unknown(key, self._known(), entry.value)
+            plain = self.plain(entry.value)
+            values[setting.name] = checked(setting, plain, self.location(entry.value, key))
+        return file
+
+    def _with_list(self, file: SettingsFile, key: str, items: Iterator[nodes.Node]) -> SettingsFile:
+        if key == "protect":
+            return file._replace(protected=tuple(self._target(item, key) for item in items))
+        if key == "scope":
+            return file._replace(scope=tuple(self._target(item, key) for item in items))
+        if key == "schema":
+            return file._replace(schema=tuple(map(self._schema_entry, items)))
+        if key == "rules":
+            rules = (self._rule(item, f"rules[{i}]") for i, item in enumerate(items))
+            return file._replace(rules=tuple(rules))
+        if key == "branches":
+            return file._replace(branches=tuple(map(self._branch, items)))
+        from pkgupdate.settings.check_settings import profile_row, warning_rule
+
+        if key == "warnings":
+            return file._replace(warning_rules=tuple(warning_rule(self, item) for item in items))
+        rows = (profile_row(self, key, item) for item in items)
+        return file._replace(check_rows=(*file.check_rows, *rows))
 
     def unknown(self, key: str, known: Sequence[str], node: nodes.Node) -> PolicyError:
         """The same, with where a setting may stand that is known elsewhere."""

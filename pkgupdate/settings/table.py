@@ -58,6 +58,7 @@ SETTINGS: Final = (
     Setting("kpt_compat", "bool", False),
     Setting("keep_secrets", "bool", None),
     Setting("conflict_markers", "bool", False),
+    Setting("fail_on_warning", "bool", False),
     Setting("merge_comments", "bool", True),
     Setting("recurse", "bool", True),
     Setting(

@@ -13,6 +13,7 @@ import typer
 from pkgupdate.cli import output
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import (
+    FailOnWarningOption,
     Format,
     FormatOption,
     load,
@@ -22,6 +23,7 @@ from pkgupdate.cli.output import conclude
 from pkgupdate.cli.plan_place import PLAN_FILE, PlanArgument
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.warnings import under_policy, warning_refusal
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.plan import apply_stored
 from pkgupdate.operations.plan_file import read_plans
@@ -50,6 +52,7 @@ def apply(
         typer.Option("--commit", help="Commit what the plan changed, package by package."),
     ] = False,
     form: FormatOption = Format.TEXT,
+    fail_on_warning: FailOnWarningOption = None,
 ) -> int:
     """Carry out a stored plan, exactly; refused if a package changed since it was made."""
     stored, are_many = read_plans(plan, package)
@@ -61,10 +64,10 @@ def apply(
     steps = proposal
     clean = f"rm {quote(str(plan))}   # it is carried out"
     for folder, report in ((each.folder, each.report) for each in stored):
-        error = None
         config = load(context, folder)  # before the plan may bring other settings
         policy = config.policy()
-        if not dry_run:
+        error = warning_refusal(under_policy(report.warnings, policy))
+        if not (dry_run or error):
             try:
                 made = apply_stored(folder, report, update_settings(config) if commit else None)
                 report = report._replace(notes=(*report.notes, *made))

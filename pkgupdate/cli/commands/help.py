@@ -17,7 +17,7 @@ from pkgupdate.regex import regex
 if TYPE_CHECKING:
     from rich.console import RenderableType
 
-_PAGES: Final = ("errors.md", "merge-rules.md")
+_PAGES: Final = ("errors.md", "merge-rules.md", "warnings.md")
 _FORMER_NAMES: Final = dict.fromkeys(
     ("blob-too-large", "directory-too-large", "yaml-too-deep", "yaml-too-large"), "too-large"
 )
@@ -52,12 +52,12 @@ def explain(
         str,
         typer.Argument(
             metavar="NAME",
-            help="As in `error[NAME]`, or a rule as in `update --verbose`.",
+            help="An error code, a check, or a rule from `update --verbose`.",
             autocompletion=complete_name,
         ),
     ],
 ) -> None:
-    """Tell what an error or a rule of the merge means, as the documentation does.
+    """Explain an error, a warning or a merge rule.
 
     Rules have examples: the three versions of a file, and what becomes of them.
     """

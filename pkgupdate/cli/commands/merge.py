@@ -12,6 +12,7 @@ from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load
 from pkgupdate.cli.output import print_report, rendered, report_exit_code
 from pkgupdate.cli.terminal import merge_with_answers
 from pkgupdate.merge.decisions import Choices
+from pkgupdate.merge.warnings import warning_refusal
 from pkgupdate.operations.three_sides import ThreeSides
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
@@ -72,12 +73,13 @@ def merge(
         )
 
     merged = merge_with_answers(config, None, run)
-    refused = refusal(config, merged.decisions)
+    refused = refusal(config, merged.decisions) or warning_refusal(merged.warnings)
     report = make_report(
         "merge",
         merged.decisions,
         merged.changes,
         notes=sides.notes,
+        warnings=merged.warnings,
         dry_run=bool(refused) or output is None,
     )
     if not refused:

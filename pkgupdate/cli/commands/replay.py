@@ -14,6 +14,7 @@ from pkgupdate.cli.terminal import merge_with_answers
 from pkgupdate.history.replay import Replay, replay_commits
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.merge.decisions import Choices
+from pkgupdate.merge.warnings import warning_refusal
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.planning.plan import exclusive
 from pkgupdate.planning.update import refusal
@@ -48,7 +49,7 @@ def replay(
 
     with exclusive(onto) as notes:
         done = merge_with_answers(config, None, merge)
-        if refused := refusal(config, done.decisions):
+        if refused := refusal(config, done.decisions) or warning_refusal(done.warnings):
             raise refused
         if not dry_run:
             apply_changes(onto, done.changes)
@@ -57,6 +58,7 @@ def replay(
         done.decisions,
         done.changes,
         notes=[*notes, *done.notes],
+        warnings=done.warnings,
         next_steps=next_steps({onto: done.changes}) if done.changes and not dry_run else (),
         dry_run=dry_run,
         standing="the package has all of it.",

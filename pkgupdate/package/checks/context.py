@@ -35,6 +35,7 @@ class Finding(NamedTuple):
     message: str
     path: Path = ()
     decision: Decision | None = None
+    hint: str = ""
 
 
 @dataclass
@@ -45,6 +46,7 @@ class CheckContext:
     merged: the resources that were merged individually, rather than as part of an entire file.
     renamed_folders: the local names of folders that were renamed locally.
     local_successors: finds the local paths of the original's files.
+    is_complete: false if the merge only made decisions, so that `results` lacks some edits.
     reported: the check and the file of each earlier finding.
     """
 
@@ -58,6 +60,7 @@ class CheckContext:
     renamed_folders: Mapping[str, str]
     setters: Callable[[], PackageSetters]
     local_successors: Callable[[], Successors]
+    is_complete: bool = True
     reported: set[tuple[str, str]] = field(default_factory=set)
 
     def __post_init__(self) -> None:

@@ -6,8 +6,9 @@ from collections.abc import Callable
 from importlib import import_module
 from typing import Final, NamedTuple
 
-from pkgupdate.merge.decisions import Decision, Rule, Subject
+from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.judge import Case, remark
+from pkgupdate.merge.warnings import MergeWarning, under_policy
 from pkgupdate.package.changes import PackageMerge, Stats
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.links import outside_links
@@ -40,7 +41,7 @@ class Check(NamedTuple):
 
     def run(self, ctx: CheckContext) -> list[Finding]:
         """Return the findings."""
-        if not self.when(ctx):
+        if not (ctx.is_complete or self.note) or not self.when(ctx):
             return []
         module, name = self.function.split(".")
         return list(getattr(import_module(f"{__package__}.{module}"), name)(ctx))
@@ -99,18 +100,34 @@ def run_checks(ctx: CheckContext, stats: Stats) -> PackageMerge:
     leading: list[Decision] = []
     trailing: list[Decision] = []
     notes = {}
+    warnings = [
+        MergeWarning(d.check, d.file, d.resource, d.path, d.note) for d in ctx.decisions if d.check
+    ]
     for check in CHECKS if ctx.results or ctx.merged else ():
         for finding in check.run(ctx):
             ctx.reported.add((check.id, finding.place.file))
-            if about := finding.decision:
+            about, place = finding.decision, finding.place
+            if not about or about.kind is not Kind.COLLISION:
+                warnings.append(
+                    MergeWarning(
+                        check.id,
+                        place.file,
+                        place.resource,
+                        finding.path,
+                        finding.message,
+                        finding.hint,
+                    )
+                )
+            if about:
                 notes[id(about)] = "; ".join(filter(None, (about.note, finding.message)))
             elif (note := check.note) and getattr(ctx.policy.refinements, note.feature):
                 case = Case(finding.place, finding.path, note.subject)
-                (leading if note.leads else trailing).append(
-                    remark(case, note.rule, finding.message)
-                )
+                decision = remark(case, note.rule, finding.message)._replace(check=check.id)
+                (leading if note.leads else trailing).append(decision)
     own = (d._replace(note=notes[id(d)]) if id(d) in notes else d for d in ctx.decisions)
     decisions = [*leading, *own, *trailing, *outside_links(ctx.changes)]
     decisions.sort(key=lambda decision: (decision.file, decision.resource))
     stats.documents_parsed = sum(source.documents_parsed for source in ctx.sources)
-    return PackageMerge(list(ctx.changes), decisions, stats)
+    return PackageMerge(
+        list(ctx.changes), decisions, stats, warnings=under_policy(warnings, ctx.policy)
+    )

@@ -1,0 +1,83 @@
+"""Warnings: problems in a merge result that no collision shows. See docs/warnings.md."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Final, NamedTuple
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.merge.policy import Policy
+from pkgupdate.paths import Path, format_path
+from pkgupdate.printable import printable, redact
+
+HINTS: Final = {
+    "immutable-field": "Delete and recreate the resource, or protect the field.",
+    "destructive-removal": "Back up or migrate the data before pruning, or protect the resource.",
+    "invalid-combination": "Change or remove one of the fields.",
+    "dangling-reference": "Change the reference, or keep its target.",
+    "stale-override": "Adapt the override to the new version.",
+    "deleted-returns": "Delete it again if you do not want it.",
+    "broken-file": "Fix the file before you deploy it.",
+    "permissions": "Review the merged rules and subjects.",
+    "possible-rename": "If they are the same, move the edits over and keep only one.",
+    "stale-copy": "Repeat the changes in the copy if it needs them.",
+    "unmirrored-image": "Mirror the image and change the reference.",
+    "unlisted-file": "List it in a kustomization, or delete it.",
+    "render-pending": "Run `pkgupdate render` and review the result.",
+}
+"""The name of every check, with its default remedy. Reports list warnings in this order."""
+
+
+class MergeWarning(NamedTuple):
+    """One finding of a check. It never holds a value of a Secret.
+
+    file, resource, path: as in `Decision`. is_fatal: the policy forbids writing the result.
+    """
+
+    check: str
+    file: str
+    resource: str
+    path: Path
+    message: str
+    hint: str = ""
+    is_fatal: bool = False
+
+    @property
+    def text(self) -> str:
+        """The resource, the field and the problem on one line."""
+        where = f"{self.resource} {redact(format_path(self.path))}".strip()
+        return printable(f"{where}: {self.message}" if where else self.message)
+
+    def below(self, directory: str) -> MergeWarning:
+        """Return the warning with a directory before its file path."""
+        return self._replace(file=f"{directory}/{self.file}") if directory else self
+
+
+def under_policy(warnings: Iterable[MergeWarning], policy: Policy) -> list[MergeWarning]:
+    """Drop ignored and repeated warnings, mark fatal ones, and add default hints."""
+    kept = []
+    for warning in dict.fromkeys(warnings):
+        actions = (
+            rule.then
+            for rule in policy.warning_rules
+            if rule.check in ("*", warning.check)
+            and rule.target.names(warning.resource, warning.file)
+        )
+        then = next(actions, "fail" if policy.fail_on_warning else "warn")
+        if then != "ignore":
+            message, hint = redact(warning.message), warning.hint or HINTS.get(warning.check, "")
+            kept.append(warning._replace(message=message, hint=hint, is_fatal=then == "fail"))
+    return kept
+
+
+def warning_refusal(warnings: Iterable[MergeWarning]) -> PkgUpdateError | None:
+    """Return the error `warnings` if any of them is fatal."""
+    fatal = [warning for warning in warnings if warning.is_fatal]
+    if not fatal:
+        return None
+    return PkgUpdateError(
+        "warnings",
+        f"{len(fatal)} warning{'s' * (len(fatal) > 1)}; nothing was written",
+        why=printable(", ".join(dict.fromkeys(f"{w.check} in {w.file}" for w in fatal))),
+        hint="fix the cause, ignore the check in pkgupdate.yaml, or pass --no-fail-on-warning",
+    )

@@ -1,0 +1,35 @@
+"""Arrange warnings for reports. No format shortens or folds the list."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from pkgupdate.merge.warnings import HINTS, MergeWarning
+from pkgupdate.paths import Wildcard, parse_pattern
+from pkgupdate.report.message import path_text
+
+
+def grouped(warnings: Iterable[MergeWarning]) -> Mapping[tuple[str, str], list[MergeWarning]]:
+    """Group warnings by check and hint, the most serious check first."""
+    rank = {check: number for number, check in enumerate(HINTS)}
+    groups: dict[tuple[str, str], list[MergeWarning]] = {}
+    for warning in sorted(warnings, key=lambda warning: rank.get(warning.check, 0)):
+        groups.setdefault((warning.check, warning.hint), []).append(warning)
+    return groups
+
+
+def warning_data(warning: MergeWarning) -> dict[str, str]:
+    """Return the JSON form of a warning."""
+    data = warning._asdict() | {"path": path_text(warning.path)}
+    del data["is_fatal"]
+    return data
+
+
+def read_warning(data: Mapping[str, Any]) -> MergeWarning:
+    """Read the JSON form. Raises KeyError or TypeError for other data."""
+    check, file, resource, path, message, hint = (
+        str(data[key]) for key in ("check", "file", "resource", "path", "message", "hint")
+    )
+    segments = tuple(s for s in parse_pattern(path) if not isinstance(s, Wildcard))
+    return MergeWarning(check, file, resource, segments, message, hint)

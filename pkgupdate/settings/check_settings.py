@@ -1,0 +1,65 @@
+"""Read the parts of a policy file that configure the post-merge checks."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from pkgupdate.document.nodes import Node
+from pkgupdate.merge.policy import Target, WarningRule
+from pkgupdate.merge.warnings import HINTS
+from pkgupdate.paths import parse_pattern, positions_in
+from pkgupdate.profiles import Row
+from pkgupdate.settings.field_reader import FieldReader
+from pkgupdate.settings.table import near_match
+
+_EXAMPLES: Final[dict[str, dict[str, str]]] = {
+    "references": {"kind": "Backup", "path": "spec.secretName", "to": "Secret"},
+    "unions": {"kind": "Backup", "path": "spec", "fields": "[s3, gcs]"},
+    "immutable": {"kind": "Backup", "path": "spec.region"},
+}
+
+
+def warning_rule(reader: FieldReader, node: Node) -> WarningRule:
+    """Read an entry of `warnings`. Raises PolicyError."""
+    fields = {"check": "*", "resource": "*"} | reader.fields(node, ("check", "resource", "then"))
+    for key, allowed in (("check", ("*", *HINTS)), ("then", ("ignore", "warn", "fail"))):
+        if fields.get(key) not in allowed:
+            hint = near_match(str(fields.get(key)), allowed) or f"use one of {', '.join(allowed)}"
+            raise reader.error(
+                "policy-shape", f"this entry of warnings needs a valid `{key}`", node, hint=hint
+            )
+    if not _is_name(fields["resource"]):
+        raise reader.error(
+            "policy-shape", "`resource` must be one pattern", node, hint="resource: Job/*"
+        )
+    return WarningRule(fields["check"], fields["then"], Target(fields["resource"]))
+
+
+def profile_row(reader: FieldReader, table: str, node: Node) -> Row:
+    """Convert an entry of `references`, `unions` or `immutable` to a profile row."""
+    example = _EXAMPLES[table]
+    fields = reader.fields(node, tuple(example))
+    hint = "- {" + ", ".join(f"{key}: {value}" for key, value in example.items()) + "}"
+    for key in example:
+        if not (_is_group if key == "fields" else _is_name)(fields.get(key)):
+            raise reader.error(
+                "policy-shape", f"this entry of {table} needs a valid `{key}`", node, hint=hint
+            )
+    with reader.located(node):
+        patterns = [parse_pattern(path) for path in (fields["path"], *fields.get("fields", ()))]
+    if any(map(positions_in, patterns)):
+        raise reader.error(
+            "policy-shape", "list positions are not supported here", node, hint="use `*`"
+        )
+    row = {"table": table, "kinds": [fields.pop("kind")]}
+    if table == "immutable":
+        return row | {"fields": [fields["path"]]}
+    return row | {"at": fields.pop("path")} | fields
+
+
+def _is_name(value: Any) -> bool:
+    return isinstance(value, str) and bool(value)
+
+
+def _is_group(value: Any) -> bool:
+    return isinstance(value, list) and len(value) > 1 and all(map(_is_name, value))
