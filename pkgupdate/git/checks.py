@@ -23,13 +23,16 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, git_fields
 from pkgupdate.kptfile.lock import unit_of
 from pkgupdate.kptfile.pipeline import short_name
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.identity import Identity, identity_of_part, identity_when_fetched
 from pkgupdate.package.load.krmignore import Ignore
 from pkgupdate.package.load.sources import FilteredTree, below
 from pkgupdate.package.load.subpackages import kptfile_in
-from pkgupdate.package.tree import DiskTree, Tree
+from pkgupdate.package.tree import EMPTY_TREE, DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import folders_with
 
 _CONFIGS = ("config", "configMap", "configPath")
@@ -239,8 +242,31 @@ def check_packages(roots: Iterable[Path], start: Path) -> list[Finding]:
     found: list[Finding] = []
     for root in roots:
         with readable(root):
-            found += _check(root, start)
+            tree, directory = _own_files(root, start)
+            found += placed(check_package(tree), directory)
     return found
+
+
+def package_warnings(root: Path, start: Path, fail: bool | None) -> list[MergeWarning]:
+    """Return the warnings that need no earlier version. `fail` is `--fail-on-warning`."""
+    with readable(root):
+        tree, directory = _own_files(root, start)
+        found = merge_warnings(root, Sides(EMPTY_TREE, EMPTY_TREE, EMPTY_TREE), tree, fail)
+    return [warning.below(directory) for warning in found]
+
+
+def merge_warnings(
+    root: Path, sides: Sides[Tree], result: Tree, fail: bool | None = None
+) -> list[MergeWarning]:
+    """Return the warnings about a merged package, under the policy at `root`."""
+    from pkgupdate.package.package_merge import check_result
+
+    flags = {"fail_on_warning": fail}
+    try:
+        config = load_config(root, flags)
+    except PkgUpdateError:  # a half-merged policy file must not keep the findings from the user
+        config = load_config(None, flags)
+    return check_result(sides, result, config.policy())
 
 
 def _packages_of(path: Path) -> Iterator[Path]:
@@ -253,7 +279,8 @@ def _packages_of(path: Path) -> Iterator[Path]:
         yield from folders_with((KPTFILE,), full)
 
 
-def _check(root: Path, start: Path) -> list[Finding]:
+def _own_files(root: Path, start: Path) -> tuple[Tree, str]:
+    """Return a package without subpackages and ignored files, and its relative path."""
     whole = DiskTree(root)
     ignored: Set[str] = set()
     with suppress(PkgUpdateError):  # without Git, check all files
@@ -263,4 +290,4 @@ def _check(root: Path, start: Path) -> list[Finding]:
         whole, lambda path: path not in ignored and not any(below(path, d) for d in inner)
     )
     directory = Path(os.path.relpath(root, start)).as_posix()
-    return placed(check_package(tree), "" if directory == "." else directory)
+    return tree, "" if directory == "." else directory

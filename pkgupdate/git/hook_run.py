@@ -7,12 +7,13 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 from pkgupdate.errors import Location, PkgUpdateError
-from pkgupdate.git.checks import check_merge, placed
+from pkgupdate.git.checks import check_merge, merge_warnings, placed
 from pkgupdate.git.findings import Code, Finding
 from pkgupdate.git.merge_state import MergeState, read_merge_state
 from pkgupdate.git.process import Git, top_level
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning, warning_refusal
 from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.settings.config import Config, load_config
@@ -25,6 +26,7 @@ class Outcome:
     findings: list[Finding] = field(default_factory=list)
     fixed: list[str] = field(default_factory=list)
     updated: list[str] = field(default_factory=list)
+    warnings: list[MergeWarning] = field(default_factory=list)
 
 
 def run_hook(
@@ -51,11 +53,22 @@ def run_hook(
             _fix(git, root, state, package, inner)
             outcome.fixed.append(package)
         outcome.findings += findings
+        if not findings and len(state.theirs) == 1:
+            trees = (state.index, state.base, state.theirs[0], state.ours)
+            merged, *sides = (tree.below(package, without=inner) for tree in trees)
+            warnings = merge_warnings(root / package, Sides(*sides), merged)
+            outcome.warnings += (warning.below(package) for warning in warnings)
     if outcome.fixed:
         again = run_hook(directory=directory)
         outcome.findings, outcome.updated = again.findings, again.updated
-    elif may_update and not outcome.findings and state.theirs:
-        outcome.updated = _update_asked_for(git, root, state)
+        outcome.warnings = again.warnings
+    elif (
+        may_update
+        and not outcome.findings
+        and state.theirs
+        and not warning_refusal(outcome.warnings)
+    ):
+        _update_asked_for(git, root, state, outcome)
     return outcome
 
 
@@ -91,7 +104,7 @@ def _fix(git: Git, root: Path, state: MergeState, package: str, inner: set[str])
     stage(git, root, package, remerge(sides, form))
 
 
-def _update_asked_for(git: Git, root: Path, state: MergeState) -> list[str]:
+def _update_asked_for(git: Git, root: Path, state: MergeState, outcome: Outcome) -> None:
     """Update the packages that are to follow upstream on this branch, and stage the result.
 
     Git's `branch.NAME.pkgupdate` names them by glob. Where `pkgupdate.updateOnMerge` is set, so do
@@ -100,20 +113,18 @@ def _update_asked_for(git: Git, root: Path, state: MergeState) -> list[str]:
     branch = git.run("symbolic-ref", "-q", "--short", "HEAD").text
     globs = git.run("config", "-z", "--get-all", f"branch.{branch}.pkgupdate").names
     opted_in = git.run("config", "--type=bool", "--get", "pkgupdate.updateOnMerge").text == "true"
-    updated = []
     for package in state.packages():
         named_here = any(fnmatchcase(package or ".", glob) for glob in globs)
         if not (named_here or opted_in):
             continue
         config = load_config(root / package)
         asks = opted_in and any(fnmatchcase(branch, glob) for glob in config.branches)
-        if (named_here or asks) and _update(git, root, package, config):
-            updated.append(package)
-    return updated
+        if named_here or asks:
+            _update(git, root, package, config, outcome)
 
 
-def _update(git: Git, root: Path, package: str, config: Config) -> bool:
-    """Update and stage a package; return whether it changed. Undecided collisions raise."""
+def _update(git: Git, root: Path, package: str, config: Config, outcome: Outcome) -> None:
+    """Update and stage a package. Undecided collisions raise."""
     from pkgupdate.planning.plan import plan_update
     from pkgupdate.planning.update import run_update
     from pkgupdate.planning.update_options import UpdateOptions
@@ -134,4 +145,5 @@ def _update(git: Git, root: Path, package: str, config: Config) -> bool:
     if done.error:
         raise done.error
     git.stage(path_in(package, change.path) for change in done.plan.changes)
-    return bool(done.plan.changes)
+    outcome.updated += [package] if done.plan.changes else []
+    outcome.warnings += (warning.below(package) for warning in done.plan.warnings)

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.assemble.path_clashes import settle_clashes
 from pkgupdate.package.assemble.stage import assemble, file_changes
 from pkgupdate.package.changes import FileChange, PackageMerge
@@ -18,9 +19,10 @@ from pkgupdate.package.combine.stage import Draft, combine
 from pkgupdate.package.load.file_types import NotMergeable
 from pkgupdate.package.load.stage import Loaded, MergeOptions, load
 from pkgupdate.package.load.subpackages import without
-from pkgupdate.package.match.stage import Matched, align_directories, align_subpackages, match
+from pkgupdate.package.match.directories import Successors
+from pkgupdate.package.match.stage import align_directories, align_subpackages, match
 from pkgupdate.package.match.subpackages import as_moves
-from pkgupdate.package.tree import FileState, Tree
+from pkgupdate.package.tree import FileState, Tree, state_in
 from pkgupdate.package.upstream_paths import check_upstream_paths
 
 if TYPE_CHECKING:
@@ -61,6 +63,19 @@ def merge_trees(
     return replace(result, decisions=[*decisions, *result.decisions])
 
 
+def check_result(sides: Sides[Tree], result: Tree, policy: Policy) -> list[MergeWarning]:
+    """Run only the checks, on a result that Git or a whole-file strategy produced."""
+    loaded = Loaded(sides, policy, MergeOptions((), True, False, True, None, Sides({}, {}, {})))
+    files = {
+        path: state_in(result, path)
+        for path in {*sides.local.entries, *result.entries}
+        for entries in [(sides.local.entries.get(path), result.entries.get(path))]
+        if entries[0] != entries[1] and all(entry.kind.is_file for entry in entries if entry)
+    }
+    in_local = Successors(loaded.sources, loaded.sources.local, loaded.finder, loaded.is_plain)
+    return _check(loaded, in_local, Draft(files, [], [], {}), []).warnings
+
+
 def _run_stages(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> PackageMerge:
     """Run the stages. An unparsable file or a file/directory clash restarts at `match`."""
     loaded = align_directories(load(trees, policy, options))
@@ -75,12 +90,12 @@ def _run_stages(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Pa
             loaded.as_text |= error.reasons
             continue
         if not (settled := settle_clashes(loaded, result.files)):
-            return _check(loaded, matched, result, clashes)
+            return _check(loaded, matched.in_local, result, clashes)
         clashes += settled
 
 
 def _check(
-    loaded: Loaded, matched: Matched, result: Draft, clashes: list[Decision]
+    loaded: Loaded, in_local: Successors, result: Draft, clashes: list[Decision]
 ) -> PackageMerge:
     context = CheckContext(
         sources=loaded.sources,
@@ -92,7 +107,8 @@ def _check(
         finder=loaded.finder,
         renamed_folders=loaded.options.folders,
         setters=lambda: loaded.setters,
-        local_successors=lambda: matched.in_local,
+        local_successors=lambda: in_local,
+        is_ignored=loaded.ignore.covers,
         is_complete=loaded.options.writes,
     )
     return run_checks(context, loaded.stats)

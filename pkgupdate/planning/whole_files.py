@@ -26,9 +26,11 @@ from pkgupdate.package.load.normalize import is_file_unchanged
 from pkgupdate.package.load.resource_index import resources_of
 from pkgupdate.package.load.sources import FilteredTree, Source, ancestors, files_of, path_in
 from pkgupdate.package.load.subpackages import kptfile_in, package_dirs, without
+from pkgupdate.package.package_merge import check_result
 from pkgupdate.package.tree import FileKind, FileState, Tree, fingerprint, state_in
 from pkgupdate.planning.refusals import listed
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
+from pkgupdate.planning.trees import changed_tree
 from pkgupdate.settings.policy_file import is_policy_file
 
 _LOST: Final = "the strategy puts upstream's version in place of the local change"
@@ -99,14 +101,15 @@ def _replace_but(
         merge = PackageMerge(
             merge.changes + parts.changes, merge.decisions + parts.decisions, merge.stats
         )
-    if not kptfiles:
-        return merge
-    kptfile = resource_merge(
-        sides.map(lambda tree: FilteredTree(tree, kptfiles.__contains__)), settings
-    )
-    return PackageMerge(
-        merge.changes + kptfile.changes, kptfile.decisions + merge.decisions, kptfile.stats
-    )
+    if kptfiles:
+        kptfile = resource_merge(
+            sides.map(lambda tree: FilteredTree(tree, kptfiles.__contains__)), settings
+        )
+        merge = PackageMerge(
+            merge.changes + kptfile.changes, kptfile.decisions + merge.decisions, kptfile.stats
+        )
+    merge.warnings = check_result(sides, changed_tree(sides.local, merge.changes), settings.policy)
+    return merge
 
 
 def _restricted(local: Tree, paths: Iterable[str], policy: Policy) -> Iterator[str]:

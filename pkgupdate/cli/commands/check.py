@@ -30,11 +30,16 @@ def check(
     exit_code: Annotated[
         bool, typer.Option("--exit-code", help="Exit 1 if there is no package, too.")
     ] = False,
+    fail_on_warning: Annotated[
+        bool | None,
+        typer.Option("--fail-on-warning/--no-fail-on-warning", help="Exit 3 on a warning."),
+    ] = None,
 ) -> int:
     """Look for conflict markers, broken YAML, duplicates and locks that do not fit; exit 1."""
     from pkgupdate.git import findings
-    from pkgupdate.git.checks import check_packages, find_packages
+    from pkgupdate.git.checks import check_packages, find_packages, package_warnings
     from pkgupdate.journal.state import find_repository
+    from pkgupdate.merge.warnings import warning_refusal
     from pkgupdate.report.display import count
     from pkgupdate.settings.config import load_config
 
@@ -43,7 +48,15 @@ def check(
         note_interruption(path)
     roots = find_packages(paths or [Path()])
     repository = find_repository(Path()) if form in (Format.GITHUB, Format.SARIF) else None
-    found = check_packages(roots, repository[0] if repository else Path())
+    start = repository[0] if repository else Path()
+    found = check_packages(roots, start)
+    broken = {finding.file for finding in found}
+    warnings = [
+        w
+        for root in roots
+        for w in package_warnings(root, start, fail_on_warning)
+        if w.file not in broken
+    ]
     write = {
         Format.TEXT: findings.as_text,
         Format.JSON: findings.as_json,
@@ -51,9 +64,11 @@ def check(
         Format.SARIF: findings.as_sarif,
     }[form]
     show = console.data if form is Format.GITHUB else console.result  # its form is commands
-    show(write(found))
+    show(write(found, warnings))
     if not roots:
         console.note("no package found: there is no Kptfile")
         return 1 if exit_code else 0
     console.note(f"looked at {count(len(roots), 'package')}")
+    if not found and (error := warning_refusal(warnings)):
+        raise error
     return 1 if found else 0

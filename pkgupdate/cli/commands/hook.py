@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from pkgupdate.cli import console
+from pkgupdate.merge.warnings import warning_refusal
 
 if TYPE_CHECKING:
     from pkgupdate.git.findings import Finding
@@ -38,10 +39,15 @@ def run(
         console.note(f"merged again: {package or '.'}")
     for package in outcome.updated:
         console.note(f"updated: {package or '.'}")
+    if outcome.warnings:
+        console.result(as_text([], outcome.warnings))
     if outcome.findings:
         console.result(as_text(outcome.findings))
         console.note(f"{hook.value}: {advice_on(outcome.findings)}")
         raise typer.Exit(1)
+    if error := warning_refusal(outcome.warnings):
+        error.hint = "fix the cause, ignore the check in pkgupdate.yaml, or commit with --no-verify"
+        raise error
     if (outcome.updated or outcome.fixed) and hook is not Hook.PRE_COMMIT:
         # Git has made the tree already and would leave the staged files out of it.
         console.note("the result is staged: `git commit` completes the merge with it")

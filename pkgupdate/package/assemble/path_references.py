@@ -133,7 +133,9 @@ class _Targets:
             file, ours = self._local.entry(entry, path) or (path, entry)
             case = Case(Place(file, str(identity_of_part(part) or "")), ours.path)
             if text in (entry.text, None):
-                yield remark(case, Rule.FILE_MOVED if text else Rule.DELETE_EDIT, note)
+                yield remark(case, Rule.FILE_MOVED if text else Rule.DELETE_EDIT, note)._replace(
+                    check="dangling-reference"
+                )
                 continue
             is_listed = (id(entry.collection), text) in listed
             is_twice = is_listed and isinstance(entry.collection, nodes.Sequence)

@@ -46,6 +46,7 @@ class CheckContext:
     merged: the resources that were merged individually, rather than as part of an entire file.
     renamed_folders: the local names of folders that were renamed locally.
     local_successors: finds the local paths of the original's files.
+    is_ignored: whether `.krmignore` covers a path.
     is_complete: false if the merge only made decisions, so that `results` lacks some edits.
     reported: the check and the file of each earlier finding.
     """
@@ -60,6 +61,7 @@ class CheckContext:
     renamed_folders: Mapping[str, str]
     setters: Callable[[], PackageSetters]
     local_successors: Callable[[], Successors]
+    is_ignored: Callable[[str], bool]
     is_complete: bool = True
     reported: set[tuple[str, str]] = field(default_factory=set)
 

@@ -93,14 +93,16 @@ def _labels(blocks: Pattern[str], texts: Iterable[str]) -> Counter[tuple[str, st
 
 def _port_message(ref: Reference, targets: list[Target]) -> str:
     if not targets:
-        return f"there is no {ref.kind} {ref.name} any more"
+        return f"references {ref.kind} `{ref.name}`, which this update removes"
     owner, ports = targets[0].owner, sorted({port for target in targets for port in target.ports})
     others = f"; it has {', '.join(ports)}" if ports else ""
-    return f"{owner.kind} {owner.name} has no port {ref.port} any more{others}"
+    return f"{owner.kind} {owner.name} no longer has port {ref.port}{others}"
 
 
 def _selector_message(ref: Reference, old: Target, result: ReferenceIndex) -> str:
     new = [dict(target.labels) for target in result.targets if target.owner.id == old.owner.id]
     labels = [f"{key}: {new[0][key]}" for key, _ in sorted(ref.labels) if new and key in new[0]]
-    state = f"has {', '.join(labels)}" if labels else "has other labels" if new else "is gone"
-    return f"finds no {ref.kind} any more; {old.owner.kind} {old.owner.name} {state}"
+    state = (
+        f"has {', '.join(labels)}" if labels else "has different labels" if new else "is removed"
+    )
+    return f"no longer selects any {ref.kind}; {old.owner.kind} {old.owner.name} {state}"

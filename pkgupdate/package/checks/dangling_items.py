@@ -90,7 +90,7 @@ def containers(ctx: CheckContext) -> Iterator[Finding]:
     for reference in dict.fromkeys(_container_references(ctx.result.only(ctx.local.paths))):
         place, path, workload, name = reference
         if (workload, name) in removed and reference not in upstream:
-            yield Finding(place, f"{' '.join(workload)} has no container {name} any more", path)
+            yield Finding(place, f"{' '.join(workload)} no longer has container {name}", path)
 
 
 def _mentions_containers(manifest: Manifest) -> bool:

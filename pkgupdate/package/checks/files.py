@@ -28,7 +28,7 @@ def unlisted_files(ctx: CheckContext) -> Iterator[Finding]:
     for path in sorted(ctx.local.paths & ctx.result.paths - ctx.upstream.paths):
         if path in unlisted or (is_kustomization(path) and path.rpartition("/")[0] in unlisted):
             yield Finding(
-                Place(path), "no kustomization names it any more, so that it is not built"
+                Place(path), "no kustomization lists this file any more, so it is not built"
             )
 
 
@@ -57,7 +57,7 @@ def stale_copies(ctx: CheckContext) -> Iterator[Finding]:
             if _is_copy(ctx, path, other)
         ]
         if copies:
-            note = f"upstream's changes do not reach what may be a copy of it: {', '.join(copies)}"
+            note = f"upstream's changes were not applied to a possible copy: {', '.join(copies)}"
             yield Finding(Place(path), note)
 
 

@@ -37,7 +37,7 @@ def pending_setters(ctx: CheckContext) -> Iterator[Finding]:
                     what = f"{count} values are" if count > 1 else "a value is"
                     yield Finding(
                         place_of(manifest),
-                        f"its setters changed; {what} filled in when the functions run",
+                        f"its setters changed; {what} substituted when the functions run",
                     )
 
 
@@ -67,9 +67,7 @@ def pending_namespace(ctx: CheckContext) -> Iterator[Finding]:
             for side in (ctx.result, ctx.upstream)
         )
         if own := ", ".join(sorted(result - upstream - {new, ""})):
-            message = (
-                f"{_SET_NAMESPACE} moves what is in {own} here to {new} when the functions run"
-            )
+            message = f"{_SET_NAMESPACE} moves resources from {own} to {new} when the functions run"
             yield Finding(Place(path_in(folder, KPTFILE)), message)
 
 

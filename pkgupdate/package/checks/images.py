@@ -37,8 +37,8 @@ def stale_overrides(ctx: CheckContext) -> Iterator[Finding]:
     )
     new = [key for key, entry in result.items() if local.get(key) != entry]
     own = [k for k, v in result.items() if local.get(k) == v != upstream.get(k) and k[1] in removed]
-    yield from _unmatched(new, ctx.upstream, ctx.result, "here, where the image is")
-    yield from _unmatched(own, ctx.local, ctx.result, "any more: the image is now")
+    yield from _unmatched(new, ctx.upstream, ctx.result, "the local image is")
+    yield from _unmatched(own, ctx.local, ctx.result, "the image is now")
 
 
 def _unmatched(
@@ -50,7 +50,7 @@ def _unmatched(
     for place, name in entries:
         if name in before - after and (new := _closest(name, after - before)):
             yield Finding(
-                place, f"changes nothing {words} {new}", ("images", Keyed((("name", name),)))
+                place, f"has no effect: {words} {new}", ("images", Keyed((("name", name),)))
             )
 
 
@@ -113,9 +113,9 @@ def _unmirrored(pods: list[Set[str]], functions: list[Set[str]]) -> Iterator[tup
     for image in sorted(result - local):
         mirror = of_pods if image in pods[-1] else of_functions
         if image in original and (replacement := _closest(image, local - original)):
-            yield image, f"from upstream; here it was {replacement}"
+            yield image, f"upstream's image; the local package used {replacement}"
         elif _base_name(image) not in moved and mirror.replaces(_registry(image)):
-            yield image, f"new; others come from {', '.join(sorted(mirror.registries))}"
+            yield image, f"new; other images come from {', '.join(sorted(mirror.registries))}"
 
 
 class _Mirror(NamedTuple):

@@ -55,10 +55,12 @@ def _compare(texts: Iterable[str], rules: profiles.Row, *, collided: bool) -> li
     old, upstream, local, new = map(frozenset, versions)
     found = {}
     if not collided:
-        found["allows again what was taken away here"] = _only(old | new, (old, new), (local,))
+        found["restores permissions that were removed locally"] = _only(
+            old | new, (old, new), (local,)
+        )
     if not collided and len(new) > len(old):  # otherwise one permission merely replaced another
-        found["allows what neither side does alone"] = _only(new, (), (upstream, local))
-    found["allows no more what both sides do"] = _only(old, (upstream, local), (new,))
+        found["grants permissions that neither side did"] = _only(new, (), (upstream, local))
+    found["drops permissions that both sides grant"] = _only(old, (upstream, local), (new,))
     return [f"{what}: {_summary(granted)}" for what, granted in found.items() if granted]
 
 

@@ -28,7 +28,7 @@ def possible_successors(ctx: CheckContext) -> Iterator[Finding]:
         for decision in merged.decisions:
             old, is_local = merged.unit.original, decision.rule is Rule.EDIT_DELETE
             if old and not decision.path and (is_local or decision.rule is Rule.DELETE_EDIT):
-                where = "here, without upstream's" if is_local else "upstream, without local"
+                where = "locally, without upstream's" if is_local else "upstream, without local"
                 unrelated = partial(ctx.finder.is_for_others, is_here=is_local)
                 if message := _successor(old, added(is_local), f"{where} changes", unrelated):
                     yield Finding(Place(decision.file, decision.resource), message, (), decision)
@@ -41,7 +41,7 @@ def returning_files(ctx: CheckContext) -> Iterator[Finding]:
     for old in deleted:
         if path := _similar_file(old, new):
             yield Finding(
-                Place(old.path), f"{path} may have taken its place upstream, though it is gone here"
+                Place(old.path), f"{path} may be upstream's new name for this locally deleted file"
             )
 
 
@@ -73,16 +73,16 @@ def _successor(
     """
     if old.identity is None:
         path = _similar_file(old, new)
-        return path and f"{path} may have taken its place {where}"
+        return path and f"{path} may have replaced it {where}"
     same_name = [r for r in new.get(old.identity[2:], ()) if not unrelated(old, r)]
     same_identity = [r for r in same_name if old.identity.is_named and r.identity == old.identity]
     if same_identity:
         closest = max(same_identity, key=lambda r: similarity(old.features, r.features))
         is_other = similarity(old.features, closest.features) < SIMILAR_CONTENT
-        why = "is too different to be merged with it" if is_other else "may be another one"
+        why = "is too different to be merged with it" if is_other else "may be a different resource"
         return f"the new one in {closest.path} {why}"
     names = _similar_resources(old, same_name, new)
-    return names and f"{names} may have taken its place {where}"
+    return names and f"{names} may have replaced it {where}"
 
 
 def _similar_resources(old: Resource, same_name: list[Resource], new: _Groups) -> str:
@@ -137,7 +137,9 @@ def renamed_on_both_sides(ctx: CheckContext) -> Iterator[Finding]:
             if old in ours and old in theirs:
                 mine, other = ours[old], theirs[old]
                 place = Place(other.path, str(other.identity))
-                note = f"may be the same as {_name(mine)} in {mine.path}: both were {_name(old)}"
+                note = (
+                    f"may be the same as {_name(mine)} in {mine.path}: both were named {_name(old)}"
+                )
                 yield Finding(place, note)
 
 

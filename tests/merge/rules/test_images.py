@@ -167,7 +167,7 @@ def test_nor_is_one_in_a_resource_of_another_kind() -> None:
     assert merged.text and "m.corp:5000/x" in merged.text
     told, collided, arrived = merged.decisions
     assert (collided.rule, arrived.rule) == ("delete-edit", "upstream-only")
-    assert told.note == "docker.io/k/x is from upstream; here it was m.corp:5000/x"
+    assert told.note == "docker.io/k/x is upstream's image; the local package used m.corp:5000/x"
 
 
 def test_a_choice_is_about_what_collides() -> None:

@@ -60,14 +60,14 @@ def reported(
     original: Files, upstream: Files, local: Files, policy: Policy | None = None
 ) -> list[str]:
     decisions = merge(original, upstream, local, policy).decisions
-    return [f"{d.file}: {d.note}" for d in decisions if "no container" in d.note]
+    return [f"{d.file}: {d.note}" for d in decisions if "has container" in d.note]
 
 
 @pytest.mark.parametrize("name", OURS)
 def test_local_reference_to_a_renamed_container(name: str) -> None:
     ours = OURS[name]
     (note,) = reported(web(), web("shop"), web() | ours)
-    assert note == f"{next(iter(ours))}: Deployment web has no container app any more"
+    assert note == f"{next(iter(ours))}: Deployment web no longer has container app"
     assert not reported(web(), web("shop"), web() | ours, Policy(kpt_compat=True))
 
 

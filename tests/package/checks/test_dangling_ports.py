@@ -87,7 +87,7 @@ def test_local_reference_to_a_removed_port(name: str) -> None:
     notes = [(d.file, d.note) for d in result.decisions if d.note]
     assert len(notes) == 1
     assert notes[0][0] == "ours.yaml"
-    assert f" {target} has no port {port} any more; it has " in notes[0][1]
+    assert f" {target} no longer has port {port}; it has " in notes[0][1]
 
 
 @pytest.mark.parametrize("name", OURS)
@@ -113,7 +113,9 @@ def test_a_service_that_is_gone() -> None:
     ours = of("Ingress", "networking.k8s.io/v1", INGRESS)
     upstream = {"web.yaml": web()["web.yaml"], "service.yaml": service("shop", "http")}
     result = merge(web(), upstream, web() | {"ours.yaml": ours})
-    assert "there is no Service web any more" in [d.note for d in result.decisions]
+    assert "references Service `web`, which this update removes" in [
+        d.note for d in result.decisions
+    ]
 
 
 def test_kpt_compat_adds_no_decision() -> None:
@@ -139,7 +141,7 @@ def test_local_selector_loses_its_pods(name: str) -> None:
     result = merge(web(), upstream, web() | {"ours.yaml": OF_LABELS[name]})
     kind, owner = ("Service", "Service") if name == "monitor" else ("Pod", "Deployment")
     notes = [(d.file, d.note) for d in result.decisions if d.note]
-    assert notes == [("ours.yaml", f"finds no {kind} any more; {owner} web has app: shop")]
+    assert notes == [("ours.yaml", f"no longer selects any {kind}; {owner} web has app: shop")]
 
 
 @pytest.mark.parametrize("name", OF_LABELS)

@@ -27,7 +27,7 @@ def test_upstream_tag_for_a_mirrored_image(tag: str, ours: str, is_lost: bool) -
     result = merge(original, upstream, local)
     assert texts(local, result) == package(ours, "v2")
     notes = [d.note for d in result.decisions if d.file == "kustomization.yaml" and d.note]
-    lost = "changes nothing here, where the image is mirror.corp/x/web"
+    lost = "has no effect: the local image is mirror.corp/x/web"
     assert notes == ([lost] if is_lost else [])
     result = merge(original, upstream, local, Policy(kpt_compat=True))
     assert not any(d.note for d in result.decisions)
@@ -101,5 +101,5 @@ OWN: dict[str, tuple[Files, Files, Files, bool]] = {
 def test_an_own_tag_for_an_image_that_upstream_renames(name: str) -> None:
     original, upstream, local, is_lost = OWN[name]
     notes = [(d.file, d.note) for d in merge(original, upstream, local).decisions if d.note]
-    lost = ("kustomization.yaml", f"changes nothing any more: the image is now {NEW}")
+    lost = ("kustomization.yaml", f"has no effect: the image is now {NEW}")
     assert notes == ([lost] if is_lost else [])

@@ -35,7 +35,7 @@ def test_a_new_image(name: str) -> None:
     image, local, reported = NEW[name]
     result = merge(pod("quay.io/web:v1"), pod("quay.io/web:v2") | pod(image, "job"), local)
     notes = [(d.file, d.note) for d in result.decisions if " is new" in d.note]
-    wanted = [("job.yaml", f"{reported} is new; others come from mirror.corp")]
+    wanted = [("job.yaml", f"{reported} is new; other images come from mirror.corp")]
     assert notes == (wanted if reported else [])
 
 
@@ -77,25 +77,25 @@ KNOWN: dict[str, tuple[Files, Files, Files, str]] = {
         uses("web", "web=quay.io/web:v1"),
         uses("web", "web=quay.io/web:v2", "init=quay.io/web:v2"),
         uses("web", "web=mirror.corp/web:v1"),
-        "quay.io/web is from upstream; here it was mirror.corp/web",
+        "quay.io/web is upstream's image; the local package used mirror.corp/web",
     ),
     "from Docker Hub": (
         uses("web", "web=web:v1"),
         uses("web", "web=web:v2", "init=web:v2"),
         uses("web", "web=mirror.corp/web:v1"),
-        "docker.io/library/web is from upstream; here it was mirror.corp/web",
+        "docker.io/library/web is upstream's image; the local package used mirror.corp/web",
     ),
     "two containers were joined": (
         uses("web", "a=quay.io/web:v1", "b=quay.io/web:v1"),
         uses("web", "main=quay.io/web:v2"),
         uses("web", "a=mirror.corp/web:v1", "b=mirror.corp/web:v1"),
-        "quay.io/web is from upstream; here it was mirror.corp/web",
+        "quay.io/web is upstream's image; the local package used mirror.corp/web",
     ),
     "others are not replaced": (
         uses("web", "web=quay.io/web:v1", "log=quay.io/log:v1"),
         uses("web", "web=quay.io/web:v2", "log=quay.io/log:v1", "init=quay.io/web:v2"),
         uses("web", "web=mirror.corp/web:v1", "log=quay.io/log:v1"),
-        "quay.io/web is from upstream; here it was mirror.corp/web",
+        "quay.io/web is upstream's image; the local package used mirror.corp/web",
     ),
     "one use of it is not replaced": (
         uses("web", "a=quay.io/web:v1", "b=quay.io/web:v1"),
@@ -121,14 +121,14 @@ KNOWN: dict[str, tuple[Files, Files, Files, str]] = {
         | pod("quay.io/job:v1", "job")
         | kustomization("web.yaml", "job.yaml", web="newTag: v1"),
         WEB | kustomization("web.yaml", web="newName: mirror.corp/web"),
-        "quay.io/job is new; others come from mirror.corp",
+        "quay.io/job is new; other images come from mirror.corp",
     ),
     "an override names it in vain": (
         WEB | kustomization("web.yaml", web="newName: quay.io/web"),
         {"job.yaml": resource("job", "image: quay.io/web:v2\n", kind="Job")}
         | kustomization("job.yaml"),
         pod("mirror.corp/web:v1") | kustomization("web.yaml", web="newName: quay.io/web"),
-        "quay.io/web is from upstream; here it was mirror.corp/web",
+        "quay.io/web is upstream's image; the local package used mirror.corp/web",
     ),
     "another override leaves it as it is": (
         WEB | BASE,
@@ -140,7 +140,7 @@ KNOWN: dict[str, tuple[Files, Files, Files, str]] = {
         uses("web", "a=quay.io/a:v1", "b=quay.io/b:v1", "c=quay.io/c:v1"),
         uses("web", "a=quay.io/a:v1", "b=quay.io/b:v1", "c=quay.io/c:v1", "d=quay.io/d:v1"),
         uses("web", "a=mirror.corp/a:v1", "b=mirror.corp/b:v1", "c=quay.io/c:v1"),
-        "quay.io/d is new; others come from mirror.corp",
+        "quay.io/d is new; other images come from mirror.corp",
     ),
     "only one of them is replaced": (
         uses("web", "a=quay.io/a:v1", "b=quay.io/b:v1"),
@@ -152,7 +152,7 @@ KNOWN: dict[str, tuple[Files, Files, Files, str]] = {
         WEB,
         WEB | pod("quay.io/job:v1", "job") | pod("quay.io/job:v1", "task"),
         OURS,
-        "quay.io/job (in 2 files) is new; others come from mirror.corp",
+        "quay.io/job (in 2 files) is new; other images come from mirror.corp",
     ),
     "upstream moved one that is not replaced": (
         uses("web", "a=quay.io/a:v1", "b=quay.io/b:v1", "c=quay.io/c:v1"),
@@ -170,13 +170,13 @@ KNOWN: dict[str, tuple[Files, Files, Files, str]] = {
         WEB | kptfile("quay.io/label:v1"),
         WEB | kptfile("quay.io/label:v1", "quay.io/name:v1"),
         WEB | kptfile("mirror.corp/label:v1"),
-        "quay.io/name is new; others come from mirror.corp",
+        "quay.io/name is new; other images come from mirror.corp",
     ),
     "the first function": (
         WEB | kptfile(),
         WEB | kptfile("quay.io/label:v1"),
         OURS | kptfile(),
-        "quay.io/label is new; others come from mirror.corp",
+        "quay.io/label is new; other images come from mirror.corp",
     ),
     "a description names it": (WEB, WEB | DESCRIPTION, OURS, ""),
     "a function of kpt's own": (
@@ -192,7 +192,7 @@ KNOWN: dict[str, tuple[Files, Files, Files, str]] = {
 def test_an_image_that_was_replaced(name: str) -> None:
     original, upstream, local, reported = KNOWN[name]
     notes = {d.note for d in merge(original, upstream, local).decisions if d.note}
-    assert {n for n in notes if " is new;" in n or "here it was" in n} == (
+    assert {n for n in notes if " is new;" in n or "package used" in n} == (
         {reported} if reported else set()
     )
 
@@ -220,7 +220,7 @@ def test_a_new_image_in_the_values_of_a_chart(host: str, reported: str) -> None:
     upstream = values("docker.io", web="", job=host)
     result = merge(values("docker.io", web=""), upstream, values("mirror.corp", web=""))
     notes = [decision.note for decision in result.decisions if " is new" in decision.note]
-    assert notes == ([f"{reported} is new; others come from mirror.corp"] if reported else [])
+    assert notes == ([f"{reported} is new; other images come from mirror.corp"] if reported else [])
 
 
 def test_kpt_compat_adds_no_decision() -> None:

@@ -26,7 +26,7 @@ def reported(*sides: list[tuple[str, str]]) -> list[str]:
         }
         for rules in sides
     ]
-    return [d.note for d in merge(*files).decisions if d.note.startswith("allows")]
+    return [d.note for d in merge(*files).decisions if d.check == "permissions"]
 
 
 @pytest.mark.parametrize(
@@ -37,7 +37,7 @@ def reported(*sides: list[tuple[str, str]]) -> list[str]:
             [(READ, "pods"), (READ, "'*'")],
             [(READ, "pods"), (READ, "secrets, maps")],
             [(READ, "pods")],
-            ["allows again what was taken away here: get, list maps, secrets"],
+            ["restores permissions that were removed locally: get, list maps, secrets"],
         ),
         (
             [(READ, "pods"), (READ, "secrets"), (READ, "maps")],
@@ -49,7 +49,7 @@ def reported(*sides: list[tuple[str, str]]) -> list[str]:
             [("delete", "pods, maps"), (READ, "pods, secrets")],
             [("delete", "secrets, pods"), ("get", "pods")],
             [("get", "secrets, pods")],
-            ["allows no more what both sides do: get pods"],
+            ["drops permissions that both sides grant: get pods"],
         ),
         # One side alone: what it says, people know.
         (
@@ -89,21 +89,21 @@ WIDE, NARROW = (f"{{ipBlock: {{cidr: {cidr}}}}}" for cidr in ("0.0.0.0/0", "10.0
         (
             (bound("view", "ops"), bound("edit", "ops"), bound("view", "ops", "guests")),
             [
-                "allows what neither side does alone: "
+                "grants permissions that neither side did: "
                 "kind=ClusterRole name=edit kind=Group name=guests"
             ],
         ),
         ((bound("view", "ops"), bound("edit", "ops"), bound("view", "ops")), []),
         (
             (network(WEB, 80), network(WEB, 80, 90), network(f"{WEB}, {JOBS}", 80)),
-            ["allows what neither side does alone: port=90 podSelector app=jobs ingress"],
+            ["grants permissions that neither side did: port=90 podSelector app=jobs ingress"],
         ),
         ((network(WIDE, 80), network(WIDE, 80, 90), network(NARROW, 80)), []),
     ],
 )
 def test_local_subject_with_upstream_grant(sides: tuple[str, str, str], notes) -> None:
     files = [{"a.yaml": text} for text in sides]
-    assert [d.note for d in merge(*files).decisions if d.note.startswith("allows")] == notes
+    assert [d.note for d in merge(*files).decisions if d.check == "permissions"] == notes
 
 
 def test_oversized_role_is_skipped() -> None:

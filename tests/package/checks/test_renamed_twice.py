@@ -28,7 +28,7 @@ def test_a_deployment_that_both_sides_renamed() -> None:
     result = merge(ORIGINAL, UPSTREAM, LOCAL)
     assert [change.path for change in result.changes] == ["shop.yaml"]
     assert [(d.file, d.note) for d in result.decisions if d.note] == [
-        ("shop.yaml", "may be the same as store in store.yaml: both were web")
+        ("shop.yaml", "may be the same as store in store.yaml: both were named web")
     ]
 
 

@@ -33,7 +33,7 @@ OWN: Files = {
 )
 def test_a_folder_that_upstream_deleted(changes: Files, reported: list[str]) -> None:
     result = merge(FILES, LATER, FILES | changes)
-    assert [d.file for d in result.decisions if "names it any more" in d.note] == reported
+    assert [d.file for d in result.decisions if "lists this file" in d.note] == reported
 
 
 def test_silent_if_upstream_has_the_same_problem() -> None:

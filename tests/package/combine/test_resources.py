@@ -294,7 +294,7 @@ def test_what_is_in_the_place_of_a_resource_is_another_one(new: str) -> None:
     documents = texts({"x.yaml": edited}, result)["x.yaml"].split("---\n")
     assert sorted(documents) == sorted([edited, *new.split("---\n")])
     [collision] = collisions(result)
-    assert collision.rule is Rule.DELETE_EDIT and "may have taken its place" in collision.note
+    assert collision.rule is Rule.DELETE_EDIT and "may have replaced it" in collision.note
     assert texts({"x.yaml": new}, merge(original, {"x.yaml": edited}, {"x.yaml": new})) == {
         "x.yaml": new
     }
@@ -522,7 +522,7 @@ def test_a_resource_of_another_kind_in_the_place_of_a_changed_one_is_named(
     result = merge(original, *sides)
     notes = [d.note for d in result.decisions if d.resource == "apps/Deployment/web"]
     assert len(notes) == 1
-    assert "apps/StatefulSet/web may have taken its place" in notes[0]
+    assert "apps/StatefulSet/web may have replaced it" in notes[0]
 
 
 @pytest.mark.parametrize("who", ["upstream", "local"])
@@ -533,7 +533,7 @@ def test_what_was_there_before_in_another_file_took_no_place(who: str) -> None:
     sides = (moved, changed) if who == "upstream" else (changed, moved)
     result = merge(original, *sides)
     [decision] = [d for d in result.decisions if d.resource == "apps/Deployment/web"]
-    assert "taken its place" not in decision.note
+    assert "replaced it" not in decision.note
 
 
 def test_what_has_no_name_has_no_successor_in_another_folder() -> None:
@@ -547,7 +547,7 @@ def test_what_has_no_name_has_no_successor_in_another_folder() -> None:
             {"x/kustomization.yaml": text + "- mine.yaml\n"},
         )
         [collision] = collisions(result)
-        assert ("taken its place" in collision.note) == is_named
+        assert ("replaced it" in collision.note) == is_named
 
 
 @pytest.mark.parametrize(("folder", "is_named"), [("b", False), ("a/config", True)])

@@ -598,7 +598,7 @@ def test_values_that_only_we_have_are_told_to_wait_for_the_functions(tag: str) -
         path: text for path, text in local.items() if "own" in path
     }
     told = [(d.file, d.note) for d in result.decisions if "functions" in d.note]
-    note = "its setters changed; a value is filled in when the functions run"
+    note = "its setters changed; a value is substituted when the functions run"
     assert told == ([] if tag == "v1" else [("own.yaml", note)])
 
 
@@ -631,5 +631,5 @@ def test_what_a_new_function_moves_out_of_own_namespaces_is_told(
     local = old | {web: in_namespace(here), f"{folder}own.yaml": in_namespace(own)}
     result = merge(old | {web: in_namespace(there)}, new | {web: in_namespace(there)}, local)
     notes = [d.note for d in result.decisions if d.note.startswith("set-namespace")]
-    note = f"set-namespace moves what is in {moved} here to default when the functions run"
+    note = f"set-namespace moves resources from {moved} to default when the functions run"
     assert notes == ([note] if moved else [])

@@ -214,7 +214,7 @@ def test_what_may_be_a_variant_is_named(end: str, key: str) -> None:
     for sides in (({old: before}, variant, edited), ({old: before}, edited, variant)):
         merge = merge_package(*({p: text.encode() for p, text in side.items()} for side in sides))
         notes = {decision.note for decision in merge.decisions} - {""}
-        assert [note.partition(" place")[0] for note in notes] == [f"{new} may have taken its"]
+        assert [note.partition(" it ")[0] for note in notes] == [f"{new} may have replaced"]
 
 
 JOB = """\
@@ -388,7 +388,7 @@ def test_a_copy_that_upstreams_change_does_not_reach_is_named(
     upstream = original | {web: original[web].replace("info", "warn")}
     moved = {new.format(name): original[old.format(name)] for name in ("web", "db")}
     edited = {copy.format("web"): original[web].replace("80", "443")}
-    note = f"upstream's changes do not reach what may be a copy of it: {copy.format('web')}"
+    note = f"upstream's changes were not applied to a possible copy: {copy.format('web')}"
     assert remarks(original, upstream, moved | edited) == {(new.format("web"), note)}
     assert not remarks(original, upstream, moved)
     assert not remarks(original, original, moved | edited)
@@ -397,7 +397,7 @@ def test_a_copy_that_upstreams_change_does_not_reach_is_named(
 
 def test_what_was_deleted_here_and_arrives_under_another_name_is_named() -> None:
     original, changed = {"publish-images.yaml": OLD}, OLD.replace("info", "warn")
-    note = "release-images.yaml may have taken its place upstream, though it is gone here"
+    note = "release-images.yaml may be upstream's new name for this locally deleted file"
     assert remarks(original, {"release-images.yaml": changed}, {}) == {
         ("publish-images.yaml", note)
     }

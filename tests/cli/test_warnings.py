@@ -1,0 +1,132 @@
+"""Warnings reach every report, and can keep an update from being written."""
+
+import json
+
+import pytest
+from example import git
+
+import pkgupdate
+from tests.cli.forks import POLICY
+
+POD = """apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  template:
+    metadata: {labels: {app: web}}
+    spec:
+      containers:
+      - name: web
+        ports: [{name: http, containerPort: 80}]
+"""
+RENAMED = POD.replace("http", "main")
+SERVICE = """apiVersion: v1
+kind: Service
+metadata: {name: own}
+spec:
+  selector: {app: web}
+  ports: [{port: 80, targetPort: http}]
+"""
+CHECK = "dangling-reference"
+
+
+@pytest.fixture
+def stale(fork):
+    fork.release({"web.yaml": POD}, "v1")
+    fork.get("v1", {"own.yaml": SERVICE})
+    fork.release({"web.yaml": RENAMED}, "v2")
+    return fork
+
+
+@pytest.mark.parametrize("form", ["text", "markdown", "html", "sarif", "json"])
+def test_every_format_shows_the_warning(stale, form):
+    out = stale.ok("update", "p@v2", "--format", form)
+    assert CHECK in out and "own.yaml" in out and "Change the reference" in out
+
+
+@pytest.mark.parametrize("flags", [[], ["--kpt-compat"], ["--walk"], ["--strategy=copy-merge"]])
+def test_json_lists_warnings_without_counting_them_as_kept(stale, flags):
+    report = json.loads(stale.ok("update", "p@v2", "-o", "json", *flags))
+    (warning,) = report["warnings"]
+    assert list(warning) == ["check", "file", "resource", "path", "message", "hint"]
+    assert [*warning.values()][:4] == [CHECK, "own.yaml", "Service/own", "spec.ports[0].targetPort"]
+    assert report["summary"]["kept"] == 0
+
+
+@pytest.mark.parametrize("flags", [[], ["--walk"], ["--commit"]])
+def test_fail_on_warning_writes_nothing(stale, flags):
+    done = stale.run("update", "p@v2", "--fail-on-warning", *flags)
+    assert done.code == 3 and "error[warnings]" in done.err and CHECK in done.out
+    assert "http" in stale.read("web.yaml") and not git(stale.local, "status", "--porcelain")
+
+
+def test_a_stopped_walk_can_accept_the_warning(stale):
+    stale.run("update", "p@v2", "--fail-on-warning", "--walk")
+    stale.ok("update", "p", "--continue", "--no-fail-on-warning")
+    assert "main" in stale.read("web.yaml")
+
+
+@pytest.mark.parametrize(
+    ("policy", "flags", "code", "shown"),
+    [
+        ("failOnWarning: true", [], 3, True),
+        (f"warnings: [{{check: {CHECK}, then: fail}}]", [], 3, True),
+        ("warnings: [{then: fail}]", ["--no-fail-on-warning"], 0, True),
+        ("warnings: [{resource: Job/*, then: fail}]", [], 0, True),
+        ("warnings: [{resource: Service/own, then: ignore}]", ["--fail-on-warning"], 0, False),
+        ("warnings: [{resource: own.yaml, then: warn}, {then: fail}]", [], 0, True),
+    ],
+)
+def test_policy(stale, policy, flags, code, shown):
+    stale.edit({"pkgupdate.yaml": f"{POLICY}{policy}\n"})
+    done = stale.run("update", "p@v2", *flags)
+    assert (done.code, "own" in done.out) == (code, shown)
+
+
+@pytest.mark.parametrize(
+    ("policy", "hint"),
+    [
+        ("warnings: [{check: dangling-refrence, then: fail}]", CHECK),
+        ("warnings: [{check: permissions}]", "ignore, warn, fail"),
+        ("warnings: [{resource: [a], then: fail}]", "Job/*"),
+        ("references: [{kind: A, path: spec.b}]", "to: Secret"),
+        ("unions: [{kind: A, path: spec, fields: [a]}]", "[s3, gcs]"),
+        ("immutable: [{kind: A, path: 'spec.a[0]'}]", "use `*`"),
+    ],
+)
+def test_invalid_policy_entries(stale, policy, hint):
+    stale.edit({"pkgupdate.yaml": f"{POLICY}{policy}\n"})
+    done = stale.run("update", "p@v2")
+    assert done.code and "pkgupdate.yaml:5" in done.err and hint in done.err
+
+
+def test_a_stored_plan_keeps_its_warnings(stale, tmp_path):
+    plan = str(tmp_path / "plan.json")
+    stale.ok("plan", "p@v2", "-o", plan)
+    assert stale.run("apply", plan, "--fail-on-warning").code == 3
+    assert CHECK in stale.ok("apply", plan)
+
+
+def test_python_results(stale):
+    assert [warning.check for warning in pkgupdate.plan("p", "v2").warnings] == [CHECK]
+    assert pkgupdate.merge_yaml(POD, RENAMED, f"{POD}---\n{SERVICE}").warnings[0].check == CHECK
+    with pytest.raises(pkgupdate.PkgUpdateError, match="1 warning"):
+        pkgupdate.update("p", "v2", policy=pkgupdate.Policy(fail_on_warning=True))
+
+
+def test_a_report_of_several_packages_unfolds_warnings(stale):
+    stale.ok("get", f"{stale.address}@v1", "q")
+    stale.edit({})
+    out = stale.ok("update", "p@v2", "q@v2", "-o", "markdown")
+    assert out.count(CHECK) == 1 and CHECK in out.partition("<details open>\n<summary>p")[2]
+
+
+def test_the_hook_warns_about_a_git_merge(stale, monkeypatch):
+    git(stale.local, "checkout", "-qb", "side")
+    stale.edit({"web.yaml": RENAMED, "own.yaml": SERVICE.replace("http", "main")})
+    git(stale.local, "checkout", "-q", "main")
+    stale.edit({"more.yaml": SERVICE.replace("own", "more")})
+    git(stale.local, "merge", "--no-commit", "side")
+    assert f"p/more.yaml: warning: {CHECK}" in stale.ok("hook", "run", "pre-commit")
+    monkeypatch.setenv("PKGUPDATE_FAIL_ON_WARNING", "true")
+    assert stale.run("hook", "run", "pre-commit").code == 3
