@@ -45,7 +45,9 @@ def install() -> None:
             if not (prefix / ".complete").exists():
                 shutil.rmtree(prefix, ignore_errors=True)
                 options = ["--quiet", "--yes", "--override-channels", "--channel=conda-forge"]
-                subprocess.run(["micromamba", "create", *options, f"--prefix={prefix}", package], check=True)
+                subprocess.run(
+                    ["micromamba", "create", *options, f"--prefix={prefix}", package], check=True
+                )
                 (prefix / ".complete").touch()
 
 

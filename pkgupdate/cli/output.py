@@ -65,7 +65,7 @@ def rendered(report: Report, form: Format, policy: Policy | None = None, **extra
     end = f"{console.style(summary(report), 'title')}\n"
     if console.is_quiet():
         return end
-    if not (report.items or report.changes or report.notes or report.next_steps):
+    if not (report.items or report.warnings or report.changes or report.notes or report.next_steps):
         lines = [package_line(package, report.dry_run) for package in report.packages]
         head = "".join(f"{console.style(line, 'title')}\n" for line in lines)
         return console.fitted(f"{head}\n{end}")

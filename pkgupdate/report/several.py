@@ -236,7 +236,7 @@ def summary(packages: Sequence[PackageReport]) -> str:
 
 def _worth_telling(report: Report | None, *, verbose: bool) -> Report | None:
     """The report, if there is more to tell than a new version, which is in the table."""
-    if report is None or verbose or report.items:
+    if report is None or verbose or report.items or report.warnings:
         return report
     return report if any(not is_kptfile(change.path) for change in report.changes) else None
 

@@ -8,6 +8,7 @@ from error_codes import PROGRAM, codes_in_program
 
 from pkgupdate.cli.commands.help import complete_name
 from pkgupdate.merge.decisions import Rule
+from pkgupdate.merge.warnings import HINTS
 
 PAGE = (PROGRAM.parent / "docs" / "errors.md").read_text()
 SECTION = re.compile(
@@ -37,4 +38,6 @@ def test_each_area_is_in_alphabetical_order() -> None:
 
 
 def test_explain_knows_every_error_and_every_rule() -> None:
-    assert set(complete_name("")) == codes_in_program() | {rule.value for rule in Rule}
+    assert set(complete_name("")) == codes_in_program() | HINTS.keys() | {
+        rule.value for rule in Rule
+    }

@@ -214,7 +214,7 @@ def test_what_may_be_a_variant_is_named(end: str, key: str) -> None:
     for sides in (({old: before}, variant, edited), ({old: before}, edited, variant)):
         merge = merge_package(*({p: text.encode() for p, text in side.items()} for side in sides))
         notes = {decision.note for decision in merge.decisions} - {""}
-        assert [note.partition(" it ")[0] for note in notes] == [f"{new} may have replaced"]
+        assert [note.partition(" may have ")[0] for note in notes] == [new]
 
 
 JOB = """\
