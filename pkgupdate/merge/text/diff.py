@@ -66,6 +66,30 @@ def slide_edits(
     return found
 
 
+def align_insertions(original: list[str], sides: list[list[LineEdit]]) -> list[list[LineEdit]]:
+    """Give both sides' insertions one position if they can slide down to the same point.
+
+    Otherwise a block that ends like the lines above it would escape the collision.
+    """
+
+    def lowest_points(edits: list[LineEdit]) -> dict[int, int]:
+        limits = [edit.start - 1 for edit in edits[1:]] + [len(original)]
+        return {
+            min(_slide_range(original, edit)[1], limits[i]): i
+            for i, edit in enumerate(edits)
+            if edit.start == edit.end
+        }
+
+    upstream, local = (side.copy() for side in sides)
+    theirs, ours = map(lowest_points, sides)
+    for point in theirs.keys() & ours.keys():
+        pair = (upstream, theirs[point]), (local, ours[point])
+        start = max(edits[i].start for edits, i in pair)
+        for edits, i in pair:
+            edits[i] = _moved(edits[i], start - edits[i].start)
+    return [upstream, local]
+
+
 def _slide_penalty(original: list[str], edit: LineEdit) -> tuple[bool, int, bool]:
     """Score an insertion or deletion by its first line."""
     lines = edit.lines or original[edit.start : edit.end]

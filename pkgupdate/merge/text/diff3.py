@@ -21,6 +21,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff import (
     PLACINGS,
     LineEdit,
+    align_insertions,
     edits_between,
     rewritten,
     slide_edits,
@@ -205,7 +206,7 @@ def _best_regions(original: list[str], upstream: list[str], local: list[str]) ->
     first: list[list[LineEdit]] = []
     unplaced = [edits_between(original, side) for side in (upstream, local)]
     for placing in PLACINGS:
-        edits = [slide_edits(original, side, placing) for side in unplaced]
+        edits = align_insertions(original, [slide_edits(original, s, placing) for s in unplaced])
         if edits == first:
             continue
         first = first or edits
