@@ -148,6 +148,13 @@ def policy_options(
             "Of two edits of a value of a Secret, the local one wins.",
         ),
     ] = None,
+    prefer_newer: Annotated[
+        bool | None,
+        _flag(
+            "--prefer-newer/--no-prefer-newer",
+            "Take the higher version if both sides changed a version number.",
+        ),
+    ] = None,
     conflict_markers: Annotated[
         bool | None,
         _flag(

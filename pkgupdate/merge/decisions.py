@@ -124,6 +124,8 @@ class Rule(StrEnum):
     """A rule of the policy decided."""
     CHOICE = "choice"
     """The user chose the result."""
+    NEWER_VERSION = "newer-version"
+    """Both sides changed a version, and `prefer_newer` took the higher one."""
 
 
 class Then(StrEnum):
@@ -241,7 +243,13 @@ class Decision(NamedTuple):
     def keeps_from_writing(self, *, collisions_fail: bool) -> bool:
         """Return whether this decision blocks the update until the user settles it."""
         is_open = self.ruling is not None and self.ruling.is_open
-        return self.kind is Kind.COLLISION and (is_open or collisions_fail)
+        return self.is_unsettled and (is_open or collisions_fail)
+
+    @property
+    def is_unsettled(self) -> bool:
+        """Whether it is or contains a collision that `prefer_newer` did not settle."""
+        rules = {place.rule for place in self.places if place.kind is Kind.COLLISION}
+        return self.kind is Kind.COLLISION and rules != {Rule.NEWER_VERSION}
 
 
 DecisionKey: TypeAlias = tuple[str, str, str, str]

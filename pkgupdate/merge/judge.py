@@ -6,7 +6,7 @@ The first of these that applies picks the winner:
 2. protected paths, where upstream's change is withheld;
 3. the scope, outside of which it is also withheld;
 4. policy rules, for which 2, 3 and 5 are shorthands;
-5. `on_conflict`, if both sides changed the value;
+5. `prefer_newer`, then `on_conflict`, if both sides changed the value;
 6. the merge rules.
 """
 
@@ -38,6 +38,7 @@ from pkgupdate.paths import Path, format_path
 if TYPE_CHECKING:
     from pkgupdate.document.write.edits import Edit
 
+_EDITS: Final = (Rule.EDIT_EDIT, Rule.WORDS, Rule.EXCLUSIVE, Rule.IMAGE_PARTS)
 _ABSENT: Final[Sides[MaybeValue]] = Sides(MISSING, MISSING, MISSING)
 
 
@@ -49,6 +50,8 @@ class Case(NamedTuple):
     subject: Subject = Subject.VALUE
     values: Sides[MaybeValue] = _ABSENT
     is_secret: bool = False
+    is_comparable: bool = True
+    """False if the sides' values are versions of different things."""
 
     @property
     def is_whole(self) -> bool:
@@ -81,7 +84,7 @@ class Verdict(NamedTuple):
         new_path: str = "",
     ) -> Decision:
         """Build the decision. `result` overrides the winning value."""
-        place, path, subject, values, _ = self.case
+        place, path, subject, values, *_ = self.case
         return Decision(
             self.kind,
             self.rule,
@@ -135,6 +138,8 @@ def judge(outcome: Outcome, policy: Policy, case: Case, at: Restriction | None =
         return Verdict(case, Kind.WITHHELD, withheld_by, "local")
     elif not (at and at.is_asked) and (ruling := ruling_on(outcome, policy, case)):
         return _ruled(outcome, policy, case, ruling)
+    elif newer := newer_side(outcome, policy, case):
+        return Verdict(case, Kind.COLLISION, Rule.NEWER_VERSION, newer)
     else:
         kind, rule, winner = outcome.kind, outcome.rule, winner_of(outcome, policy, case)
         is_kept = policy.ends_collision(in_secret=case.is_secret) is not policy.on_conflict
@@ -144,6 +149,20 @@ def judge(outcome: Outcome, policy: Policy, case: Case, at: Restriction | None =
     if winner == "local" and (is_gone or is_of_setters):
         kind = Kind.WITHHELD
     return Verdict(case, kind, rule, winner)
+
+
+def newer_side(outcome: Outcome, policy: Policy, case: Case) -> Winner | None:
+    """Return the side with the higher version, if `prefer_newer` settles this collision."""
+    if not policy.prefer_newer or outcome.kind is not Kind.COLLISION:
+        return None
+    is_value = case.subject is Subject.VALUE and outcome.rule in _EDITS
+    is_hunk = case.subject is not Subject.VALUE and outcome.rule is Rule.TEXT and case.path
+    if case.is_secret or not case.is_comparable or not (is_value or is_hunk):
+        return None
+    from pkgupdate.merge.versions import compare_versions
+
+    order = compare_versions(case.values.upstream, case.values.local, case.path)
+    return None if not order else "upstream" if order > 0 else "local"
 
 
 def ruling_on(outcome: Outcome, policy: Policy, case: Case) -> Ruling | None:

@@ -179,6 +179,7 @@ class Policy:
     warning_rules: the first that matches a warning overrides `fail_on_warning`.
     check_rows: additional profile rows for the post-merge checks.
     keep_secrets: local wins if both sides edited a Secret value. Default: on, unless `kpt_compat`.
+    prefer_newer: the higher version wins if both sides changed a version number.
     in_detail: produce a decision per field, even for resources that only upstream changed.
 
     Strings are accepted for enumerations (`on_conflict="local"`) and for target paths. Raises
@@ -199,6 +200,7 @@ class Policy:
     fail_on_warning: bool = field(default=False, kw_only=True)
     warning_rules: tuple[WarningRule, ...] = field(default=(), kw_only=True)
     check_rows: tuple[Mapping[str, Any], ...] = field(default=(), kw_only=True)
+    prefer_newer: bool = field(default=False, kw_only=True)
 
     def __post_init__(self) -> None:
         """Convert strings to their types and reject invalid values."""

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.merge.decisions import Choices, Decision, Kind
+from pkgupdate.merge.decisions import Choices, Decision
 from pkgupdate.merge.policy import Target
 from pkgupdate.merge.warnings import warning_refusal
 from pkgupdate.planning.plan import Plan, apply_plan, exclusive
@@ -80,7 +80,7 @@ def refusal(
     config: Config, decisions: Sequence[Decision], on_collisions: CollisionRule | None = None
 ) -> PkgUpdateError | None:
     """Return the error that keeps a merge from being written, if there is one."""
-    collisions = [decision for decision in decisions if decision.kind is Kind.COLLISION]
+    collisions = [decision for decision in decisions if decision.is_unsettled]
     if on_collisions:
         return on_collisions(collisions) if collisions else None
     fails = config["on_conflict"] == "fail"

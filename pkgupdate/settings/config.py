@@ -72,6 +72,7 @@ class Config:
             pipeline_fallback=self["pipeline_fallback"],
             kpt_compat=self["kpt_compat"],
             keep_secrets=self["keep_secrets"],
+            prefer_newer=self["prefer_newer"],
             conflict_markers=self["conflict_markers"],
             rules=self.rules,
             in_detail=in_detail,

@@ -57,6 +57,7 @@ SETTINGS: Final = (
     Setting("pipeline_fallback", "choice", "replace", ("replace", "align")),
     Setting("kpt_compat", "bool", False),
     Setting("keep_secrets", "bool", None),
+    Setting("prefer_newer", "bool", False),
     Setting("conflict_markers", "bool", False),
     Setting("fail_on_warning", "bool", False),
     Setting("merge_comments", "bool", True),

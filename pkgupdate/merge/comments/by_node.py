@@ -371,7 +371,7 @@ def _value_winner(record: Record, path: Path, *, is_setter: bool) -> Winner | No
         upstream, local, result = (_field(part, path[-1]) for part in (upstream, local, result))
     if result is MISSING or last.path not in (path, path[:-1]):
         return None
-    if last.rule is Rule.IMAGE_PARTS and not is_setter:  # the versions collided
+    if last.rule in (Rule.IMAGE_PARTS, Rule.NEWER_VERSION) and not is_setter:
         upstream, local, result = map(_image_version, (upstream, local, result))
     if result == upstream:
         return "upstream"
@@ -393,7 +393,7 @@ def _field(fields: MaybeValue, name: Segment) -> MaybeValue:
 
 def _image_version(image: MaybeValue) -> MaybeValue:
     """Return the tag and digest of an image."""
-    return image.removeprefix(image_name(image)) if isinstance(image, str) else image
+    return image.removeprefix(image_name(image)) or image if isinstance(image, str) else image
 
 
 def _by_lines(lines: Sides[tuple[str, ...]]) -> TextMerge:

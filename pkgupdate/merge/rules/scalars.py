@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Final
 
 from pkgupdate.document.nodes import Scalar
@@ -14,6 +15,7 @@ from pkgupdate.document.values import (
     resolve_plain,
 )
 from pkgupdate.merge.decisions import Kind, Rule
+from pkgupdate.merge.judge import newer_side
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.rules.context import Node, Proposal
 from pkgupdate.merge.rules.embedded import Combined, choices_within, combine, nested_under
@@ -34,7 +36,7 @@ from pkgupdate.merge.rules.setters import (
 from pkgupdate.merge.slots import Slot, SlotSides, data_of, written
 from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.merge.text.diff3 import merge_lines
-from pkgupdate.merge.three_way import Outcome
+from pkgupdate.merge.three_way import Outcome, contested
 from pkgupdate.paths import Path
 from pkgupdate.references.image_fields import count_images, image_keys, overrides_image
 
@@ -107,15 +109,20 @@ def _combine(node: Node) -> Combined | None:
         return None
     if (retyped := _retyped(sides)) is not None:
         return Combined(retyped, Rule.TYPE, False, "")
-    by_policy = record.policy.ends_collision(in_secret=record.case(path, values).is_secret)
+    case = record.case(path, values)
+    by_policy = record.policy.ends_collision(in_secret=case.is_secret)
     winner = OnConflict(choice) if isinstance(choice, str) else by_policy
     if record.policy.refinements.splits_images:
+        newer = newer_side(contested(Rule.IMAGE_PARTS, "upstream"), record.policy, case)
+        tag_winner = OnConflict(newer) if newer and not choice else winner
         if _is_image_field(sides, path):
-            return combine_images(values, winner)
-        if combined := combine_qualified_images(values, winner):
+            return combine_images(values, tag_winner)
+        if combined := combine_qualified_images(values, tag_winner):
             return combined
     policy = choices_within(record.policy, record.place, path)
     policy = Policy(winner, choices=policy.choices, kpt_compat=policy.kpt_compat)
+    if record.policy.prefer_newer and not (choice or case.is_secret):
+        policy = replace(policy, prefer_newer=True)
     merged = combine(values, policy, node.context.options.merge_data)
     if record.policy.refinements.merges_lines and (merged is None or merged.collides):
         merged = _combine_folded(sides) or merged

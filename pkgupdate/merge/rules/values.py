@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Final
 
+from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, NULL, Missing, with_nulls_of
 from pkgupdate.document.write.edits import Content, FromData, FromEntry
 from pkgupdate.merge.comments.by_node import lost_local_note, lost_upstream_note, no_room_note
@@ -15,6 +16,7 @@ from pkgupdate.merge.rules.context import Node, Proposal
 from pkgupdate.merge.rules.embedded import Combined
 from pkgupdate.merge.rules.in_use import why_mounted, why_port_used
 from pkgupdate.merge.rules.maps import is_deleted_and_shrunk
+from pkgupdate.merge.rules.setter_patterns import pattern_of
 from pkgupdate.merge.rules.setters import loses_setter, would_undo
 from pkgupdate.merge.slots import (
     Slot,
@@ -25,6 +27,7 @@ from pkgupdate.merge.slots import (
     with_aliases,
 )
 from pkgupdate.merge.three_way import Outcome, contested, decide
+from pkgupdate.references.image_ref import image_name
 
 
 def _compare(node: Node) -> Outcome | None:
@@ -66,6 +69,20 @@ def _lost_setter(node: Node, _: Proposal) -> Proposal | None:
     """Collide if upstream drops a setter that has a local value."""
     is_lost = loses_setter(node.sides, node.setters)
     return Proposal(contested(Rule.EDIT_EDIT, "local")) if is_lost else None
+
+
+def _hardcoded_name(node: Node, proposal: Proposal) -> Proposal | None:
+    """Collide if upstream removes the setter from a name that is rendered differently here.
+
+    Upstream's references, in any file, then use its literal name and would dangle.
+    """
+    original, upstream, local = node.sides
+    if proposal.rule is not Rule.LOCAL_ONLY or node.path[-1:] not in (("name",), ("namespace",)):
+        return None
+    if not pattern_of(original) or pattern_of(upstream) or not pattern_of(local):
+        return None
+    note = "upstream removed the setter; check references to its literal name"
+    return Proposal(contested(Rule.EDIT_EDIT, "local"), note=note)
 
 
 def _edited_flag(node: Node, proposal: Proposal) -> Proposal | None:
@@ -112,6 +129,7 @@ VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str 
     (scalars.combine_edits, None),
     (scalars.shared_words, "marks_words"),
     (_lost_setter, None),
+    (_hardcoded_name, "fills_setters"),
     (_edited_flag, None),
     (_in_use, "follows_contents"),
     (_undone_by_setter, None),
@@ -137,10 +155,14 @@ def record_value(node: Node, proposal: Proposal, restriction: Restriction) -> bo
     """Judge a proposal and record the decision. Return False if the local value is deleted."""
     (outcome, combined, note), sides, record = proposal, node.sides, node.record
     assert outcome is not None
-    verdict = record.judge(outcome, record.case(node.path, sides.map(with_aliases)), restriction)
+    case = record.case(node.path, sides.map(with_aliases))
+    if record.policy.prefer_newer:  # a note means that the collision has a further cause
+        case = case._replace(is_comparable=bool(combined or not note) and _has_same_owner(node))
+    verdict = record.judge(outcome, case, restriction)
     parts: tuple[Decision, ...] = ()
     if combined and _accepts(verdict, combined):
-        verdict = verdict._replace(rule=combined.rule, winner=FreeValue(combined.value))
+        rule = verdict.rule if verdict.rule is Rule.NEWER_VERSION else combined.rule
+        verdict = verdict._replace(rule=rule, winner=FreeValue(combined.value))
         parts = combined.parts
     is_free = isinstance(verdict.winner, FreeValue)
     is_kept = verdict.winner == "local" or (is_free and verdict.result == node.values.local)
@@ -151,11 +173,29 @@ def record_value(node: Node, proposal: Proposal, restriction: Restriction) -> bo
     return verdict.result is not MISSING or node.values.local is MISSING
 
 
+def _has_same_owner(node: Node) -> bool:
+    """Return whether sibling fields, such as `chart`, name the same thing on both sides."""
+    from pkgupdate.merge.versions import is_same_image
+
+    upstream, local = (
+        isinstance(s, Slot) and s.collection and s.collection.data for s in node.sides[1:]
+    )
+    keys = profiles.names("merge_rules", "versioned_by")
+    if not isinstance(upstream, dict) or not isinstance(local, dict) or node.path[-1] in keys:
+        return True
+    names = ((upstream.get(key), local.get(key)) for key in keys)
+    return all(
+        is_same_image(image_name(a), image_name(b))
+        for a, b in names
+        if isinstance(a, str) and isinstance(b, str)
+    )
+
+
 def _accepts(verdict: Verdict, combined: Combined) -> bool:
     """Return whether to use the combined value. Choosing a side settles only its collisions."""
     if verdict.rule is Rule.CHOICE:
         return combined.collides and not isinstance(verdict.winner, FreeValue)
-    return verdict.rule is combined.rule
+    return verdict.rule in (combined.rule, Rule.NEWER_VERSION)
 
 
 def _comment_note(node: Node, verdict: Verdict, content: Content | None, *, is_kept: bool) -> str:

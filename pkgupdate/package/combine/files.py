@@ -184,6 +184,7 @@ class FileMerger:
 
         policy = self._policy
         has_markers = policy.conflict_markers and policy.on_conflict is OnConflict.RULES
+        policy = replace(policy, prefer_newer=False) if has_markers else policy
         merge = merge_lines(
             *texts, on_conflict=OnConflict.LOCAL, markers="merge" if has_markers else None
         )

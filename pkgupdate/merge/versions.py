@@ -1,0 +1,92 @@
+"""Compare two values that differ only in a version number.
+
+`1.2.3` and `v1.2` are versions anywhere. Other forms (`7`, `1.27`, `1.2.3.4`) are versions only in
+an image tag, as `@v4`, or in a string under a key that ends in `version` or `tag`.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from pkgupdate import profiles
+from pkgupdate.document.values import MaybeValue, key_text
+from pkgupdate.paths import Path
+from pkgupdate.references.image_ref import full_name, parse_image, split_qualified
+from pkgupdate.regex import regex
+
+_NUMBER: Final = regex(r"(?<![\w.])(v?\d{1,9}(?:\.\d{1,14})*)(?!\w|\.\d)((?:[-+][\w.+-]*)?)")
+_UNMISTAKABLE: Final = regex(r"v\d+(?:\.\d+)+|(?!\d\d?\.\d\d?\.20\d\d$)\d+\.\d+\.\d+")
+"""Excludes IP addresses, decimals and dates such as 24.12.2026."""
+_CONTEXT: Final = regex(r"""(?i)(?:(?:version|tag)["']? ?[:=] ?["']?|image: \S+:)\Z""")
+_CONTEXT_LENGTH: Final = 300
+_COMMIT: Final = regex(r"\d{7,}")
+"""An abbreviated commit hash may consist of digits."""
+_PRERELEASE: Final = regex(r"-(alpha|beta|rc)[.-]?(\d{0,9})")
+_DIGEST: Final = regex(r"@sha\d+:[0-9a-f]+")
+
+
+def compare_versions(one: MaybeValue, other: MaybeValue, path: Path = ()) -> int:
+    """Return 1 if `one` is the higher version, -1 if it is lower, and 0 if they do not compare."""
+    if isinstance(one, dict) and isinstance(other, dict):  # a tag and its digest
+        keys = (one.keys() | other.keys()) - {*profiles.names("images", "digest")}
+        pairs = ((one.get(k, ""), other.get(k, ""), (key_text(k),)) for k in keys)
+        return _unanimous({compare_versions(*pair) for pair in pairs if pair[0] != pair[1]})
+    if not isinstance(one, str) or not isinstance(other, str):
+        return 0
+    key = path[-1] if path and isinstance(path[-1], str) else ""
+    (prefix, image), (other_prefix, other_image) = split_qualified(one), split_qualified(other)
+    a, b = parse_image(image or one), parse_image(other_image or other)
+    if a and b and a.tag and b.tag and (key.lower().endswith("image") or (image and other_image)):
+        is_same = prefix == other_prefix and is_same_image(a.name, b.name)
+        return _compare_texts(f"tag{a.tag}", f"tag{b.tag}") if is_same else 0
+    return _compare_texts(f"{key}: {one}", f"{key}: {other}")
+
+
+def is_same_image(one: str, other: str) -> bool:
+    """Return whether two names are equal, or one is a mirror of the other in another registry."""
+    (host, _, path), (other_host, _, other_path) = (
+        full_name(n).partition("/") for n in (one, other)
+    )
+    if host == other_host:
+        return path == other_path
+    short, long = sorted(("/" + p.removeprefix("library/") for p in (path, other_path)), key=len)
+    return long.endswith(short)
+
+
+def _unanimous(orders: set[int]) -> int:
+    return orders.pop() if len(orders) == 1 else 0
+
+
+def _compare_texts(one: str, other: str) -> int:
+    a, b = (_NUMBER.split(_DIGEST.sub("", text)) for text in (one, other))
+    if a[::3] != b[::3]:
+        return 0
+    orders, before = set(), ""
+    for i in range(1, len(a), 3):
+        before = (before + a[i - 1])[-_CONTEXT_LENGTH:]
+        if a[i : i + 2] != b[i : i + 2]:
+            if not (_is_version(a[i], before) and _is_version(b[i], before)):
+                return 0
+            orders.add(_order((a[i], b[i]), (a[i + 1], b[i + 1])))
+        before += a[i] + a[i + 1]
+    return _unanimous(orders)
+
+
+def _is_version(number: str, before: str) -> bool:
+    if _UNMISTAKABLE.fullmatch(number) or (before.endswith("@") and number.startswith("v")):
+        return True
+    return bool(_CONTEXT.search(before)) and not _COMMIT.fullmatch(number)
+
+
+def _order(numbers: tuple[str, str], suffixes: tuple[str, str]) -> int:
+    if len({re.sub(r"[\d.]+", "", _PRERELEASE.sub("", suffix)) for suffix in suffixes}) > 1:
+        return 0  # different variants, such as -alpine and -debian
+    a, b = ([*map(int, number.removeprefix("v").split("."))] for number in numbers)
+    if a != b:  # `1.2` floats over `1.2.3`, so only the common components count
+        return next((1 if x > y else -1 for x, y in zip(a, b, strict=False) if x != y), 0)
+    one, other = (
+        (found[1], int(found[2] or 0)) if found else ("release", 0)
+        for found in map(_PRERELEASE.match, suffixes)
+    )
+    return (one > other) - (one < other)

@@ -1,0 +1,78 @@
+"""`prefer_newer` settles collisions between comparable versions of the same thing."""
+
+import pytest
+
+from pkgupdate import Policy, Target, merge_yaml
+
+NEWER = Policy(prefer_newer=True)
+A, B, C = (f"sha256:{digit * 64}" for digit in "abc")
+
+
+def texts(form: str, values: str) -> list[str]:
+    return [form.format(*value.split("|")) + "\n" for value in values.split()]
+
+
+@pytest.mark.parametrize(
+    ("form", "values"),
+    [
+        ("tag: {}", "v1.4.0 v1.9.1 v1.10.0"),
+        ("any: {}", "1.0.0 2.0.0-rc.2 2.0.0-rc.10"),
+        ("any: {}", "1.0.0 2.0.0-rc.2 2.0.0"),
+        ("appVersion: '{}'", "1.8 1.9 1.10"),
+        ("image: redis:{}-alpine", "6 7 8"),
+        ("image: a/b:{}@{}", f"1.0|{A} 1.1|{C} 1.2|{B}"),
+        ("newTag: {}\ndigest: {}", f"v1|{A} v2|{C} v3|{B}"),
+        ("args: [--image=quay.io/a/b:{}]", "1.0 1.1 1.2"),
+        ("uses: actions/checkout@{}", "v2 v3 v4"),
+        ("url: https://example.com/{0}/tool-{0}.tgz", "1.0.0 1.1.0 1.2.0"),
+        ("values: |\n  a: 1\n  tag: {}", "1.0.0 1.1.0 1.2.0"),
+        ("{{{{- if .on }}}}\nimage: a/b:{}\n{{{{- end }}}}", "1.0 1.1 1.2"),
+    ],
+)
+def test_the_higher_version_wins_on_either_side(form: str, values: str) -> None:
+    original, lower, higher = texts(form, values)
+    for sides in ((lower, higher), (higher, lower)):
+        merged = merge_yaml(original, *sides, policy=NEWER)
+        assert merged.text == higher
+        assert "newer-version" in [p.rule for d in merged.decisions for p in d.places]
+        assert not any(d.keeps_from_writing(collisions_fail=True) for d in merged.decisions)
+
+
+@pytest.mark.parametrize(
+    ("form", "values"),
+    [
+        ("host: {}", "10.0.0.1 10.0.0.2 10.0.0.3"),
+        ("cidr: {}/16", "10.0.0.0 10.1.0.0 10.2.0.0"),
+        ("host: db:{}", "5432 5433 5434"),
+        ("version: {}", "1 2 3"),
+        ("cpu: '{}'", "0.5 1.5 2.5"),
+        ("memory: {}Gi", "0.5 1.5 2.5"),
+        ("date: {}", "1.1.2026 2.3.2026 3.2.2026"),
+        ("image: a/b@{}", f"{A} {B} {C}"),
+        ("image: a/b:{}", "1234567 2345678 3456789"),
+        ("image: {}", "redis:1.0.0 valkey:2.0.0 redis:3.0.0"),
+        ("image: a/b:{}", "1.0.0 1.1.0-alpine 1.2.0-debian"),
+        ("image: a/b:{}", "1.0 1.2 1.2.3"),
+        ("repository: {}\ntag: {}", "a/b|1.0.0 a/b|2.0.0 a/c|3.0.0"),
+        ("chart: {}\nversion: {}", "redis|1.0.0 valkey|2.0.0 redis|3.0.0"),
+        ("kind: Secret\nstringData:\n  a: {}", "1.0.0 3.0.0 2.0.0"),
+    ],
+)
+def test_other_values_still_collide(form: str, values: str) -> None:
+    sides = texts(form, values)
+    merged = merge_yaml(*sides, policy=NEWER)
+    assert merged.text == merge_yaml(*sides).text
+    assert any(d.keeps_from_writing(collisions_fail=True) for d in merged.decisions)
+
+
+@pytest.mark.parametrize("tags", [(2, 3), (3, 2)])
+def test_a_mirror_gets_the_higher_tag(tags: tuple[int, int]) -> None:
+    sides = texts("image: {}", "quay.io/a/b:1 quay.io/a/b:{} mirror.corp/a/b:{}".format(*tags))
+    assert merge_yaml(*sides, policy=NEWER).text == "image: mirror.corp/a/b:3\n"
+
+
+def test_protection_and_one_sided_changes_are_unaffected() -> None:
+    one, two, three = texts("tag: {}", "v1 v2 v3")
+    protecting = Policy(prefer_newer=True, protected=[Target("*", "tag")])
+    assert merge_yaml(one, three, two, policy=protecting).text == two
+    assert merge_yaml(two, one, two, policy=NEWER).text == one
