@@ -43,6 +43,7 @@ OWN_FIELDS: Final[tuple[Path, ...]] = (
     ("metadata", "namespace"),
     *FOLLOWED,
     ("status",),
+    ("inventory",),
 )
 """What a package has for itself: a fetch or a run of its functions writes it, no upstream ever
 changes it, and no difference in it is a local change."""

@@ -30,7 +30,7 @@ from pkgupdate.merge.match.lists import RowPass, join_renamed, join_rows, match_
 from pkgupdate.merge.match.positional import match_items
 from pkgupdate.merge.match.rows import Matching, items_of
 from pkgupdate.merge.match.similarity import similarity
-from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.unions import FUNCTION
 from pkgupdate.merge.rules.values import content_of
@@ -96,8 +96,11 @@ def merge_kptfiles(
     data = sides.map(lambda document: MISSING if document is None else document.data)
     key_of = choose_key(data)
     has_key = key_of is not None or policy.pipeline_fallback == "align"
-    diverged = None if is_root else _diverged_source(data, place, policy)
+    diverged = None if is_root else judge_upstream_ref(data, place, policy)
+    diverged = diverged if diverged and diverged.winner == "local" else None
     own = OWN_FIELDS if is_root else _local_status(data)
+    if policy.on_conflict is OnConflict.RULES and _has_own_inventory(data):
+        own = (*own, ("inventory",))
     walk = Walk(
         sides,
         place,
@@ -116,16 +119,21 @@ def merge_kptfiles(
     return walk.run(_KPTFILE if policy.refinements.tells_types else _WITHOUT_TYPES)
 
 
-def _diverged_source(data: Sides[MaybeValue], place: Place, policy: Policy) -> Verdict | None:
-    """Keep the local source if both sides changed it, so that ref and lock stay consistent."""
-
+def judge_upstream_ref(
+    data: Sides[MaybeValue], place: Place, policy: Policy, at: Restriction | None = None
+) -> Verdict | None:
+    """Decide a subpackage's `upstream.git` if both sides changed it. Local wins by default."""
     follows: Sides[MaybeValue] = data.map(lambda side: git_fields(side, "upstream") or MISSING)
     outcome = decide(*follows)
     if outcome is None or outcome.rule is not Rule.EDIT_EDIT:
         return None
     case = Case(place, ("upstream", "git"), values=follows)
-    verdict = judge(outcome._replace(winner="local"), policy, case)
-    return verdict if verdict.winner == "local" else None
+    return judge(outcome._replace(winner="local"), policy, case, at)
+
+
+def _has_own_inventory(kptfiles: Sides[MaybeValue]) -> bool:
+    original, _, local = (k.get("inventory") if isinstance(k, dict) else None for k in kptfiles)
+    return local not in (None, original)
 
 
 def _local_status(kptfiles: Sides[MaybeValue]) -> tuple[Path, ...]:

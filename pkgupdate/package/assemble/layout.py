@@ -23,7 +23,7 @@ from pkgupdate.lines import lines_of, newline_of, with_line_ends_of
 from pkgupdate.merge.comments.attachment import became_json
 from pkgupdate.merge.comments.by_line import with_comments_by_lines
 from pkgupdate.merge.comments.by_node import merge_comment, removed_comments_note
-from pkgupdate.merge.comments.gaps import is_comment, is_content
+from pkgupdate.merge.comments.gaps import is_comment, is_content, line_counts
 from pkgupdate.merge.comments.reconcile import confirmed_decisions, line_merge_decisions
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, judge
@@ -98,7 +98,8 @@ class Joined(NamedTuple):
 def lay_out(merged: Sequence[Merged], sources: Sources, policy: Policy) -> dict[str, Joined | None]:
     """Build every file that gains or loses documents. None marks a deleted file."""
     by_path: dict[str, list[Merged]] = defaultdict(list)
-    for item in merged:
+    occupied = {item.path for item in merged if item.text is not None}
+    for item in (_with_local_header(item, occupied, sources) for item in merged):
         places = {r.path for r in (item.unit.upstream, item.unit.local) if r}
         if item.text is not None:
             places.add(item.path)
@@ -118,6 +119,21 @@ def lay_out(merged: Sequence[Merged], sources: Sources, policy: Policy) -> dict[
             joined = _with_comments(path, joined, items, sources, policy)
         files[path] = joined
     return files
+
+
+def _with_local_header(item: Merged, occupied: set[str], sources: Sources) -> Merged:
+    """Move the local header comments of a dissolved file along with its first document."""
+    original, upstream, local = item.unit
+    if not (original and upstream and local and item.text) or local.index or local.path in occupied:
+        return item
+    takes_header = upstream.index == 0 and item.path not in sources.local.paths
+    if takes_header or route_of(item.path) is not Route.RESOURCES:
+        return item
+    own = own_comments_on_top(sources, original.path, local.path)
+    lines = [line for line in comment_lines(sources.local.header(local.path)) if line in own]
+    body = without_marker(item.text)
+    comments = "".join(line + newline_of(body) for line in lines)
+    return replace(item, text=item.text.removesuffix(body) + comments + body)
 
 
 def _with_upstream_layout(
@@ -155,6 +171,8 @@ def _with_comments(
         if item.unit.local and not item.decisions and not _has_new_comments(item.unit)
     ]
     found = with_comments_by_lines(texts, joined.text, decisions, policy, undecided)
+    if found and _drops_moved_comments(texts, joined.text, "".join(found)):
+        found = None
     text = "".join(found or [joined.text])
     reported = line_merge_decisions(Place(path), texts, joined.text, text, decisions, policy)
     if found is None or reported is None:
@@ -162,6 +180,12 @@ def _with_comments(
     check_text(path, joined.text, joined.documents)  # the new text is verified by its data
     own = [*confirmed_decisions(joined.decisions, texts.local, text), *reported]
     return Joined(text, (found[0].removeprefix(BOM), *found[1:]), own)
+
+
+def _drops_moved_comments(texts: Sides[str], merged: str, by_lines: str) -> bool:
+    """Return whether a line merge loses comments that came from a different file."""
+    lost = set(line_counts(merged)).difference(*map(line_counts, (*texts, by_lines)))
+    return any(map(is_comment, lost))
 
 
 def _has_new_comments(unit: Unit) -> bool:

@@ -13,7 +13,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, address_of, source_of
 from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
-from pkgupdate.merge.judge import UNRESTRICTED, Case, Restriction, judge, restriction_at
+from pkgupdate.merge.judge import UNRESTRICTED, Allowed, Case, Restriction, judge, restriction_at
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import contested, decide
@@ -40,7 +40,7 @@ class _Decided(NamedTuple):
 def decide_subpackages(
     sources: Sources, policy: Policy, common_edits: Callable[[], Edits]
 ) -> tuple[list[str], list[Decision]]:
-    """Decide the subpackages that one side deleted or both sides added.
+    """Decide the subpackages that one side deleted, or that both sides added or repinned.
 
     Return the local files to delete and the decisions. Decided files are hidden in all sources.
     """
@@ -89,7 +89,34 @@ def _decide(
         return _deleted_locally(directory, files, sources, policy)
     if not was_package and kptfile in files.upstream and kptfile in files.local:
         return _added_twice(directory, sources, policy)
+    if len({source.entry(kptfile) for source in sources} - {None}) == len(sources):
+        return _repinned_twice(directory, files, sources, policy)
     return None
+
+
+def _repinned_twice(
+    directory: str, files: Sides[set[str]], sources: Sources, policy: Policy
+) -> _Decided | None:
+    """Take ref and contents from one side if both changed the subpackage's own upstream."""
+    from pkgupdate.kptfile.pipeline import judge_upstream_ref
+
+    kptfiles = sources.map(lambda source: kptfile_in(source, directory))
+    data: Sides[MaybeValue] = kptfiles.map(lambda k: k.document.data if k else MISSING)
+    place = Place(f"{directory}/{KPTFILE}")
+    verdict = judge_upstream_ref(data, place, policy)
+    if verdict and verdict.winner == "upstream":
+        restriction = _restriction_at(policy, files.local, sources.local)
+        if restriction and restriction.rule:
+            verdict = judge_upstream_ref(
+                data, place, policy, restriction._replace(allowed=Allowed.NOTHING)
+            )
+    if verdict is None:
+        return None
+    is_taken = verdict.winner == "upstream"
+    for source in (sources.original, sources.local) if is_taken else ():
+        source.hide(lambda path: below(path, directory))
+    note = f"all of {directory} " + ("is replaced by upstream's" if is_taken else "stays unchanged")
+    return _Decided(verdict.decision(note=note), is_deleted=is_taken, is_merged=is_taken)
 
 
 def _deleted_upstream(
