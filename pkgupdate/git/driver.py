@@ -1,11 +1,10 @@
-"""The merge driver: what Git runs for one file that both branches changed.
+"""The merge driver, which Git runs for each file that both branches changed.
 
     pkgupdate merge-driver %O %A %B [%L] %P [%S %X %Y]
 
-The first thing it does is to put Git's own merge into %A, markers included. Only a structural merge
-that went well replaces that, in one step. So whatever happens on the way (the file is no YAML, has
-markers already, is too large; a fault, the end of the time, a signal), the work tree holds what
-plain Git would have left there, and the exit code is Git's own.
+Git's line merge is written to %A first, and only a successful structural merge replaces it. Any
+failure therefore leaves what plain Git would have left. The exception is a file that may hold
+protected values: it never receives an unchecked line merge.
 """
 
 from __future__ import annotations
@@ -18,10 +17,15 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, cast
 
+from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.process import Git
 from pkgupdate.limits import LIMITS
 from pkgupdate.locks import replacing
+from pkgupdate.merge.decisions import Decision, Kind
+from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.settings.config import load_config
+from pkgupdate.settings.policy_file import read_policy_file
 
 if TYPE_CHECKING:
     from pkgupdate.git.markers import MarkerForm
@@ -35,7 +39,7 @@ _SECONDS = 60.0
 
 @dataclass(frozen=True, slots=True)
 class Arguments:
-    """What Git told the driver. files: the temporary ones; the result goes to `files.local`."""
+    """Git's arguments. The result is written to `files.local`."""
 
     files: Sides[Path]
     path: str = "merged.yaml"
@@ -45,19 +49,16 @@ class Arguments:
 
 @dataclass(frozen=True, slots=True)
 class Settings:
-    """What the user's Git configuration says.
-
-    winner: who wins collisions (`pkgupdate.onConflict`). seconds: how long a merge may take
-    (`pkgupdate.driverTimeout`).
-    """
+    """The Git configuration: `merge.conflictStyle` and `pkgupdate.*`."""
 
     style: MarkerStyle = "merge"
     winner: str = ""
     seconds: float = _SECONDS
+    prefer_newer: bool | None = None
 
 
 class _OutOfTime(BaseException):
-    """No `except Exception` on the way may stop it."""
+    """A timeout that `except Exception` does not catch."""
 
 
 def main(words: Sequence[str]) -> int:
@@ -78,24 +79,73 @@ def main(words: Sequence[str]) -> int:
         return _FAILED
     git = Git()
     settings = read_settings(git)
-    status = _merge_as_git(git, arguments)
-    if is_large:
-        _say(f"{arguments.path}: merged by lines: its versions have {size:,} bytes")
-        return status
     try:
-        with _time_limit(settings.seconds):
-            return _merge_structurally(arguments, settings, contents)
+        policy = _read_policy(Path(arguments.path).parent, settings)
+    except PkgUpdateError as error:
+        cause = ": ".join(filter(None, map(str, (error.where, error.what, error.why))))
+        return _hold(git, arguments, settings, f"cannot read the policy: {cause}")
+    by_lines, status = _merge_as_git(git, arguments)
+    is_guarded = bool(policy.protected) and (
+        is_large or _may_be_protected(arguments.path, contents.local, policy)
+    )
+    if by_lines is not None and not is_guarded:
+        _write(arguments.files.local, by_lines)
+    reason = f"its versions have {size:,} bytes"
+    try:
+        if not is_large:
+            with _time_limit(settings.seconds):
+                clean = by_lines if status == CLEAN else None
+                return _merge_structurally(arguments, settings, contents, policy, clean)
     except _OutOfTime:
-        _say(f"{arguments.path}: merged by lines: not done after {settings.seconds:g} seconds")
-    except Exception as error:  # whatever it is, Git's own merge is in place
-        _say(f"{arguments.path}: merged by lines: {_reason(error)}")
+        reason = f"not done after {settings.seconds:g} seconds"
+    except Exception as error:  # any failure falls back to Git's merge
+        reason = _reason(error)
+    if is_guarded:
+        return _hold(git, arguments, settings, f"cannot enforce protection: {reason}")
+    _say(f"{arguments.path}: merged by lines: {reason}")
     return status
 
 
-def parse_arguments(words: Sequence[str]) -> Arguments | None:
-    """Read `O A B`, `O A B P`, `O A B L P` or `O A B L P S X Y`; None for anything else.
+def _read_policy(folder: Path, settings: Settings) -> Policy:
+    """Read `protect` and `preferNewer` from the policy files in and above a folder.
 
-    A Git that does not know a placeholder passes it on as it stands.
+    `folder` and the returned targets are relative to the top of the work tree, where Git runs
+    the driver. Raises PolicyError or DocumentError.
+    """
+    folders = (f for f in (folder, *folder.parents) if f.parts[-2:] != (".github", "workflows"))
+    files = {"/".join(f.parts): found for f in folders if (found := read_policy_file(f))}
+    config = load_config(flags={"prefer_newer": settings.prefer_newer}, policies=[*files.values()])
+    protected = (t._replace(directory=at) for at, file in files.items() for t in file.protected)
+    return Policy(protected=tuple(protected), prefer_newer=config["prefer_newer"])
+
+
+def _may_be_protected(path: str, content: bytes, policy: Policy) -> bool:
+    from pkgupdate.package.load.enforcement import protections_in
+
+    return policy.is_protected("", path, ()) or any(protections_in(path, content, policy))
+
+
+def _hold(git: Git, arguments: Arguments, settings: Settings, reason: str) -> int:
+    """Mark every incoming change as a conflict, so that none is applied or dropped unseen."""
+    from pkgupdate.git.markers import MarkerForm, write_markers
+
+    _say(f"{arguments.path}: left for you to merge: {reason}")
+    theirs, _ = _merge_as_git(git, arguments, "--theirs")
+    if theirs is not None:
+        base, _, ours = arguments.files
+        contents = Sides(base.read_bytes(), theirs, ours.read_bytes())
+        texts = contents.map(lambda content: content.decode(errors="surrogateescape"))
+        marked, _ = write_markers(
+            texts, MarkerForm(settings.style, arguments.size, arguments.labels)
+        )
+        _write(ours, marked.encode(errors="surrogateescape"))
+    return CONFLICT
+
+
+def parse_arguments(words: Sequence[str]) -> Arguments | None:
+    """Parse `O A B`, `O A B P`, `O A B L P` or `O A B L P S X Y`; None for anything else.
+
+    Older Git versions pass unknown placeholders through unchanged.
     """
     if not 3 <= len(words) <= 8:
         return None
@@ -116,13 +166,16 @@ def parse_arguments(words: Sequence[str]) -> Arguments | None:
 
 
 def read_settings(git: Git) -> Settings:
-    """The settings; words that mean nothing count as not given."""
+    """Read the Git configuration, ignoring invalid values."""
     output = git.run("config", "-z", "--get-regexp", r"^(merge\.conflictstyle|pkgupdate\.)")
     values = dict(item.partition("\n")[::2] for item in output.names)
     settings = Settings()
     style, winner = values.get("merge.conflictstyle"), values.get("pkgupdate.onconflict")
     if style in ("diff3", "zdiff3"):
         settings = replace(settings, style=cast("MarkerStyle", style))
+    if "pkgupdate.prefernewer" in values:
+        answer = git.run("config", "--bool", "pkgupdate.preferNewer").stdout.strip()
+        settings = replace(settings, prefer_newer=answer == b"true")
     if winner in ("ours", "theirs"):
         settings = replace(settings, winner=winner or "")
     try:
@@ -132,15 +185,23 @@ def read_settings(git: Git) -> Settings:
 
 
 def merge_contents(
-    contents: Sides[bytes], path: str, form: MarkerForm, winner: str = ""
+    contents: Sides[bytes],
+    path: str,
+    form: MarkerForm,
+    winner: str = "",
+    *,
+    policy: Policy | None = None,
+    by_lines: bytes | None = None,
 ) -> tuple[bytes, TwoWays]:
-    """Merge three versions of a file: the text, with markers if the result is not clean.
+    """Merge three versions of a file, with markers at conflicts. Raises NotStructural.
 
-    winner: `ours` or `theirs` decides collisions instead. Raises NotStructural.
+    winner: `ours` or `theirs` wins all collisions, unless a protected value changed.
+    by_lines: Git's clean line merge, which is returned if it is sound.
     """
     from pkgupdate.document.encoding import decode, decoding_problem, encode, encoding_of
+    from pkgupdate.git.line_merge import is_sound
     from pkgupdate.git.markers import has_markers, take_side, write_markers
-    from pkgupdate.git.two_ways import NotStructural, merge_file
+    from pkgupdate.git.two_ways import NotStructural, TwoWays, merge_file
 
     texts: list[str] = []
     for content in contents:
@@ -150,9 +211,13 @@ def merge_contents(
         if has_markers(text):
             raise NotStructural("it has conflict markers already")
         texts.append(text)
-    merged = merge_file(Sides(*texts), path)
+    merged = merge_file(Sides(*texts), path, policy=policy or Policy())
+    if by_lines and (text := decode(by_lines)):
+        is_same = text == merged.local == merged.upstream
+        if not is_same and is_sound(text, Sides(*texts), merged, path):
+            return by_lines, TwoWays(text, text)
     encoding = encoding_of(contents.local)
-    if merged.is_clean or winner:
+    if merged.is_clean or (winner and not merged.protected):
         return encode(merged.upstream if winner == "theirs" else merged.local, encoding), merged
     marked, _ = write_markers(Sides(texts[0], merged.upstream, merged.local), form, merged.spans)
     for side, whole in (("ours", merged.local), ("theirs", merged.upstream)):
@@ -161,31 +226,50 @@ def merge_contents(
     return encode(marked, encoding), merged
 
 
-def _merge_structurally(arguments: Arguments, settings: Settings, contents: Sides[bytes]) -> int:
+def _merge_structurally(
+    arguments: Arguments,
+    settings: Settings,
+    contents: Sides[bytes],
+    policy: Policy,
+    by_lines: bytes | None,
+) -> int:
     from pkgupdate.git.markers import MarkerForm
 
     form = MarkerForm(settings.style, arguments.size, arguments.labels)
-    result, merged = merge_contents(contents, arguments.path, form, settings.winner)
+    result, merged = merge_contents(
+        contents, arguments.path, form, settings.winner, policy=policy, by_lines=by_lines
+    )
     _write(arguments.files.local, result)
-    if not merged.is_clean:
-        from pkgupdate.report.brief import short_name, short_place
+    winner = "" if merged.protected else settings.winner
+    for decision in merged.collisions:
+        if decision.kind is Kind.COLLISION and not decision.is_unsettled:
+            _report(arguments.path, decision, "the higher version was taken")
+        elif not merged.is_clean:
+            _report(
+                arguments.path, decision, f"{winner} taken" if winner else "both sides changed it"
+            )
+    if merged.is_clean or winner:
+        return CLEAN
+    for decision in merged.protected:
+        _report(arguments.path, decision, "protected, but the other branch changed it")
+    _say("to be asked about each: pkgupdate resolve")
+    return CONFLICT
 
-        verdict = f"{settings.winner} taken" if settings.winner else "both sides changed it"
-        for decision in merged.collisions:
-            resource = short_name(decision.resource) if decision.resource else ""
-            place = " ".join(filter(None, (arguments.path, resource, short_place(decision))))
-            _say(f"{place}: {verdict}")
-        if not settings.winner:
-            _say("to be asked about each: pkgupdate resolve")
-    return CLEAN if merged.is_clean or settings.winner else CONFLICT
+
+def _report(path: str, decision: Decision, text: str) -> None:
+    from pkgupdate.report.brief import short_name, short_place
+
+    resource = short_name(decision.resource) if decision.resource else ""
+    _say(" ".join(filter(None, (path, resource, short_place(decision)))) + f": {text}")
 
 
-def _merge_as_git(git: Git, arguments: Arguments) -> int:
-    """Put the result of Git's line merge into the file; the status Git would have given."""
+def _merge_as_git(git: Git, arguments: Arguments, *options: str) -> tuple[bytes | None, int]:
+    """Return Git's line merge (None for a binary file) and its status."""
     labels = arguments.labels
     result = git.run(
         "merge-file",
         "-p",
+        *options,
         f"--marker-size={arguments.size}",
         *("-L", labels.local, "-L", labels.original, "-L", labels.upstream),
         "--",
@@ -193,13 +277,12 @@ def _merge_as_git(git: Git, arguments: Arguments) -> int:
         str(arguments.files.upstream),
     )
     if result.status > 127:  # binary: Git keeps ours and calls it a conflict
-        return CONFLICT
-    _write(arguments.files.local, result.stdout)
-    return CONFLICT if result.status else CLEAN
+        return None, CONFLICT
+    return result.stdout, CONFLICT if result.status else CLEAN
 
 
 def _write(path: Path, content: bytes) -> None:
-    """Replace the file in one step; its mode stays."""
+    """Replace the file atomically, keeping its mode."""
     with replacing(path) as new:
         new.write_bytes(content)
         new.chmod(path.stat().st_mode)
@@ -207,7 +290,7 @@ def _write(path: Path, content: bytes) -> None:
 
 @contextmanager
 def _time_limit(seconds: float) -> Iterator[None]:
-    """End the block with _OutOfTime after so long (0: never)."""
+    """Raise _OutOfTime in the block after `seconds` (0: never)."""
 
     def stop(*_: object) -> None:
         raise _OutOfTime
@@ -226,7 +309,7 @@ def _reason(error: Exception) -> str:
 
     if isinstance(error, NotStructural):
         return str(error)
-    return f"a fault of pkgupdate ({type(error).__name__})"
+    return f"a bug in pkgupdate ({type(error).__name__})"
 
 
 def _say(text: str) -> None:

@@ -12,6 +12,7 @@ from pkgupdate.git.findings import Code, Finding
 from pkgupdate.git.merge_state import MergeState, read_merge_state
 from pkgupdate.git.process import Git, top_level
 from pkgupdate.merge.decisions import Decision
+from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, warning_refusal
 from pkgupdate.package.load.sources import path_in
@@ -100,8 +101,10 @@ def _fix(git: Git, root: Path, state: MergeState, package: str, inner: set[str])
         )
     trees = (state.base, state.theirs[0], state.ours)
     sides: Sides[Tree] = Sides(*(tree.below(package, without=inner) for tree in trees))
-    form = MarkerForm(read_settings(git).style)
-    stage(git, root, package, remerge(sides, form))
+    settings = read_settings(git)
+    config = load_config(root / package, {"prefer_newer": settings.prefer_newer})
+    policy = Policy(protected=config.protected, prefer_newer=config["prefer_newer"])
+    stage(git, root, package, remerge(sides, MarkerForm(settings.style), policy=policy))
 
 
 def _update_asked_for(git: Git, root: Path, state: MergeState, outcome: Outcome) -> None:

@@ -11,7 +11,7 @@ from pkgupdate.document.encoding import decode, encode, encoding_of
 from pkgupdate.git.driver import merge_contents
 from pkgupdate.git.markers import MarkerForm, write_markers
 from pkgupdate.git.process import Git
-from pkgupdate.git.two_ways import NotStructural, merge_twice
+from pkgupdate.git.two_ways import NO_POLICY, NotStructural, merge_twice
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.locks import replacing
 from pkgupdate.merge.decisions import Decision
@@ -33,7 +33,7 @@ class Remerge:
     colliding: set[str] = field(default_factory=set)
 
 
-def remerge(sides: Sides[Tree], form: MarkerForm) -> Remerge:
+def remerge(sides: Sides[Tree], form: MarkerForm, *, policy: Policy = NO_POLICY) -> Remerge:
     """Merge a package structurally; colliding files hold conflict markers."""
     result = Remerge()
     rest: Sides[Tree] = sides.map(lambda tree: FilteredTree(tree, lambda path: path != KPTFILE))
@@ -49,7 +49,7 @@ def remerge(sides: Sides[Tree], form: MarkerForm) -> Remerge:
                 files[change.path] = change.after
         return files, merged.decisions
 
-    upstream, local, _ = merge_twice(merge)
+    upstream, local, _ = merge_twice(merge, policy)
     for path in {*upstream, *local, *rest.upstream.entries, *rest.local.entries}:
         theirs, ours = upstream.get(path), local.get(path)
         if theirs == ours:
@@ -57,7 +57,7 @@ def remerge(sides: Sides[Tree], form: MarkerForm) -> Remerge:
         else:
             result.colliding.add(path)
             result.files[path] = _marked(path, rest.original, theirs, ours, form)
-    _merge_kptfile(sides, form, result)
+    _merge_kptfile(sides, form, result, policy)
     return result
 
 
@@ -69,7 +69,7 @@ def stage(git: Git, root: Path, directory: str, result: Remerge) -> None:
     git.stage(start + path for path in result.files if path not in result.colliding)
 
 
-def _merge_kptfile(sides: Sides[Tree], form: MarkerForm, result: Remerge) -> None:
+def _merge_kptfile(sides: Sides[Tree], form: MarkerForm, result: Remerge, policy: Policy) -> None:
     original, upstream, local = (
         _state(tree, KPTFILE) if KPTFILE in tree.entries else None for tree in sides
     )
@@ -84,7 +84,7 @@ def _merge_kptfile(sides: Sides[Tree], form: MarkerForm, result: Remerge) -> Non
         merged = upstream.content
     else:
         try:
-            merged, ways = merge_contents(contents, KPTFILE, form)
+            merged, ways = merge_contents(contents, KPTFILE, form, policy=policy)
         except NotStructural:
             result.colliding.add(KPTFILE)
             return

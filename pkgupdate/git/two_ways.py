@@ -1,14 +1,10 @@
-"""A merge in which neither side is upstream: done twice, once with each side winning.
-
-The rules of a package's update let one side win where both changed the same thing. Between two
-branches nobody has said who should; so the merge is done for each winner, and what the results do
-not share is left to a person.
-"""
+"""Merge two branches. Neither has priority, so merge once with each winning and compare."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from functools import partial
 from pathlib import Path
 from typing import TypeAlias, TypeVar
 
@@ -20,7 +16,13 @@ from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner
 
-_ARGUABLE = (Subject.ORDER, Subject.COMMENT_HEAD, Subject.COMMENT_LINE, Subject.COMMENT_FOOT)
+NO_POLICY = Policy()
+_COMMENTS_AND_ORDER = (
+    Subject.ORDER,
+    Subject.COMMENT_HEAD,
+    Subject.COMMENT_LINE,
+    Subject.COMMENT_FOOT,
+)
 _BY_LINES = (Rule.NOT_YAML, Rule.BINARY, Rule.LINK)
 
 
@@ -30,10 +32,10 @@ class NotStructural(Exception):
 
 @dataclass(frozen=True, slots=True)
 class TwoWays:
-    """The merged text, with all collisions decided for theirs (upstream) and for ours (local).
+    """The merged text with theirs (upstream) winning, and with ours (local) winning.
 
-    decisions: those of the merge that ours wins. spans: ranges of our lines in which all
-    differences belong together.
+    decisions: those of the merge that ours wins.
+    spans: ranges of our lines whose differences form a single conflict.
     """
 
     upstream: str
@@ -43,13 +45,18 @@ class TwoWays:
 
     @property
     def is_clean(self) -> bool:
-        """Did nothing collide?"""
+        """Whether both results are equal."""
         return self.upstream == self.local
 
     @property
     def collisions(self) -> list[Decision]:
-        """What is worth showing where the results differ."""
-        return [d for d in self.decisions if d.kind is Kind.COLLISION or is_arguable(d)]
+        """The decisions that explain the differences."""
+        return [d for d in self.decisions if d.kind is Kind.COLLISION or is_disputed(d)]
+
+    @property
+    def protected(self) -> list[Decision]:
+        """The other branch's changes to protected values."""
+        return [p for d in self.decisions for p in d.places if p.rule is Rule.PROTECTED]
 
 
 Result = TypeVar("Result")
@@ -57,10 +64,7 @@ Merge: TypeAlias = "Callable[[Policy], tuple[Result, list[Decision]]]"
 
 
 def known_ancestor(repo: str, older: str, newer: str) -> bool:
-    """Does the cache of the upstream repository know that `older` leads to `newer`?
-
-    Nothing is fetched. A shallow history can hide a relation, never make one up.
-    """
+    """Return whether the upstream cache shows `older` as an ancestor of `newer`, offline."""
     from pkgupdate.errors import PkgUpdateError
     from pkgupdate.settings.config import load_config
     from pkgupdate.upstream.gateway import GitFailure
@@ -83,6 +87,7 @@ def merge_file(
     path: str,
     *,
     is_ancestor: lock.IsAncestor = known_ancestor,
+    policy: Policy = NO_POLICY,
 ) -> TwoWays:
     """Merge three versions of one file; an empty original means that both sides added it.
 
@@ -91,54 +96,63 @@ def merge_file(
     name = path.rpartition("/")[2]
     try:
         if name == KPTFILE:
-            return _merge_kptfile(texts, path, is_ancestor)
-        return TwoWays(*merge_twice(lambda policy: _merge_resources(texts, path, policy)))
+            return _merge_kptfile(texts, path, is_ancestor, policy)
+        return TwoWays(*merge_twice(partial(_merge_resources, texts, path), policy))
     except DocumentError as error:
         raise NotStructural(f"{error.what} {error.where}".strip()) from error
 
 
 def merge_twice(
-    merge: Merge[Result], *, surely_differ: bool = False
+    merge: Merge[Result], policy: Policy = NO_POLICY, *, surely_differ: bool = False
 ) -> tuple[Result, Result, list[Decision]]:
-    """Do a merge with each side winning: upstream's result, local's, and the decisions of that.
+    """Return the results with upstream and with local winning, and the latter's decisions.
 
-    What no rule calls a collision although both sides changed it (comments, order) goes with the
-    winner as well, and so does the comment beside a value that collides, whoever changed it.
-    surely_differ: the results differ in more than collisions show.
+    The winner also gets comments and orders that both sides changed, and the comment beside a
+    colliding value. Protection applies only when local wins, so it shows up as a difference.
+    surely_differ: run both merges even without collisions.
     """
-    local, decisions = merge(policy_for("local"))
-    collided = {(d.file, d.resource, d.path) for d in decisions if d.kind is Kind.COLLISION}
-    arguable = [
+    local, decisions = merge(_policy_for("local", policy))
+    collided = {d.key[:3]: d.is_unsettled for d in decisions if d.kind is Kind.COLLISION}
+    disputed = [
         d.key
         for d in decisions
-        if is_arguable(d)
-        or (d.subject is Subject.COMMENT_LINE and (d.file, d.resource, d.path) in collided)
+        if (
+            collided.get(d.key[:3], is_disputed(d))
+            if d.subject is Subject.COMMENT_LINE
+            else is_disputed(d)
+        )
     ]
-    has_collisions = any(d.kind is Kind.COLLISION or _is_loss(d) for d in decisions)
-    if not (arguable or has_collisions or surely_differ):
+    if not (disputed or collided or surely_differ or any(map(_drops_edit, decisions))):
         return local, local, decisions
-    if arguable:
-        local, _ = merge(policy_for("local", arguable))
-    upstream, _ = merge(policy_for("upstream", arguable))
+    if disputed:
+        local, _ = merge(_policy_for("local", policy, disputed))
+    upstream, _ = merge(_policy_for("upstream", replace(policy, protected=()), disputed))
     return upstream, local, decisions
 
 
-def policy_for(winner: Winner, arguable: Sequence[DecisionKey] = ()) -> Policy:
-    """The policy under which one side wins all there is to win."""
-    choices: dict[DecisionKey, Choice] = dict.fromkeys(arguable, winner)
-    return Policy(on_conflict=OnConflict(winner), pipeline_fallback="align", choices=choices)
+def _policy_for(winner: Winner, policy: Policy, disputed: Sequence[DecisionKey] = ()) -> Policy:
+    choices: dict[DecisionKey, Choice] = dict.fromkeys(disputed, winner)
+    return replace(
+        policy, on_conflict=OnConflict(winner), pipeline_fallback="align", choices=choices
+    )
 
 
-def is_arguable(decision: Decision) -> bool:
-    """Did both sides change a comment or an order in different ways?"""
+def is_disputed(decision: Decision) -> bool:
+    """Return whether both sides changed a comment or an order differently."""
     original, upstream, local = decision.original, decision.upstream, decision.local
     changed = original != upstream and original != local and upstream != local
-    return decision.subject in _ARGUABLE and changed
+    # Lines that collide within a merged comment block have a decision of their own.
+    return (
+        decision.subject in _COMMENTS_AND_ORDER
+        and changed
+        and decision.rule is not Rule.COMMENT_LINES
+    )
 
 
-def _is_loss(decision: Decision) -> bool:
-    """Is it a local deletion of what the other side edited? The rules call that no collision."""
-    return decision.rule in (Rule.EDIT_DELETE, Rule.DELETE_EDIT)
+def _drops_edit(decision: Decision) -> bool:
+    """Return whether a deletion or protection drops an edit, even without a collision."""
+    rules = (Rule.EDIT_DELETE, Rule.DELETE_EDIT, Rule.PROTECTED)
+    return any(place.rule in rules for place in decision.places)
 
 
 def _merge_resources(texts: Sides[str], path: str, policy: Policy) -> tuple[str, list[Decision]]:
@@ -161,13 +175,15 @@ def _merge_resources(texts: Sides[str], path: str, policy: Policy) -> tuple[str,
     return state.content.decode() if state else "", merged.decisions
 
 
-def _merge_kptfile(texts: Sides[str], path: str, is_ancestor: lock.IsAncestor) -> TwoWays:
-    """The lock is settled first, then the rest is merged around it."""
+def _merge_kptfile(
+    texts: Sides[str], path: str, is_ancestor: lock.IsAncestor, policy: Policy
+) -> TwoWays:
+    """Decide the lock first, then merge the other fields."""
     documents = lock.with_changed_status(texts.map(lambda text: Document(text, name=path)))
     winner = lock.later_side(documents, is_ancestor)
     if winner is not None:
-        return _merge_around(documents, winner, winner)
-    merged = _merge_around(documents, "upstream", "local")
+        return _merge_around(documents, winner, winner, policy)
+    merged = _merge_around(documents, "upstream", "local", policy)
     return TwoWays(
         merged.upstream,
         merged.local,
@@ -176,8 +192,10 @@ def _merge_kptfile(texts: Sides[str], path: str, is_ancestor: lock.IsAncestor) -
     )
 
 
-def _merge_around(documents: Sides[Document], if_upstream: Winner, if_local: Winner) -> TwoWays:
-    """Merge both ways, with the lock of these sides."""
+def _merge_around(
+    documents: Sides[Document], if_upstream: Winner, if_local: Winner, base: Policy
+) -> TwoWays:
+    """Merge both ways, taking the lock from the given side in each."""
     from pkgupdate.document.write.apply import apply_edits
     from pkgupdate.kptfile.pipeline import merge_kptfiles
     from pkgupdate.merge.decisions import Place
@@ -198,4 +216,4 @@ def _merge_around(documents: Sides[Document], if_upstream: Winner, if_local: Win
         text = apply_edits(sides.local, edits) if edits else sides.local.text
         return bom + text.removeprefix(BOM), decisions
 
-    return TwoWays(*merge_twice(merge, surely_differ=if_upstream != if_local))
+    return TwoWays(*merge_twice(merge, base, surely_differ=if_upstream != if_local))

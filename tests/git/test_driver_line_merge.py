@@ -1,0 +1,164 @@
+"""The driver keeps Git's clean merge if it is sound, and never bypasses protection."""
+
+from pathlib import Path
+
+import pytest
+from git_repository import Repository, use_driver
+
+from pkgupdate.git.driver import main
+from pkgupdate.git.markers import take_side
+
+CASES = Path(__file__).parents[2] / "testdata" / "cases" / "rules"
+POLICY = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nmetadata: {name: p}\n"
+PROTECT = "protect:\n  - {resource: Pod/web, path: spec.priority}\n"
+POD = """\
+apiVersion: v1
+kind: Pod
+metadata:
+  name: web
+spec:
+  priority: 1
+  containers:
+    - name: web
+      image: shop/web:1.0.0
+      env:
+        - name: A
+          value: a
+        - name: B
+          value: b
+      livenessProbe:
+        periodSeconds: 5
+        timeoutSeconds: 5
+  hostname: one
+"""
+OURS, THEIRS = POD.replace("one", "two"), POD.replace("priority: 1", "priority: 2")
+BOTH = THEIRS.replace("one", "two")
+
+
+@pytest.fixture(autouse=True)
+def work_tree(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("shop").mkdir()
+
+
+def drive(base: str, theirs: str, ours: str, path: str = "shop/web.yaml") -> tuple[int, str]:
+    for name, text in (("O", base), ("A", ours), ("B", theirs)):
+        Path(name).write_text(text)
+    return main(["O", "A", "B", path]), Path("A").read_text()
+
+
+def before(line: str, new: str) -> str:
+    return POD.replace(line, new + line, 1)
+
+
+@pytest.mark.parametrize("name", ["M210", "M211"])
+def test_comments_and_formatting_of_both_branches_survive(name: str) -> None:
+    (case,) = CASES.glob(f"{name}-*")
+    *sides, expected = (
+        (case / f"{side}.yaml").read_text()
+        for side in ("original", "upstream", "local", "expected")
+    )
+    assert drive(*sides) == (0, expected)
+
+
+def test_a_comment_block_merges_when_git_conflicts_elsewhere() -> None:
+    text = "a: {}\nb: {}\n# {}\n# middle\n# {}\nc: 1\n".format
+    assert drive(text(1, 1, 1, 1), text(2, 1, 2, 1), text(1, 2, 1, 3)) == (0, text(2, 2, 2, 3))
+
+
+def test_an_edit_follows_a_rename_that_only_git_sees() -> None:
+    def renamed(text: str) -> str:
+        return text.replace("web", "store").replace("Pod", "Sandbox")
+
+    assert drive(POD, renamed(POD), OURS) == (0, renamed(OURS))
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "new"),
+    [
+        ("  priority", "  hostname", "  subdomain: x\n"),
+        ("        - name: A", "      liveness", "        - name: C\n"),
+    ],
+)
+def test_an_addition_of_both_branches_appears_once(first: str, second: str, new: str) -> None:
+    status, text = drive(POD, before(first, new), before(second, new))
+    assert (status, text.count(new)) == (0, 1)
+
+
+def test_a_resource_added_by_both_branches_appears_once() -> None:
+    new = "apiVersion: v1\nkind: Namespace\nmetadata:\n  name: shop\n"
+    status, text = drive(POD, f"{new}---\n{POD}", f"{POD}---\n{new}")
+    assert (status, text.count(new)) == (0, 1)
+
+
+def test_exclusive_fields_conflict() -> None:
+    theirs = before("        period", "        grpc: {port: 1}\n")
+    assert drive(POD, theirs, before("  hostname", "        tcpSocket: {port: 1}\n"))[0] == 1
+
+
+def test_a_deletion_conflicts_with_a_move_and_edit() -> None:
+    rest = "b: 1\nc: 1\nd: 1\n"
+    assert drive(f"a: 1\n{rest}", rest, f"{rest}a: 2\n")[0] == 1
+
+
+@pytest.mark.parametrize("file", ["pkgupdate.yaml", "shop/pkgupdate.yml"])
+def test_an_incoming_change_of_a_protected_value_conflicts(file: str) -> None:
+    Path(file).write_text(POLICY + PROTECT)
+    status, text = drive(POD, THEIRS, OURS)
+    assert (status, take_side(text, "ours"), take_side(text, "theirs")) == (1, OURS, BOTH)
+    assert drive(POD, OURS, THEIRS) == (0, BOTH)
+
+
+@pytest.mark.parametrize(
+    ("files", "top", "cause"),
+    [
+        ({"yaml": PROTECT + PROTECT}, "", "cannot read the policy"),
+        ({"yaml": "", "yml": ""}, "", "more than one"),
+        ({"yaml": PROTECT}, "{{- if .Values.on }}\n", "cannot enforce"),
+    ],
+)
+def test_unenforceable_protection_marks_every_incoming_change(
+    files: dict[str, str], top: str, cause: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    for suffix, body in files.items():
+        Path(f"shop/pkgupdate.{suffix}").write_text(POLICY + body)
+    status, text = drive(top + POD, top + THEIRS, top + OURS)
+    assert (status, take_side(text, "ours"), take_side(text, "theirs")) == (
+        1,
+        top + OURS,
+        top + BOTH,
+    )
+    assert cause in capsys.readouterr().err
+
+
+def test_a_workflow_is_not_a_policy() -> None:
+    Path(".github/workflows").mkdir(parents=True)
+    Path(".github/workflows/pkgupdate.yml").write_text("on: push\n")
+    assert drive(POD, THEIRS, OURS, ".github/workflows/ci.yml") == (0, BOTH)
+
+
+def branches(repository: Repository, theirs: str, ours: str) -> None:
+    repository.commit("base", {"shop/web.yaml": POD, "shop/pkgupdate.yaml": POLICY + PROTECT})
+    repository.git("checkout", "-q", "-b", "theirs")
+    repository.commit("theirs", {"shop/web.yaml": theirs})
+    repository.git("checkout", "-q", "main")
+    repository.commit("ours", {"shop/web.yaml": ours})
+    use_driver(repository)
+
+
+def test_on_conflict_does_not_override_protection(repository: Repository) -> None:
+    branches(repository, THEIRS, OURS)
+    done = repository.run(
+        "git", "-C", "shop", "-c", "pkgupdate.onConflict=theirs", "merge", "theirs"
+    )
+    assert "protected" in done.stderr
+    assert repository.unmerged() == {"shop/web.yaml": [1, 2, 3]}
+
+
+@pytest.mark.parametrize("versions", [("1.9.0", "1.10.0"), ("1.10.0", "1.9.0")])
+def test_prefer_newer(repository: Repository, versions: tuple[str, str]) -> None:
+    branches(repository, *(POD.replace("1.0.0", f"{v} # {v}") for v in versions))
+    done = repository.run("git", "-c", "pkgupdate.preferNewer=yes", "merge", "--no-edit", "theirs")
+    assert done.returncode == 0
+    assert "higher version" in done.stderr
+    assert repository.read("shop/web.yaml") == POD.replace("1.0.0", "1.10.0 # 1.10.0")
