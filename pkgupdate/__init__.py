@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from pkgupdate.api import MergeResult as MergeResult
+    from pkgupdate.api import adopt as adopt
     from pkgupdate.api import merge_package as merge_package
     from pkgupdate.api import merge_yaml as merge_yaml
     from pkgupdate.api import plan as plan
@@ -42,6 +43,7 @@ _HOMES = {
     "Policy": "merge.policy",
     "SchemaEntry": "schema.entries",
     "Target": "merge.policy",
+    "adopt": "api",
     "merge_package": "api",
     "merge_yaml": "api",
     "parse_path": "paths",
@@ -63,6 +65,7 @@ __all__ = [
     "SchemaEntry",
     "Target",
     "__version__",
+    "adopt",
     "merge_package",
     "merge_yaml",
     "parse_path",

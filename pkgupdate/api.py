@@ -21,6 +21,7 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree, MemoryTree, Tree, state_in
 
 if TYPE_CHECKING:
+    from pkgupdate.operations.adopt import Adoption
     from pkgupdate.planning.plan import Plan
     from pkgupdate.schema.entries import SchemaEntry
 
@@ -156,6 +157,25 @@ def update(
     if done.error:
         raise done.error
     return done.plan
+
+
+def adopt(
+    package: str | PathLike[str],
+    address: str | None = None,
+    *,
+    original: str | None = None,
+    dry_run: bool = False,
+) -> Adoption:
+    """Find the upstream version that a copy came from, and record it in a Kptfile.
+
+    original: use this ref instead of searching. Raises PkgUpdateError, such as `base-not-found`.
+    """
+    from pkgupdate.operations.adopt import adopt_package
+    from pkgupdate.planning.update_options import UpdateOptions
+    from pkgupdate.settings.config import load_config
+
+    options = UpdateOptions.of(load_config())._replace(original=original)
+    return adopt_package(Path(package), address, options, dry_run=dry_run)
 
 
 def _tree(files: Files) -> Tree:

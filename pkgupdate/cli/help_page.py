@@ -15,6 +15,10 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
         ("get https://git.example.com/catalog.git/shop@v1", "into the new folder shop"),
         ("get https://git.example.com/catalog.git/shop@latest apps/web", "the newest, as apps/web"),
     ),
+    "adopt": (
+        ("adopt copy https://git.example.com/catalog.git/shop", "find its base"),
+        ("adopt copy https://git.example.com/catalog.git/shop --original v1", "name its base"),
+    ),
     "update": (
         ("update shop@v2 --dry-run", "what would arrive, and what collides"),
         ("update --all --commit", "every package here, a commit for each"),

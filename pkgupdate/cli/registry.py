@@ -30,6 +30,9 @@ COMMANDS: dict[str, Entry] = {
         "Fetch a package from its upstream into a new folder.",
         ("upstream", "network"),
     ),
+    "adopt": Entry(
+        _COMMANDS + "adopt:adopt", "Track manifests that you copied by hand.", ("network",)
+    ),
     "update": Entry(
         _COMMANDS + "update:update", "Merge upstream's changes into a package.", (*_UPDATE, "walk")
     ),
@@ -128,6 +131,7 @@ GROUPS: dict[str, str] = {
 SECTIONS: dict[str, tuple[str, ...]] = {
     "Follow an upstream": (
         "get",
+        "adopt",
         "update",
         "plan",
         "plan show",

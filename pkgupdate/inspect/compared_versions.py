@@ -21,6 +21,7 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.planning.views import local_view
 from pkgupdate.upstream.address import check_ref, normal_directory
 from pkgupdate.upstream.refs import Resolved
 
@@ -100,7 +101,10 @@ def open_versions(
                 upstream.ensure([target.commit], place)
             trees["upstream"] = CommitTree(upstream, target.commit, place)
         locked.ensure(wanted, directory)
-        trees = {side: fetched_files(tree, left_out) for side, tree in trees.items()}
+        trees = {
+            side: fetched_files(tree, left_out, package.kptfile) for side, tree in trees.items()
+        }
         upstream_tree = trees.get("upstream", EMPTY_TREE)
+        local = local_view(local, package.kptfile, trees["original"], upstream_tree)
         local = checkout.compared(local, trees["original"], upstream_tree)
         yield Versions(package, lock.ref, lock.commit, target, {**trees, "local": local}, left_out)

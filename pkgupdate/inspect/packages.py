@@ -9,11 +9,13 @@ from typing import NamedTuple
 
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import NEW_KPTFILE, Kptfile, LockSection, kptfile_of
+from pkgupdate.kptfile.kptfile import NEW_KPTFILE, Kptfile, LockSection, kptfile_of, read_kptfile
+from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.package.load.subpackages import package_dirs, without
 from pkgupdate.package.tree import MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_package
+from pkgupdate.planning.views import upstream_view
 from pkgupdate.settings.policy_file import folders_with
 
 
@@ -90,16 +92,19 @@ def own_files(checkout: Checkout) -> tuple[Tree, list[str]]:
     return without(tree, independent), independent
 
 
-def fetched_files(tree: Tree, left_out: Iterable[str]) -> Tree:
+def fetched_files(tree: Tree, left_out: Iterable[str], kptfile: Kptfile) -> Tree:
     """The files of an upstream directory as a fetch compares with those of a package.
 
     Without subpackages that follow another upstream, and with a Kptfile, which a fetch makes where
     there is none.
     """
-    tree = without(tree, left_out)
+    tree = upstream_view(without(tree, left_out), kptfile.tracking)
     if KPTFILE in tree.entries:
         return tree
-    return Overlay(tree, MemoryTree({KPTFILE: NEW_KPTFILE}))
+    made = NEW_KPTFILE
+    if kptfile.tracking:
+        made = set_tracking(read_kptfile(made), kptfile.tracking)
+    return Overlay(tree, MemoryTree({KPTFILE: made}))
 
 
 @contextmanager

@@ -37,6 +37,7 @@ from pkgupdate.planning.refusals import check_clean
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.planning.views import local_view
 from pkgupdate.printable import clean, printable, redact
 from pkgupdate.report.as_json import API_VERSION, error_data
 from pkgupdate.report.display import Style, count, plain, table_in
@@ -245,7 +246,9 @@ def _changes(status: PackageStatus, repositories: Repositories) -> list[Differen
     checkout = Checkout(status.root)
     local, left_out = own_files(checkout)
     commit = CommitTree(upstream, lock.commit, normal_directory(lock.directory))
-    original = fetched_files(commit, left_out)
+    assert status.package
+    original = fetched_files(commit, left_out, status.package.kptfile)
+    local = local_view(local, status.package.kptfile, original)
     return differences(original, checkout.compared(local, original, EMPTY_TREE))
 
 
@@ -426,7 +429,7 @@ def _outdated(status: PackageStatus, style: Style) -> Iterator[str]:
         yield f"{name}: {style(error_line(status), 'error')}"
     elif status.is_behind and lock and newest:
         commits = count(status.commits_behind or 0, "commit")
-        old, new = lock.ref or lock.commit[:_COMMIT], newest.ref
+        old, new = short_ref(lock.ref or lock.commit), newest.ref
         if old == new:
             old, new = (f"{old} ({c[:_COMMIT]})" for c in (lock.commit, newest.commit))
         yield f"{style('Update', 'title')} {name} {printable(f'{old} → {new}')} ({commits})"

@@ -7,6 +7,8 @@ from typing import Final
 
 KPTFILE: Final = "Kptfile"
 """The name of the file."""
+BASE_FILE: Final = ".pkgupdate-base"
+"""The stored merge base of a package whose source is not Git."""
 
 
 def is_kptfile(path: str) -> bool:

@@ -16,6 +16,7 @@ Everybody reads Kptfiles here, and `rewrite` changes them.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from functools import cached_property
 from pathlib import Path as Folder
 from typing import Final, NamedTuple
@@ -54,6 +55,13 @@ packages inside of another one, it alone is no change."""
 
 NEW_KPTFILE: Final = b"apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: package\n"
 """What a fetch makes where upstream has no Kptfile."""
+
+TRACKING_PREFIX: Final = "pkgupdate.dev/"
+SOURCE_KEYS: Final = ("type", "source", "path", "version", "commit", "digest", "base", "helm")
+"""Annotations that replace `upstream` and `upstreamLock`, where kpt accepts only Git folders."""
+TRACKING_KEYS: Final = (*SOURCE_KEYS, "file", "files", "policy-file")
+"""All annotations that belong to the local package and are never merged from upstream."""
+GIT_FILE: Final = "git-file"
 
 _API_VERSION = "kpt.dev/v1"
 _OLD_VERSIONS = ("kpt.dev/v1alpha1", "kpt.dev/v1alpha2")
@@ -102,9 +110,40 @@ class Kptfile:
         """`metadata.name`, empty if there is none."""
         return self._text(self._root.get("metadata"), "name")
 
+    @cached_property
+    def tracking(self) -> dict[str, str]:
+        """The `TRACKING_KEYS` annotations that are set, without their prefix."""
+        metadata = _followed(self._root.get("metadata"))
+        parent = metadata.get("annotations") if isinstance(metadata, MappingNode) else None
+        found = {key: self._text(parent, TRACKING_PREFIX + key) for key in TRACKING_KEYS}
+        return {key: value for key, value in found.items() if value}
+
+    @property
+    def source_type(self) -> str:
+        """The type of an annotated source; empty for a Git folder, which takes precedence."""
+        return "" if self._has_upstream_section else self.tracking.get("type", "")
+
+    @property
+    def stores_base(self) -> bool:
+        """Whether the merge base is committed with the package instead of fetched from Git."""
+        return self.source_type not in ("", GIT_FILE)
+
+    def _annotated_lock(self) -> LockSection:
+        get = self.tracking.get
+        source, version = get("source", ""), get("version", "")
+        if self.stores_base:
+            return LockSection(f"{self.source_type}::{source}", "/", version, get("base", ""))
+        return LockSection(source, get("path", "/"), version, get("commit", ""))
+
     @property
     def is_independent(self) -> bool:
         """Does the package follow an upstream of its own?"""
+        with suppress(PackageError):  # a malformed annotation is reported when it is used
+            return self._has_upstream_section or bool(self.source_type)
+        return True
+
+    @property
+    def _has_upstream_section(self) -> bool:
         section = _followed(self._root.get("upstream"))
         return section is not None and bool(section.data) and not isinstance(section.data, Typed)
 
@@ -114,7 +153,7 @@ class Kptfile:
         self.check_version()
         section = self._map(self._root, "upstream")
         if section is None:
-            return None
+            return UpstreamSection(*self._annotated_lock()[:3]) if self.source_type else None
         git = self._git(section)
         return UpstreamSection(
             self._required(git, "repo", "upstream.git"),
@@ -127,6 +166,9 @@ class Kptfile:
     def lock(self) -> LockSection | None:
         """What was last fetched; None if no commit is named."""
         self.check_version()
+        if self.source_type:
+            lock = self._annotated_lock()
+            return lock if lock.commit else None
         section = self._map(self._root, "upstreamLock")
         git = self._git(section) if section is not None else None
         if git is None or not self._text(git, "commit"):
@@ -183,7 +225,8 @@ class Kptfile:
                 where=Location(self.file, self.line_of("upstreamLock")),
                 why="without the version that the local files come from, nobody can tell which "
                 "differences are local changes",
-                hint="name that version: pkgupdate update PACKAGE --original REF\n"
+                hint="find that version: pkgupdate adopt PACKAGE\n"
+                "or name it: pkgupdate update PACKAGE --original REF\n"
                 "or let upstream win wherever files differ: --accept-upstream",
             )
         return self.lock

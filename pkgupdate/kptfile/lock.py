@@ -14,8 +14,17 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Mapping
 from pkgupdate.document.values import MISSING, MaybeValue, Value
 from pkgupdate.errors import PackageError, UpstreamError
-from pkgupdate.kptfile.kptfile import FOLLOWED, SECTIONS, STATUS, Kptfile, LockSection, source_of
-from pkgupdate.kptfile.rewrite import with_fields_of
+from pkgupdate.kptfile.kptfile import (
+    FOLLOWED,
+    SECTIONS,
+    SOURCE_KEYS,
+    STATUS,
+    Kptfile,
+    LockSection,
+    read_kptfile,
+    source_of,
+)
+from pkgupdate.kptfile.rewrite import set_tracking, with_fields_of
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner, decide
@@ -34,6 +43,7 @@ def unit_of(document: Document) -> MaybeValue:
     follows = unit.get("upstream")
     if isinstance(follows, dict):
         unit["upstream"] = {k: v for k, v in follows.items() if k not in _OUTSIDE}
+    unit.update(_source_annotations(document).items())
     return unit or MISSING
 
 
@@ -58,7 +68,22 @@ def with_unit_of(target: Document, source: Document) -> str:
 
     Raises DocumentError if the text cannot be edited safely.
     """
-    return with_fields_of(target, source, FOLLOWED, apart=_OUTSIDE)
+    text = with_fields_of(target, source, FOLLOWED, apart=_OUTSIDE)
+    wanted = _source_annotations(source)
+    if wanted == _source_annotations(target) or not isinstance(target.root, Mapping):
+        return text
+    kptfile = read_kptfile(text.encode(), target.name)
+    return set_tracking(
+        kptfile, kptfile.tracking | dict.fromkeys(SOURCE_KEYS, "") | wanted
+    ).decode()
+
+
+def _source_annotations(document: Document) -> dict[str, str]:
+    try:
+        tracking = Kptfile(document, document.name).tracking
+    except PackageError:
+        return {}
+    return {key: value for key, value in tracking.items() if key in SOURCE_KEYS}
 
 
 def with_changed_status(sides: Sides[Document]) -> Sides[Document]:
@@ -82,8 +107,9 @@ def line_spans(document: Document) -> list[tuple[int, int]]:
     root = document.root
     if not isinstance(root, Mapping):
         return spans
+    sections = ("metadata", *SECTIONS) if _source_annotations(document) else SECTIONS
     for entry in root.entries:
-        if entry.key is None or entry.key.data not in SECTIONS:
+        if entry.key is None or entry.key.data not in sections:
             continue
         start = document.text.count("\n", 0, entry.key.start)
         end = document.text.count("\n", 0, entry.value.end) + 1

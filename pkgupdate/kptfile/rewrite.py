@@ -13,7 +13,13 @@ from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.nodes import Alias, Node, Scalar
 from pkgupdate.document.nodes import Mapping as MappingNode
 from pkgupdate.document.values import Value
-from pkgupdate.kptfile.kptfile import Kptfile, LockSection, UpstreamSection
+from pkgupdate.kptfile.kptfile import (
+    TRACKING_KEYS,
+    TRACKING_PREFIX,
+    Kptfile,
+    LockSection,
+    UpstreamSection,
+)
 from pkgupdate.paths import Path
 
 if TYPE_CHECKING:
@@ -41,6 +47,9 @@ def set_upstream(kptfile: Kptfile, upstream: UpstreamSection, lock: LockSection)
     `kptfile-version`.
     """
     kptfile.check_version()
+    if kptfile.source_type:
+        locked = {"version": lock.ref, "commit": lock.commit}
+        return set_tracking(kptfile, kptfile.tracking | locked)
     strategy = {"updateStrategy": upstream.strategy} if upstream.strategy else {}
     follows = {"repo": upstream.repo, "directory": upstream.directory, "ref": upstream.ref}
     fetched = {
@@ -54,6 +63,36 @@ def set_upstream(kptfile: Kptfile, upstream: UpstreamSection, lock: LockSection)
         "upstreamLock": {"type": "git", "git": fetched},
     }
     return _with(kptfile.document, sections)
+
+
+def set_tracking(kptfile: Kptfile, values: Mapping[str, str]) -> bytes:
+    """Return the Kptfile with exactly these tracking annotations. Empty values are omitted."""
+    from pkgupdate.document.write.edits import DeleteEntry, FromData, InsertEntry, SetValue
+
+    document = kptfile.document
+    wanted = {TRACKING_PREFIX + key: values[key] for key in TRACKING_KEYS if values.get(key)}
+    stale = {TRACKING_PREFIX + key for key in kptfile.tracking} - wanted.keys()
+    metadata = _map_at(document, ("metadata",))
+    annotations = _map_at(document, ("metadata", "annotations"))
+    edits: list[Edit]
+    if not (wanted or stale):
+        edits = []
+    elif metadata is None:
+        return _with(document, {"metadata": {"name": kptfile.name, "annotations": wanted}})
+    elif (index := metadata.index("annotations")) < 0:
+        last = len(metadata.entries) - 1
+        edits = [InsertEntry(metadata, last, "annotations", FromData(_data(wanted)))]
+    elif annotations is None:  # null, or an alias
+        data = metadata.entries[index].value.data
+        kept = {k: v for k, v in data.items() if k not in stale} if isinstance(data, dict) else {}
+        kept.update(wanted.items())
+        edits = [SetValue(metadata, index, FromData(kept))]
+    elif not wanted and len(stale) == len(annotations.entries):
+        edits = [DeleteEntry(metadata, index)]
+    else:
+        edits = [DeleteEntry(annotations, annotations.index(key)) for key in sorted(stale)]
+        edits += _edits(annotations, wanted, list(wanted))
+    return _edited(document, edits).encode()
 
 
 def set_name(kptfile: Kptfile, name: str) -> bytes:

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import decode, lenient_text
 from pkgupdate.document.stream import Stream
-from pkgupdate.errors import DocumentError, Location, PackageError, PkgUpdateError
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.errors import DocumentError, Location, PackageError, PkgUpdateError, PolicyError
+from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.krm.annotations import PATHS, SET, annotations_of
 from pkgupdate.krm.function_config import MERGE, Mode, read_config
 from pkgupdate.krm.item_package import ItemPackage
@@ -38,7 +38,12 @@ from pkgupdate.package.load.sources import below
 from pkgupdate.package.tree import Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.report.report import Report, make_report, report_plan, summary
-from pkgupdate.settings.policy_file import parse_policy, policy_among
+from pkgupdate.settings.policy_file import (
+    UNDEPLOYED_POLICY,
+    declares_policy,
+    parse_policy,
+    policy_among,
+)
 from pkgupdate.settings.table import near_match
 
 if TYPE_CHECKING:
@@ -156,6 +161,17 @@ class _Run:
         """Configuration of the function over environment over policy file, as for `update`."""
         from pkgupdate.settings.config import load_config
 
+        for path in filter(is_kptfile, self._local.files):
+            is_visible = policy_among(self._local.files, path.rpartition("/")[0])
+            if declares_policy(self._local.read(path)) and not is_visible:
+                raise PolicyError(
+                    "policy-unreadable",
+                    f"a function cannot read the package's {UNDEPLOYED_POLICY}",
+                    where=Location(path),
+                    why="functions receive only YAML files, so protections would be ignored",
+                    hint="run `pkgupdate update`; or rename that file, if it exists, to "
+                    "pkgupdate.yaml and remove the annotation pkgupdate.dev/policy-file",
+                )
         policies = []
         if name := policy_among(self._local.files):
             policies.append(parse_policy(self._local.read(name), name))

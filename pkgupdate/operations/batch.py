@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.operations.frontend import Frontend
 from pkgupdate.operations.target import Target, Targets
 from pkgupdate.planning.plan import Plan, plan_update
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.report.display import count
 from pkgupdate.report.report import PackageReport
+
+if TYPE_CHECKING:
+    from pkgupdate.operations.frontend import Frontend
 
 
 def each_of(

@@ -32,7 +32,6 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
     A folder without a Kptfile expands to its outermost packages that have an upstream. Among
     several arguments, an invalid one is kept, so that it fails without stopping the others.
     """
-    from pkgupdate.inspect.packages import packages_in
     from pkgupdate.planning.refusals import check_package
 
     if everywhere:
@@ -46,13 +45,13 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
         is_named = bool(word) and not word.startswith("@")
         inside = []
         if is_named and (everywhere or not (root / KPTFILE).exists()):
-            inside = packages_in(root)
+            inside = _packages_in(root)
             are_many = are_many or bool(inside)
         if not inside and len(words) < 2:
             try:
                 check_package(root)
             except PackageError as error:
-                if error.code == "kptfile-missing" and not is_named and packages_in(root):
+                if error.code == "kptfile-missing" and not is_named and _packages_in(root):
                     error.hint += (
                         f"\n--all{f' {word}' * bool(word)} takes every package of the repository"
                     )
@@ -141,3 +140,9 @@ def command_for(path: Path) -> str:
     return (
         "pkgupdate apply" if path == default_plan_path() else f"pkgupdate apply {quote(str(path))}"
     )
+
+
+def _packages_in(folder: Path) -> list[Path]:
+    from pkgupdate.inspect.packages import packages_in
+
+    return packages_in(folder)

@@ -7,13 +7,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.journal.state import find_repository
 from pkgupdate.journal.stopped_walk import keep_walk
 from pkgupdate.merge.decisions import Choices, Rule
 from pkgupdate.operations.batch import each_of
-from pkgupdate.operations.frontend import Frontend
 from pkgupdate.operations.next_steps import keeping_functions, next_steps
 from pkgupdate.operations.target import Target, Targets
 from pkgupdate.paths import covers
@@ -25,6 +25,9 @@ from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.report.report import PackageReport, report_plan
 from pkgupdate.settings.config import Config
 from pkgupdate.settings.policy_file import read_policy_file
+
+if TYPE_CHECKING:
+    from pkgupdate.operations.frontend import Frontend
 
 
 @dataclass

@@ -11,13 +11,13 @@ from pathlib import Path
 from shlex import quote
 from typing import TYPE_CHECKING
 
-from pkgupdate.errors import ApplyError, PackageError
+from pkgupdate.errors import ApplyError, PackageError, UpstreamError
 from pkgupdate.journal import system_calls
 from pkgupdate.journal.folder import Folder, Found, open_directory
 from pkgupdate.journal.state import locked
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import NEW_KPTFILE, LockSection, UpstreamSection, read_kptfile
-from pkgupdate.kptfile.rewrite import set_name, set_upstream
+from pkgupdate.kptfile.rewrite import set_name
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.load.links import keep_links_inside
@@ -32,10 +32,14 @@ from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY, strategy_named
 from pkgupdate.planning.trees import CommitTree, Workspace
 from pkgupdate.planning.update_options import UpdateOptions
-from pkgupdate.upstream.address import Address
+from pkgupdate.planning.views import upstream_view, with_git_upstream
+from pkgupdate.settings.policy_file import UNDEPLOYED_POLICY
+from pkgupdate.upstream.address import Address, with_full_ref
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
+
+_MANIFEST_SUFFIXES = (".yaml", ".yml", ".json")
 
 
 def get_package(
@@ -60,7 +64,15 @@ def get_package(
         with Repositories(options) as repositories:
             plan = _plan(address, root, workspace, repositories, options)
         _write(root, plan.changes)
+    is_inside = dest and root != dest.absolute() and not (dest / KPTFILE).exists()
+    if is_inside and any(file.suffix in _MANIFEST_SUFFIXES for file in root.parent.iterdir()):
+        plan.notes.append(f"{dest} already has manifests; {_adopt_hint(root.parent, address)}")
     return plan
+
+
+def _adopt_hint(folder: Path, address: Address) -> str:
+    words = quote(os.path.relpath(folder)), quote(address._replace(ref="").redacted())
+    return f"to track an existing copy: pkgupdate adopt {' '.join(words)}"
 
 
 def _destination(address: Address, dest: Path | None) -> Path:
@@ -68,14 +80,18 @@ def _destination(address: Address, dest: Path | None) -> Path:
     if root.is_dir() and not _is_copy(root, address):
         directory = address.directory.strip("/") or address.public_repo.replace(":", "/")
         root /= directory.rstrip("/").rpartition("/")[2]
+        if root.suffix in _MANIFEST_SUFFIXES:
+            root = root.with_suffix("")
     if os.path.lexists(root):
         is_package = (root / KPTFILE).is_file()
         package = quote(os.path.relpath(root))
-        update = f", or update that package: pkgupdate update {package}" if is_package else ""
+        update = f", or update that package: pkgupdate update {package}"
         raise PackageError(
             "destination-exists",
             f"{root} is there already",
-            hint=f"name another folder{update}",
+            hint=f"name another folder{update}"
+            if is_package
+            else f"name another folder; {_adopt_hint(root, address)}",
         )
     return root
 
@@ -139,15 +155,24 @@ def _plan(
     options: UpdateOptions,
 ) -> Plan:
     upstream = repositories.open(address.repo)
-    resolved = upstream.fetch_ref(address.ref, address.directory, prereleases=options.prereleases)
+    try:
+        resolved = upstream.fetch_ref(
+            address.ref, address.directory, prereleases=options.prereleases
+        )
+    except UpstreamError as error:
+        if error.code != "ref-unknown":
+            raise
+        address = with_full_ref(address, [*upstream.refs().branches, *upstream.refs().tags])
+        resolved = upstream.resolve(address.ref, address.directory)
     upstream.ensure([resolved.commit], address.directory)
+    upstream.require_path(resolved.commit, address.directory)
     if options.require_signed:
         upstream.verify_signature(resolved.commit, resolved.ref)
     strategy = options.strategy or DEFAULT_STRATEGY
     strategy_named(strategy)
     tree = CommitTree(upstream, resolved.commit, address.directory)
     settings = MergeSettings(options.policy, options.schema_entries, options.merge_comments)
-    sides: Sides[Tree] = Sides(EMPTY_TREE, tree, EMPTY_TREE)
+    sides: Sides[Tree] = Sides(EMPTY_TREE, upstream_view(tree, {}), EMPTY_TREE)
     withheld: list[Decision] = []
     if not options.allow_outside_links:
         sides, withheld = keep_links_inside(sides)
@@ -161,7 +186,11 @@ def _plan(
     follows = UpstreamSection(repo, directory, written_ref(address.ref, resolved), strategy)
     lock = LockSection(repo, directory, resolved.ref, resolved.commit)
     kptfile = read_kptfile(workspace.read(KPTFILE))
-    workspace.rewrite(KPTFILE, set_upstream(kptfile, follows, lock))
+    is_file = upstream.is_file(resolved.commit, directory)
+    tracking = {"file": directory.rpartition("/")[2]} if is_file else {}
+    if is_file or UNDEPLOYED_POLICY in workspace:
+        tracking["policy-file"] = UNDEPLOYED_POLICY
+    workspace.rewrite(KPTFILE, with_git_upstream(kptfile, follows, lock, tracking))
     decisions = withheld + merged.decisions
     fetched = PackagePlan(
         "", root.name, repo, directory, strategy, "", "", lock.ref, lock.commit, decisions

@@ -8,16 +8,19 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import PackageError
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.merge.decisions import Decision, Place, Subject
 from pkgupdate.merge.origin import Origin
 from pkgupdate.package.load.sources import path_in
-from pkgupdate.package.tree import Tree
+from pkgupdate.package.load.subpackages import kptfile_in
+from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.trees import fetched_trees
 from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.planning.views import upstream_view
 from pkgupdate.provenance.kept_traces import Trace
 from pkgupdate.provenance.lookup import Line, Provenance, trace_package
 from pkgupdate.provenance.steps import steps_of
@@ -45,11 +48,16 @@ class PackageOrigins:
         `trace_package` does, UpstreamError `git-missing`.
         """
         self._repositories = repositories
+        kptfile = kptfile_in(DiskTree(root, paths=[KPTFILE])) if repositories else None
+        self._tracking = kptfile.tracking if kptfile else {}
         self._upstream: dict[str, Provenance | None] = {}
         self.local = trace_package(root, Checkout(root).uncommitted, self._fetched, files)
 
     def _fetched(self, locks: Iterable[LockSection]) -> Mapping[LockSection, Tree]:
-        return fetched_trees(self._repositories, locks) if self._repositories else {}
+        trees = fetched_trees(self._repositories, locks) if self._repositories else {}
+        if not self._tracking:
+            return trees
+        return {lock: upstream_view(tree, self._tracking) for lock, tree in trees.items()}
 
     def of(self, place: Place, path: FieldPath) -> Origin | None:
         """Who set what is at a place of the local package, or took it away."""
@@ -66,7 +74,8 @@ class PackageOrigins:
             lock = self.local.versions.get(fetched)
             self._upstream[fetched] = self._trace_upstream(lock) if lock else None
         provenance = self._upstream[fetched]
-        return provenance.origin(*line[:3]) if provenance else None
+        file = self._tracking.get("path", "").rpartition("/")[2] or line[0]
+        return provenance.origin(file, *line[1:3]) if provenance else None
 
     def _trace_upstream(self, lock: LockSection) -> Provenance:
         assert self._repositories

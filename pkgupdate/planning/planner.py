@@ -17,7 +17,6 @@ from pkgupdate.package.load.links import keep_links_inside
 from pkgupdate.package.load.sources import ancestors, path_in
 from pkgupdate.package.load.subpackages import without
 from pkgupdate.package.tree import EMPTY_TREE, Tree
-from pkgupdate.planning.left_behind import with_left_behind
 from pkgupdate.planning.policies import policy_in
 from pkgupdate.planning.repositories import Repositories, public_repo
 from pkgupdate.planning.resource_merge import MergeSettings, setters_above
@@ -27,8 +26,9 @@ from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.preload import preload
 from pkgupdate.printable import printable
 from pkgupdate.upstream.address import check_ref, normal_directory
-from pkgupdate.upstream.refs import is_commit_id, tells_no_version, version_order
+from pkgupdate.upstream.refs import is_commit_id, package_versions, tells_no_version, version_order
 from pkgupdate.upstream.remote import same_repo
+from pkgupdate.upstream.versions import LATEST
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
@@ -54,6 +54,7 @@ class PackagePlan:
     decisions: file paths are relative to this package.
     newer: if there is nothing to do, a newer version than that which the ref names; None if the
         tags are of no form that has an order.
+    texts: the original and upstream files, unless the upstream is a Git folder.
     """
 
     directory: str
@@ -68,6 +69,7 @@ class PackagePlan:
     decisions: list[Decision] = field(default_factory=list)
     newer: str | None = ""
     warnings: list[MergeWarning] = field(default_factory=list, kw_only=True)
+    texts: list[dict[str, bytes]] = field(default_factory=list, repr=False, kw_only=True)
 
 
 class Planner:
@@ -110,6 +112,8 @@ class Planner:
         upstream_directory = normal_directory(follows.directory)
         upstream = self._repositories.open(follows.repo)
         wanted = check_ref(follows.ref if ref is None else ref)
+        if wanted == LATEST and kptfile.tracking and _has_only_branch(upstream, follows):
+            wanted = follows.ref
         preload("merge")
         lock = self._fetched(kptfile, directory, upstream, upstream_directory)
         pinned = None if directory else self._options.resolved
@@ -133,7 +137,7 @@ class Planner:
             resolved.ref,
             resolved.commit,
         )
-        merge = strategy_named(plan.strategy)
+        strategy_named(plan.strategy)
         self._note_moved_tag(directory, upstream, follows, lock, resolved)
         if resolved.passed_over:
             self.notes.append(
@@ -169,8 +173,23 @@ class Planner:
             self.notes.append(
                 f"{place}this goes back from {old} to {new}, which lacks some of its changes"
             )
+        self.merge(plan, sides, left_out)
+        self._lock(directory, self.kptfile(directory), following, resolved)
+        return plan
+
+    def merge(
+        self, plan: PackagePlan, sides: Sides[Tree], left_out: Callable[[Sides[Tree]], list[str]]
+    ) -> None:
+        """Merge the trees of one package into the workspace, and add the decisions to its plan."""
+        from pkgupdate.planning.views import tracked_sides
+
+        directory, merge = plan.directory, strategy_named(plan.strategy)
+        kptfile = self.kptfile(directory)
         directories = left_out(sides)
         taking_part: Sides[Tree] = sides.map(lambda tree: without(tree, directories))
+        taking_part = tracked_sides(taking_part, kptfile)
+        if kptfile.source_type:
+            plan.texts = [{p: tree.read(p) for p in tree.entries} for tree in taking_part[:2]]
         if not self._options.allow_outside_links:
             taking_part, withheld = keep_links_inside(taking_part)
             plan.decisions += withheld
@@ -193,8 +212,6 @@ class Planner:
         plan.decisions += merged.decisions
         plan.warnings += merged.warnings
         self._note_skipped(plan)
-        self._lock(directory, self.kptfile(directory), following, resolved)
-        return plan
 
     def _note_skipped(self, plan: PackagePlan) -> None:
         """Explain how to recover filtered changes: the lock moves past them."""
@@ -281,10 +298,22 @@ class Planner:
                 upstream.ensure([lock.commit], locked_directory)
             original = CommitTree(locked_upstream, lock.commit, locked_directory)
         upstream.ensure(wanted, upstream_directory)
+        upstream.require_path(resolved.commit, upstream_directory, lock)
+        is_file = upstream.is_file(resolved.commit, upstream_directory)
+        if is_file != ("file" in self.kptfile(directory).tracking):
+            found, expected = ("file", "directory") if is_file else ("directory", "file")
+            raise UpstreamError(
+                "directory-missing",
+                f"{printable(upstream_directory)} is a {found} at {printable(resolved.ref)}, "
+                f"but the package follows a {expected}",
+                hint="correct the path in the Kptfile, or remove it and run: pkgupdate adopt",
+            )
         new = CommitTree(upstream, resolved.commit, upstream_directory)
         here = self.workspace.tree(directory)
         if lock is None or original is None:
             return Sides(EMPTY_TREE, new, here)
+        from pkgupdate.planning.left_behind import with_left_behind
+
         expect_changes(original, new)
         return with_left_behind(Sides(original, new, here), locked_upstream, lock)
 
@@ -349,6 +378,12 @@ class Planner:
                 f"({lock.commit[:12]} then, {now[:12]} now); "
                 "the commit that was fetched is the base of the merge"
             )
+
+
+def _has_only_branch(upstream: Upstream, follows: UpstreamSection) -> bool:
+    """Return whether a package follows a branch of a repository without version tags."""
+    refs = upstream.refs()
+    return follows.ref in refs.branches and not package_versions(refs, follows.directory, "")
 
 
 def is_older(upstream: Upstream, resolved: Resolved, lock: LockSection) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from pathlib import Path
+from shlex import quote
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import Location, PackageError, PkgUpdateError
@@ -63,7 +64,8 @@ def check_package(root: Path) -> None:
             hint=f"did you mean: {', '.join(near[:MAX_LISTED])}?"
             if near
             else _submodule_hint(root)
-            or "fetch a package with: pkgupdate get REPO.git/DIRECTORY@REF",
+            or f"track copied manifests with: pkgupdate adopt {quote(str(root))} REPO.git/PATH\n"
+            "or fetch a package with: pkgupdate get REPO.git/DIRECTORY@REF",
         )
 
 
@@ -91,6 +93,12 @@ def check_clean(checkout: Checkout, *, allow_dirty: bool) -> None:
             hint="decide them with `pkgupdate resolve`, and commit first",
         )
     dirty = sorted(states.keys() - {*POLICY_FILES, SCHEMA})
+    if dirty and not allow_dirty:
+        from pkgupdate.package.load.subpackages import kptfile_in
+        from pkgupdate.planning.views import tracked_files
+
+        if (kptfile := kptfile_in(checkout.files)) and (tracked := tracked_files(kptfile)):
+            dirty = [path for path in dirty if path in tracked]
     if dirty and not allow_dirty:
         raise PackageError(
             "package-dirty",

@@ -10,7 +10,7 @@ from pkgupdate.errors import ApplyError, Location
 from pkgupdate.locks import replacing
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.write_check import check_write
-from pkgupdate.settings.policy_file import schema_place
+from pkgupdate.settings.policy_file import UNDEPLOYED_POLICY, policy_path, schema_place
 
 
 def write_file(path: Path, state: FileState | None, *, private: bool = False) -> None:
@@ -44,6 +44,8 @@ def store_schema(package: Path) -> None:
     """Write the JSON Schema that generated policy files reference."""
     from importlib.resources import files
 
+    if policy_path(package).name == UNDEPLOYED_POLICY:
+        return  # `kubectl apply -R` would fail on the JSON file
     place = schema_place(package)
     with suppress(OSError):  # what is wrong, the next step tells
         place.parent.mkdir(exist_ok=True)

@@ -172,7 +172,8 @@ def _log(
         has_arrived = False
         while place < len(fields) and (change := fields[place].lstrip(b"\n")).startswith(b":"):
             before, mode, _, oid, _ = change[1:].decode("ascii").split()
-            path = os.fsdecode(fields[place + 1]).removeprefix(prefix)
+            path = os.fsdecode(fields[place + 1])
+            path = path.rpartition("/")[2] if path == directory else path.removeprefix(prefix)
             files[path] = None if mode == _NOTHING else Blob(oid, mode not in _LINKED)
             has_arrived |= path == KPTFILE and before == _NOTHING
             place += 2

@@ -47,6 +47,12 @@ def upstream_versions(
     """
     files: dict[str, dict[str, bytes]] = {"original": {}, "upstream": {}}
     for package in plan.packages:
+        if texts := getattr(package, "texts", None):
+            for found, version in zip(files.values(), texts, strict=True):
+                changed = (p for p in version if texts[0].get(p) != texts[1].get(p))
+                placed = {path_in(package.directory, path): version[path] for path in changed}
+                found |= {path: text for path, text in placed.items() if path not in left_out}
+            continue
         upstream = repositories.open(package.repo)
         directory = normal_directory(package.upstream_directory)
         commits = [commit for commit in (package.from_commit, package.to_commit) if commit]

@@ -18,7 +18,9 @@ from pkgupdate.settings.policy_file import (
     API_VERSION,
     KIND,
     POLICY_FILE,
+    UNDEPLOYED_POLICY,
     parse_policy,
+    policy_path,
     schema_place,
 )
 
@@ -34,6 +36,8 @@ protect:
 
 
 def _new_policy(folder: Path) -> str:
+    if policy_path(folder).name == UNDEPLOYED_POLICY:
+        return _NEW
     place = os.path.relpath(schema_place(folder).absolute(), folder.absolute())
     return f"# yaml-language-server: $schema={place}\n{_NEW}"
 

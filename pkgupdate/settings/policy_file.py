@@ -8,11 +8,14 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from pkgupdate.document.encoding import lenient_text
 from pkgupdate.errors import Location, PolicyError
 from pkgupdate.limits import read_limited
+from pkgupdate.locks import open_file
 from pkgupdate.merge.policy import Target, WarningRule, rules_inside
 from pkgupdate.paths import parse_pattern
 from pkgupdate.settings.field_reader import FieldReader, settings_text
@@ -25,7 +28,10 @@ if TYPE_CHECKING:
     from pkgupdate.schema.entries import SchemaEntry
 
 POLICY_FILE: Final = "pkgupdate.yaml"
-POLICY_FILES: Final = (POLICY_FILE, "pkgupdate.yml")
+UNDEPLOYED_POLICY: Final = "pkgupdate.policy"
+"""A name that kubectl ignores. KRM functions cannot see it either, so the Kptfile declares it."""
+POLICY_FILES: Final = (POLICY_FILE, "pkgupdate.yml", UNDEPLOYED_POLICY)
+_DECLARATION: Final = "pkgupdate.dev/policy-file"
 API_VERSION: Final = "pkgupdate.dev/v1alpha1"
 KIND: Final = "UpdatePolicy"
 SCHEMA: Final = ".pkgupdate/UpdatePolicy.json"
@@ -96,7 +102,26 @@ def policy_among(paths: Container[str], directory: str = "") -> str | None:
 def policy_path(folder: Path) -> Path:
     """Return where the policy file of a folder is, or would be created. Raises as `only_one`."""
     found = only_one([str(folder / name) for name in POLICY_FILES], os.path.lexists)
-    return Path(found) if found else folder / POLICY_FILE
+    if found and not found.endswith(UNDEPLOYED_POLICY):
+        return Path(found)
+    kptfile = folder / "Kptfile"
+    is_declared = None
+    with suppress(OSError), open_file(kptfile) as file:
+        is_declared = declares_policy(read_limited(file, str(kptfile)))
+    if found and is_declared is False:
+        raise PolicyError(
+            "policy-unreadable",
+            f"the Kptfile does not declare {UNDEPLOYED_POLICY}",
+            where=Location(str(kptfile)),
+            why="the KRM function cannot see this file, and would ignore its protections",
+            hint=f"add to metadata.annotations: {_DECLARATION}: {UNDEPLOYED_POLICY}",
+        )
+    return folder / (UNDEPLOYED_POLICY if found or is_declared else POLICY_FILE)
+
+
+def declares_policy(kptfile: bytes) -> bool:
+    """Return whether a Kptfile says that the package's policy is in `UNDEPLOYED_POLICY`."""
+    return _DECLARATION in lenient_text(kptfile)
 
 
 def is_policy_file(path: str) -> bool:

@@ -7,6 +7,7 @@ wrong guess would fetch another repository.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from pathlib import Path
 from typing import NamedTuple
 
@@ -25,6 +26,12 @@ from pkgupdate.upstream.remote import (
 _GIT_END = regex(r"(?<=[^/])\.git(?=/|@|$)|/\.git(?=/|@|$)")
 _TWO_PARTS = frozenset({"github.com", "bitbucket.org", "codeberg.org", "gitea.com", "git.sr.ht"})
 _WEB_PAGE = regex(r"(?:-/)?(?:tree|blob|src)(?:/|$)")
+_WEB_URL = regex(
+    r"(?P<repo>https?://(?:[^/@]+@)?(?:www\.)?github\.com/[^/]+/[^/]+|https?://[^?#]+?(?=/-/))"
+    r"(?<!\.git)/(?:-/)?(?:blob|raw|tree)/(?:refs/(?:heads|tags)/)?(?P<ref>[^/?#@]+)"
+    r"(?P<path>[^?#@]*)(?:@(?P<other>[^?#]+))?"
+)
+_GITHUB_RAW = regex(r"^https://raw\.githubusercontent\.com/([^/]+/[^/]+)/")
 _BAD_REF = regex(r"^-|\.\.|@\{|[\\:?\[]|//|/$|^/|\.lock$")
 
 
@@ -58,10 +65,28 @@ def parse_address(text: str) -> Address:
     Raises UpstreamError `bad-address`.
     """
     check_text(text, text)
-    repo, rest = _split(text)
+    repo, rest = _split(from_web_url(text) or text)
     directory, _, ref = rest.partition("@")
     remote = parse_remote(repo).stored
     return Address(remote.url, normal_directory(directory), check_ref(ref))
+
+
+def from_web_url(text: str) -> str:
+    """Convert a GitHub or GitLab blob, raw or tree URL to ``REPO.git/PATH@REF``, or return ""."""
+    match = _WEB_URL.match(_GITHUB_RAW.sub(r"https://github.com/\1/raw/", text))
+    if match is None:
+        return ""
+    from urllib.parse import unquote
+
+    ref = match["other"] or unquote(match["ref"])
+    return f"{match['repo']}.git{unquote(match['path'])}" + (f"@{ref}" if ref != "HEAD" else "")
+
+
+def with_full_ref(address: Address, names: Iterable[str]) -> Address:
+    """Move leading path components into the ref: a web URL does not show where `release/1` ends."""
+    joined = f"{address.ref}{address.directory}/"
+    ref = min((name for name in names if joined.startswith(f"{name}/")), key=len, default="")
+    return Address(address.repo, normal_directory(joined[len(ref) :]), ref) if ref else address
 
 
 def normal_directory(directory: str) -> str:

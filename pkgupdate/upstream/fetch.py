@@ -125,6 +125,11 @@ class Fetcher:
         depth = [_WHOLE_HISTORY] if shallow else []
         return self._fetch(*depth, "--prune", REMOTE, *_EVERYTHING)
 
+    def all_trees(self) -> None:
+        """Fetch the whole history without file contents, even from this machine."""
+        self._cache.record(_PARTIAL)
+        self.everything()
+
     def deepen(self, commits: list[str]) -> None:
         """Fetch the history of commits. Raises GitFailure."""
         self._cache.sweep()
@@ -195,7 +200,7 @@ class Fetcher:
         if self.filtering:
             limit = LIMITS.max_file_size + 1
             which = "none"
-            if blobs or self._is_local:
+            if blobs or (self._is_local and not self._cache.has(_PARTIAL)):
                 which = f"limit={limit if blobs else min(limit, LARGE)}"
             config = {**_WITH_GAPS, "remote.upstream.partialCloneFilter": f"blob:{which}"}
         if self._is_local:

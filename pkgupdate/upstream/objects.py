@@ -9,7 +9,7 @@ import stat
 import subprocess
 from collections.abc import Iterable, Iterator
 from itertools import islice
-from typing import Literal, NamedTuple
+from typing import Literal, NamedTuple, NoReturn
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.limits import LIMITS
@@ -184,12 +184,15 @@ class TreeLister:
         self._trees: dict[str, list[_Item]] = {}
 
     def files(self, commit: str, directory: str, repo: str) -> dict[str, TreeEntry]:
-        """Return everything below `directory` by path, in git's order.
+        """Return everything below `directory` by path, in git's order; a file lists only itself.
 
         Raises UpstreamError `directory-missing` (with near matches) and `too-large`.
         """
         found: dict[str, TreeEntry] = {}
-        level = [("", self.tree_id(commit, directory, repo))]
+        top = self._require(commit, directory, repo)
+        if stat.S_ISREG(top.mode):
+            return {top.name: TreeEntry(top.name, top.mode, top.oid, _kind(top.mode))}
+        level = [("", top.oid)]
         while level:
             self._load(oid for _, oid in level)
             below: list[tuple[str, str]] = []
@@ -206,15 +209,41 @@ class TreeLister:
         return found
 
     def tree_id(self, commit: str, directory: str, repo: str) -> str:
-        """Return the id of a directory. Raises UpstreamError `directory-missing`."""
-        tree = self._root(commit)
-        for part in directory.strip("/").split("/") if directory.strip("/") else ():
-            self._load([tree])
-            items = {item.name: item for item in self._trees[tree]}
-            if part not in items or not stat.S_ISDIR(items[part].mode):
-                self._missing(commit, directory, repo)
-            tree = items[part].oid
-        return tree
+        """Return the id of a directory or file. Raises UpstreamError `directory-missing`."""
+        return self._require(commit, directory, repo).oid
+
+    def find(self, commit: str, path: str) -> _Item | None:
+        """Return the directory or regular file at a path, if there is one."""
+        item, reached = self._descend(commit, path)
+        is_usable = stat.S_ISDIR(item.mode) or stat.S_ISREG(item.mode)
+        return item if is_usable and reached.strip("/") == path.strip("/") else None
+
+    def _descend(self, commit: str, path: str) -> tuple[_Item, str]:
+        """Return the deepest existing entry along a path, and that entry's path."""
+        item, reached = _Item("", stat.S_IFDIR, self._root(commit)), ""
+        for part in filter(None, path.split("/")):
+            if not stat.S_ISDIR(item.mode):
+                break
+            self._load([item.oid])
+            child = {each.name: each for each in self._trees[item.oid]}.get(part)
+            if child is None:
+                break
+            item, reached = child, f"{reached}/{part}"
+        return item, reached
+
+    def _require(self, commit: str, path: str, repo: str) -> _Item:
+        if found := self.find(commit, path):
+            return found
+        item, reached = self._descend(commit, path)
+        if (kind := _kind(item.mode)) in ("submodule", "link"):
+            raise UpstreamError(
+                "directory-missing",
+                f"{printable(reached)} is a {kind} in {repo} at {commit[:12]}",
+                hint="follow the path that it points to"
+                if kind == "link"
+                else f"follow the repository that .gitmodules names for it, at {item.oid[:12]}",
+            )
+        return self._missing(commit, path, repo)
 
     def _root(self, commit: str) -> str:
         seen = self._reader.read_one(commit)
@@ -236,13 +265,23 @@ class TreeLister:
                     "unsafe-path", f"upstream's tree {tree.oid} is malformed", why=str(error)
                 ) from error
 
-    def _missing(self, commit: str, directory: str, repo: str) -> None:
+    def _missing(self, commit: str, directory: str, repo: str) -> NoReturn:
         """Raise `directory-missing`, with the directories of that commit that look alike."""
         wanted = directory.strip("/")
-        near = _near(wanted, self._directories(commit))
+        kind = "file" if wanted.endswith((".yaml", ".yml", ".json")) else "directory"
+        paths = self._directories(commit)
+        if kind == "file":
+            folders = {path: self.find(commit, path) for path in ("", *paths)}
+            paths = [
+                f"{path}/{item.name}".lstrip("/")
+                for path, folder in folders.items()
+                if folder
+                for item in self._trees.get(folder.oid, ())
+            ]
+        near = _near(wanted, paths)
         raise UpstreamError(
             "directory-missing",
-            f"there is no directory {printable(directory)} in {repo} at {commit[:12]}",
+            f"there is no {kind} {printable(directory)} in {repo} at {commit[:12]}",
             hint=f"did you mean {' or '.join(f'/{printable(path)}' for path in near)}?"
             if near
             else "check the directory and the ref",

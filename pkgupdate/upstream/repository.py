@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import stat
 from collections.abc import Iterable, Mapping, Sequence
 from types import MappingProxyType
 
@@ -10,6 +11,7 @@ from pkgupdate.errors import UpstreamError
 from pkgupdate.printable import printable
 from pkgupdate.upstream import commits
 from pkgupdate.upstream.address import normal_directory
+from pkgupdate.upstream.cache import CacheDamaged
 from pkgupdate.upstream.cached_repository import CachedRepository
 from pkgupdate.upstream.failures import other_ids, refused_ids
 from pkgupdate.upstream.fetch import HISTORY, commit_gone
@@ -27,6 +29,7 @@ from pkgupdate.upstream.refs import (
     is_name,
     is_other_ref,
     is_short_id,
+    package_versions,
     parse_all_refs,
     parse_head,
     parse_refs,
@@ -35,6 +38,7 @@ from pkgupdate.upstream.refs import (
 )
 from pkgupdate.upstream.versions import LATEST, is_constraint, parse_version
 
+_SAMPLED_REFS = 12
 _RECENT = 1_000
 """Commits by which two lines of development are compared."""
 
@@ -260,6 +264,71 @@ class Upstream(CachedRepository):
     def tree_id(self, commit: str, directory: str) -> str:
         """What is the same for a directory as long as nothing in it changes."""
         return self._lister.tree_id(self._full_id(commit), directory, self.repo)
+
+    def is_file(self, commit: str, path: str) -> bool:
+        """Return whether a path is a regular file in a cached commit."""
+        item = self._recovering(lambda: self._lister.find(self._full_id(commit), path))
+        return item is not None and stat.S_ISREG(item.mode)
+
+    def content_id(self, commit: str, path: str) -> str:
+        """Return the id of a file or directory in a cached commit; empty if it is absent."""
+        try:
+            item = self._lister.find(commit, path)
+        except (CacheDamaged, UpstreamError):  # such as a tag of a blob
+            return ""
+        return item.oid if item else ""
+
+    def require_path(self, commit: str, path: str, known: Fetched | None = None) -> None:
+        """Raise `directory-missing` if a commit lacks the path, naming a ref that has it."""
+        try:
+            self._recovering(lambda: self.tree_id(commit, path))
+        except UpstreamError as error:
+            if error.code == "directory-missing":
+                with contextlib.suppress(UpstreamError):
+                    ref = self._ref_with(path)
+                    if not ref and known and self.content_id(known.commit, path):
+                        ref = known.commit[:12]
+                    error.why = f"it exists at {printable(ref)}" if ref else ""
+            raise
+
+    def _ref_with(self, path: str) -> str:
+        """Search a sample of tags, newest first, then branches. Fetches no history."""
+        refs = self.refs()
+        tags = [v.tag for v in package_versions(refs, path, "")] or list(refs.tags)
+        sample = {tag: refs.tags[tag] for tag in tags[:: -1 - len(tags) // _SAMPLED_REFS]}
+        branches = sorted(refs.branches, key=lambda name: name not in ("main", "master"))
+        sample |= {name: refs.branches[name] for name in branches[:_SAMPLED_REFS]}
+        self._online(lambda: self._fill([(commit, None) for commit in sample.values()]))
+        return next((ref for ref, commit in sample.items() if self.content_id(commit, path)), "")
+
+    def changes_to(self, path: str) -> dict[str, int]:
+        """Return the time of each commit to a path on any branch or tag, oldest first."""
+
+        def fetch() -> None:
+            with self._locked():
+                self._fetcher.all_trees()
+
+        if not (self._offline and self._cache.has(HISTORY)):
+            self._online(fetch)
+        words = (
+            "rev-list",
+            "--all",
+            "--timestamp",
+            "--date-order",
+            "--reverse",
+            "--",
+            path[1:] or ".",
+        )
+        fields = self._recovering(
+            lambda: self.git.run("--literal-pathspecs", *words)
+        ).stdout.split()
+        return {c.decode(): int(time) for time, c in zip(fields[::2], fields[1::2], strict=True)}
+
+    def nearest_tag(self, commit: str) -> str:
+        """Return the closest tag among a commit's ancestors, whose history must be cached."""
+        tags = {target: tag for tag, target in self.refs().tags.items()}
+        ancestors = self._recovering(lambda: self.git.run("rev-list", commit)).stdout.decode()
+        return next((tags[each] for each in ancestors.split() if each in tags), "")
 
     def history(
         self, old: str, new: str, directory: str, *, first_parents: bool = False

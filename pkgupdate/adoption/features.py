@@ -1,0 +1,106 @@
+"""Reduce files to multisets of normalized lines, one per document.
+
+The default reader never parses YAML, so it is fast and also works on templates.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cache
+
+from pkgupdate.document.document import BOM, Document
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.values import Value, key_text
+from pkgupdate.errors import DocumentError
+
+_SEPARATOR = re.compile(r"\n---[^\n]*")
+_KIND = re.compile(r"""\nkind:[ \t]*["']?(\w+)""")
+_NAME = re.compile(
+    r"\nmetadata:.*\n(?:[ \t]*(?:#.*)?\n)*+"
+    r"""( +)(?:\S.*\n(?:\1 .*\n|\n)*+\1)*?name: *["']?([^\s"']+)"""
+)
+_COMMENT = re.compile(r"(?:^|\s)#.*")
+_VERSION = re.compile(r"(?<=image: ).*|(?<![\d.])v?\d+(?:\.\d+)+(?:-[\w.]+)?|sha256:\w+")
+_QUOTES = str.maketrans("", "", "\"'")
+
+Key = tuple[str, str]
+"""A resource's kind and name; both are empty for other content."""
+
+
+@dataclass(eq=False, slots=True)
+class Features:
+    """One document. masked: its lines without images and versions, which users often raise."""
+
+    key: Key
+    lines: Counter[str]
+    masked: Counter[str]
+    comments: set[str]
+
+
+class FeatureReader:
+    """Reads files, sharing equal documents. parses: normalize flow style and wrapping too."""
+
+    def __init__(self, *, parses: bool = False) -> None:
+        self._parses = parses
+        self._documents: dict[int, Features] = {}
+        self._normalize = cache(_normalize)
+
+    def read(self, content: bytes) -> list[Features]:
+        """Return the non-empty documents of a file; a binary file has none."""
+        found = []
+        for text in split_documents(content):
+            if (key := hash(text)) not in self._documents:
+                self._documents[key] = self._features(text)
+            found.append(self._documents[key])
+        return [document for document in found if document.lines]
+
+    def _features(self, text: str) -> Features:
+        found, lines = Features(key_of(text), Counter(), Counter(), set()), text.split("\n")
+        if self._parses:
+            with suppress(DocumentError):
+                if isinstance(data := Document(text).data, dict):
+                    lines = list(_flatten("", data))
+        for raw, number in Counter(lines).items():
+            line, masked, comment = self._normalize(raw)
+            if line:
+                found.lines[line] = found.lines.get(line, 0) + number
+                found.masked[masked] = found.masked.get(masked, 0) + number
+            if comment:
+                found.comments.add(comment)
+        return found
+
+
+def split_documents(content: bytes) -> list[str]:
+    """Split a file at `---`; each document starts with a line break."""
+    text = (decode(content) or "").removeprefix(BOM).replace("\r", "")
+    return _SEPARATOR.split(f"\n{text}")
+
+
+def key_of(document: str) -> Key:
+    """Read the kind and name of a block-style resource."""
+    kind, name = _KIND.search(document), _NAME.search(document)
+    return (kind[1], name[2]) if kind and name else ("", "")
+
+
+def _normalize(raw: str) -> tuple[str, str, str]:
+    comment = _COMMENT.search(raw) if "#" in raw else None
+    line = (raw[: comment.start()] if comment else raw).translate(_QUOTES)
+    line = " ".join(line.lstrip(" \t-").split())
+    return line, _VERSION.sub("*", line), comment[0].strip() if comment else ""
+
+
+def _flatten(label: str, value: Value) -> Iterator[str]:
+    if isinstance(value, dict):
+        yield label
+        for key, child in value.items():
+            yield from _flatten(f"{key_text(key)}: ", child)
+    elif isinstance(value, list):
+        yield label
+        for child in value:
+            yield from _flatten("", child)
+    else:
+        yield from f"{label}{key_text(value)}".split("\n")

@@ -1,0 +1,123 @@
+"""Heuristic: measure the distance between a copy and a version of its upstream."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cache, partial
+from itertools import chain
+from math import log2
+from typing import Final
+
+from pkgupdate.adoption.features import Features, Key
+
+Documents = Mapping[str, Sequence[Features]]
+"""The documents of each file."""
+
+OMISSION_COST: Final = 0.1
+"""Cost of content that only upstream has. It is low because copies often omit parts."""
+MIN_MATCHED_SHARE: Final = 0.5
+"""Compare by document if this share of either side matches by name; otherwise pool all lines."""
+
+
+class Scorer:
+    """Compares one copy with many versions."""
+
+    def __init__(self, local: Documents) -> None:
+        self._local = local
+        self._difference = cache(_difference)
+        self._pooled = _pool(local)
+
+    def matches_by_name(self, version: Documents) -> bool:
+        """Return whether enough resources have the same kind and name on both sides."""
+        ours, theirs = _keys(self._local), _keys(version)
+        return len(ours & theirs) >= MIN_MATCHED_SHARE * min(len(ours), len(theirs)) > 0
+
+    def distance(self, version: Documents, *, by_name: bool) -> tuple[float, ...]:
+        """Return the distance with versions masked, then unmasked, then in comments.
+
+        The logarithm keeps one heavily edited document from outweighing many exact ones.
+        """
+        if not by_name:
+            return _difference(self._pooled, _pool(version), OMISSION_COST)
+        costs, used = [], set()
+        for _, document, matches in self._matches(version):
+            best = min(matches, key=partial(self._difference, document), default=_NOTHING)
+            costs.append(self._difference(document, best))
+            used.add(best)
+        omitted = OMISSION_COST * sum(d not in used for each in version.values() for d in each)
+        return tuple(
+            round(omitted + sum(log2(1 + n) for n in column), 6)
+            for column in zip(*costs, strict=True)
+        )
+
+    def explained(self, version: Documents) -> float:
+        """Return the share of local lines found in a version, ignoring purely local files."""
+        ours = self._pooled
+        if self.matches_by_name(version):
+            paths = {path for path, _, matches in self._matches(version) if matches}
+            ours = _pool({path: self._local[path] for path in paths})
+        return (ours.masked & _pool(version).masked).total() / (ours.masked.total() or 1)
+
+    def _matches(self, version: Documents) -> Iterator[tuple[str, Features, list[Features]]]:
+        """Yield each local document's counterparts: by kind and name, else by kind and file."""
+        by_key, by_file = defaultdict(list), defaultdict(list)
+        for path, documents in version.items():
+            for document in documents:
+                by_file[document.key[0], path].append(document)
+                if all(document.key):
+                    by_key[document.key].append(document)
+        for path, documents in self._local.items():
+            for document in documents:
+                file = next(iter(version)) if len(version) == 1 else path
+                yield path, document, by_key[document.key] or by_file[document.key[0], file]
+
+
+def copied_files(local: Documents, versions: Iterable[Documents]) -> list[str]:
+    """Select the local files that came from one upstream file, the main one first.
+
+    A further file must contribute another upstream resource, which excludes kustomize patches.
+    """
+    lines: Counter[str] = Counter()
+    keys: set[Key] = set()
+    for version in versions:
+        lines |= _pool(version).masked
+        keys |= _keys(version)
+
+    def similarity(path: str) -> tuple[bool, float]:
+        own = _pool({path: local[path]}).masked
+        shared = (own & lines).total()
+        return any(d.key in keys for d in local[path]), shared * shared / (own.total() or 1)
+
+    chosen: list[str] = []
+    for path in sorted(sorted(local), key=similarity, reverse=True):
+        held = keys & {document.key for document in local[path]}
+        if held or not chosen:
+            chosen.append(path)
+            keys -= held
+    return chosen
+
+
+_NOTHING: Final = Features(("", ""), Counter(), Counter(), set())
+
+
+def _keys(files: Documents) -> set[Key]:
+    return {d.key for documents in files.values() for d in documents if all(d.key)}
+
+
+def _pool(files: Documents) -> Features:
+    pooled = Features(("", ""), Counter(), Counter(), set())
+    for document in chain.from_iterable(files.values()):
+        pooled.lines.update(document.lines)
+        pooled.masked.update(document.masked)
+        pooled.comments |= document.comments
+    return pooled
+
+
+def _difference(ours: Features, theirs: Features, omission: float = 1) -> tuple[float, ...]:
+    def differing(local: Counter[str], upstream: Counter[str]) -> float:
+        added = sum(max(0, n - upstream[line]) for line, n in local.items() - upstream.items())
+        return added + omission * (upstream.total() - local.total() + added)
+
+    comments = len(ours.comments - theirs.comments)
+    return differing(ours.masked, theirs.masked), differing(ours.lines, theirs.lines), comments

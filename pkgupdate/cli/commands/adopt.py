@@ -1,0 +1,108 @@
+"""`pkgupdate adopt`: start tracking manifests that were copied by hand."""
+
+from __future__ import annotations
+
+import json
+import shlex
+from collections.abc import Iterator
+from enum import StrEnum
+from pathlib import Path
+from typing import Annotated, Any
+
+import typer
+
+from pkgupdate.cli import console
+from pkgupdate.cli.options import load, update_settings
+from pkgupdate.inspect.differences import difference_data, difference_lines, extent, extent_text
+from pkgupdate.operations.adopt import Adoption, Candidate, adopt_package
+from pkgupdate.operations.next_steps import git_from_here
+from pkgupdate.printable import printable
+from pkgupdate.report.as_json import API_VERSION
+
+_MAX_LINES = 30
+
+
+class AdoptFormat(StrEnum):
+    """Output formats."""
+
+    TEXT = "text"
+    JSON = "json"
+
+
+def adopt(
+    context: typer.Context,
+    path: Annotated[Path, typer.Argument(metavar="DIR", help="The copy: a folder, or one file.")],
+    address: Annotated[
+        str | None,
+        typer.Argument(metavar="REPO.git/PATH", help="The folder or file that was copied."),
+    ] = None,
+    original: Annotated[
+        str | None, typer.Option(metavar="REF", help="Use this version as the base; do not search.")
+    ] = None,
+    dry_run: Annotated[
+        bool, typer.Option("--dry-run", help="Show the base and write nothing.")
+    ] = False,
+    form: Annotated[
+        AdoptFormat, typer.Option("--format", help="The output format.")
+    ] = AdoptFormat.TEXT,
+) -> None:
+    """Find the upstream version that a copy came from, and record it in a Kptfile.
+
+    Your manifests are not changed. Upstream needs no Kptfile.
+    """
+    options = update_settings(load(context, None), original=original)
+    console.task(f"searching for the base of {path}")
+    found = adopt_package(path, address, options, dry_run=dry_run)
+    if form is AdoptFormat.JSON:
+        console.result(json.dumps(_data(found, dry_run), indent=2) + "\n")
+    elif console.is_quiet():
+        console.result(f"{found.base}\n")
+    else:
+        console.result("\n".join(_lines(found, dry_run)) + "\n")
+
+
+def _lines(found: Adoption, dry_run: bool) -> Iterator[str]:
+    title = f"{'Would adopt' if dry_run else 'Adopt'} {found.root} from {found.source}"
+    yield console.style(printable(title), "title")
+    yield f"\n  base       {found.base}"
+    yield from (f"  runner-up  {candidate}" for candidate in found.runners_up)
+    yield from (f"  file       {printable(file)}" for file in found.files)
+    size = extent_text(extent(found.local_changes)) if found.local_changes else "none"
+    yield "\n" + console.style(f"Local changes: {size}", "title")
+    lines = list(difference_lines(found.local_changes, console.style))
+    if len(lines) > _MAX_LINES and not console.is_verbose():
+        lines[_MAX_LINES:] = [f"… {len(lines) - _MAX_LINES} more lines; `pkgupdate diff` shows all"]
+    yield from (console.fitted(f"  {line}") for line in lines)
+    if dry_run:
+        yield "\nNothing was written. To record this base, run the command without --dry-run."
+        return
+    yield ""
+    git, places = git_from_here([found.root])
+    if git:
+        paths = [*(change.path for change in found.changes), *found.files] if found.files else [""]
+        names = printable(shlex.join(str(Path(places[found.root], path)) for path in paths))
+        yield f"next: {git} add -- {names} && {git} commit --message 'Track upstream'"
+    yield f"next: {printable(found.update_command)}"
+
+
+def _data(found: Adoption, dry_run: bool) -> dict[str, Any]:
+    def candidate(each: Candidate) -> dict[str, Any]:
+        return {
+            "commit": each.commit,
+            "date": each.date,
+            "tag": each.tag,
+            "nearestTag": each.nearest_tag,
+            "explained": round(each.explained, 4),
+        }
+
+    return {
+        "apiVersion": API_VERSION,
+        "kind": "AdoptionReport",
+        "directory": str(found.root),
+        "source": found.source,
+        "dryRun": dry_run,
+        "base": candidate(found.base),
+        "runnersUp": [candidate(each) for each in found.runners_up],
+        "files": found.files,
+        "localChanges": [difference_data(difference) for difference in found.local_changes],
+    }

@@ -1,0 +1,80 @@
+"""Apply a Kptfile's tracking annotations to the trees of a merge or comparison."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.kptfile.kptfile import GIT_FILE, Kptfile, LockSection, UpstreamSection, read_kptfile
+from pkgupdate.kptfile.rewrite import set_tracking, set_upstream
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.sources import FilteredTree
+from pkgupdate.package.load.subpackages import kptfile_in
+from pkgupdate.package.tree import EMPTY_TREE, MemoryTree, Overlay, Tree, state_in
+from pkgupdate.package.upstream_paths import check_upstream_paths
+
+
+def tracked_sides(sides: Sides[Tree], kptfile: Kptfile) -> Sides[Tree]:
+    """Return the three trees as the package sees them."""
+    original, upstream = (upstream_view(tree, kptfile.tracking) for tree in sides[:2])
+    return Sides(original, upstream, local_view(sides.local, kptfile, original, upstream))
+
+
+def upstream_view(tree: Tree, tracking: Mapping[str, str]) -> Tree:
+    """Give a single file its local name, and upstream's Kptfile the local tracking annotations.
+
+    With equal annotations on all sides, upstream cannot redirect the package.
+    """
+    if "file" in tracking and len(tree.entries) == 1:
+        check_upstream_paths(frozenset([tracking["file"]]))
+        state = state_in(tree, next(iter(tree.entries)))
+        assert state
+        return MemoryTree({tracking["file"]: state})
+    if BASE_FILE in tree.entries:
+        tree = FilteredTree(tree, lambda path: path != BASE_FILE)
+    theirs = kptfile_in(tree)
+    if theirs is None or theirs.tracking == tracking:
+        return tree
+    return Overlay(tree, MemoryTree({KPTFILE: set_tracking(theirs, tracking)}))
+
+
+def local_view(tree: Tree, kptfile: Kptfile, original: Tree, upstream: Tree = EMPTY_TREE) -> Tree:
+    """Hide the stored base, and the unrelated files beside an adopted single file."""
+    if listed := tracked_files(kptfile):
+        members = {*listed, *original.entries, *upstream.entries}
+        members |= _moved_to(tree, members, original)
+        return FilteredTree(tree, (members - {BASE_FILE}).__contains__)
+    return FilteredTree(tree, lambda path: path != BASE_FILE) if kptfile.stores_base else tree
+
+
+def tracked_files(kptfile: Kptfile) -> set[str]:
+    """Return the files that the package is limited to; empty if it owns its whole folder."""
+    listed = kptfile.tracking.get("files")
+    return {*listed.split("\n"), KPTFILE, BASE_FILE} if listed else set()
+
+
+def _moved_to(tree: Tree, members: set[str], original: Tree) -> set[str]:
+    """Find the files that resources were moved to after adoption, where that is unambiguous."""
+    from pkgupdate.adoption.features import key_of, split_documents
+
+    def keys(files: Tree, paths: Iterable[str]) -> set[tuple[str, str]]:
+        texts = (text for path in paths for text in split_documents(files.read(path)))
+        return set(filter(all, map(key_of, texts)))
+
+    missing = keys(original, original.entries) - keys(tree, members & tree.entries.keys())
+    if not missing:
+        return set()
+    others = {p: keys(tree, [p]) for p in tree.entries if route_of(p) is Route.RESOURCES}
+    holders = ([path for path, held in others.items() if key in held] for key in missing)
+    return {paths[0] for paths in holders if len(paths) == 1}
+
+
+def with_git_upstream(
+    kptfile: Kptfile, follows: UpstreamSection, lock: LockSection, tracking: Mapping[str, str]
+) -> bytes:
+    """Record a Git upstream: in annotations if `tracking` names a single file, else as kpt does."""
+    if "file" in tracking:
+        source = {"type": GIT_FILE, "source": lock.repo, "path": lock.directory}
+        tracking = {**tracking, **source}
+    return set_upstream(read_kptfile(set_tracking(kptfile, tracking)), follows, lock)
