@@ -36,6 +36,7 @@ validation:
 nav:
   - Home: index.md
   - First minutes: first-minutes.md
+  - Adopting a copy: adopt.md
   - Coming from kpt: coming-from-kpt.md
   - Guide:
       - Merge rules: merge-rules.md

@@ -21,7 +21,7 @@ LAYERS = (
     ("package",),
     ("journal", "patch"),
     ("functions",),
-    ("provenance",),
+    ("provenance", "adoption"),
     ("planning",),
     ("report",),
     ("inspect",),

@@ -36,6 +36,7 @@ LIVE = ("--desired", "dest/kind-plain.yaml", "--live", "live.json")
 THREE = ("--original", "old", "--upstream", "new", "--local", "dest", "--output")
 RUNS: dict[str, tuple[tuple[str, ...], ...]] = {
     "get": (("{0[up]}/pkg@v1", "got-{n}", "-v"),),
+    "adopt": (("dest", "{0[up]}/pkg", "--original", "v2", "--dry-run", "-v"),),
     "status": (("dest", "-v"),),
     "outdated": (("dest",),),
     "log": (("dest@v2",),),
