@@ -1,8 +1,8 @@
-"""Errors a user can meet: what went wrong, where, why, and what to do next.
+"""User-facing errors: what failed, where, why, and what to do next.
 
-Every expected failure is a `PkgUpdateError` with a stable `code`; `docs/errors.md` lists each code
-with cause and cure, and a test keeps that table and the codes in step. Anything else that escapes
-is a fault of the program itself and is reported as such by the command line.
+Every expected failure is a `PkgUpdateError` with a stable `code`. `docs/errors.md` gives the cause
+and remedy for each code, and a test keeps it complete. The CLI reports any other exception as a
+bug.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 
 class Location(NamedTuple):
-    """Where an error lies. Every part may be missing (empty or 0).
+    """The location of an error. Every field is optional (empty or 0).
 
     file: path as the user knows it (relative to the package or the working directory).
     line: 1-based line in that file.
@@ -34,9 +34,9 @@ class PkgUpdateError(Exception):
 
     code: stable kebab-case name, listed in docs/errors.md.
     what: one sentence that says what failed.
-    why: the reason, if it adds anything (the words of git or of a parser); an OSError has its own.
+    why: the reason, if it adds anything (a message from Git or a parser, or an OSError).
     hint: the next step, as a sentence or a command.
-    exit_code: what the command line ends with.
+    exit_code: the exit status of the CLI.
     """
 
     exit_code = 3
@@ -58,7 +58,7 @@ class PkgUpdateError(Exception):
         self.hint = hint
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """Other processes get it with all that it says, whatever its class is made from."""
+        """Pickle all attributes, regardless of the subclass's constructor."""
         return _restored, (type(self), self.args, self.__dict__)
 
     def __str__(self) -> str:
@@ -103,11 +103,11 @@ class PatchConflict(PatchError):
 
 
 class ApplyError(PkgUpdateError):
-    """Writing failed; the package was left, or put back, as it was."""
+    """Writing failed; the package is unchanged or was restored."""
 
 
 class WriteCheckError(ApplyError):
-    """A fault of pkgupdate itself, noticed before anything was written (exit 4)."""
+    """A bug in pkgupdate, detected before anything was written (exit 4)."""
 
     exit_code = 4
 

@@ -1,6 +1,6 @@
-"""Limits against hostile input, broken servers and dead disks; each is a setting.
+"""Configurable limits that guard against hostile input and stalled servers or disks.
 
-They hold for the whole process, as whatever reads a file needs them. `load_config` sets them.
+They are global to the process because every reader needs them. `load_config` sets them.
 """
 
 from __future__ import annotations
@@ -11,18 +11,18 @@ from typing import BinaryIO, Final
 from pkgupdate.errors import Location, PkgUpdateError
 
 LOCAL_SECONDS: Final = 600.0
-"""What Git may need for anything on this machine, where it reports no progress."""
+"""Timeout for local Git commands that report no progress."""
 
 
 @dataclass(slots=True)
 class Limits:
-    """Seconds, bytes and numbers.
+    """Time and size limits.
 
-    stall_timeout: without a sign of life from a server, or from Git on this machine.
-    max_file_size: of one file that is read, here or upstream.
-    max_yaml_size: characters of one text read as YAML, and of all that its aliases stand for.
-    max_entries: files and folders of an upstream directory.
-    max_values: of one YAML document, each alias counted as all that it stands for.
+    stall_timeout: seconds without progress from a server or from Git.
+    max_file_size: bytes in one local or upstream file.
+    max_yaml_size: characters in one YAML text, and in its expanded aliases.
+    max_entries: files and directories in an upstream directory.
+    max_values: values in one YAML document, with aliases expanded.
     """
 
     stall_timeout: float = 60.0
@@ -36,7 +36,7 @@ LIMITS = Limits()
 
 
 def read_limited(file: BinaryIO, name: str) -> bytes:
-    """All that is in a file or pipe. Raises PkgUpdateError `too-large` before it takes much."""
+    """Read a file or pipe. Raises PkgUpdateError `too-large` as soon as it exceeds the limit."""
     content = file.read(LIMITS.max_file_size + 1)
     check_size(len(content), name)
     return content

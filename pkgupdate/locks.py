@@ -1,6 +1,6 @@
-"""Files that several processes and threads use: locks, changes in one step, and safe reading.
+"""File locks, atomic replacement and safe reading for files shared between processes.
 
-The system frees the locks of the dead.
+The operating system releases a lock when its process dies.
 """
 
 from __future__ import annotations
@@ -16,8 +16,8 @@ from pathlib import Path
 from threading import get_ident, local
 from typing import BinaryIO
 
-_PAUSE = 0.05
-_mine = local()
+_POLL_SECONDS = 0.05
+_thread_state = local()
 
 
 def open_file(path: Path | str, flags: int = 0) -> BinaryIO:
@@ -26,35 +26,35 @@ def open_file(path: Path | str, flags: int = 0) -> BinaryIO:
     if stat.S_ISREG(os.fstat(file.fileno()).st_mode):
         return file
     file.close()
-    raise OSError(errno.EINVAL, "it is no ordinary file", os.fspath(path))
+    raise OSError(errno.EINVAL, "it is not a regular file", os.fspath(path))
 
 
 @contextmanager
 def locked_file(path: Path, seconds: float) -> Iterator[None]:
-    """Hold the lock of a file, which is made if it is not there; nests within one thread.
+    """Lock a file, creating it if necessary. Reentrant within one thread.
 
-    What is no file gives way to one.
-    Raises TimeoutError if another one holds it for longer than `seconds`, and OSError.
+    Anything at `path` that is not a regular file is replaced. Raises TimeoutError after waiting for
+    `seconds`, and OSError.
     """
-    held: set[Path] = _mine.__dict__.setdefault("held", set())
+    held: set[Path] = _thread_state.__dict__.setdefault("held", set())
     if path in held:
         yield
         return
-    lock = _hold(path, time.monotonic() + seconds)
+    lock = _acquire(path, time.monotonic() + seconds)
     try:
         held.add(path)
         yield
     finally:
         held.discard(path)
-        fcntl.flock(lock, fcntl.LOCK_UN)  # forked copies may have the file open, too
+        fcntl.flock(lock, fcntl.LOCK_UN)  # forked workers may share the descriptor
         os.close(lock)
 
 
 @contextmanager
 def replacing(path: Path) -> Iterator[Path]:
-    """Give a name beside `path`; what is made there takes its place at the end, in one step.
+    """Yield a temporary path that atomically replaces `path` on exit.
 
-    Nothing is left there if that fails. Raises OSError.
+    The temporary file is removed on failure. Raises OSError.
     """
     draft = path.with_name(f".replacing-{os.getpid()}-{get_ident()}")
     try:
@@ -66,8 +66,8 @@ def replacing(path: Path) -> Iterator[Path]:
         raise
 
 
-def _hold(path: Path, end: float) -> int:
-    """Open the file and lock it; who held it before may have removed it meanwhile."""
+def _acquire(path: Path, end: float) -> int:
+    """Open and lock the file, retrying if the previous holder removed it."""
     while True:
         if os.path.lexists(path) and not path.is_file():
             path.rmdir() if path.is_dir() and not path.is_symlink() else path.unlink()
@@ -89,5 +89,5 @@ def _wait_for(lock: int, end: float) -> None:
             return fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             if time.monotonic() >= end:
-                raise TimeoutError("the lock was not free in time") from None
-            time.sleep(_PAUSE)
+                raise TimeoutError("timed out waiting for the lock") from None
+            time.sleep(_POLL_SECONDS)

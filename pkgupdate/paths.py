@@ -1,4 +1,4 @@
-"""The one path grammar of reports, policies and flags.
+"""The field path syntax shared by reports, policies and flags.
 
 A path is a tuple of segments: `str` (map key), `int` (list position), `Foreign` (item of a list
 that only another version has) or `Keyed` (associative list item). Patterns may also hold `ANY`
@@ -28,7 +28,7 @@ class Keyed(NamedTuple):
 
 
 class Foreign(NamedTuple):
-    """The item of a positional list that the local list lacks, so that no local position names it.
+    """An item of a positional list that is absent locally and so has no local index.
 
     sign: ``+`` for upstream's list, ``~`` for an item that only the original list has.
     position: in that list.
@@ -54,7 +54,7 @@ Pattern: TypeAlias = "tuple[Segment | Wildcard, ...]"
 
 
 def positions_in(path: Path | Pattern) -> list[int]:
-    """Where in the path items of lists are named by their position."""
+    """Return the indices of the segments that address a list item by position."""
     return [place for place, segment in enumerate(path) if isinstance(segment, int | Foreign)]
 
 
@@ -73,7 +73,7 @@ def _unquote(text: str) -> str:
 
 @lru_cache(maxsize=4096)
 def format_path(path: Pattern | Path) -> str:
-    """The path as text; `parse_pattern` reads it back. The empty path gives ``""``."""
+    """Return the path as text; `parse_pattern` reads it back. The empty path gives ``""``."""
     out: list[str] = []
     for segment in path:
         if isinstance(segment, Wildcard):
@@ -98,7 +98,7 @@ def format_path(path: Pattern | Path) -> str:
 def parse_pattern(text: str) -> Pattern:
     """Read a path or pattern; a leading dot is allowed.
 
-    Raises UsageError (`path-syntax`) with the position of the fault.
+    Raises UsageError (`path-syntax`) with the position of the error.
     """
     segments: list[Segment | Wildcard] = []
     pos = 1 if text.startswith(".") else 0
@@ -125,7 +125,9 @@ def parse_pattern(text: str) -> Pattern:
 
 
 def _bracket(text: str, pos: int) -> tuple[Segment | Wildcard, int]:
-    """The segment inside brackets that opened just before `pos`, and the offset after them."""
+    """Return the segment inside brackets that opened just before `pos`, and the offset after
+    them.
+    """
     if text.startswith("*]", pos):
         return ANY, pos + 2
     if m := re.compile(r"([+~]?)(\d+)\]").match(text, pos):
@@ -148,24 +150,24 @@ def _syntax(text: str, pos: int) -> UsageError:
         "path-syntax",
         f"cannot read the path {text!r}",
         why=f"unexpected text at character {pos + 1}",
-        hint='write paths as spec.containers[name=web].image, odd keys as ["a.b/c"], * and **',
+        hint='write paths as spec.containers[name=web].image, dotted keys as ["a.b/c"], * and **',
     )
 
 
 def matches(pattern: Pattern, path: Path) -> bool:
-    """Does `pattern` cover exactly `path`? (`ANY_DEPTH` covers any number of segments.)"""
+    """Return whether `pattern` matches exactly `path`."""
     return len(pattern) in _positions(pattern, path)[-1]
 
 
 def covers(pattern: Pattern, path: Path) -> bool:
-    """Does `pattern` match `path` itself or one of its ancestors?"""
+    """Return whether `pattern` matches `path` or one of its ancestors."""
     return not pattern or any(len(pattern) in each for each in _positions(pattern, path))
 
 
 def naming(pattern: Pattern, path: Path, names: Iterable[Segment]) -> Iterator[Pattern]:
-    """The ends of the pattern that begin with one of these names for an item of the list at `path`.
+    """Yield the pattern suffixes that select one of the named items of the list at `path`.
 
-    Only its merge keys name an item; wildcards mean all of them.
+    Only merge keys select a specific item; wildcards do not count.
     """
     for position in _positions(pattern, path)[-1]:
         end = pattern[position:]
@@ -174,7 +176,7 @@ def naming(pattern: Pattern, path: Path, names: Iterable[Segment]) -> Iterator[P
 
 
 def _positions(pattern: Pattern, path: Path) -> list[set[int]]:
-    """How far the pattern can have been used up, after each number of segments of the path."""
+    """Return the pattern positions reachable after each prefix of the path."""
 
     def closed(positions: set[int]) -> set[int]:
         found = set()
@@ -201,7 +203,7 @@ def _positions(pattern: Pattern, path: Path) -> list[set[int]]:
 
 
 def may_cover_below(pattern: Pattern, path: Path) -> bool:
-    """Could `pattern` match something strictly below `path`?"""
+    """Return whether `pattern` could match a descendant of `path`."""
     for i, want in enumerate(pattern):
         if want is ANY_DEPTH:
             return True

@@ -1,6 +1,6 @@
-"""Importing modules while Git works, so that their loading takes no time of its own.
+"""Import modules while waiting for Git, to hide their load time.
 
-The one place that knows modules by their names alone; a test imports each of them.
+Modules are listed as strings, so a test imports each of them.
 """
 
 from __future__ import annotations
@@ -18,8 +18,8 @@ MODULES: Final[dict[Step, tuple[str, ...]]] = {
         "pkgupdate.document.yaml_events",
         "pkgupdate.upstream.repository",
     ),
-    # What every merge needs; loading more would keep a CPU from Git. The parts of the merge stand
-    # before the whole: each is a chance to see that Git is done.
+    # Only the modules that every merge needs; more would take CPU time from Git. Dependencies come
+    # first, so that we can check between imports whether Git has finished.
     "merge": (
         "pkgupdate.package.load.resource_index",
         "pkgupdate.package.combine.files",
@@ -32,15 +32,15 @@ _wanted: list[str] = []
 
 
 def preload(step: Step) -> None:
-    """Say that a step is near: its modules come before those of steps named earlier."""
+    """Queue the modules of an upcoming step, ahead of those already queued."""
     _wanted[:] = dict.fromkeys((*MODULES[step], *_wanted))
 
 
 def import_until(is_over: Callable[[], bool]) -> None:
-    """Import what was named, module by module, until a wait is over.
+    """Import queued modules until `is_over` returns true.
 
-    In the thread that waits: another one would compete with it for the interpreter. A module that
-    cannot be imported says so where it is needed.
+    This runs in the waiting thread, since a second thread would compete for the GIL. Import errors
+    surface later, when the module is used.
     """
     while _wanted and not is_over():
         with suppress(ImportError, IndexError):  # another thread may have taken the last one

@@ -1,4 +1,4 @@
-"""Text from elsewhere made harmless where it is shown: on a terminal, in the log of a CI job.
+"""Sanitize untrusted text for terminals and CI logs.
 
 Names, values, refs, commit subjects and the messages of programs and servers may hold control
 characters, invisible ones, credentials, or lines that a CI runner takes for commands.
@@ -15,7 +15,7 @@ from pkgupdate.lines import bare_lines
 # Patterns are compiled at first use: most runs need none of them.
 
 _INVISIBLE = "[\u034f\u115f\u1160\u17b4\u17b5\u180b-\u180f\u2800\u3164\uffa0\U000e0100-\U000e01ef]"
-"""What Python calls printable although nothing is seen of it."""
+"""Invisible characters that Python considers printable."""
 
 _CREDENTIALS = (
     r"(?P<scheme>://)(?:"
@@ -24,34 +24,36 @@ _CREDENTIALS = (
     r"|[^\s/'\"]{0,1000}@(?!sha\d+:)"
     r")|(?<![^\s'\"(])[^\s/@:'\"]{1,200}:[^\s/@'\"]{1,1000}@(?!sha\d+:)(?=[\w.-]+[:/])"
 )
-"""What stands before the host of a URL, or of git's `user:password@host:path`.
+"""The user information in a URL, or in Git's `user:password@host:path`.
 
-A password may hold any character, `/` and `@` too; what looks like a port is none. The host is
-followed by a path where there is one, as `@` also stands before refs.
+A password may contain any character, including `/` and `@`, but a port number is not a password. A
+host followed by a path is preferred, because `@` also introduces a ref.
 """
 
 PASSWORDS = (
     r"(?:pass(?:word|wd|phrase)|token|(?:api|access|private)[_.-]?key|(?:client|jwt)[_.-]?secret)"
 )
-"""How names end, in any case, that say of their value that it lets its bearer in.
+"""Name suffixes that mark a value as a credential.
 
-To search a text in lower case first is three times as fast as to search in any case.
+Lowercasing the text first is three times faster than a case-insensitive search.
 """
 
 REFERENCE = r"\$\(\w+\)|\$\{[^}]*\}|\{\{|\(hidden"
-"""How a value begins that only says where the real one comes from, or that it was hidden."""
+"""The start of a variable reference, a template expression or an already hidden value."""
 
-_GIVEN = rf"{PASSWORDS}[ \t]{{0,9}}=(?!=)[ \t]{{0,9}}"
-"""The name of a password as arguments, variables and files of settings give it."""
+_ASSIGNMENT = rf"{PASSWORDS}[ \t]{{0,9}}=(?!=)[ \t]{{0,9}}"
+"""A password assignment in arguments, environment variables or config files."""
 
 _TOKENS = (
     r"(?i)(?P<name>[?&;][\w.-]{0,40}(?:secret|signature|sig|auth)="
-    rf"|{_GIVEN}|\bauthorization['\"]?[:=]\s{{0,9}}['\"]?(?:basic|bearer|token)\s)"
+    rf"|{_ASSIGNMENT}|\bauthorization['\"]?[:=]\s{{0,9}}['\"]?(?:basic|bearer|token)\s)"
     rf"(?!['\"]?(?:{REFERENCE}))(?:'[^'\n]+'|\"[^\"\n]+\"|[^\s&#;'\"<>]+)"
 )
-"""What lets its bearer in: in the query of a URL, an argument, a file of variables, a header."""
+"""Credentials in URL queries, arguments, env files and HTTP headers."""
 
-_LIKELY = rf"{_GIVEN}|authorization['\"]?[:=]|[?&;][\w.-]{{0,40}}(?:secret|signature|sig|auth)="
+_LIKELY = (
+    rf"{_ASSIGNMENT}|authorization['\"]?[:=]|[?&;][\w.-]{{0,40}}(?:secret|signature|sig|auth)="
+)
 
 _KEYS = (
     r"(?s)(?P<begin>-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----\s{1,99})"
@@ -67,30 +69,30 @@ _PREFIXED = (
     r"|hv[sbr]\.[\w-]{16,}"  # HashiCorp Vault
     r")"
 )
-"""Tokens that are known by how they begin, as the documentation of those who issue them says."""
+"""Tokens recognized by the prefix that their issuer documents."""
 
 _SECRET = (
     r"(?i)(\b(?:basic|bearer|token|password|passwd|secret|api[_-]?key)\b[\"']?[ :=]+[\"']?)"
     r"[^\s\"',]+"
     r"|(?<![\w-])(?<!sha256:)(?=[\w-]*\d)(?=[\w-]*[a-z])[\w-]{20,}"
 )
-"""What a program may say of its credentials: after a word for them, or long and with digits."""
+"""Heuristic for credentials in program output: after a keyword, or long and containing digits."""
 _NAMES_SECRET = r"(?i)token|secret|passw|credential|key|auth(?!or)"
-"""Names of environment variables whose values are never told."""
+"""Names of environment variables whose values are never printed."""
 _SHORTEST_SECRET = 6
 
 _LAYOUT = {ord("\n"): None, ord("\t"): None}
 BLANKS = "[\\t\\xa0\\u2002-\\u200a\\u202f\\u3000]"
-"""Blanks that stand in ordinary texts, and do nothing to a terminal."""
+"""Whitespace characters that are safe to print."""
 _KEPT = rf"(\r?\n|{BLANKS}|\x1b\[[\d;]{{1,12}}m)"
-"""What `harmless` leaves: layout, and the colours of the program itself."""
+"""The sequences that `harmless` preserves: whitespace and colour codes."""
 
 _COMMAND = r"(?m)^(?P<margin>[ \t]*):(?=:[A-Za-z].*::)|#(?=#\w*\[)"
 """GitHub reads `::name …::` at the start of a line, and, as others do, `##name[` anywhere."""
 
 
 def printable(text: str) -> str:
-    """Return `text` with every character that is not seen, or acts on a terminal, as an escape."""
+    """Escape the invisible and control characters in `text`."""
     if text.isprintable() and (text.isascii() or not re.search(_INVISIBLE, text)):
         return text
     return "".join(
@@ -104,13 +106,11 @@ def printable(text: str) -> str:
 def redact(
     text: str, secrets: Iterable[str] = (), *, mark: Callable[[str], str] = lambda _: ""
 ) -> str:
-    """Return `text` without credentials, as far as they are known by their form or place.
+    """Remove URL credentials, private keys, recognizable tokens and each of `secrets`.
 
-    Those are what an address has of them, keys, tokens, and each of `secrets`.
-
-    mark: gives what stands in place of a credential.
+    mark: returns the placeholder for a credential.
     """
-    for secret in sorted(_spellings(secrets), key=len, reverse=True):
+    for secret in sorted(_with_url_decoded(secrets), key=len, reverse=True):
         text = text.replace(secret, "***")
     if ("=" in text or "uthorization" in text) and re.search(_LIKELY, text.lower()):
         text = re.sub(_TOKENS, lambda match: match["name"] + (mark(match[0]) or "***"), text)
@@ -127,7 +127,7 @@ def redact(
     return re.sub(_CREDENTIALS, without, text)
 
 
-def _spellings(secrets: Iterable[str]) -> set[str]:
+def _with_url_decoded(secrets: Iterable[str]) -> set[str]:
     found = set(secrets)
     if found:
         from urllib.parse import unquote
@@ -143,13 +143,13 @@ def clean(text: str, secrets: Iterable[str] = ()) -> str:
 
 
 def said(text: str) -> str:
-    """Return what a program printed that has credentials of its own: `clean`, and without them."""
+    """Sanitize the output of an external program that may print its own credentials."""
     text = clean(text, environment_secrets())
     return re.sub(_SECRET, lambda match: f"{match[1] or ''}***", text)
 
 
 def environment_secrets() -> list[str]:
-    """What the environment holds for programs, and nobody else may see."""
+    """Return the values of environment variables that look like credentials."""
     return [
         value
         for name, value in os.environ.items()
@@ -158,7 +158,7 @@ def environment_secrets() -> list[str]:
 
 
 def without_commands(text: str, number: str = r"\u0023", colon: str = r"\u003a") -> str:
-    """Return `text` with an escape in each command to a CI runner: for its `#`, or for its `:`."""
+    """Disable CI workflow commands in `text` by escaping their `#` or `:`."""
     return re.sub(
         _COMMAND,
         lambda match: number if match["margin"] is None else match["margin"] + colon,
@@ -167,10 +167,10 @@ def without_commands(text: str, number: str = r"\u0023", colon: str = r"\u003a")
 
 
 def harmless(text: str) -> str:
-    """Return whole lines of output with nothing in them that a terminal or a CI runner acts on.
+    """Escape terminal controls and CI workflow commands in complete lines, keeping colours.
 
-    Colours stay. Callers make each piece `printable`, so that it keeps to its line; this is for
-    what only whole lines show. What replaces commands are escapes of JSON and YAML.
+    Callers apply `printable` to each value; this catches sequences that only appear in whole lines.
+    The escapes used for commands are valid in JSON and YAML.
     """
     text = without_commands(text)
     if text.isascii() and text.translate(_LAYOUT).isprintable():

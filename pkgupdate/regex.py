@@ -1,6 +1,6 @@
-"""Regular expressions that are compiled when they are first used.
+"""Lazily compiled regular expressions.
 
-Compiling those of all modules that a command loads would take longer than most commands.
+Compiling every pattern at import time would take longer than most commands run.
 """
 
 from __future__ import annotations
@@ -10,14 +10,14 @@ from typing import Any, AnyStr, Generic, cast
 
 
 class _Regex(Generic[AnyStr]):
-    """Gets what it is asked for from the compiled expression, once."""
+    """A proxy that compiles the pattern on first use and caches its attributes."""
 
     def __init__(self, pattern: AnyStr, flags: int) -> None:
         self.pattern: AnyStr = pattern
         self.flags = flags
 
     def __getattr__(self, name: str) -> Any:
-        if name.startswith("__"):  # Python asks for some to find out what this is
+        if name.startswith("__"):  # introspection must not trigger compilation
             raise AttributeError(name)
         value = getattr(re.compile(self.pattern, self.flags), name)
         setattr(self, name, value)
@@ -25,5 +25,5 @@ class _Regex(Generic[AnyStr]):
 
 
 def regex(pattern: AnyStr, flags: int = 0) -> re.Pattern[AnyStr]:
-    """What `re.compile` gives, to call methods of; a wrong pattern fails where it is used."""
+    """Return a lazy `re.compile(pattern, flags)`; an invalid pattern fails on first use."""
     return cast("re.Pattern[AnyStr]", _Regex(pattern, flags))

@@ -1,14 +1,11 @@
-"""What is never shown: the values of Secrets, wherever they lie, and the credentials in addresses.
+"""Redact Secret values and credentials. The same rules apply to every output format.
 
-One rule for all that leaves the program, in any form:
-
-- A map whose `kind` is `Secret` shows its keys, and of its values those of a few fields that say
-  which one it is. So do the items of a `SecretList` and of Kustomize's `secretGenerator`, and the
-  `template` and `encryptedData` of what makes a Secret (`SealedSecret`, `ExternalSecret`). It may
-  lie at any depth: in a list, in a template of another resource, in a text that holds YAML or JSON.
-- A value whose name ends in `password`, `token`, `apiKey` or the like is hidden, wherever it lies.
-- The copies of an object that `kubectl apply` and pkgupdate keep in annotations count as well.
-- What cannot be read as YAML is hidden whole if it looks as if it held a Secret.
+- A map with `kind: Secret` shows only its keys and a few identifying fields, at any depth
+  and also in embedded YAML or JSON. So do the items of a `SecretList` or `secretGenerator`,
+  and the `template` and `encryptedData` of a `SealedSecret` or `ExternalSecret`.
+- A value whose name ends in `password`, `token`, `apiKey` or similar is always hidden.
+- The last-applied annotations of kubectl and pkgupdate are redacted too.
+- Invalid YAML is hidden entirely if it appears to contain a Secret.
 """
 
 from __future__ import annotations
@@ -37,39 +34,39 @@ HIDDEN: Final = "(hidden)"
 _SHOWN_FIELDS = frozenset(
     ("apiVersion", "kind", "type", "immutable", "metadata", "name", "namespace")
 ) | {"behavior", "envs", "files", "options"}
-"""Of a Secret; of a reference to one, which says its kind, too; of a generator of Secrets."""
+"""The visible fields of a Secret, a reference to a Secret, or a Secret generator."""
 _GENERATOR = "secretGenerator"
 _COPY = "last-applied"
 """Part of the key of every annotation that holds a copy of the object."""
 _PACKED = "UEsDB"
-"""How base64 of a zip archive begins: pkgupdate's copies, whatever their key."""
-_MOST_NESTED = 4
-"""Texts within texts that are read; what lies deeper is hidden."""
+"""The base64 prefix of a zip archive, the format of pkgupdate's last-applied annotation."""
+_MAX_NESTING = 4
+"""Documents embedded in strings are parsed to this depth; deeper ones are hidden."""
 _ESCAPE = r"\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|U000([\da-fA-F]{5})|(/)|\r?\n[ \t]*)"
 _LOOKS_SECRET = (
     r"""\bkind["'\\\s]{0,9}:(?:[\s"'\\|>+\d-]{1,99}|[!&]\S{0,99}|\#[^\n]{0,199}|\{\{[^}]{0,99}\}\})"""
     r"{0,9}+(?:Secret(?:List)?\b|\*\w)"
     r"|PRIVATE KEY-----"
 )
-"""`kind:` and, after nothing but marks, tags and comments, `Secret`, or an alias; or a key."""
+"""`kind:` followed by `Secret` or an alias (skipping quotes, tags and comments), or a PEM key."""
 _LONG_PASSWORD = (
     rf"{PASSWORDS}['\"]?:[ \t]{{0,99}}[|>]"
     rf"|name['\"]?:[ \t]{{0,99}}['\"]?[\w.-]{{0,99}}{PASSWORDS}['\"]?[\s,]{{1,99}}"
     rf"['\"]?value['\"]?:(?!\s{{0,99}}['\"]?(?:{REFERENCE}))"
 )
-"""A password on other lines than its name, in lower case."""
+"""A password on a different line from its name. Matches lowercased text."""
 
 
-class _Part(Enum):
-    """What a value is a part of."""
+class _Context(Enum):
+    """The context of a value, which determines whether it is hidden."""
 
     ORDINARY = auto()
     SECRET = auto()
     SECRET_LIST = auto()
     SECRETS = auto()
     """The items of a SecretList."""
-    MAKER = auto()
-    """A resource that makes a Secret of its template."""
+    GENERATOR = auto()
+    """A resource that generates a Secret from a template."""
     SHOWN = auto()
     """A field of a Secret that may be shown."""
     HIDDEN = auto()
@@ -79,92 +76,93 @@ _PASSWORD_KEY = rf"{PASSWORDS}['\"]?\s{{0,9}}(?:[:,}}\n]|\Z)"
 """The key of a password, or its name in a field of its own, in lower case."""
 
 _PASSWORD_LINE = rf"(?i)({PASSWORDS}['\"]?:[ \t]+)(?!['\"]?(?:{REFERENCE}))([^\s#].*)"
-"""What is hidden of a text that cannot be read."""
+"""A password line in text that cannot be parsed."""
 
 _Steps: TypeAlias = "tuple[object, ...]"
-Places: TypeAlias = "Mapping[_Steps, _Part]"
-"""Where Secrets lie in a resource: the keys that lead there, None for any item of a list."""
+Places: TypeAlias = "Mapping[_Steps, _Context]"
+"""The paths of the Secrets in a resource; a None segment means any list item."""
 
 _NOWHERE: Places = {}
 _NULLS = (NULL, None)
 
 
 def hidden(value: Any, path: Path = (), places: Places = _NOWHERE) -> Any:
-    """The value with nothing secret in it; the same object if nothing in it is.
+    """Return the value with secrets redacted, or the same object if it has none.
 
-    value: canonical or plain data, or MISSING. path: where in a resource it stands. places: where
-    Secrets are known to lie in that.
+    value: canonical or plain data, or MISSING.
+    path: the value's path in its resource.
+    places: the known Secrets in that resource.
     """
     if isinstance(value, Missing):
         return value
     part, steps = _at(path, places)
     name = _name(path[-1], _fields(path[-2]) if len(path) > 1 else {}) if path else None
     if _is_password(name, value):
-        part = _Part.HIDDEN
-    return _Cover(lambda _: HIDDEN).value(value, part, steps, places)
+        part = _Context.HIDDEN
+    return _Redactor(lambda _: HIDDEN).value(value, part, steps, places)
 
 
 def is_hidden(path: Path, places: Places) -> bool:
-    """Does the path lead to a value of one of these Secrets?"""
-    return _at(path, places)[0] is _Part.HIDDEN
+    """Return whether the path leads to a hidden value of one of these Secrets."""
+    return _at(path, places)[0] is _Context.HIDDEN
 
 
 def secret_places(versions: Iterable[Any]) -> Places:
-    """Where Secrets lie in some versions of one resource, texts in it left out.
+    """Find the Secrets in any version of a resource, without parsing embedded documents.
 
     versions: canonical or plain data.
     """
-    found: dict[_Steps, _Part] = {}
+    found: dict[_Steps, _Context] = {}
     for version in versions:
         _find(version, (), found)
     return found
 
 
 def places_of_kind(*kinds: str) -> Places:
-    """The same for a resource of which no more is known than its kind."""
-    part = _part_of(_Part.ORDINARY, kinds)
-    return {} if part is _Part.ORDINARY else {(): part}
+    """Return `secret_places` for a resource of which only the kind is known."""
+    part = _context_of(_Context.ORDINARY, kinds)
+    return {} if part is _Context.ORDINARY else {(): part}
 
 
 def may_hold_secret(text: str) -> bool:
-    """Can there be a Secret in the text? Fast, as most texts have none."""
+    """Check cheaply whether the text could contain a Secret."""
     return _names_secret(_unescaped(text))
 
 
 def holds_secret(text: str) -> bool:
-    """Is there a Secret in the text, or does it look so where it cannot be read?"""
+    """Return whether the text contains a Secret, or appears to if it cannot be parsed."""
     return (may_hold_secret(text) or _looks_secret(text)) and Mask().text(text) != text
 
 
 class Mask:
-    """Hides what is secret in texts; equal values get equal labels for as long as it is used."""
+    """Replaces secrets with numbered labels; equal values get the same label."""
 
     def __init__(self) -> None:
         self._labels: dict[str, str] = {}
 
     def text(self, text: str) -> str:
-        """The text with a label for everything secret in it."""
-        return _Cover(self._label).text(text)
+        """Return the text with a label for everything secret in it."""
+        return _Redactor(self._label).text(text)
 
     def _label(self, value: Value) -> str:
         return self._labels.setdefault(repr(value), f"(hidden {len(self._labels) + 1})")
 
 
-class _Cover:
-    """The walk through values and texts; `label` gives what stands for a hidden value."""
+class _Redactor:
+    """Redacts values and text recursively; `label` returns the placeholder for a value."""
 
     def __init__(self, label: Callable[[Value], str]) -> None:
         self._label = label
         self._depth = 0
 
-    def value(self, value: Any, part: _Part, steps: _Steps, places: Places) -> Any:
-        """The value with labels for what is secret in it."""
+    def value(self, value: Any, part: _Context, steps: _Steps, places: Places) -> Any:
+        """Return the value with its secrets replaced by labels."""
         if isinstance(value, Typed) and isinstance(value.value, dict | list):
             shown = self.value(value.value, part, steps, places)
             return value if shown is value.value else value._replace(value=shown, text="")
-        if _is_open(part):
+        if _may_nest_secret(part):
             kinds = list(_kinds(value.items())) if isinstance(value, dict) else []
-            part = _part_of(part, kinds) if kinds else places.get(steps, part)
+            part = _context_of(part, kinds) if kinds else places.get(steps, part)
         if isinstance(value, dict):
             shown = {
                 self._key(key): self.value(
@@ -173,7 +171,7 @@ class _Cover:
                 for key, item in value.items()
             }
             return value if all(map(_is_same, value.items(), shown.items())) else shown
-        if part is _Part.HIDDEN or (isinstance(value, list) and part is _Part.SECRET):
+        if part is _Context.HIDDEN or (isinstance(value, list) and part is _Context.SECRET):
             return value if value in _NULLS else self._label(value)
         if isinstance(value, list):
             below, inner = (*steps, None), _below(part, None)
@@ -184,7 +182,7 @@ class _Cover:
         return self._key(value)
 
     def _key(self, key: Any) -> Any:
-        """A key or a scalar that is no string."""
+        """Redact a key or a non-string scalar."""
         if isinstance(key, str):
             return self._without_credentials(key)
         if not isinstance(key, Typed) or type(key.value) is not str:
@@ -194,11 +192,11 @@ class _Cover:
         return key if is_open else Typed(key.tag, shown)
 
     def text(self, text: str) -> str:
-        """The text with labels for what is secret in it."""
+        """Return the text with its secrets replaced by labels."""
         if text.startswith(_PACKED):
             return self._label(text)
-        if self._has_to_be_read(text):
-            if self._depth == _MOST_NESTED:
+        if self._needs_parsing(text):
+            if self._depth == _MAX_NESTING:
                 return self._label(text)
             self._depth += 1
             try:
@@ -209,7 +207,7 @@ class _Cover:
                 self._depth -= 1
         return self._without_credentials(text)
 
-    def _has_to_be_read(self, text: str) -> bool:
+    def _needs_parsing(self, text: str) -> bool:
         plain = _unescaped(text)
         return (
             _names_secret(plain)
@@ -224,7 +222,7 @@ class _Cover:
 
     def _read(self, text: str) -> str:
         parts = Stream(text).parts
-        reads = [self._has_to_be_read(part.text) for part in parts]
+        reads = [self._needs_parsing(part.text) for part in parts]
         if not all(_is_yaml(part) for part, is_read in zip(parts, reads, strict=True) if is_read):
             reads = [True] * len(parts)  # the others may belong to a broken Secret
         out = []
@@ -234,28 +232,28 @@ class _Cover:
             elif _is_yaml(part):
                 out.append(self._document(part.document))
             else:
-                out.append(self._unread(part.text, text))
+                out.append(self._unparsed(part.text, text))
         return "".join(out)
 
-    def _unread(self, text: str, context: str) -> str:
-        """A text that is no data, whole or not at all."""
+    def _unparsed(self, text: str, context: str) -> str:
+        """Redact unparsed text: entirely if it may hold a Secret, otherwise its passwords."""
         if not _looks_secret(context):
             return re.sub(_PASSWORD_LINE, lambda match: match[1] + self._label(match[2]), text)
         return self._label(text) + ("\n" if text.endswith("\n") else "")
 
     def _document(self, document: Document) -> str:
-        """The text of a document with labels."""
+        """Return the text of a document with labels."""
         root, text = document.root, document.text
         if root is None or (isinstance(root, Scalar) and root.text == text.strip()):
-            return self._unread(text, text)  # comments or prose
+            return self._unparsed(text, text)  # comments or prose
         spans = _Spans(text, self._label, self.text, self._without_credentials)
-        spans.visit(root, _Part.ORDINARY, len(text))
+        spans.visit(root, _Context.ORDINARY, len(text))
         shown = spans.applied(document.all_comments)
         return BOM + shown if document.bom else shown
 
 
 class _Spans:
-    """The stretches of a document's text that are not shown, and what stands for them."""
+    """The ranges to hide in a document, and their labels."""
 
     def __init__(
         self,
@@ -270,17 +268,17 @@ class _Spans:
         self._without_credentials = without_credentials
         self._labels: dict[tuple[int, int], str] = {}
         self._closed: list[tuple[int, int, int]] = []
-        self._entered: set[tuple[int, _Part]] = set()
+        self._entered: set[tuple[int, _Context]] = set()
 
-    def visit(self, node: Node, part: _Part, end: int) -> None:
-        """Note what is secret in a node. end: where the next one begins; comments up to there."""
+    def visit(self, node: Node, part: _Context, end: int) -> None:
+        """Record the secrets in a node, whose comments extend to `end`."""
         if isinstance(node, Alias):
-            if part is not _Part.ORDINARY and (id(node.target), part) not in self._entered:
+            if part is not _Context.ORDINARY and (id(node.target), part) not in self._entered:
                 self._entered.add((id(node.target), part))
                 self.visit(node.target, part, node.target.end)
         elif isinstance(node, Map) and node.entries:
             self._map(node, part, end)
-        elif part is _Part.HIDDEN:
+        elif part is _Context.HIDDEN:
             if node.data != NULL:
                 self._labels[node.start, node.end] = self._label(node.data)
         elif isinstance(node, Map | List):
@@ -289,20 +287,20 @@ class _Spans:
         else:
             self._scalar(node)
 
-    def _map(self, node: Map, part: _Part, end: int) -> None:
+    def _map(self, node: Map, part: _Context, end: int) -> None:
         pairs = [(key_data(entry), entry.value.data) for entry in node.entries]
-        part = _part_of(part, _kinds(pairs)) if _is_open(part) else part
-        before, is_closed = node.start, part is _Part.HIDDEN
+        part = _context_of(part, _kinds(pairs)) if _may_nest_secret(part) else part
+        before, is_closed = node.start, part is _Context.HIDDEN
         data = dict(pairs)
         for (entry, next_start), (key, _) in zip(_with_ends(node, end), pairs, strict=True):
             below = _below_map(part, key, data)
             assert entry.key is not None
-            # Comments may hold what was there before.
-            if _below(part, key) is _Part.HIDDEN and not is_closed:
+            # Comments may contain previous values.
+            if _below(part, key) is _Context.HIDDEN and not is_closed:
                 is_closed = True
                 self._closed.append((before, entry.key.end, end))
             if not isinstance(entry.key, Scalar):
-                self.visit(entry.key, _Part.ORDINARY, entry.key.end)
+                self.visit(entry.key, _Context.ORDINARY, entry.key.end)
             self.visit(entry.value, below, next_start)
             before = entry.value.end
 
@@ -320,7 +318,7 @@ class _Spans:
         self._labels[node.start, node.end] = label
 
     def applied(self, comments: Iterable[tuple[int, str]]) -> str:
-        """The text with the labels, and without comments among what is hidden."""
+        """Return the text with labels in place of secrets and of the comments among them."""
         labels = dict(self._labels)
         closed = sorted(self._closed)
         ends = list(accumulate((end for _, _, end in closed), max))
@@ -347,7 +345,7 @@ def _is_yaml(part: Part) -> bool:
 
 
 def _as_block(source: str, content: str, shown: str) -> str:
-    """Another content in a literal block scalar."""
+    """Replace the content of a literal block scalar."""
     head, _, body = source.partition("\n")
     written, first = (next(line for line in lines_of(t) if line.strip()) for t in (body, content))
     indent = written[: written.find(first.rstrip())]
@@ -356,17 +354,17 @@ def _as_block(source: str, content: str, shown: str) -> str:
 
 
 def _with_ends(collection: Collection, end: int) -> Iterator[tuple[Entry, int]]:
-    """Each entry with the offset at which the next one starts."""
+    """Pair each entry with the offset at which the next entry starts."""
     starts = [(entry.key or entry.value).start for entry in collection.entries]
     return zip(collection.entries, [*starts, end][1:], strict=True)
 
 
-def _find(value: Any, steps: _Steps, found: dict[_Steps, _Part]) -> None:
+def _find(value: Any, steps: _Steps, found: dict[_Steps, _Context]) -> None:
     if isinstance(value, Typed):
         value = value.value
     if isinstance(value, dict):
-        part = _part_of(_Part.ORDINARY, _kinds(value.items()))
-        if part is not _Part.ORDINARY:
+        part = _context_of(_Context.ORDINARY, _kinds(value.items()))
+        if part is not _Context.ORDINARY:
             found[steps] = part
             return
         for key, item in value.items():
@@ -376,69 +374,69 @@ def _find(value: Any, steps: _Steps, found: dict[_Steps, _Part]) -> None:
             _find(item, (*steps, None), found)
 
 
-def _at(path: Path, places: Places) -> tuple[_Part, _Steps]:
-    part = _Part.ORDINARY
+def _at(path: Path, places: Places) -> tuple[_Context, _Steps]:
+    part = _Context.ORDINARY
     steps: _Steps = ()
     kind = None
     for segment in path:
-        if _is_open(part):
-            part = _part_of(part, [kind]) if kind else places.get(steps, part)
+        if _may_nest_secret(part):
+            part = _context_of(part, [kind]) if kind else places.get(steps, part)
         part, steps = _below(part, segment), (*steps, _step(segment))
         kind = _fields(segment).get("kind")
     return part, steps
 
 
 def _fields(segment: object) -> Mapping[str, str]:
-    """What a segment of a path tells of the fields of the map to which it leads."""
+    """Return the merge key fields of a path segment."""
     return dict(segment.pairs) if isinstance(segment, Keyed) else {}
 
 
 def _step(segment: object) -> object:
-    """A key; None for an item of a list, also where a JSON pointer gives its number as text."""
+    """Return a map key, or None for a list item (including a JSON pointer's numeric segment)."""
     return segment if isinstance(segment, str) and not segment.isdecimal() else None
 
 
-def _is_open(part: _Part) -> bool:
-    """Can a Secret begin within?"""
-    return part in (_Part.ORDINARY, _Part.SHOWN, _Part.MAKER)
+def _may_nest_secret(part: _Context) -> bool:
+    """Return whether a Secret can be nested in this context."""
+    return part in (_Context.ORDINARY, _Context.SHOWN, _Context.GENERATOR)
 
 
-def _part_of(part: _Part, kinds: Iterable[str]) -> _Part:
-    """What a map is, given what it is a part of and what it says of its kind."""
+def _context_of(part: _Context, kinds: Iterable[str]) -> _Context:
+    """Return the context of a map, given the enclosing context and the map's `kind`."""
     for kind in kinds:
         if kind == "Secret":
-            return _Part.SECRET
+            return _Context.SECRET
         if kind == "SecretList":
-            return _Part.SECRET_LIST
+            return _Context.SECRET_LIST
         if kind.endswith("Secret"):
-            return _Part.MAKER
+            return _Context.GENERATOR
     return part
 
 
-def _below(part: _Part, step: object) -> _Part:
-    """What the value of a key is a part of, or an item of a list (None)."""
-    if part is _Part.SECRET:
-        return _Part.SHOWN if step in _SHOWN_FIELDS else _Part.HIDDEN
-    if part is _Part.SECRET_LIST:
-        return _Part.SECRETS if step == "items" else _Part.ORDINARY
-    if part is _Part.SECRETS or (part is _Part.MAKER and step == "template"):
-        return _Part.SECRET
-    if part is _Part.MAKER and step == "encryptedData":
-        return _Part.HIDDEN
-    if part is _Part.ORDINARY and step == _GENERATOR:
-        return _Part.SECRETS
-    if part is _Part.SHOWN and isinstance(step, str) and _COPY in step:
-        return _Part.HIDDEN
+def _below(part: _Context, step: object) -> _Context:
+    """Return the context of the value at a key, or of a list item (None)."""
+    if part is _Context.SECRET:
+        return _Context.SHOWN if step in _SHOWN_FIELDS else _Context.HIDDEN
+    if part is _Context.SECRET_LIST:
+        return _Context.SECRETS if step == "items" else _Context.ORDINARY
+    if part is _Context.SECRETS or (part is _Context.GENERATOR and step == "template"):
+        return _Context.SECRET
+    if part is _Context.GENERATOR and step == "encryptedData":
+        return _Context.HIDDEN
+    if part is _Context.ORDINARY and step == _GENERATOR:
+        return _Context.SECRETS
+    if part is _Context.SHOWN and isinstance(step, str) and _COPY in step:
+        return _Context.HIDDEN
     return part
 
 
-def _below_map(part: _Part, key: Any, data: Mapping[Any, Any]) -> _Part:
-    """The same for a key of this map, whose name may tell more."""
-    return _Part.HIDDEN if _is_password(_name(key, data), data[key]) else _below(part, key)
+def _below_map(part: _Context, key: Any, data: Mapping[Any, Any]) -> _Context:
+    """Return the context of a map's value, also considering password-like names."""
+    return _Context.HIDDEN if _is_password(_name(key, data), data[key]) else _below(part, key)
 
 
 def _name(key: Any, others: Mapping[Any, Any]) -> Any:
-    """By which name people know a value: variables and parameters have theirs in a field."""
+    """Return the name of a value: its key, or the sibling `name` in a name/value pair."""
     return others.get("name", key) if key == "value" else key
 
 
@@ -456,7 +454,7 @@ def _names_password(name: str) -> bool:
 
 
 def _kinds(entries: Iterable[tuple[Any, Any]]) -> Iterator[str]:
-    """All that a map says of its kind: also by a repeated key, or one from a merged map."""
+    """Yield every `kind` of a map, including those from duplicate keys and `<<` merges."""
     for key, value in entries:
         if isinstance(key, Typed):
             key = key.value[0] if key.tag == "dup" else key.value
@@ -477,7 +475,7 @@ def _names_secret(text: str) -> bool:
 
 
 def _looks_secret(text: str) -> bool:
-    """Does a text that need not be data look as if some of its lines were secret as a whole?"""
+    """Guess whether possibly invalid YAML contains secrets that span lines."""
     plain = _unescaped(text)
     return any(
         re.search(*pair) for pair in ((_LOOKS_SECRET, plain), (_LONG_PASSWORD, plain.lower()))
@@ -485,7 +483,7 @@ def _looks_secret(text: str) -> bool:
 
 
 def _unescaped(text: str) -> str:
-    """The text as it reads with the escapes of quoted strings resolved."""
+    """Return the text as it reads with the escapes of quoted strings resolved."""
 
     def char(match: re.Match[str]) -> str:
         code = match[1] or match[2] or match[3]

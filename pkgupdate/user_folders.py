@@ -1,4 +1,4 @@
-"""The user's own folders for this program: settings, caches, journals."""
+"""The per-user directories for settings, caches and journals."""
 
 from __future__ import annotations
 
@@ -9,17 +9,19 @@ from pkgupdate.errors import PkgUpdateError
 
 
 def no_home() -> PkgUpdateError:
-    """The error for a user without a home folder, as in a container that has no /etc/passwd."""
+    """Return the error for a user without a home folder, as in a container that has no
+    /etc/passwd.
+    """
     return PkgUpdateError(
         "no-home",
-        "you have no home folder",
-        why="HOME is not set, and the system knows no folder of yours",
-        hint="set HOME to a folder that you may write to",
+        "cannot find your home directory",
+        why="HOME is not set, and the user database has no entry for you",
+        hint="set HOME to a writable directory",
     )
 
 
 def user_folder(kind: Literal["cache", "config", "state"]) -> Path:
-    """The folder for things of this kind. Raises PkgUpdateError `no-home`."""
+    """Return the user's directory of this kind. Raises PkgUpdateError `no-home`."""
     import platformdirs
 
     try:

@@ -1,1 +1,1 @@
-"""Lossless YAML: text to node trees with exact spans and comments; `write` goes the way back."""
+"""Lossless YAML: parse text into node trees with exact spans and comments; `write` edits it."""

@@ -1,6 +1,6 @@
-"""Which elements of two sequences correspond: a common subsequence in about n log n steps.
+"""Align two sequences by finding a common subsequence in about n log n steps.
 
-The way of patience diff: elements that occur once on each side anchor the alignment, then the gaps
+This is patience diff: elements that occur once on each side anchor the alignment, then the gaps
 between the anchors are aligned in the same manner. It is used for lines of text and list items.
 """
 
@@ -15,12 +15,12 @@ Pairs: TypeAlias = "list[tuple[int, int]]"
 
 _EXACT_CELLS = 40_000
 """Gaps of up to this product of lengths get a longest common subsequence."""
-_MOST_CELLS = 100_000_000
-"""So do whole texts: 10,000 lines that changed on both sides take 12 MiB and 0.1 s."""
+_MAX_CELLS = 100_000_000
+"""The same limit for whole texts: 10,000 changed lines on each side take 12 MiB and 0.1 s."""
 
 
 def align(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
-    """Index pairs of equal elements, increasing in both; not always as many as there could be."""
+    """Return increasing index pairs of equal elements; the result may not be the longest."""
     pairs: Pairs = []
     gaps = [(0, len(a), 0, len(b))]
     while gaps:
@@ -52,7 +52,7 @@ def align(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
 
 
 def align_longest(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
-    """Like `align`, but as many pairs as there can be, unless the sequences are enormous."""
+    """Return a longest common subsequence, falling back to `align` for huge inputs."""
     start, end = 0, min(len(a), len(b))
     while start < end and a[start] == b[start]:
         start += 1
@@ -60,7 +60,7 @@ def align_longest(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
     while tail < end - start and a[-1 - tail] == b[-1 - tail]:
         tail += 1
     left, right = a[start : len(a) - tail], b[start : len(b) - tail]
-    if len(left) * len(right) > _MOST_CELLS:
+    if len(left) * len(right) > _MAX_CELLS:
         return align(a, b)
     pairs = [(i, i) for i in range(start)]
     pairs += ((start + i, start + j) for i, j in _longest(left, right))
@@ -69,14 +69,14 @@ def align_longest(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
 
 
 def align_unique(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
-    """Like `align`, but of the elements that occur once on each side."""
+    """Align only the elements that occur once on each side."""
     return _anchors(_unique(a), _unique(b))
 
 
 def align_most(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
-    """Like `align`, but as many pairs as there can be, if the sequences are not very long.
+    """Return `align`, or for short inputs a longest common subsequence if that is longer.
 
-    One element that moved past all others is no anchor then.
+    This keeps an element that moved past all others from becoming an anchor.
     """
     pairs = align(a, b)
     is_short = len(a) * len(b) <= _EXACT_CELLS
@@ -86,13 +86,13 @@ def align_most(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
 
 
 def _unique(part: Sequence[Hashable]) -> dict[Hashable, int]:
-    """The elements that occur once, with their position."""
+    """Return the elements that occur once, with their position."""
     counts = Counter(part)
     return {item: i for i, item in enumerate(part) if counts[item] == 1}
 
 
 def _ranked(part: Sequence[Hashable]) -> dict[Hashable, int]:
-    """Every element made unique by counting it: the third `x` pairs with the third `x`."""
+    """Number repeated elements, so that the third `x` matches the third `x`."""
     seen: Counter[Hashable] = Counter()
     ranked: dict[Hashable, int] = {}
     for i, item in enumerate(part):
@@ -106,7 +106,9 @@ def _anchors(left: dict[Hashable, int], right: dict[Hashable, int]) -> Pairs:
 
 
 def _increasing(pairs: Iterable[tuple[int, int]]) -> Pairs:
-    """The longest run of pairs, sorted by their first part, that also increases in the second."""
+    """Return the longest run of pairs, sorted by their first part, that also increases in the
+    second.
+    """
     tails: list[int] = []
     nodes: list[tuple[tuple[int, int], int]] = []
     ends: list[int] = []
@@ -124,7 +126,7 @@ def _increasing(pairs: Iterable[tuple[int, int]]) -> Pairs:
 
 
 def _longest(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
-    """A longest common subsequence, of which each pair comes as early as it can.
+    """Return a longest common subsequence, of which each pair comes as early as it can.
 
     The table of its lengths is kept as one number for each element of `b`, whose bits say where in
     `a` the length does not grow (Hyyrö 2004, "Bit-parallel LCS-length computation revisited").

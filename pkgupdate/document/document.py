@@ -21,14 +21,14 @@ _ODD_BREAK = regex("\r(?!\n|\\Z)|[\x85\u2028\u2029]")
 
 
 class Document:
-    """One YAML document with exact spans, as it stands in the source.
+    """One YAML document with the exact source span of each node.
 
     text: the source without byte order mark (`bom` tells whether there was one).
     newline: the line end of its first line.
     root: the root node, None if there are only comments.
-    name, first_line: where the document lies, for messages.
+    name, first_line: the document's location, for messages.
 
-    Raises DocumentError with file and line if the text is no YAML, goes over a limit, or holds
+    Raises DocumentError with file and line if the text is invalid, exceeds a limit, or holds
     more than one document.
     """
 
@@ -54,7 +54,7 @@ class Document:
             )
         self.root: Node | None = self.tree.roots[0] if self.tree.roots else None
         if self.root is not None and self.root.end <= self.root.start:
-            self.root = None  # the null that stands for nothing after a `---`
+            self.root = None  # the implicit null after a bare `---`
 
     @property
     def data(self) -> Value:
@@ -62,7 +62,7 @@ class Document:
         return NULL if self.root is None else self.root.data
 
     def line_of(self, position: int) -> int:
-        """The 1-based line of the file that `position` lies on."""
+        """Return the 1-based line of the file that `position` lies on."""
         return bisect_left(self._line_ends, position) + self.first_line
 
     @cached_property
@@ -70,7 +70,7 @@ class Document:
         return [match.start() for match in re.finditer("\n", self.text)]
 
     def comments(self, collection: Collection, index: int) -> Comments:
-        """The head, line and foot comments of an entry of this document."""
+        """Return the head, line and foot comments of an entry of this document."""
         return entry_comments(self.geometry, collection, index)
 
     @cached_property
@@ -133,7 +133,7 @@ class Document:
 
     @cached_property
     def json_collections(self) -> dict[int, bool]:
-        """What `json_style.is_json` found out about flow collections so far."""
+        """The cache of `json_style.is_json`."""
         return {}
 
     @cached_property
@@ -142,7 +142,7 @@ class Document:
         return Geometry(self.text, self.root, self.newline)
 
     def with_heads(self, heads: dict[int, int]) -> Document:
-        """The same document, in which the comments of some entries of the root begin there.
+        """Return a copy with explicit start offsets for the head comments of root entries.
 
         heads: offsets by the index of the entry. Without one for the first entry, all comments
             above that belong to the document.
@@ -163,7 +163,7 @@ class Document:
 
     @cached_property
     def has_odd_breaks(self) -> bool:
-        """Does a line end in something other than LF or CRLF? YAML 1.1 knows several more."""
+        """Whether the text has YAML 1.1 line breaks other than LF and CRLF."""
         return _ODD_BREAK.search(self.text) is not None
 
 
@@ -175,7 +175,7 @@ _INDICATORS = regex("[-+0-9]*")
 
 
 def last_block_scalar(document: Document) -> Scalar | None:
-    """The block scalar that the document ends with, None if it ends with something else."""
+    """Return the block scalar that the document ends with, None if it ends with something else."""
     node = document.root
     while isinstance(node, Mapping | Sequence) and node.entries:
         node = node.entries[-1].value
@@ -185,7 +185,7 @@ def last_block_scalar(document: Document) -> Scalar | None:
 
 
 def indicator_end(document: Document, scalar: Scalar) -> int:
-    """Offset just after the ``|`` or ``>`` of a block scalar."""
+    """Return the offset just after the ``|`` or ``>`` of a block scalar."""
     start = scalar.start
     if scalar.anchor or scalar.tag:
         start = document.geometry.after_properties(scalar)
@@ -193,10 +193,10 @@ def indicator_end(document: Document, scalar: Scalar) -> int:
 
 
 def closing_indicator(document: Document) -> tuple[int, int, str] | None:
-    """What makes the text fit for a newline to be added at its end; None if it is.
+    """Return the edit needed before a final newline can be appended, if any.
 
-    A block scalar that is cut off there becomes ``|-``, which says that its value ends without one.
-    Returns the span of the indicators to replace, and the new ones.
+    A block scalar that ends the file without a newline must become ``|-`` to keep its value. The
+    result is the span of the old indicators and their replacement.
     """
     if document.text.endswith("\n"):
         return None
@@ -212,7 +212,7 @@ def closing_indicator(document: Document) -> tuple[int, int, str] | None:
 
 
 def close_block_scalar(document: Document) -> str:
-    """The text (without byte order mark), made fit for a newline to be added at its end."""
+    """Return the text (without BOM), edited so that appending a newline changes no value."""
     closing = closing_indicator(document)
     if closing is None:
         return document.text

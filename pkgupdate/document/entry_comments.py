@@ -1,4 +1,4 @@
-"""Reading comments: those of one entry, and all of a document."""
+"""Read the comments of an entry or a document."""
 
 from __future__ import annotations
 
@@ -28,10 +28,10 @@ class Comments(NamedTuple):
         them.
     line: beside the value or the ``key:``.
     foot: lines below the value that are indented deeper than the entry.
-    opening: behind the opening bracket of a flow collection that goes on below.
+    opening: after the opening bracket of a flow collection that continues below.
     closing: lines between the last entry of a flow collection and its closing bracket.
 
-    An entry of a flow collection over several lines has them, too: above its line, and behind it
+    An entry of a flow collection over several lines has them, too: above its line, and after it
     and its comma.
     """
 
@@ -46,7 +46,7 @@ NO_COMMENTS = Comments()
 
 
 def entry_comments(geometry: Geometry, collection: Collection, index: int) -> Comments:
-    """The comments of an entry."""
+    """Return the comments of an entry."""
     value = collection.entries[index].value
     opening = _text(geometry, opening_span(geometry, value))
     closing = _lines(geometry, closing_span(geometry, value))
@@ -87,7 +87,7 @@ def _lines(geometry: Geometry, span: tuple[int, int] | None) -> tuple[str, ...]:
 def comment_span(
     geometry: Geometry, collection: Collection, index: int, place: CommentPlace
 ) -> tuple[int, int] | None:
-    """Where a comment in a flow collection is, or would be; None without room."""
+    """Return where a comment in a flow collection is, or would be; None without room."""
     if place == "opening":
         return opening_span(geometry, collection.entries[index].value)
     if place == "closing":
@@ -96,9 +96,9 @@ def comment_span(
 
 
 def opening_span(geometry: Geometry, value: Node) -> tuple[int, int] | None:
-    """Where the comment behind the opening bracket of a value is, or would be.
+    """Return where the comment after the opening bracket of a value is, or would be.
 
-    None if there is no room: the value is no flow collection, or goes on behind the bracket.
+    None if there is no room: the value is not a flow collection, or continues after the bracket.
     """
     if not isinstance(value, Mapping | List) or not value.flow:
         return None
@@ -110,9 +110,9 @@ def opening_span(geometry: Geometry, value: Node) -> tuple[int, int] | None:
 
 
 def closing_span(geometry: Geometry, value: Node) -> tuple[int, int] | None:
-    """Where the comment lines above the closing bracket of a value are, or would be.
+    """Return where the comment lines above the closing bracket of a value are, or would be.
 
-    None if there is no room: the value is no flow collection, or its bracket does not stand below.
+    None if there is no room: the value is not a flow collection with its bracket on a new line.
     """
     if not isinstance(value, Mapping | List) or not value.flow:
         return None
@@ -131,7 +131,7 @@ def closing_span(geometry: Geometry, value: Node) -> tuple[int, int] | None:
 def flow_span(
     geometry: Geometry, collection: Collection, index: int, place: CommentPlace
 ) -> tuple[int, int] | None:
-    """Where a comment of an entry of a flow collection is, or would be; None without room.
+    """Return where a comment of an entry of a flow collection is, or would be; None without room.
 
     For those above, this is a range of whole lines.
     """
@@ -154,7 +154,7 @@ def _comment_in(rest: re.Match[str]) -> tuple[int, int]:
 
 
 def all_comments(text: str, hashes: Sequence[tuple[int, int]]) -> list[tuple[int, str]]:
-    """Offset and text of every comment in the text, in order. hashes: see `Tree`."""
+    """Return the offset and text of every comment in the text, in order. hashes: see `Tree`."""
     starts = [start for start, _ in hashes]
     found: list[tuple[int, str]] = []
     i = text.find("#")
@@ -174,7 +174,7 @@ def all_comments(text: str, hashes: Sequence[tuple[int, int]]) -> list[tuple[int
 
 
 def _in_header(text: str, start: int, position: int) -> bool:
-    """Is `position` on the first line of a block scalar that starts at `start`?"""
+    """Return whether `position` is in the header of the block scalar at `start`."""
     line = text[start:position]
     return (
         "\n" not in line

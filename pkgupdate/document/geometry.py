@@ -1,4 +1,4 @@
-"""Where the entries of a document lie in its text: lines, columns, heads, tails.
+"""Locate the entries of a document in its text: lines, columns and comments.
 
 A block entry owns whole lines: its *head* (comments above, see `head`),
 its first line up to the value and the *line* comment, the lines of its value, and its *foot*
@@ -24,7 +24,7 @@ _END_MARKER = regex(r"^\.\.\.(?=[ \t\r\n]|\Z)", re.MULTILINE)
 
 
 class SpliceError(Exception):
-    """The place cannot be edited by splicing with certainty; another writer has to do it."""
+    """An edit cannot be spliced safely; a fallback writer must handle it."""
 
 
 class Geometry:
@@ -44,11 +44,11 @@ class Geometry:
         self._tails: dict[tuple[int, int], int] = {}
 
     def line_start(self, position: int) -> int:
-        """Offset of the first character of the line of `position`."""
+        """Return the offset of the first character of the line of `position`."""
         return self.text.rfind("\n", 0, position) + 1
 
     def line_end(self, position: int) -> int:
-        """Offset just after the newline that ends the line of `position`."""
+        """Return the offset just after the newline that ends the line of `position`."""
         i = self.text.find("\n", position)
         return len(self.text) if i < 0 else i + 1
 
@@ -57,13 +57,13 @@ class Geometry:
         return position - self.line_start(position)
 
     def lines(self, start: int, end: int) -> list[str]:
-        """The lines of a range, without their line ends."""
+        """Return the lines of a range, without their line ends."""
         if end <= start:
             return []
         return self.text[start:end].replace("\r\n", "\n").removesuffix("\n").split("\n")
 
     def keeps_blank_lines(self, node: Node) -> bool:
-        """Does the node end in a block scalar to which the blank lines after it belong (``|+``)?"""
+        """Return whether the node ends in a ``|+`` scalar, which owns trailing blank lines."""
         while isinstance(node, Mapping | Sequence) and node.entries:
             node = node.entries[-1].value
         if not is_block_scalar(node):
@@ -72,16 +72,16 @@ class Geometry:
         return "+" in header.partition("#")[0]
 
     def lines_of(self, node: Node) -> list[str]:
-        """The lines of a node's own text; blank lines at its end (with ``|+``) count."""
+        """Return the lines of a node's own text; blank lines at its end (with ``|+``) count."""
         return self.text[node.start : node.end].replace("\r\n", "\n").split("\n")
 
     def blank_lines_end(self, position: int) -> int:
-        """End of the blank lines that begin at `position` (the start of a line)."""
+        """Return the end of the blank lines that begin at `position` (the start of a line)."""
         match = _BLANK_LINES.match(self.text, position)
         return match.end() if match else position
 
     def blank_lines_start(self, position: int, lowest: int) -> int:
-        """Start of the blank lines that end at `position` (the start of a line)."""
+        """Return the start of the blank lines that end at `position` (the start of a line)."""
         while position > lowest:
             start = self.line_start(position - 1)
             if start < lowest or self.text[start:position].strip():
@@ -90,12 +90,14 @@ class Geometry:
         return position
 
     def end_marker(self) -> int:
-        """Where the content of the document ends: at its ``...`` line, else at the end."""
+        """Return where the content of the document ends: at its ``...`` line, else at the end."""
         match = _END_MARKER.search(self.text)
         return match.start() if match else len(self.text)
 
     def start(self, collection: Collection, index: int) -> int:
-        """Where an entry starts: at its key (or ``?``), its dash, or in a flow list its value."""
+        """Return where an entry starts: at its key (or ``?``), its dash, or in a flow list its
+        value.
+        """
         entry = collection.entries[index]
         if entry.key is not None:
             start = entry.key.start
@@ -109,14 +111,16 @@ class Geometry:
         return self._find("-", previous)
 
     def lead(self, collection: Collection, index: int) -> int:
-        """Offset just after the ``:`` or ``-`` of an entry."""
+        """Return the offset just after the ``:`` or ``-`` of an entry."""
         entry = collection.entries[index]
         if entry.key is None:
             return self.start(collection, index) + 1
         return self._find(":", entry.key.end) + 1
 
     def _find(self, mark: str, position: int) -> int:
-        """The first `mark` at or after a position, over blanks, comments and node properties."""
+        """Return the first `mark` at or after a position, over blanks, comments and node
+        properties.
+        """
         text = self.text
         while True:
             char = text[position : position + 1]
@@ -133,7 +137,7 @@ class Geometry:
                 raise SpliceError(f"no {mark!r} where one is expected")
 
     def after_properties(self, node: Node) -> int:
-        """Offset after the anchor and tag of a node, white space not included."""
+        """Return the offset after the anchor and tag of a node, white space not included."""
         position = end = node.start
         for _ in range(bool(node.anchor) + bool(node.tag)):
             if match := _PROPERTY.match(self.text, position):
@@ -141,12 +145,12 @@ class Geometry:
         return end
 
     def on_own_line(self, collection: Collection, index: int) -> bool:
-        """Does nothing but white space precede the entry on its line?"""
+        """Return whether only whitespace precedes the entry on its line."""
         start = self.start(collection, index)
         return not self.text[self.line_start(start) : start].strip()
 
     def flow_end(self, collection: Collection, index: int) -> int:
-        """Where an entry of a flow collection ends, its comma not included."""
+        """Return where an entry of a flow collection ends, its comma not included."""
         entry = collection.entries[index]
         if entry.key is None or entry.value.end > entry.value.start:
             return entry.value.end
@@ -154,13 +158,17 @@ class Geometry:
         return end + 1 if self.text[end - 1 : end + 1] == ": " else end
 
     def first_line_end(self, collection: Collection, index: int) -> int:
-        """End of the content on the line that ends with the ``:`` or ``-`` and properties."""
+        """Return the end of the content on the line that ends with the ``:`` or ``-`` and
+        properties.
+        """
         value = collection.entries[index].value
         lead = self.lead(collection, index)
         return self.after_properties(value) if value.anchor or value.tag else lead
 
     def content_end(self, collection: Collection, index: int) -> int:
-        """End (after the newline) of the lines of a block entry, its foot not included."""
+        """Return the end (after the newline) of the lines of a block entry, its foot not
+        included.
+        """
         value = collection.entries[index].value
         if is_block(value):
             return self.tail(value, len(value.entries) - 1)
@@ -180,7 +188,7 @@ class Geometry:
             return entry.key.end
 
     def tail(self, collection: Collection, index: int) -> int:
-        """End (after the newline) of all lines that a block entry owns."""
+        """Return the end (after the newline) of all lines that a block entry owns."""
         key = id(collection), index
         if key not in self._tails:
             self._tails[key] = self._tail(collection, index)
@@ -199,9 +207,9 @@ class Geometry:
         return end
 
     def head(self, collection: Collection, index: int) -> int:
-        """Start of the comments above a block entry that has a line of its own.
+        """Return the start of the comments above a block entry that has a line of its own.
 
-        These are the comment lines directly above it and, but for the first entry of the root, the
+        These are the comment lines directly above it and, except the first entry of the root, the
         blocks of comments above those that blank lines set apart from the entry before.
         """
         if collection is self.root and index in self.heads:
@@ -218,7 +226,7 @@ class Geometry:
         return head
 
     def _comment_block(self, position: int, lowest: int) -> int:
-        """Start of the comment lines that end at `position` (the start of a line)."""
+        """Return the start of the comment lines that end at `position` (the start of a line)."""
         while position > lowest:
             start = self.line_start(position - 1)
             match = _COMMENT_OR_BLANK.match(self.text, start)
@@ -234,12 +242,14 @@ class Geometry:
         return self.head(collection, index)
 
     def gap_before(self, position: int) -> str:
-        """The blanks before a position, on its line."""
+        """Return the blanks before a position, on its line."""
         before = self.text[self.line_start(position) : position]
         return before[len(before.rstrip()) :]
 
     def line_comment(self, collection: Collection, index: int) -> tuple[int, int] | None:
-        """Span of the comment beside the value (or the ``key:``, or a block scalar's header)."""
+        """Return the span of the comment beside the value (or the ``key:``, or a block scalar's
+        header).
+        """
         value = collection.entries[index].value
         position = self.comment_anchor(collection, index)
         match = _LINE_COMMENT.search(self.text, position, self.line_end(position))
@@ -250,7 +260,7 @@ class Geometry:
         return match.start() + 1, match.end()
 
     def comment_anchor(self, collection: Collection, index: int) -> int:
-        """Offset after which, on the same line, the line comment of a block entry stands."""
+        """Return the offset after which a block entry's line comment goes."""
         value = collection.entries[index].value
         if is_block(value):
             return self.first_line_end(collection, index)
@@ -260,5 +270,5 @@ class Geometry:
 
 
 def is_block_scalar(node: Node) -> bool:
-    """Is the node a literal or folded block scalar?"""
+    """Return whether the node is a literal or folded block scalar."""
     return isinstance(node, Scalar) and node.style in ("|", ">")

@@ -1,7 +1,7 @@
 """The merge comment ``metadata: # kpt-merge: NAMESPACE/NAME`` of a resource.
 
 It holds the identity that the resource had when it was fetched, so that a local rename does not
-lose the pairing with upstream. kpt writes it beside the `metadata` key and reads it from there. The
+lose the match with upstream. kpt writes it beside the `metadata` key and reads it from there. The
 name is empty if it is generated, and there is no comment if the namespace is, too.
 The functions work on the text of one document, because they run for every new resource.
 """
@@ -14,14 +14,14 @@ from typing import Final
 from pkgupdate.regex import regex
 
 MERGE_MARK: Final = "kpt-merge:"
-"""What a comment begins with that is a merge comment, whole or not."""
+"""The prefix of a merge comment."""
 _LINE = regex(r"^metadata:(?P<gap>[ \t]*)(?P<comment>#[^\r\n]*)?(?=\r?$)", re.MULTILINE)
 _ANY = regex(r"^(metadata:)[ \t]*#[ \t]*kpt-merge:[^\r\n]*", re.MULTILINE)
 _MERGE_COMMENT = regex(r"#\s*kpt-merge:\s*(?!/\s*\Z)([^\s/]*)/([^\s/]*)\s*\Z")
 
 
 def read_merge_comment(text: str) -> tuple[str, str] | None:
-    """Namespace ('' for none) and name in the merge comment, None if there is none."""
+    """Return the namespace ('' for none) and name in the merge comment, None if there is none."""
     if MERGE_MARK not in text:
         return None
     line = _LINE.search(text)
@@ -30,7 +30,7 @@ def read_merge_comment(text: str) -> tuple[str, str] | None:
 
 
 def add_merge_comment(text: str, namespace: str, name: str) -> str:
-    """The text with this merge comment, in place of an earlier one; other bytes stay.
+    """Return the text with this merge comment, in place of an earlier one; other bytes stay.
 
     Another comment beside `metadata:` moves to a line above. A document without a `metadata:` line
     (flow style) has no place for a merge comment and comes back unchanged, as it does without both.
@@ -48,7 +48,7 @@ def add_merge_comment(text: str, namespace: str, name: str) -> str:
 
 
 def drop_merge_comment(text: str) -> str:
-    """The text without its merge comment; other bytes stay."""
+    """Return the text without its merge comment; other bytes stay."""
     if read_merge_comment(text) is None:
         return text
     line = _LINE.search(text)
@@ -57,5 +57,5 @@ def drop_merge_comment(text: str) -> str:
 
 
 def without_mark(text: str) -> str:
-    """The text without any comment that says to be a merge comment, whole or not."""
+    """Remove the merge comment, even if it is malformed."""
     return _ANY.sub(r"\1", text, count=1) if MERGE_MARK in text else text

@@ -61,27 +61,27 @@ class _Collection:
 class Mapping(_Collection):
     """A map; `entries` in source order, duplicate keys included. `flow`: written as ``{…}``."""
 
-    __slots__ = ("_places", "data")
+    __slots__ = ("_indices", "data")
 
     data: Value
 
     def __init__(self, start: int, end: int, flow: bool, tag: str, anchor: str) -> None:
         super().__init__(start, end, flow, tag, anchor)
-        self._places: dict[Value, int] | None = None
+        self._indices: dict[Value, int] | None = None
 
     def index(self, key: Value) -> int:
-        """Position of the first entry with this canonical key, -1 if there is none.
+        """Return the position of the first entry with this canonical key, -1 if there is none.
 
         Only for a tree that is complete: the positions are remembered.
         """
-        if self._places is None:
-            self._places = {}
+        if self._indices is None:
+            self._indices = {}
             for i, entry in enumerate(self.entries):
-                self._places.setdefault(key_data(entry), i)
-        return self._places.get(key, -1)
+                self._indices.setdefault(key_data(entry), i)
+        return self._indices.get(key, -1)
 
     def get(self, key: Value) -> Node | None:
-        """The value node of `key`, or None."""
+        """Return the value node of `key`, or None."""
         i = self.index(key)
         return self.entries[i].value if i >= 0 else None
 
@@ -99,20 +99,22 @@ Collection: TypeAlias = Mapping | Sequence
 
 
 def key_data(entry: Entry) -> Value:
-    """The canonical key of a map entry, as it is used in `Mapping.data`."""
+    """Return the canonical key of a map entry, as it is used in `Mapping.data`."""
     assert entry.key is not None
     data = entry.key.data
     return data if type(data) is str else as_key(data)  # a string is by far the most common
 
 
 def as_key(data: Value) -> Value:
-    """The canonical key that a value makes."""
+    """Convert a value to a canonical map key."""
     value = data.value if isinstance(data, Typed) else data
     return _complex_key(data) if isinstance(value, dict | list) else data
 
 
 def map_data(items: Iterable[tuple[Value, Value]]) -> dict[Value, Value]:
-    """The canonical map of these pairs; a repeated key becomes ``Typed('dup', (key, number))``."""
+    """Return the canonical map of these pairs; a repeated key becomes ``Typed('dup', (key,
+    number))``.
+    """
     data: dict[Value, Value] = {}
     repeated: Counter[Value] = Counter()
     for key, value in items:
@@ -128,15 +130,15 @@ _PLAIN_TAGS = frozenset({"", "!", "tag:yaml.org,2002:map", "tag:yaml.org,2002:se
 
 
 def tagged(tag: str, data: Value) -> Value:
-    """The canonical value of a collection with this tag and content."""
+    """Return the canonical value of a collection with this tag and content."""
     return data if tag in _PLAIN_TAGS else Typed(tag, data)
 
 
 def _complex_key(data: Value) -> Typed:
-    """What stands for a collection as a key: equal exactly if the collections are.
+    """Return a hashable stand-in for a collection that is used as a key.
 
-    For a long one that is a hash: a text in a text in a text would double its quoting at every
-    level. People see a short one as JSON, or the ``{x}`` in a template's ``{{x}}`` as it is.
+    Long keys are hashed, because nested reprs double their quoting at each level. Short keys are
+    displayed as JSON, except that the ``{x}`` in a template's ``{{x}}`` is shown as written.
     """
     text = repr(data)
     if len(text) <= _LONGEST_TEXT:
@@ -148,12 +150,14 @@ def _complex_key(data: Value) -> Typed:
 
 
 def is_block(node: Node) -> TypeGuard[Collection]:
-    """Is the node a collection in block style with at least one entry?"""
+    """Return whether the node is a non-empty block collection."""
     return isinstance(node, Mapping | Sequence) and not node.flow and bool(node.entries)
 
 
 def walk(node: Node) -> Iterator[Node]:
-    """The node and all nodes below it (keys included), in source order. Aliases are not entered."""
+    """Yield the node and all nodes below it (keys included), in source order. Aliases are not
+    entered.
+    """
     yield node
     if isinstance(node, Mapping | Sequence):
         for entry in node.entries:

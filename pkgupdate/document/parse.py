@@ -1,4 +1,4 @@
-"""Text to node trees, from the events of a YAML parser."""
+"""Build node trees from YAML parser events."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ _SCALAR, _MAP, _SEQ, _MAP_END, _SEQ_END, _ALIAS = range(6)  # as in `EVENTS`
 
 @dataclass(slots=True, eq=False)
 class Tree:
-    """What the parser found in one text.
+    """The result of parsing one text.
 
     roots: the root node of every document that has one.
     anchored, aliases: nodes with an anchor, and aliases, in source order.
@@ -50,7 +50,7 @@ class Tree:
 
 
 def too_long(length: int, file: str = "") -> DocumentError:
-    """The error for a text over the limit of `maxYamlSize`."""
+    """Return the error for a text over the limit of `maxYamlSize`."""
     return DocumentError(
         "too-large",
         f"a YAML text of {length} characters is over the limit of {LIMITS.max_yaml_size}",
@@ -89,7 +89,7 @@ class _Builder:
         self.tree = Tree()
 
     def build(self) -> Tree:
-        from pkgupdate.document.yaml_events import SOURCE  # loaded when it is needed, or before
+        from pkgupdate.document.yaml_events import SOURCE  # lazy, and usually preloaded
 
         source, codes, error = SOURCE
         try:
@@ -105,8 +105,8 @@ class _Builder:
 
     def _loop(self, get: Callable[[], Any], codes: dict[type, int]) -> Tree:
         anchors, tree, code_of = self.anchors, self.tree, codes.get
-        # The open collection (none at the top), its data so far, a key that waits for its value,
-        # and what was left when it was opened; those around it are on the stack.
+        # The open collection (None at the top), its data so far, a key awaiting its value, and the
+        # value budget when it was opened. Enclosing collections are on the stack.
         current: Mapping | Sequence | None = None
         data: Any = None
         key: Node | None = None
@@ -190,7 +190,7 @@ class _Builder:
                 data.append(node.data)
 
     def _scalar(self, event: Any, start: int, end: int) -> Scalar:
-        """A scalar that is quoted, in a block, tagged, anchored or empty."""
+        """Return a scalar that is quoted, in a block, tagged, anchored or empty."""
         text, value, style, tag = self.text, event.value, event.style or "", str(event.tag or "")
         if end <= start:  # nothing is written; the parsers differ in how far they looked
             while start and text[start - 1] in " \t\r\n":
@@ -223,7 +223,7 @@ class _Builder:
         self.left -= nodes
         self.expanded += characters
         if self.left < 0 or self.expanded > LIMITS.max_yaml_size:
-            raise _limit_error(event, "too-large", "aliases expand to too much")
+            raise _limit_error(event, "too-large", "the expanded aliases are too large")
         alias = Alias(event.start_mark.index, event.end_mark.index, name, target)
         self.tree.aliases.append(alias)
         self._check_anchors(event)
@@ -234,7 +234,7 @@ class _Builder:
             raise _limit_error(event, "too-large", f"more than {MAX_ANCHORS:,} anchors and aliases")
 
     def _data_with_repeats(self, entries: list[Entry]) -> Value:
-        """The data of a map in which a key is repeated; the repetitions are noted."""
+        """Return the data of a map in which a key is repeated; the repetitions are noted."""
         seen: set[Value] = set()
         for entry in entries:
             key = key_data(entry)
@@ -245,7 +245,7 @@ class _Builder:
 
 
 def _marked_data(text: str, tag: str) -> str | Typed:
-    """The value of a scalar that is in quotes, in a block or tagged."""
+    """Return the value of a scalar that is in quotes, in a block or tagged."""
     return text if not tag or tag in _STR_TAGS else Typed(tag, text)
 
 
@@ -271,7 +271,7 @@ def _block_scalar_end(text: str, start: int, end: int, value: str) -> int:
     return j - 1 if text[j - 1 : j] == "\r" else j
 
 
-_OVER_LIMIT = "this YAML is over a limit that guards against hostile input"
+_OVER_LIMIT = "this YAML exceeds a size or nesting limit"
 
 
 _FALSE_SPACE = r"[ -]*(?:[\w./-]+:(?=\xa0))?([\t\xa0])"

@@ -37,7 +37,7 @@ _NO_CONTENT_TO_END = regex(
 
 
 def has_marker(text: str) -> bool:
-    """Does the text (without byte order mark) begin with a ``---`` line?
+    """Return whether the text (without BOM) begins with a ``---`` line.
 
     Comments, directives and blank lines may come before it.
     """
@@ -45,12 +45,12 @@ def has_marker(text: str) -> bool:
 
 
 def has_directives(text: str) -> bool:
-    """Does the text (without byte order mark) begin with directives, such as ``%YAML 1.2``?"""
+    """Return whether the text (without BOM) begins with directives such as ``%YAML 1.2``."""
     return _DIRECTIVES.match(text) is not None
 
 
 def without_marker(text: str) -> str:
-    """The text (without byte order mark) without the ``---`` line that it begins with.
+    """Return the text (without BOM) without the ``---`` line that it begins with.
 
     The line stays where it holds more than the marker, or ends directives.
     """
@@ -61,11 +61,11 @@ def without_marker(text: str) -> str:
 
 
 def cut_header(text: str) -> tuple[str, str]:
-    """A file's header and the rest of its text.
+    """Return a file's header and the rest of its text.
 
     The header is the byte order mark, a ``---`` line that comes first, and all comments above the
     first line of the first document: they belong to the file. Directives, and comments without a
-    document below, are no header.
+    document below, are not a header.
     """
     bom = BOM if text.startswith(BOM) else ""
     marker = _MARKER_LINE.match(text, len(bom))
@@ -76,7 +76,7 @@ def cut_header(text: str) -> tuple[str, str]:
 
 
 def below_header(header: str, text: str) -> str:
-    """A file's header (see `cut_header`) above its documents; only one of them has a ``---`` line.
+    """Prepend a file header (see `cut_header`) without duplicating the ``---`` line.
 
     text: without a byte order mark.
     """
@@ -107,7 +107,7 @@ class Part:
 
     @cached_property
     def is_empty(self) -> bool:
-        """Does the part hold only comments, directives and blank lines?"""
+        """Whether the part has only comments, directives and blank lines."""
         text = self.text.removeprefix(BOM)
         position = _prelude_end(text)
         if text.startswith("---", position):
@@ -135,7 +135,7 @@ class Stream:
             line += piece.count("\n")
 
     def within_limits(self) -> Stream:
-        """The same; whoever takes documents as they are asks for this first.
+        """Check the size limits and return self. Call this before copying unparsed documents.
 
         Raises DocumentError `too-large` if a document is over a limit.
         """
@@ -153,7 +153,7 @@ class Stream:
         additions: Iterable[tuple[int, str]] = (),
         order: Sequence[int] | None = None,
     ) -> str:
-        """The text of the file after these changes; every other byte stays.
+        """Return the text of the file after these changes; every other byte stays.
 
         replacements: part index to its new text, None to delete the part with its separator. A new
             text gets (or loses) the byte order mark and ``---`` line that the old one has (not).
@@ -168,7 +168,7 @@ class Stream:
         everything = list(range(len(texts)))
         sequence = [i for i in (everything if order is None else order) if texts[i] is not None]
         if not added and sequence == everything:
-            for i in replacements:  # behind a ``...`` line, the next document may have no marker
+            for i in replacements:  # after a ``...`` line, the next document may have no marker
                 before, after = texts[i], texts[i + 1] if i + 1 < len(texts) else None
                 if before and after and _is_ended(self.parts[i].text) > _is_ended(before):
                     mark = "..." if has_directives(after) else "" if has_marker(after) else "---"
@@ -176,12 +176,12 @@ class Stream:
             return "".join(text for text in texts if text is not None)
         header, texts[0] = self._cut_header(texts[0])
         pieces: list[str] = []
-        behind = self._by_anchor(added, sequence)
+        following = self._by_anchor(added, sequence)
         for i, position in enumerate([-1, *sequence]):
             text = texts[position] if i else None
             if text is not None and (text.strip() or not added):
                 pieces.append(text if position or not pieces else self._marked(text))
-            pieces += behind[position]
+            pieces += following[position]
         return self._join(header, pieces) if pieces else ""
 
     def _fitted(self, index: int, new: str) -> str:
@@ -198,13 +198,13 @@ class Stream:
 
     @staticmethod
     def _by_anchor(added: list[tuple[int, str]], surviving: list[int]) -> Mapping[int, list[str]]:
-        """The added documents by the surviving part that they follow, -1: none."""
+        """Return the added documents by the surviving part that they follow, -1: none."""
         parts = sorted(surviving)
-        behind = defaultdict(list)
+        following = defaultdict(list)
         for after, text in added:
             place = bisect_right(parts, after)
-            behind[parts[place - 1] if place else -1].append(text)
-        return behind
+            following[parts[place - 1] if place else -1].append(text)
+        return following
 
     def _cut_header(self, text: str | None) -> tuple[str, str | None]:
         """Comments at the top of the file belong to it, not to its first document.
@@ -219,7 +219,7 @@ class Stream:
         return header, None if text is None else body
 
     def _join(self, header: str, pieces: list[str]) -> str:
-        """Put documents behind each other, with a ``---`` or ``...`` line between any two."""
+        """Concatenate documents, separated by ``---`` or ``...`` lines."""
         marked = has_marker(self.text.removeprefix(BOM))
         last = pieces[0]
         if not marked or has_marker(header.removeprefix(BOM)):
@@ -240,7 +240,7 @@ class Stream:
         return out if open_end.endswith("\n") or _ends_in_block_scalar(last) else open_end
 
     def _marked(self, text: str) -> str:
-        """A document with a ``---`` line."""
+        """Return a document with a ``---`` line."""
         return text if has_marker(text) else "---" + self.newline + text
 
     def _own_line_ends(self, text: str) -> str:
@@ -249,9 +249,9 @@ class Stream:
 
 
 def _may_be_too_large(text: str) -> bool:
-    """Can a document be over a limit? Most texts are too short or too flat, which is seen at once.
+    """Check cheaply whether a document could exceed a limit.
 
-    Depth adds up from columns and brackets, so that half of it must be in one of them.
+    Depth is the sum of indentation and bracket nesting, so one of them must reach half the limit.
     """
     half = MAX_DEPTH // 2
     if len(text) > min(LIMITS.max_yaml_size, 2 * LIMITS.max_values):
@@ -266,7 +266,7 @@ def _may_be_too_large(text: str) -> bool:
 
 
 def _nesting(text: str, opening: str, closing: str) -> int:
-    """How deep brackets of one kind are in each other, those in strings and comments counted."""
+    """Return the maximum bracket depth, counting brackets in strings and comments too."""
     depth = deepest = 0
     for piece in text.split(closing):
         depth += piece.count(opening)
@@ -276,7 +276,7 @@ def _nesting(text: str, opening: str, closing: str) -> int:
 
 
 def _prelude_end(text: str, start: int = 0) -> int:
-    """End of the comments, directives and blank lines that begin at `start`."""
+    """Return the end of the comments, directives and blank lines that begin at `start`."""
     match = _PRELUDE.match(text, start)
     return match.end() if match else start
 
@@ -292,7 +292,7 @@ def _closed(text: str, last_part: str, newline: str) -> str:
 
 
 def _is_ended(text: str) -> bool:
-    """Is a ``...`` line the last thing in the text, comments and blank lines left out?"""
+    """Return whether the text ends with ``...``, ignoring comments and blank lines."""
     end = len(text)
     while end:
         start = text.rfind("\n", 0, end - 1) + 1

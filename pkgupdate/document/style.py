@@ -1,4 +1,4 @@
-"""The layout habits of a document: how far its maps and lists are indented."""
+"""Detect how a document indents its maps and lists."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pkgupdate.document.nodes import Collection, Mapping, Node, Scalar, Sequence
 
 
 class Style(NamedTuple):
-    """Indents in columns; None where the document shows no habit.
+    """Indents in columns; None if the document has no example.
 
     map_in_map: a block map below its key.
     list_in_map: the dash of a block list below its key (0: the dash stands under the key).
@@ -22,7 +22,7 @@ class Style(NamedTuple):
     after_dash: int | None = None
 
     def or_else(self, other: Style) -> Style:
-        """This style, its gaps filled from `other`."""
+        """Fill in unknown indents from `other`."""
         return Style(
             self.map_in_map if self.map_in_map is not None else other.map_in_map,
             self.list_in_map if self.list_in_map is not None else other.list_in_map,
@@ -30,7 +30,7 @@ class Style(NamedTuple):
         )
 
     def indent(self, outer: Collection, inner: Node, default: int) -> int:
-        """How far `inner`, a block value of `outer`, is indented from its entry."""
+        """Return how far `inner`, a block value of `outer`, is indented from its entry."""
         if isinstance(outer, Sequence):
             wanted = self.after_dash
         elif isinstance(inner, Sequence):
@@ -44,7 +44,7 @@ DEFAULT = Style(map_in_map=2, list_in_map=0, after_dash=2)
 
 
 def detect(geometry: Geometry) -> Style:
-    """The habits of a document, taken from the first place that shows each."""
+    """Detect each indent from its first occurrence in the document."""
     found: dict[tuple[bool, bool], int] = {}
     for collection in _block_collections(geometry.root):
         in_map = isinstance(collection, Mapping)
@@ -69,7 +69,9 @@ def detect(geometry: Geometry) -> Style:
 
 
 def dash_width(geometry: Geometry, collection: Sequence) -> int | None:
-    """Columns from the dash to the content in this list, by its first item on the dash's line."""
+    """Return the columns from the dash to the content in this list, by its first item on the dash's
+    line.
+    """
     for index, entry in enumerate(collection.entries):
         value = entry.value
         if value.end <= value.start:
@@ -84,7 +86,7 @@ def dash_width(geometry: Geometry, collection: Sequence) -> int | None:
 
 
 def _block_collections(root: Node | None) -> Iterator[Collection]:
-    """All block collections, outer ones first, in source order."""
+    """Yield all block collections, outer ones first, in source order."""
     pending = [] if root is None else [root]
     while pending:
         node = pending.pop()

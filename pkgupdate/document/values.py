@@ -1,4 +1,4 @@
-"""Canonical values: what two scalars, maps or lists have to share to be called equal.
+"""Canonical values, which define equality for scalars, maps and lists.
 
 A string is itself; every other scalar is a `Typed` (so that ``1`` and ``"1"`` differ); maps and
 lists are `dict` and `list` of these. Plain scalars are read by the YAML 1.2 core rules as Go's
@@ -15,12 +15,13 @@ from pkgupdate.regex import regex
 
 
 class Typed(NamedTuple):
-    """A scalar that is no plain string: `tag` is null, bool, int, float, time, merge, bool11,
-    number11, `!tag`s as written, or a marker of this program (`dup` key, `complex` key). A map or
-    list with a tag of its own is one, too, since it may mean anything; `value` is its content.
+    """A non-string scalar, or a collection with a custom tag.
 
-    text: how a number is written, if not in the usual way: 3.1 and 3.10 are two versions. How a
-    marker is shown.
+    tag: null, bool, int, float, time, merge, bool11, number11, a custom `!tag`, or an internal
+        marker for keys (`dup`, `complex`).
+    value: the content.
+    text: the source text of an unusually written number (3.1 and 3.10 are different versions), or
+        the display text of a marker.
     """
 
     tag: str
@@ -42,7 +43,7 @@ class Missing:
         return False
 
     def __reduce__(self) -> str:
-        """Pickling keeps the one object, as it is told by its identity."""
+        """Preserve the singleton across pickling, since it is compared by identity."""
         return "MISSING"
 
 
@@ -52,7 +53,7 @@ MaybeValue: TypeAlias = "Value | Missing"
 NULL: Final = Typed("null", None)
 
 AS_WRITTEN: Final = frozenset(("bool11", "number11", "time"))
-"""Tags of what Kubernetes reads as text, or as a boolean: its value is how it is written."""
+"""Tags whose value is the source text; Kubernetes reads them as strings or booleans."""
 
 _BOOL11 = (
     *("y", "Y", "yes", "Yes", "YES", "on", "On", "ON"),
@@ -90,7 +91,7 @@ _NUMBER_11 = regex(
     r"[-+]?(?:(?:0[bx])?_+|[0-9][0-9_,]*(?:\.[0-9_]*)?(?:[eE][-+]?[0-9]+)?"
     r"|[0-9][0-9_]*(?::[0-5]?[0-9])+(?:\.[0-9_]*)?)\Z"
 )
-"""What readers of YAML 1.1 take for a number: ``1,000``, and ``22:22``, which is 1342 to them."""
+"""Numbers only in YAML 1.1, such as ``1,000`` and the base-60 ``22:22``."""
 _TIME = regex(r"\d{4}-\d\d?-\d\d?(?:$|[Tt ]\d\d?:)")
 _MAY_BE_NUMBER = frozenset("+-.0123456789")
 _LONGEST_INT = 1_000
@@ -99,7 +100,7 @@ _BASES = {"0b": 2, "0o": 8, "0x": 16}
 
 
 def resolve_plain(text: str) -> str | Typed:
-    """The canonical value of an unquoted, untagged scalar."""
+    """Return the canonical value of an unquoted, untagged scalar."""
     if text in _WORDS:
         return _WORDS[text]
     if text[0] not in _MAY_BE_NUMBER:
@@ -122,7 +123,7 @@ def resolve_plain(text: str) -> str | Typed:
 
 
 def to_plain(value: MaybeValue, *, as_written: bool = False) -> Any:
-    """The value as plain Python data for JSON and schemas (`MISSING` becomes None).
+    """Return the value as plain Python data for JSON and schemas (`MISSING` becomes None).
 
     Tagged scalars lose their tag, infinities and not-a-number become strings. as_written: so do
     numbers that are written in an unusual way, as 3.10 and 0644, and aliases.
@@ -142,7 +143,7 @@ def to_plain(value: MaybeValue, *, as_written: bool = False) -> Any:
 
 
 def key_text(key: Value) -> str:
-    """A key as a string: as it is written, else what it means."""
+    """Return a key as a string, preferring its source text."""
     if isinstance(key, str):
         return key
     if isinstance(key, Typed) and key.tag == "dup":
@@ -156,26 +157,26 @@ def key_text(key: Value) -> str:
 
 
 class WrittenInt(int):
-    """An integer that knows how it is written, in `text`, if not in the usual way."""
+    """An integer that keeps its source text if that is unusual."""
 
     text = ""
 
 
 class WrittenFloat(float):
-    """The same for any other number."""
+    """A float that keeps its source text if that is unusual."""
 
     text = ""
 
 
 def written_number(value: Typed) -> int | float:
-    """The number as plain data that `from_plain` turns back into the same value."""
+    """Return the number as plain data that `from_plain` turns back into the same value."""
     number = WrittenInt(value.value) if value.tag == "int" else WrittenFloat(value.value)
     number.text = value.text
     return number
 
 
 def from_plain(data: Any) -> Value:
-    """The canonical value of plain Python data (str, int, float, bool, None, dict, list)."""
+    """Return the canonical value of plain Python data (str, int, float, bool, None, dict, list)."""
     if isinstance(data, str):
         return data
     if data is None:
@@ -198,7 +199,7 @@ def from_plain(data: Any) -> Value:
 
 
 def with_nulls_of(original: MaybeValue, value: MaybeValue) -> MaybeValue:
-    """The value with all that is null in the original and not there in it."""
+    """Return `value` with the original's null fields restored where they are missing."""
     if isinstance(value, Missing):
         return NULL if original == NULL else value
     if isinstance(original, dict) and isinstance(value, dict):

@@ -20,9 +20,11 @@ EVENTS: Final = (
 
 
 class Source(NamedTuple):
-    """read: gives the function that returns the next event of a text, None after the last one.
+    """A YAML parser.
 
-    codes: the place of each class of events in `EVENTS`. error: what a wrong text raises.
+    read: takes a text and returns a function that returns the next event, or None at the end.
+    codes: the index of each event class in `EVENTS`.
+    error: the exception raised for invalid YAML.
     """
 
     read: Callable[[str], Callable[[], Any]]
@@ -31,7 +33,7 @@ class Source(NamedTuple):
 
 
 def libyaml() -> Source:
-    """Raises ImportError where PyYAML has only its pure parser."""
+    """Return PyYAML's C parser. Raises ImportError if it is not available."""
     from yaml import YAMLError, events
     from yaml._yaml import CParser
 
@@ -39,7 +41,7 @@ def libyaml() -> Source:
 
 
 def pure() -> Source:
-    """The parser of ruamel.yaml."""
+    """Return the parser of ruamel.yaml."""
     from ruamel.yaml import YAML, events
     from ruamel.yaml.error import YAMLError
 

@@ -1,1 +1,1 @@
-"""Changing the files of a package all or nothing, and taking it back."""
+"""Atomic, reversible changes to the files of a package."""

@@ -1,8 +1,8 @@
-"""The journal's record of one change of a package: every file before and after, in one file.
+"""The journal record of one change: the content of every file before and after.
 
-The first line is a JSON object (format, purpose, id, directories, entries); the bytes of all
-contents follow, and each entry says where its own lie and what their SHA-256 is. One file, because
-then renaming it is all it takes to begin, finish or forget a change.
+The first line is a JSON object (format, purpose, id, directories, entries). The file contents
+follow; each entry gives their offset, length and SHA-256. Because the record is a single file, one
+rename begins or finishes a change.
 """
 
 from __future__ import annotations
@@ -30,20 +30,20 @@ _FORMAT = 1
 
 
 class Purpose(StrEnum):
-    """What a change is; it says what becomes of its record at the end."""
+    """The type of a change, which determines whether its record is kept."""
 
     UPDATE = "update"
     """The record is kept for `undo`."""
     STEP = "step"
-    """The same, and it is joined to that of the walk."""
+    """The record is kept and also combined with the record of the whole walk."""
     UNDO = "undo"
-    """Neither this record nor that of the update it takes back is kept."""
+    """Both this record and that of the reverted update are discarded."""
 
 
 class Entry(NamedTuple):
-    """One path before and after; None where there is (or was) nothing.
+    """One path before and after a change; None means that the file does not exist.
 
-    between: what lay there until the update was amended.
+    between: the intermediate states of an amended update.
     """
 
     path: str
@@ -53,15 +53,15 @@ class Entry(NamedTuple):
 
     @property
     def is_change(self) -> bool:
-        """Is there another content or kind of file than before? It may have come back."""
+        """Whether the final content or file type differs from the initial one."""
         return not is_same(self.before, self.after)
 
 
 @dataclass(frozen=True, slots=True)
 class Record:
-    """A change of a package, complete enough to carry it out and to take it back.
+    """Everything needed to apply or revert a change to a package.
 
-    entries: in the order in which they are carried out.
+    entries: in the order in which they are applied.
     directories: permission bits of the parents of all entries, as far as they exist before.
     id: names the temporary files of this change.
     """
@@ -72,25 +72,25 @@ class Record:
     entries: tuple[Entry, ...]
 
     def temporary(self, path: str) -> str:
-        """The name of the temporary file beside `path`."""
+        """Return the name of the temporary file beside `path`."""
         return f".pkgupdate-{self.id}-{hashlib.sha256(_bytes(path)).hexdigest()[:8]}"
 
     def inverse(self) -> Iterator[Entry]:
-        """The entries that take this change back."""
+        """Yield the entries that revert this change."""
         for entry in self.entries:
             yield Entry(entry.path, entry.after, entry.before)
 
 
 def record_changes(folder: Folder, purpose: Purpose, changes: Iterable[FileChange]) -> Record:
-    """The record of `changes` to the package open as `folder`.
+    """Return the record of `changes` to the package open as `folder`.
 
-    Raises ChangedError if a file is not what the plan was made from, ApplyError `unsafe-path` for a
+    Raises ChangedError if a file changed since planning, ApplyError `unsafe-path` for a
     path that leads out of the package or into a `.git` (a stored plan may hold any).
     """
     entries = []
     for change in changes:
         if why := path_fault(change.path):
-            what = f"nothing may be written at {shortened(change.path)}"
+            what = f"refusing to write to {shortened(change.path)}"
             raise ApplyError("unsafe-path", what, why=why, hint="nothing was changed")
         found = folder.find(change.path)
         before = _found(change.before)
@@ -101,7 +101,7 @@ def record_changes(folder: Folder, purpose: Purpose, changes: Iterable[FileChang
 
 
 def new_record(folder: Folder, purpose: Purpose, entries: Iterable[Entry]) -> Record:
-    """A record of `entries`, in order: deletions, files, then Kptfiles, the root's last."""
+    """Return a record of `entries`, in order: deletions, files, then Kptfiles, the root's last."""
     ordered = sorted(entries, key=_order)
     parents = {parent for entry in ordered for parent in parents_of(entry.path)}
     modes = {path: folder.directory_mode(path) for path in sorted(parents)}
@@ -110,11 +110,11 @@ def new_record(folder: Folder, purpose: Purpose, entries: Iterable[Entry]) -> Re
 
 
 def joined(earlier: Record, later: Record, *, amends: bool = False) -> Record:
-    """The record by which `undo` takes both changes back.
+    """Combine two records so that `undo` reverts both.
 
-    A file that somebody edited between them keeps the record of the earlier one, so that `undo`
-    refuses to lose the edit. amends: the later one belongs to the earlier one, of which Git's index
-    may hold the files.
+    A file edited between the changes keeps its earlier entry, so `undo` refuses to discard the
+    edit.
+    amends: the later change amends the earlier one, whose files may be in Git's index.
     """
     entries = {entry.path: entry for entry in earlier.entries}
     for entry in later.entries:
@@ -137,12 +137,12 @@ def joined(earlier: Record, later: Record, *, amends: bool = False) -> Record:
 
 
 def is_same(one: Found | None, other: Found | None) -> bool:
-    """Are both nothing, or alike in kind and content?"""
+    """Return whether both files are absent, or equal in type and content."""
     return one is other is None or (one is not None and one.same_as(other))
 
 
 def file_change(entry: Entry) -> FileChange:
-    """The entry as merges know it."""
+    """Convert an entry to a `FileChange`."""
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import FileState
 
@@ -154,7 +154,7 @@ def file_change(entry: Entry) -> FileChange:
 
 
 def parents_of(path: str) -> list[str]:
-    """The directories above `path` inside the package, deepest first."""
+    """Return the directories above `path` inside the package, deepest first."""
     return [str(p) for p in PurePosixPath(path).parents][:-1]
 
 
@@ -175,7 +175,7 @@ def _found(state: FileState | None, replaced: Found | None = None) -> Found | No
 
 
 def encode(record: Record) -> bytes:
-    """The record as the bytes of its file."""
+    """Serialize a record."""
     contents: list[bytes] = []
     offset = 0
 
@@ -221,7 +221,7 @@ def decode(data: bytes, *, file: str = "the journal") -> Record:
             return None
         content = contents[stored["offset"] : stored["offset"] + stored["length"]]
         if hashlib.sha256(content).hexdigest() != stored["sha256"]:
-            raise ValueError("a content does not match its checksum")
+            raise ValueError("stored content does not match its checksum")
         kind = FileKind(stored["kind"]) if stored["kind"] else None
         owner = stored["owner"]
         return Found(kind, content, stored["mode"], (owner[0], owner[1]) if owner else None)
@@ -259,7 +259,7 @@ def _checked(path: str) -> str:
 
 
 def temporary_paths(record: Record) -> Sequence[str]:
-    """Where temporary files of this change may lie."""
+    """Return the possible paths of this change's temporary files."""
     return [
         f"{directory}/{record.temporary(e.path)}" if directory else record.temporary(e.path)
         for e in record.entries

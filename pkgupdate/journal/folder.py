@@ -1,4 +1,4 @@
-"""The files of one package on disk, reached without ever following a link.
+"""Access the files of a package without following symlinks.
 
 Every path is walked component by component from the package's root with directory descriptors, so
 a link planted in a parent (before or during the run) leads to an error, never out of the package.
@@ -22,16 +22,16 @@ _NEW_FILE = 0o666
 _NEW_DIRECTORY = 0o777
 _NEW_PROGRAM = 0o777
 _NOT_THERE = (errno.ENOENT, errno.ENOTDIR, errno.ELOOP)
-_FEW = 8
-"""Up to so many staged files are synced one after the other."""
-_SYNCED_AT_ONCE = 16
+_MAX_SEQUENTIAL_SYNCS = 8
+"""Up to this many staged files are synced sequentially."""
+_SYNC_THREADS = 16
 _NOT_PRUNED = (*_NOT_THERE, errno.ENOTEMPTY, errno.EEXIST)
 
 
 class Found(NamedTuple):
-    """A file or link as it lies on disk, or is to lie there.
+    """The actual or intended state of a file or symlink.
 
-    kind: None stands for what is neither file nor link (a socket, say).
+    kind: None for a special file, such as a socket.
     mode: permission bits; None leaves them to the umask (a new file).
     owner: user and group id; None leaves them to the system.
     """
@@ -42,13 +42,12 @@ class Found(NamedTuple):
     owner: tuple[int, int] | None = None
 
     def same_as(self, other: Found | None) -> bool:
-        """Are kind and content the same?"""
+        """Return whether the file type and content are equal."""
         return other is not None and (self.kind, self.content) == (other.kind, other.content)
 
 
 def mode_for(kind: FileKind, replaced: Found | None) -> int | None:
-    """The permission bits of a file that takes the place of another one: that one's, fitted to the
-    kind where that changes. None: nothing is asked for."""
+    """Return the replaced file's permissions, adjusted for `kind`; None means the default."""
     if replaced is None or replaced.mode is None or FileKind.LINK in (kind, replaced.kind):
         return None
     return replaced.mode if kind is replaced.kind else kind.permissions(replaced.mode)
@@ -56,7 +55,7 @@ def mode_for(kind: FileKind, replaced: Found | None) -> int | None:
 
 @contextmanager
 def open_directory(directory: Path) -> Iterator[int]:
-    """The descriptor of a directory, for as long as the context lasts. Raises OSError."""
+    """Open a directory and yield its descriptor. Raises OSError."""
     fd = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
     try:
         yield fd
@@ -84,7 +83,7 @@ class Folder:
         os.close(self._fd)
 
     def find(self, path: str) -> Found | None:
-        """What lies at `path`; None for nothing, and for a directory."""
+        """Read the file or symlink at `path`; return None if it is missing or a directory."""
         directory, name = os.path.split(path)
         try:
             with self._directory(directory) as fd:
@@ -95,7 +94,7 @@ class Folder:
             raise
 
     def directory_mode(self, path: str) -> int | None:
-        """The permission bits of the directory at `path`; None if it is not there."""
+        """Return the permission bits of the directory at `path`; None if it is not there."""
         try:
             with self._directory(path) as fd:
                 return stat.S_IMODE(os.fstat(fd).st_mode)
@@ -107,7 +106,7 @@ class Folder:
     def stage(self, path: str, new: Found, temporary: str) -> None:
         """Write `new` beside `path` under the name `temporary`; make missing directories.
 
-        It is safely on the disk when the next file is committed.
+        The next `commit` syncs it to disk.
         """
         directory = os.path.dirname(path)  # noqa: PTH120
         with self._directory(directory, make=True) as fd:
@@ -117,7 +116,7 @@ class Folder:
             self._unsynced[os.path.join(directory, temporary)] = None  # noqa: PTH118
 
     def commit(self, path: str, temporary: str, *, expected: Found | None) -> None:
-        """Rename the staged file over `path`, where `expected` has to lie, else ChangedError."""
+        """Rename the staged file to `path`. Raises ChangedError unless `expected` is there."""
         self._sync_staged()
         directory, name = os.path.split(path)
         with self._directory(directory) as fd:
@@ -172,26 +171,23 @@ class Folder:
             self._touched.add(parent)
 
     def flush(self) -> None:
-        """Bring the names in all directories touched so far safely to the disk."""
+        """Sync every modified directory to disk."""
         for directory in sorted(self._touched):
             with suppress(FileNotFoundError, NotADirectoryError), self._directory(directory) as fd:
                 system_calls.fsync(fd)
         self._touched.clear()
 
     def _sync_staged(self) -> None:
-        """Bring the content of all staged files safely to the disk.
-
-        Many at a time: a file system brings all that waits for it to the disk in one go.
-        """
+        """Sync all staged files, concurrently so that the file system can batch the writes."""
         staged = list(self._unsynced)
         self._unsynced.clear()
-        if len(staged) <= _FEW:
+        if len(staged) <= _MAX_SEQUENTIAL_SYNCS:
             for path in staged:
                 self._sync(path)
             return
         from concurrent.futures import ThreadPoolExecutor
 
-        with ThreadPoolExecutor(_SYNCED_AT_ONCE) as pool:
+        with ThreadPoolExecutor(_SYNC_THREADS) as pool:
             for _ in pool.map(self._sync, staged):
                 pass  # raises what a thread raised
 
@@ -206,7 +202,7 @@ class Folder:
 
     @contextmanager
     def _directory(self, path: str, make: bool = False) -> Iterator[int]:
-        """The directory at `path`, open; no component may be a link."""
+        """Open the directory at `path`; no component may be a symlink."""
         fd = os.dup(self._fd)
         parent = ""
         try:
@@ -228,7 +224,7 @@ class Folder:
 
 
 class ChangedError(Exception):
-    """What lies at a path is not what the plan was made from; the argument is the path."""
+    """A file changed since the update was planned; the argument is its path."""
 
 
 def _check(path: str, found: Found | None, expected: Found | None) -> None:
@@ -239,7 +235,7 @@ def _check(path: str, found: Found | None, expected: Found | None) -> None:
 
 
 def _read(name: str, dir_fd: int) -> Found | None:
-    """The file or link `name` in an open directory; None for nothing, and for a directory."""
+    """Read a file or symlink in an open directory; None if it is missing or a directory."""
     try:
         status = os.stat(name, dir_fd=dir_fd, follow_symlinks=False)
     except FileNotFoundError:

@@ -1,4 +1,4 @@
-"""All or nothing: changes of a package go through a journal.
+"""Apply changes to a package atomically, through a journal.
 
     pending.new   the record is being written; the package is untouched
     pending       the record is complete: the package may be anywhere between before and after
@@ -6,9 +6,9 @@
     walk          the records of all steps of the last walk, joined to one
 
 Renaming `pending.new` to `pending` begins a change, renaming `pending` to `undo` finishes it. All
-new content is first staged beside the files it is for, so that a full disk is met while every file
-is still as it was. Then what the change deletes goes, and files are replaced one by one by renames,
-the Kptfiles last. When anything fails, the package is put back; when the process dies, `recover`
+new content is first staged beside the files it is for, so that a full disk is detected before any
+file changes. Then obsolete files are deleted, and files are replaced one by one by renames,
+the Kptfiles last. When anything fails, the package is restored; when the process dies, `recover`
 does that later, or finishes if all new content was in place already.
 """
 
@@ -65,7 +65,7 @@ class Recovery(StrEnum):
     """What `recover` did."""
 
     RESTORED = "restored"
-    """The package is as it was before the update that died."""
+    """The package was restored to its state before the interrupted update."""
     FINISHED = "finished"
     """All content was in place; the update counts as done."""
 
@@ -73,14 +73,14 @@ class Recovery(StrEnum):
 def apply_changes(
     root: Path, changes: Iterable[FileChange], *, amends: bool = False, is_step: bool = False
 ) -> None:
-    """Carry out `changes` on the package at `root`, all or nothing; no changes, nothing happens.
+    """Apply `changes` to the package at `root` atomically.
 
-    amends: they belong to the last update, and `undo` takes back both. is_step: they are a step of
-    a walk that `begin_walk` began.
-    Raises ApplyError: `file-changed` (a file is not what the plan was made from), `apply-failed`
-    (the system refused; the package is as it was), `rollback-failed` (and so it did when putting
-    the package back; `recover` will), `update-pending`, `package-locked`, `state-unusable`; and
-    WriteCheckError `write-check`.
+    amends: the changes extend the last update, and `undo` reverts both.
+    is_step: the changes are a step of the walk started by `begin_walk`.
+
+    Raises ApplyError `file-changed` (since planning), `apply-failed` (the package was restored),
+    `rollback-failed` (`recover` is needed), `update-pending`, `package-locked` or `state-unusable`,
+    and WriteCheckError `write-check`.
     """
     changes = list(changes)
     if not changes:
@@ -97,19 +97,19 @@ def apply_changes(
         targets = {parent for e in record.entries if e.after for parent in parents_of(e.path)}
         kept = {path: mode for path, mode in record.directories.items() if path in targets}
         earlier = _load(state / _UNDO) if amends else None
-        _carry_out(folder, state, record, kept)
+        _apply_record(folder, state, record, kept)
         if earlier is not None:
             _write_record(state, joined(earlier, record, amends=True), _UNDO)
 
 
 def begin_walk(root: Path) -> None:
-    """Let the next step be the first one of a new walk. Raises ApplyError `package-locked`."""
+    """Return the start recording a new walk. Raises ApplyError `package-locked`."""
     with locked(root) as state:
         _write_record(state, Record(Purpose.STEP, "", {}, ()), _WALK)
 
 
 def last_changes(root: Path, *, whole_walk: bool = False) -> list[FileChange]:
-    """What would take the last finished update of the package back, were nothing edited since.
+    """Return the changes that would revert the last update, ignoring later edits.
 
     whole_walk: all steps of the last walk. Raises ApplyError `nothing-to-undo`, `package-locked`,
     `journal-broken`.
@@ -119,7 +119,7 @@ def last_changes(root: Path, *, whole_walk: bool = False) -> list[FileChange]:
 
 
 def last_contents(root: Path, *, whole_walk: bool = False) -> dict[str, tuple[bytes, ...]]:
-    """What each file of the last finished update held: at first what was there before it.
+    """Return the successive contents of each file in the last update, oldest first.
 
     Raises as `last_changes`.
     """
@@ -141,7 +141,7 @@ def _last(root: Path, *, whole_walk: bool) -> Record:
 
 
 def recover(root: Path) -> Recovery | None:
-    """Bring a package whose update died back to a whole state; None if there is nothing to do.
+    """Finish or roll back an interrupted update; return None if there is none.
 
     Raises ApplyError `recovery-blocked` if files were edited since (nothing is overwritten then),
     `journal-broken`, `rollback-failed`.
@@ -167,47 +167,48 @@ def recover(root: Path) -> Recovery | None:
 
 
 def undo(root: Path, *, whole_walk: bool = False, edited_too: bool = False) -> list[str]:
-    """Take the last finished update of the package back; the paths that changed.
+    """Revert the last finished update and return the changed paths.
 
-    What is as before the update already stays as it is, and so do places that a person protected
-    from now on while they decided about it. whole_walk: all steps of the last walk.
-    edited_too: files that were edited since go back as well, and the edits are lost; so do those.
-    Raises ApplyError `nothing-to-undo`, `undo-changed` (files differ from what the update left),
-    and what `apply_changes` raises.
+    Files that are already restored stay, as do protections added while resolving collisions.
+    whole_walk: revert all steps of the last walk.
+    edited_too: also discard later edits and those protections.
+
+    Raises ApplyError `nothing-to-undo`, `undo-changed` (files were edited since the update), and
+    the errors of `apply_changes`.
     """
     with locked(root) as state, _opened(root) as folder:
         record = _load(state / (_WALK if whole_walk else _UNDO))
         if record is None or (whole_walk and not record.entries):
             raise _nothing_to_undo(root)
-        left = _not_as_before(folder, record, everything=edited_too)
+        left = _left_to_revert(folder, record, everything=edited_too)
         if (edited := _edited(left)) and not edited_too:
             raise ApplyError(
                 "undo-changed",
-                "files changed since the update; taking it back would lose that",
+                "files changed since the update; undoing it would discard those edits",
                 why=_names(edited),
                 hint="if it is committed: git revert COMMIT\n"
-                "if not, this puts it aside, the edits with it: "
+                "otherwise, stash the update together with the edits: "
                 f"git stash push --include-untracked -- {quote(str(root))}",
             )
         inverse = new_record(
             folder, Purpose.UNDO, (Entry(e.path, found, e.before) for e, found in left)
         )
-        _carry_out(folder, state, inverse, record.directories)
+        _apply_record(folder, state, inverse, record.directories)
         return sorted(e.path for e in inverse.entries)
 
 
 def can_undo(root: Path) -> bool:
-    """Would `undo` take the last update back, and not refuse since files were edited?
+    """Return whether there is an update to undo whose files have not been edited since.
 
     Raises ApplyError `package-locked`, `journal-broken`.
     """
     with locked(root) as state, _opened(root) as folder:
         record = _load(state / _UNDO)
-        return record is not None and not _edited(_not_as_before(folder, record))
+        return record is not None and not _edited(_left_to_revert(folder, record))
 
 
 def protected_since(root: Path, *, whole_walk: bool = False) -> tuple[Target, ...]:
-    """What a person protected from now on in the last update. Raises as `last_changes`."""
+    """Return the protections added during the last update. Raises like `last_changes`."""
     entries = _last(root, whole_walk=whole_walk).entries
     return tuple(target for entry in entries for target in _protected_by(entry, root))
 
@@ -223,12 +224,12 @@ def _protected_by(entry: Entry, root: Path) -> tuple[Target, ...]:
     return added_protections(before, after, root)
 
 
-def _not_as_before(
+def _left_to_revert(
     folder: Folder, record: Record, *, everything: bool = False
 ) -> list[tuple[Entry, Found | None]]:
-    """What there still is to take back, with the files as they are now.
+    """Return the entries that still need reverting, each with the current file.
 
-    everything: also what a person protected from now on.
+    everything: include policy files to which protections were added.
     """
     present = (
         (entry, folder.find(entry.path))
@@ -242,10 +243,10 @@ def _edited(left: Iterable[tuple[Entry, Found | None]]) -> list[str]:
     return [entry.path for entry, found in left if not is_same(found, entry.after)]
 
 
-def _carry_out(folder: Folder, state: Path, record: Record, directories: dict[str, int]) -> None:
-    """Begin, do and finish the change of `record`, or put everything back.
+def _apply_record(folder: Folder, state: Path, record: Record, directories: dict[str, int]) -> None:
+    """Apply a record, rolling back on failure.
 
-    directories: those to keep, or to make anew with these modes; others go when they get empty.
+    directories: directories to keep or recreate, with their modes; others are removed once empty.
     """
     done: list[Entry] = []
     at = ""
@@ -254,7 +255,7 @@ def _carry_out(folder: Folder, state: Path, record: Record, directories: dict[st
         staged = set()
         for entry in record.entries:
             at = entry.path
-            # A file that is to go may be in the way of a directory: that one is staged later.
+            # A file due for deletion may block a new directory; stage that entry later.
             with suppress(NotADirectoryError, FileExistsError):
                 staged.add(_stage(folder, record, entry, directories))
         for entry in record.entries:
@@ -269,7 +270,7 @@ def _carry_out(folder: Folder, state: Path, record: Record, directories: dict[st
     except BaseException as e:
         with _rollback_errors(folder.root):
             if isinstance(e, ChangedError):
-                done.pop()  # somebody else's content lies there now, and stays
+                done.pop()  # keep the concurrent edit
             _roll_back(folder, state, record, done)
         if isinstance(e, ChangedError):
             raise _changed(str(e)) from e
@@ -279,7 +280,7 @@ def _carry_out(folder: Folder, state: Path, record: Record, directories: dict[st
                 f"cannot write {at}" if at else "cannot write the journal of the update",
                 where=Location(file=at),
                 why=e,
-                hint="the package was put back as it was",
+                hint="the package was restored",
             ) from e
         raise
 
@@ -289,7 +290,7 @@ def _begin(state: Path, record: Record) -> None:
 
 
 def _write_record(state: Path, record: Record, name: str) -> None:
-    """Put a record in place, whole."""
+    """Write a record atomically."""
     with open_directory(state) as fd:
         with suppress(FileNotFoundError):
             system_calls.unlink(_NEW, fd)
@@ -304,9 +305,9 @@ def _write_record(state: Path, record: Record, name: str) -> None:
 
 
 def _finish(state: Path, record: Record) -> None:
-    """Up to the rename (or the last unlink) the change is pending, from then on it is done."""
+    """Mark the change as finished; the rename (or unlink) of `pending` is the commit point."""
     walked = _load(state / _WALK)
-    # The id says whether this was done before the process that began the change died.
+    # An equal id means that an interrupted process already recorded this step.
     if walked and record.purpose is not Purpose.UPDATE and walked.id != record.id:
         _write_record(state, replace(joined(walked, record), id=record.id), _WALK)
     with open_directory(state) as fd:
@@ -318,12 +319,12 @@ def _finish(state: Path, record: Record) -> None:
             system_calls.rename(PENDING, _UNDO, fd)
         if walked and record.purpose is Purpose.UPDATE:
             system_calls.unlink(_WALK, fd)
-        with suppress(OSError):  # should the name get lost in a crash, `recover` finishes again
+        with suppress(OSError):  # if a crash loses the rename, `recover` repeats it
             system_calls.fsync(fd)
 
 
 def _stage(folder: Folder, record: Record, entry: Entry, directories: dict[str, int]) -> str:
-    """Write the new content of one path beside it; gives the path."""
+    """Write an entry's new content to a temporary file and return the entry's path."""
     if entry.after is not None:
         for parent in reversed(parents_of(entry.path)):
             if parent in directories and folder.directory_mode(parent) is None:
@@ -344,7 +345,7 @@ def _replace(folder: Folder, record: Record, entry: Entry, directories: dict[str
 
 
 def _roll_back(folder: Folder, state: Path, record: Record, entries: Iterable[Entry]) -> None:
-    """Put `entries` back as they were, last one first, and forget the change."""
+    """Restore `entries` in reverse order and discard the record."""
     for temporary in temporary_paths(record):
         folder.discard(temporary)
     _prune(folder, (e.path for e in record.entries), keep=record.directories)
@@ -363,8 +364,8 @@ def _roll_back(folder: Folder, state: Path, record: Record, entries: Iterable[En
     folder.flush()
     walked = _load(state / _WALK)
     if walked and walked.id == record.id:
-        taken_back = replace(record, entries=tuple(record.inverse()))
-        _write_record(state, replace(joined(walked, taken_back), id=""), _WALK)
+        reverted = replace(record, entries=tuple(record.inverse()))
+        _write_record(state, replace(joined(walked, reverted), id=""), _WALK)
     with open_directory(state) as fd:
         for name in (PENDING, _NEW):
             with suppress(FileNotFoundError):
@@ -382,7 +383,7 @@ def _complete(folder: Folder, state: Path, record: Record) -> None:
 
 
 def _prune(folder: Folder, paths: Iterable[str], keep: Container[str]) -> None:
-    """Remove the empty directories above `paths`, but for those in `keep`."""
+    """Remove the empty directories above `paths`, except those in `keep`."""
     parents = {parent for path in paths for parent in parents_of(path)}
     for parent in sorted(parents, key=len, reverse=True):
         if parent not in keep:
@@ -390,7 +391,7 @@ def _prune(folder: Folder, paths: Iterable[str], keep: Container[str]) -> None:
 
 
 def _is_ours(found: Found | None, entry: Entry) -> bool:
-    """Is it what was there before, or what the change put there, or nothing?"""
+    """Return whether the file is absent or in its recorded before or after state."""
     return found is None or found.same_as(entry.before) or found.same_as(entry.after)
 
 
@@ -412,7 +413,7 @@ def _opened(root: Path) -> Iterator[Folder]:
     except OSError as e:
         raise ApplyError(
             "apply-failed",
-            f"cannot reach the files of {root}",
+            f"cannot access the files of {root}",
             why=e,
             hint="nothing was changed",
         ) from e
@@ -427,14 +428,14 @@ def _rollback_errors(root: Path) -> Iterator[None]:
     except (OSError, ChangedError) as e:
         raise ApplyError(
             "rollback-failed",
-            f"the update of {root} failed, and putting the package back failed too",
+            f"the update of {root} failed, and so did restoring the package",
             why=e if isinstance(e, OSError) else f"{e} was changed meanwhile",
-            hint=f"the journal holds everything; mend the cause, then: {recovery_of(root)}",
+            hint=f"nothing is lost; fix the cause, then run: {recovery_of(root)}",
         ) from e
 
 
 def _nothing_to_undo(root: Path) -> PkgUpdateError:
-    what = f"no finished update of {root} is on record to take back"
+    what = f"there is no update of {root} to undo"
     return ApplyError("nothing-to-undo", what)
 
 
@@ -450,7 +451,7 @@ def _changed(path: str) -> PkgUpdateError:
 def _blocked(paths: list[str]) -> PkgUpdateError:
     return ApplyError(
         "recovery-blocked",
-        "files were edited after the update broke off; that would be lost",
+        "files were edited after the update was interrupted; recovery would discard the edits",
         why=_names(paths),
         hint="move them elsewhere, then run: pkgupdate recover",
     )

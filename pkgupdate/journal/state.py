@@ -1,8 +1,8 @@
-"""Where the journal of a package lives, and the lock that keeps two updates of it apart.
+"""Locate a package's journal, and lock it against concurrent updates.
 
-In the Git directory of the repository that holds the package (a worktree has its own), else in the
-user's state folder; never in the package. The environment variable PKGUPDATE_STATE_DIR replaces the
-user's state folder.
+The journal is in the repository's Git directory (each worktree has its own) or, outside a
+repository, in the user's state directory, which PKGUPDATE_STATE_DIR overrides. It is never in the
+package.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ _PRIVATE = 0o700
 
 
 def state_directory(root: Path) -> Path:
-    """The folder for the journal of the package at `root` (which need not exist yet)."""
+    """Return the folder for the journal of the package at `root` (which need not exist yet)."""
     root = root.resolve()
     if found := find_repository(root):
         top, git_directory = found
@@ -38,39 +38,39 @@ def state_directory(root: Path) -> Path:
 
 
 def pending(root: Path) -> bool:
-    """Did a change of this package begin that did not end? Of another user's nobody can tell."""
+    """Return whether a change is unfinished; False if the journal belongs to another user."""
     with suppress(PermissionError):
         return (state_directory(root) / PENDING).exists()
     return False
 
 
 def check_not_pending(root: Path) -> None:
-    """Refuse to change a package of which an earlier update broke off.
+    """Refuse to change a package whose last update was interrupted.
 
     Raises ApplyError `update-pending`.
     """
     if pending(root):
         raise ApplyError(
             "update-pending",
-            f"an earlier update of {root} did not end",
+            f"an earlier update of {root} was interrupted",
             hint=f"run: {recovery_of(root)}",
         )
 
 
 def recovery_of(root: Path) -> str:
-    """The command that ends what broke off."""
+    """Return the command that recovers from an interrupted update."""
     return f"pkgupdate recover {quote(str(root))}"
 
 
 def user_state_directory() -> Path:
-    """The user's state folder for this program."""
+    """Return the user's state folder for this program."""
     if base := os.environ.get(STATE_DIR_VARIABLE):
         return Path(base)
     return user_folder("state")
 
 
 def find_repository(root: Path) -> tuple[Path, Path] | None:
-    """The working tree around `root` and its Git directory; None outside of any."""
+    """Return the working tree around `root` and its Git directory; None outside of any."""
     root = root.resolve()
     for top in (root, *root.parents):
         git_directory = _git_directory(top)
@@ -80,17 +80,17 @@ def find_repository(root: Path) -> tuple[Path, Path] | None:
 
 
 def place_in_repository(root: Path) -> str:
-    """The folder as its repository names it, empty for the top and outside of any."""
+    """Return `root` relative to its repository; empty at the top level or outside a repository."""
     found = find_repository(root)
     below = root.resolve().relative_to(found[0]).as_posix() if found else "."
     return "" if below == "." else below
 
 
 def make_state_directory(root: Path) -> Path:
-    """The same, made if it is missing, readable by its owner alone.
+    """Create the package's state directory, readable only by its owner.
 
-    Who may write into the repository may have such folders for other packages beside it. Raises
-    ApplyError `state-unusable`.
+    Its parent gets the Git directory's permissions, so that other users can update other packages.
+    Raises ApplyError `state-unusable`.
     """
     directory = state_directory(root)
     try:
@@ -106,25 +106,25 @@ def make_state_directory(root: Path) -> Path:
 
 
 def state_error(directory: Path, error: OSError) -> PkgUpdateError:
-    """The error for a journal that cannot be written or read."""
-    if isinstance(error, PermissionError) and (found := _of_another(directory)):
+    """Return the error for a journal that cannot be written or read."""
+    if isinstance(error, PermissionError) and (found := _other_owner(directory)):
         folder, owner = found
         return ApplyError(
             "state-unusable",
             f"the journal of this package belongs to {owner}, who updated it before",
-            why=f"{folder} is readable by {owner} alone",
-            hint=f"update it as {owner}, or have {owner} remove that folder (which ends `undo`)",
+            why=f"{folder} is readable only by {owner}",
+            hint=f"update it as {owner}, or have {owner} remove that directory (and its undo data)",
         )
     return ApplyError(
         "state-unusable",
-        f"cannot keep the journal of the update in {directory}",
+        f"cannot store the update journal in {directory}",
         why=error,
-        hint="make room there, or check who may write there",
+        hint="check the free disk space and the directory's permissions",
     )
 
 
-def _of_another(directory: Path) -> tuple[Path, str] | None:
-    """The innermost folder on the way that can be looked at, and its owner, if that is not us."""
+def _other_owner(directory: Path) -> tuple[Path, str] | None:
+    """Return the nearest accessible directory and its owner, if that is a different user."""
     for folder in (directory, *directory.parents):
         with suppress(OSError):
             owner = folder.stat().st_uid
@@ -142,10 +142,9 @@ def _user(number: int) -> str:
 
 
 class Holder(NamedTuple):
-    """The process that holds the lock of a package, as it wrote itself into the lock's file.
+    """The process that holds a package's lock, as recorded in the lock file.
 
-    The system frees the locks of the dead on this machine; whether it keeps those of other machines
-    apart depends on how a shared disk is mounted.
+    `flock` is reliable on one machine; across machines it depends on how the disk is mounted.
     """
 
     host: str
@@ -158,10 +157,10 @@ class Holder(NamedTuple):
 
 @contextmanager
 def locked(root: Path, timeout: float = LOCK_TIMEOUT) -> Iterator[Path]:
-    """Hold the lock of the package at `root`; gives its state directory.
+    """Lock the package at `root` and yield its state directory.
 
-    Nests within one thread. Raises ApplyError `package-locked` after `timeout` seconds, and at once
-    if a process of another machine has not taken its name out of the lock.
+    Reentrant within one thread. Raises ApplyError `package-locked` after `timeout` seconds, or
+    immediately if the lock file names a process on another machine.
     """
     directory = make_state_directory(root)
     lock = directory / "lock"
@@ -173,7 +172,7 @@ def locked(root: Path, timeout: float = LOCK_TIMEOUT) -> Iterator[Path]:
                 "package-locked",
                 f"another update of {root} is running",
                 why=f"{_holder(lock) or 'it'} has held its lock for {timeout:g} seconds",
-                hint="wait until it has ended, then run the command again",
+                hint="wait for it to finish, then run the command again",
             ) from e
         except OSError as e:
             raise state_error(directory, e) from e
@@ -183,7 +182,7 @@ def locked(root: Path, timeout: float = LOCK_TIMEOUT) -> Iterator[Path]:
                 "package-locked",
                 f"an update of {root} began on another machine or in a container",
                 why=f"{holder} holds its lock",
-                hint=f"wait until it has ended; if it was killed: rm '{lock}'",
+                hint=f"wait for it to finish; if it was killed: rm '{lock}'",
             )
         if holder != here:
             stack.callback(_write_holder, lock, "")
@@ -211,12 +210,12 @@ def _holder(lock: Path) -> Holder | None:
 
 
 def _write_holder(lock: Path, text: str) -> None:
-    with suppress(OSError):  # a full disk must not keep anyone from taking an update back
+    with suppress(OSError):  # a full disk must not prevent an undo
         lock.write_text(text)
 
 
 def _git_directory(top: Path) -> Path | None:
-    """The Git directory of the working tree whose top is `top`; None if it is no such top."""
+    """Return the Git directory if `top` is the root of a working tree."""
     link = top / ".git"
     if link.is_file():
         text = link.read_text(errors="replace")

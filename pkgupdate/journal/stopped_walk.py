@@ -1,7 +1,4 @@
-"""Where the walk of a package through upstream's history stands, for as long as it has not ended.
-
-The file lies beside the journal of the package, and is written anew after each step.
-"""
+"""The progress of an unfinished `update --walk`, saved beside the journal after each step."""
 
 from __future__ import annotations
 
@@ -21,18 +18,21 @@ _FORMAT: Final = 2
 
 
 class StoppedWalk(NamedTuple):
-    """What `update --continue`, `--skip` and `--abort` need to know.
+    """The state needed by `update --continue`, `--skip` and `--abort`.
 
-    target: the ref that was asked for, None for that of the Kptfile. flags: how it was asked for.
-    start: the local commit before the walk; head: the one that its next step is made on.
-    staged: a tree as the index was before the walk; empty until that has begun.
-    edited: paths of the repository that were changed and not committed then.
-    since: upstream's commit that the package was at then.
-    base: upstream's commit that the package is at: a step without effect moves no lock.
-    made: the commits of its steps. left: so many steps.
-    at: upstream's commit that comes next, and its subject.
-    has_collided: does that one wait for a decision?
-    resolved: the commit, ref and kind of ref that `target` meant when the walk began.
+    target: the requested ref, or None for the Kptfile's.
+    flags: the options that the walk was started with.
+    start: the local commit before the walk.
+    head: the parent commit for the next step.
+    staged: the index before the walk, as a tree; empty until the walk begins.
+    edited: the paths with uncommitted changes before the walk.
+    since: the package's upstream commit before the walk.
+    base: its current upstream commit; a step without effect does not update the lock.
+    made: the commits created so far.
+    left: the number of remaining steps.
+    at, subject: the next upstream commit.
+    has_collided: whether that commit has unresolved collisions.
+    resolved: the commit, ref and ref type of `target` when the walk began.
     """
 
     target: str | None
@@ -52,9 +52,7 @@ class StoppedWalk(NamedTuple):
 
 
 def stopped_walk(root: Path) -> StoppedWalk | None:
-    """The walk of the package at `root` that has not ended; None if there is none.
-
-    Of another user's nobody can tell.
+    """Load the package's unfinished walk; None if there is none or it is another user's.
 
     Raises ApplyError `journal-broken`, `state-unusable`.
     """
@@ -72,14 +70,14 @@ def stopped_walk(root: Path) -> StoppedWalk | None:
     except (ValueError, TypeError) as error:
         raise ApplyError(
             "journal-broken",
-            "what is known of the stopped walk cannot be read",
+            "cannot read the state of the stopped walk",
             why=str(error),
-            hint=f"remove {file}; the steps that were made are commits",
+            hint=f"remove {file}; the completed steps are already committed",
         ) from error
 
 
 def keep_walk(root: Path, walk: StoppedWalk | None) -> None:
-    """Remember where the walk stands; None: it has ended. Raises ApplyError `state-unusable`."""
+    """Save the walk's progress, or delete it if None. Raises ApplyError `state-unusable`."""
     with locked(root) as state:
         file = state / _NAME
         try:

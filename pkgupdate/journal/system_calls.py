@@ -11,7 +11,7 @@ import os
 
 
 def create(name: str, dir_fd: int, mode: int) -> int:
-    """A new file, open for writing; fails if the name exists. Returns the descriptor."""
+    """Create a file and return a writable descriptor; fail if it exists."""
     flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW
     return os.open(name, flags, mode, dir_fd=dir_fd)
 
@@ -24,12 +24,12 @@ def write(fd: int, data: bytes) -> None:
 
 
 def fsync(fd: int) -> None:
-    """Bring a file, or the names in a directory, safely to the disk."""
+    """Sync a file or directory to disk."""
     os.fsync(fd)
 
 
 def rename(old: str, new: str, dir_fd: int) -> None:
-    """Give an entry of a directory another name in it, replacing what had that name."""
+    """Rename an entry within a directory, replacing any existing `new`."""
     os.rename(old, new, src_dir_fd=dir_fd, dst_dir_fd=dir_fd)
 
 
@@ -39,12 +39,12 @@ def unlink(name: str, dir_fd: int) -> None:
 
 
 def symlink(target: bytes, name: str, dir_fd: int) -> None:
-    """A new symbolic link."""
+    """Create a symlink."""
     os.symlink(target, os.fsencode(name), dir_fd=dir_fd)
 
 
 def mkdir(name: str, dir_fd: int, mode: int) -> None:
-    """A new directory."""
+    """Create a directory."""
     os.mkdir(name, mode, dir_fd=dir_fd)
 
 

@@ -1,6 +1,7 @@
-"""What is known about the lists and fields of resources.
+"""Schemas for the fields and lists of resources.
 
-`SchemaSet.for_resource` is the way in; it gives a `Schema`, a cursor that follows a document down.
+The entry point is `SchemaSet.for_resource`. It returns a `Schema`, a cursor that descends alongside
+a document.
 """
 
 from pkgupdate.schema.builtin import is_field_name

@@ -1,4 +1,4 @@
-"""API versions: taking them apart, and which one is newer."""
+"""Parse and order Kubernetes API versions."""
 
 from __future__ import annotations
 

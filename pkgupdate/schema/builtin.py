@@ -1,7 +1,7 @@
-"""Kubernetes' own types, from the generated table beside this module.
+"""The built-in Kubernetes types, from the generated table beside this module.
 
-The table unites Kubernetes 1.25 to 1.37; tools/generate_schema_table.py describes its notation. It
-is read at the first question about a resource, and each type in it at the first visit.
+The table combines Kubernetes 1.25 to 1.37; tools/generate_schema_table.py describes its notation.
+The table and each of its types are loaded on first use.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from pkgupdate.schema.schema import Children, ListRule, Schema
 _WORD = regex(r"([^\[\]{}:;]+)((?:\[\]|\{\})*)(?::([^;]+))?(?:;(.*))?")
 _RESOURCE = regex(r"apiVersion .*\bmetadata:ObjectMeta\b")
 _FORMER_GROUPS = {"extensions": ("apps", "networking.k8s.io", "policy")}
-"""Where the kinds of a group went that was dissolved before the oldest version of the table."""
+"""The successors of API groups that were removed before the table's oldest version."""
 
 
 class BuiltinTypes:
@@ -32,12 +32,12 @@ class BuiltinTypes:
         self._structs: dict[str, Children] = {}
 
     def find(self, api_version: str, kind: str) -> Schema | None:
-        """The kind in exactly this version."""
+        """Return the kind in exactly this version."""
         type_id = self._types_of(api_version).get(kind)
         return self.type(type_id) if type_id else None
 
     def find_newest(self, group: str, kind: str) -> Schema | None:
-        """The kind in the newest version of the group that has it."""
+        """Return the kind in the newest version of the group that has it."""
         for name in (group, *_FORMER_GROUPS.get(group, ())):
             for api_version in self._versions.get(name, ()):
                 if found := self.find(api_version, kind):
@@ -46,16 +46,18 @@ class BuiltinTypes:
 
     @cached_property
     def field_names(self) -> Set[str]:
-        """What any of the structs calls its fields."""
+        """The field names of all built-in types."""
         words = (word for fields in self._types.values() for word in fields.split())
         return {match[1] for word in words if (match := _WORD.match(word))}
 
     def type(self, type_id: str) -> Schema:
-        """The struct of this name, as a value that no field describes further."""
+        """Return the schema of a struct, without field-level merge markers."""
         return self._value("", type_id, {})
 
     def definition(self, reference: str) -> Schema | None:
-        """The struct of an OpenAPI reference (`#/definitions/io.k8s.api.core.v1.PodSpec`)."""
+        """Return the struct of an OpenAPI reference
+        (`#/definitions/io.k8s.api.core.v1.PodSpec`).
+        """
         *_, group, version, name = ("..." + reference).split(".")
         found = next((t for t in (f"{name}@{group}.{version}", name) if t in self._types), None)
         return self.type(found) if found else None
@@ -90,7 +92,7 @@ class BuiltinTypes:
         return name, self._value(shape, type_id, {mark: value for mark, _, value in pairs})
 
     def _value(self, shape: str, type_id: str, marks: dict[str, str]) -> Schema:
-        """The place of a value: `shape` and `type_id` say what it is, `marks` how it merges."""
+        """Build a schema from a value's shape, type and merge markers."""
         type_name = type_id.partition("@")[0]
         strategies = tuple(marks["patch"].split(",")) if "patch" in marks else ()
         if shape.startswith("[]"):
@@ -125,7 +127,7 @@ _SCALAR: Final = Schema(shape="scalar")
 
 
 def _list_rule(marks: dict[str, str]) -> ListRule | None:
-    """Map keys before the single merge key; a merged list without any key is a set."""
+    """Prefer list-map-keys to the patch merge key; a merged list without a key is a set."""
     if "keys" in marks:
         pairs = [key.partition("~") for key in marks["keys"].split(",")]
         keys = tuple(key for key, _, _ in pairs)
@@ -139,7 +141,7 @@ def _list_rule(marks: dict[str, str]) -> ListRule | None:
 
 @cache
 def builtin_types() -> BuiltinTypes:
-    """The table, read from disk at the first call."""
+    """Return the table, read from disk at the first call."""
     file = str(Path(__file__).with_name("kubernetes.json"))
     # The loader finds it in a zip file, too.
     table = json.loads(__loader__.get_data(file))  # type: ignore[name-defined]
@@ -147,5 +149,5 @@ def builtin_types() -> BuiltinTypes:
 
 
 def is_field_name(key: str) -> bool:
-    """Does Kubernetes call a field so, in any of its types?"""
+    """Return whether any built-in Kubernetes type has a field of this name."""
     return key in builtin_types().field_names

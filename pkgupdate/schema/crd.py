@@ -2,8 +2,8 @@
 
 Read as the API server reads a structural schema: values may be anything that
 `x-kubernetes-preserve-unknown-fields` or a missing schema leaves open, an embedded resource has the
-metadata of every resource, and a list merges by its `x-kubernetes-list-type`. What is malformed is
-taken as not known: a definition that the server would refuse must not stop a merge.
+metadata of every resource, and a list merges by its `x-kubernetes-list-type`. Malformed parts are
+treated as unknown: a definition that the server would refuse must not stop a merge.
 """
 
 from __future__ import annotations
@@ -25,9 +25,9 @@ _SHAPES: dict[str, Shape] = {
 
 
 def crd_schemas(resource: object) -> dict[tuple[str, str, str], Schema]:
-    """The schemas that a resource defines, by (group, version, kind).
+    """Return the schemas that a resource defines, by (group, version, kind).
 
-    resource: plain data of any resource; empty result if it is no CustomResourceDefinition, or one
+    resource: plain data of any resource; no result if it is not a CustomResourceDefinition, or one
     without a usable schema. Both `apiextensions.k8s.io/v1` and `v1beta1` are read.
     """
     crd = _map(resource)
@@ -49,7 +49,7 @@ def crd_schemas(resource: object) -> dict[tuple[str, str, str], Schema]:
 
 
 def generic_resource(type_name: str = "") -> Schema:
-    """What is known of a resource whose kind is not: its metadata."""
+    """Return the schema for an unknown kind, which describes only its metadata."""
     return Schema(
         lambda: Children(_resource_fields()),
         shape="struct",
@@ -60,7 +60,7 @@ def generic_resource(type_name: str = "") -> Schema:
 
 
 def _resource(schema: Mapping[str, Any], type_name: str = "") -> Schema:
-    """A whole resource, at the root or embedded: every one has the same metadata."""
+    """Build the schema of a root or embedded resource, adding the standard metadata."""
 
     def expand() -> Children:
         declared = _children(schema)
@@ -76,7 +76,7 @@ def _resource_fields() -> dict[str, Schema]:
 
 
 def _value(data: object) -> Schema:
-    """The place that a JSON schema describes."""
+    """Convert a JSON schema to a `Schema`."""
     if not isinstance(data, Mapping):
         return UNKNOWN
     if data.get("x-kubernetes-embedded-resource") is True:
@@ -139,7 +139,7 @@ def _key_defaults(schema: Mapping[str, Any], keys: tuple[str, ...]) -> dict[str,
 
 
 def _scalar_text(value: str | int | float) -> str:
-    """The scalar as YAML writes it."""
+    """Return the scalar as YAML writes it."""
     if isinstance(value, bool):
         return "true" if value else "false"
     return str(value)

@@ -1,4 +1,4 @@
-"""List rules that a policy states, laid over what is known of a resource."""
+"""List rules from a policy, which override a resource's schema."""
 
 from __future__ import annotations
 
@@ -33,13 +33,13 @@ class SchemaEntry:
         if not self.path or not all(isinstance(part, str | Wildcard) for part in self.path):
             raise PolicyError(
                 "schema-path",
-                f"a list rule cannot stand at the path {format_path(self.path)!r}",
-                why="it must lead to a field, through all items of the lists on its way",
+                f"invalid path for a list rule: {format_path(self.path)!r}",
+                why="the path must lead to a field and cannot select individual list items",
                 hint="write [*] for the items of a list, as in spec.containers[*].args",
             )
 
     def is_about(self, group: str, kind: str) -> bool:
-        """Does the entry speak of this kind?"""
+        """Return whether the entry applies to this kind."""
         return fnmatchcase(f"{group}/{kind}", self.resource)
 
 
@@ -47,20 +47,20 @@ KUSTOMIZATION: Final = tuple(
     SchemaEntry("kustomize.config.k8s.io/Kustomization", (name,), ListRule("map", ("name",)))
     for name in ("configMapGenerator", "secretGenerator")
 )
-"""What kustomize says about its own lists; no API server knows the type."""
+"""Merge keys for Kustomization, which has no API server schema."""
 
 _Pending: TypeAlias = "tuple[tuple[Pattern, ListRule], ...]"
-"""Rules below the present place, each with the rest of its path; the first one wins."""
+"""Rules for descendants of the current field, with their remaining paths; the first wins."""
 
 
 def with_entries(schema: Schema, entries: Iterable[SchemaEntry]) -> Schema:
-    """The schema of a resource as the entries amend it. Of two for one list, the first wins."""
+    """Apply the entries to a schema. The first entry for a list wins."""
     pending = tuple((entry.path, entry.rule) for entry in entries)
     return _Amended(schema, pending, None) if pending else schema
 
 
 class _Amended(Schema):
-    """A place at which, or below which, rules replace what `base` says."""
+    """A schema in which list rules override `base` or its descendants."""
 
     __slots__ = ("_base", "_fields", "_item", "_pending")
 
@@ -95,18 +95,18 @@ class _Amended(Schema):
         return self._base.has_field(key)
 
     def _below(self, base: Schema, segment: str | Wildcard) -> Schema:
-        rests = [(rest, r) for path, r in self._pending for rest in _rests(path, segment)]
+        rests = [(rest, r) for path, r in self._pending for rest in _remainders(path, segment)]
         rule = next((r for rest, r in rests if all(part is ANY_DEPTH for part in rest)), None)
         pending = tuple((rest, r) for rest, r in dict.fromkeys(rests) if rest)
         return _Amended(base, pending, rule) if pending or rule else base
 
 
-def _rests(path: Pattern, segment: str | Wildcard) -> Iterator[Pattern]:
-    """What is left of the path after one step; `segment` is a key, or `ANY` for an item."""
+def _remainders(path: Pattern, segment: str | Wildcard) -> Iterator[Pattern]:
+    """Yield the possible remainders of the path after a key, or a list item (`ANY`)."""
     if not path:
         return
     if path[0] is ANY_DEPTH:
         yield path
-        yield from _rests(path[1:], segment)
+        yield from _remainders(path[1:], segment)
     elif path[0] is ANY or path[0] == segment:
         yield path[1:]

@@ -1,6 +1,6 @@
-"""What can be known about a field of a resource, and the cursor that walks down to it.
+"""`Schema`, a cursor into the type of a resource.
 
-A `Schema` is the place in a resource's type that belongs to a place in a document. It knows how a
+A `Schema` describes the value at one field path of a document. It knows how a
 list merges and what a strategic merge patch does there; `field` and `items` lead further down. All
 sources (Kubernetes' own types, CRDs, policies) give the same class, and where nothing is known the
 walk goes on with `UNKNOWN`, so that callers need no case for it.
@@ -25,7 +25,7 @@ Shape: TypeAlias = Literal["struct", "map", "list", "scalar", "any"]
 
 @dataclass(frozen=True, slots=True)
 class ListRule:
-    """How the items of a list find their partners.
+    """How the items of a list are matched.
 
     kind: `map` matches items by `keys`; `set` holds scalars, each once; `atomic` is one value.
     keys: for `map`, the list-map-keys, else the one patch merge key.
@@ -38,7 +38,7 @@ class ListRule:
 
 
 class Children(NamedTuple):
-    """What lies below a place: named fields, any other key, the items of a list."""
+    """The schemas of a value's named fields, additional keys and list items."""
 
     fields: Mapping[str, Schema] = {}
     values: Schema | None = None
@@ -46,9 +46,9 @@ class Children(NamedTuple):
 
 
 class Schema:
-    """A place in a type. Immutable; children are made when first asked for, then kept.
+    """The type of one value. Immutable; children are built on first use.
 
-    list_rule: None if this is no list, or if nothing says how its items match.
+    list_rule: None if this is not a list, or has no declared matching rule.
     atomic: the type calls the list atomic, in whatever sense (see the module's text).
     patch_strategies, patch_merge_key: `patchStrategy` and `patchMergeKey` of the field.
     shape: what kind of value belongs here; `any` if everything may.
@@ -102,16 +102,16 @@ class Schema:
         return f"<Schema {self.shape if self.is_known else 'unknown'}{name}>"
 
     def field(self, key: str) -> Schema:
-        """The place of a map's or struct's value at `key`, else `UNKNOWN`."""
+        """Return the schema of a map's or struct's value at `key`, else `UNKNOWN`."""
         fields, values, _ = self._children or self._open()
         return fields.get(key) or values or UNKNOWN
 
     def items(self) -> Schema:
-        """The place of every item of the list, else `UNKNOWN`."""
+        """Return the schema of every item of the list, else `UNKNOWN`."""
         return (self._children or self._open()).item or UNKNOWN
 
     def has_field(self, key: str) -> bool:
-        """Does the type allow `key` here? (A map allows every key, a struct its own.)"""
+        """Return whether the type allows `key`; a map allows every key."""
         fields, values, _ = self._children or self._open()
         return key in fields or values is not None
 
@@ -124,13 +124,13 @@ class Schema:
 _NO_CHILDREN: Final = Children()
 
 UNKNOWN: Final = Schema(is_known=False)
-"""The place about which nothing is known; so are all places below it."""
+"""The schema of an unknown value and all its descendants."""
 
 
 class Deferred(Schema):
-    """A place that `find` gives when it is first needed; going down to a field needs nothing.
+    """A lazy schema; descending to a field does not call `find`.
 
-    To be used for types of which only lists matter to the caller: until then it has no shape.
+    Only for callers that need list rules alone, because its `shape` is always `any`.
     """
 
     __slots__ = ("_find",)
@@ -141,17 +141,17 @@ class Deferred(Schema):
         self.type_name = ""
 
     def __getattr__(self, name: str) -> Any:
-        """Everything else is as it is at the place itself."""
+        """Delegate to the resolved schema."""
         return getattr(self._find(), name)
 
     def field(self, key: str) -> Schema:
-        """The place of a map's or struct's value at `key`."""
+        """Return the schema of a map's or struct's value at `key`."""
         return Deferred(lambda: self._find().field(key))
 
     def items(self) -> Schema:
-        """The place of every item of the list."""
+        """Return the schema of every item of the list."""
         return self._find().items()
 
     def has_field(self, key: str) -> bool:
-        """Does the type allow `key` here?"""
+        """Return whether the type allows `key`."""
         return self._find().has_field(key)

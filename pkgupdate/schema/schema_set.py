@@ -1,4 +1,4 @@
-"""All that is known about resources in one merge."""
+"""The schemas available to one merge."""
 
 from __future__ import annotations
 
@@ -12,13 +12,13 @@ from pkgupdate.schema.schema import UNKNOWN, Children, Schema
 
 
 class SchemaSet:
-    """Policy entries over CRDs of the package over Kubernetes' own types."""
+    """Schemas in order of precedence: policy entries, the package's CRDs, built-in types."""
 
     def __init__(self, entries: Iterable[SchemaEntry] = (), crds: Iterable[object] = ()) -> None:
-        """Take what the package and its policy say.
+        """Collect the schemas of a package and its policy.
 
         entries: the policy's list rules; of two for one list, the first wins.
-        crds: plain data of CustomResourceDefinitions (other resources are passed over); of two
+        crds: plain data of CustomResourceDefinitions (other resources are ignored); of two
             that define the same version of a kind, the first wins.
         """
         self._entries = tuple(entries)
@@ -28,11 +28,11 @@ class SchemaSet:
         self._found: dict[tuple[str, str], Schema] = {}
 
     def for_resource(self, api_version: str, kind: str) -> Schema:
-        """The schema of a resource.
+        """Return the schema of a resource.
 
         A version that is not known gives the newest known version of the same group and kind. A
         list of resources (`List`, `DeploymentList`) has the schema of its items. Any other kind is
-        not known but for its `metadata`; without a kind, nothing is known.
+        not known except its `metadata`; without a kind, nothing is known.
         """
         key = (api_version, kind)
         found = self._found.get(key)
@@ -41,17 +41,17 @@ class SchemaSet:
         return found
 
     def resolve(self, schema: Schema, api_version: str, kind: str) -> Schema:
-        """The schema of a value found at `schema`, given the apiVersion and kind it states.
+        """Return the schema of a value found at `schema`, given the apiVersion and kind it states.
 
         Use it for items of lists and embedded resources: where `schema.is_resource` holds and the
-        value states a kind, that kind decides; otherwise `schema` itself stands.
+        value states a kind, that kind decides; otherwise `schema` is returned.
         """
         if schema.is_resource and api_version and kind:
             return self.for_resource(api_version, kind)
         return schema
 
     def is_builtin(self, api_version: str, kind: str) -> bool:
-        """Is this one of Kubernetes' own types, in exactly this version?
+        """Return whether this exact version and kind is built into Kubernetes.
 
         Only for these does the API server accept strategic merge patches.
         """
@@ -84,7 +84,7 @@ class SchemaSet:
         return self._custom[group, max(versions, key=version_priority), kind]
 
     def _list_of(self, api_version: str, kind: str) -> Schema:
-        """A list of resources; in a plain `List` each item says itself what it is."""
+        """Build the schema of a resource list; items of a plain `List` declare their kind."""
 
         def expand() -> Children:
             item = self.for_resource(api_version, kind.removesuffix("List"))

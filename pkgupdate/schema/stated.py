@@ -1,4 +1,4 @@
-"""Schemas that a comment states beside its field, as kpt reads them.
+"""Inline schemas in field comments, as kpt reads them.
 
 nodes: # {"type":"array","x-kubernetes-patch-merge-key":"id","x-kubernetes-patch-strategy":"merge"}
 template: # {"$ref":"#/definitions/io.k8s.api.core.v1.PodTemplateSpec"}
@@ -14,11 +14,11 @@ from pkgupdate.schema.builtin import builtin_types
 from pkgupdate.schema.schema import UNKNOWN, Children, ListRule, Schema
 
 IN_COMMENT: Final = regex(r'#[ \t]*\{[ \t]*"')
-"""Where a text has no match, no comment in it states a schema."""
+"""A quick test for comments that may contain a schema."""
 
 
 def stated_schema(comment: str) -> Schema | None:
-    """What a comment says about its field; None if that is nothing about merging."""
+    """Parse an inline schema; return None if the comment does not affect merging."""
     if not IN_COMMENT.match(comment):
         return None
     try:

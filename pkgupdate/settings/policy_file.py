@@ -234,7 +234,7 @@ def _read(path: Path, where: Where) -> SettingsFile | None:
             "policy-unreadable",
             "cannot read the settings file",
             where=Location(str(path)),
-            why="it is a link" if path.is_symlink() else "it is no ordinary file",
+            why="it is a link" if path.is_symlink() else "it is not a regular file",
             hint="put an ordinary file there",
         )
     try:

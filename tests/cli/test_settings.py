@@ -97,7 +97,7 @@ def test_a_policy_file_that_is_a_pipe_is_refused(tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "pkgupdate.yaml")
     with pytest.raises(PkgUpdateError, match="cannot read") as caught:
         load_config(tmp_path)
-    assert caught.value.why == "it is no ordinary file"
+    assert caught.value.why == "it is not a regular file"
 
 
 @pytest.mark.parametrize(

@@ -16,7 +16,7 @@ from pkgupdate.document.write.edits import (
     Reorder,
     SetValue,
 )
-from pkgupdate.document.write.fallback import round_trip, written_otherwise
+from pkgupdate.document.write.fallback import round_trip, write_with_fallback
 from pkgupdate.document.write.intent import Intent, apply_to_data
 from pkgupdate.document.write.verify import Expectation, same_value
 
@@ -69,7 +69,7 @@ def test_written_otherwise_keeps_comments_and_value() -> None:
         InsertEntry(inside(document, "map"), 0, "m", FromData("x")),
     ]
     intent = Intent(document, group_edits(edits))
-    written = written_otherwise(
+    written = write_with_fallback(
         document, edits, intent, Expectation(document, intent.changes, intent)
     )
     assert same_value(Document(written).data, apply_to_data(document, edits))

@@ -157,14 +157,14 @@ def test_several_edits_at_once_give_the_intended_value(data: st.DataObject) -> N
 def test_share_of_edits_that_need_another_writer(monkeypatch: pytest.MonkeyPatch) -> None:
     """Of thousands of single edits fewer than 0.3% need a fallback, and none fails."""
     needed = 0
-    original = fallback.written_otherwise
+    original = fallback.write_with_fallback
 
     def counted(*arguments: object) -> str:
         nonlocal needed
         needed += 1
         return original(*arguments)  # type: ignore[arg-type]
 
-    monkeypatch.setattr(fallback, "written_otherwise", counted)
+    monkeypatch.setattr(fallback, "write_with_fallback", counted)
     rng = Random(20240131)
     total = 0
     for number, text in enumerate(documents()):

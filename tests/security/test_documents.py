@@ -94,7 +94,7 @@ def test_refused(text: str, code: str) -> None:
 def test_values_are_counted_without_aliases_too(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(LIMITS, "max_values", 1_000)
     Document("- a\n" * 900)
-    with pytest.raises(DocumentError, match="over a limit"):
+    with pytest.raises(DocumentError, match="exceeds a size"):
         Document("- a\n" * 1_100)
 
 

@@ -119,7 +119,7 @@ def test_the_next_update_recovers_by_itself(up: Repo, use: Repo) -> None:
     with pytest.raises(ApplyError) as caught:
         plan_update(root, UpdateOptions(ref="v2"))
     assert caught.value.code == "update-pending" and "pkgupdate recover" in caught.value.hint
-    with pytest.raises(ApplyError, match="did not end"):
+    with pytest.raises(ApplyError, match="was interrupted"):
         apply_changes(root, plan.changes)
     done = update_package(root, UpdateOptions(ref="v2"))
     assert "restored" in done.notes[0]

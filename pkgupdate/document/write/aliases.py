@@ -1,4 +1,4 @@
-"""Aliases that edits cut off from their anchor: it goes away, or comes to stand after them."""
+"""Find aliases whose anchor an edit removes or moves after them."""
 
 from __future__ import annotations
 
@@ -14,11 +14,10 @@ from pkgupdate.document.write.intent import Intent
 
 
 def orphans(document: Document, intent: Intent) -> Iterator[tuple[Place, Content, str]]:
-    """Alias entries whose value has to be written out: where, what, and under which anchor.
+    """Yield the location, content and new anchor name of each alias that must be expanded.
 
-    Where an anchored node goes away, its first alias takes over value and anchor, so that the
-    others still refer to it, unless both arrive elsewhere. An alias that comes to stand before its
-    anchor gets the bare value.
+    When an anchored node is removed, its first alias takes over the value and the anchor, unless
+    they are inserted elsewhere. An alias that moves before its anchor gets only the value.
     """
     aliases = document.tree.aliases
     if not aliases:
@@ -30,25 +29,25 @@ def orphans(document: Document, intent: Intent) -> Iterator[tuple[Place, Content
         place, source = places.get(id(alias)), places.get(id(alias.target))
         if place is None or source is None or intent.is_covered_entry(*place):
             continue
-        if intent.anchors.has_heir(alias.target):
+        if intent.anchors.has_successor(alias.target):
             continue
         if intent.is_removed(alias.target):
             if id(alias.target) not in successors or moved:
                 successors.add(id(alias.target))
                 name = "" if moved else alias.name
                 yield place, _content(document, intent, alias, source), name
-        elif any(_passes(changes, alias) for changes in moved):
+        elif any(_moves_before_anchor(changes, alias) for changes in moved):
             yield place, _content(document, intent, alias, source), ""
 
 
 def _content(document: Document, intent: Intent, alias: Alias, source: Place) -> Content:
-    """The text of the anchored node, or its value where other edits change it."""
+    """Return the text of the anchored node, or its value where other edits change it."""
     value = intent.of(alias)
     return FromEntry(document, *source) if value == alias.data else FromData(value)
 
 
-def _passes(changes: Changes, alias: Alias) -> bool:
-    """Does the order put the entry of an alias before the one of its anchor?"""
+def _moves_before_anchor(changes: Changes, alias: Alias) -> bool:
+    """Return whether reordering moves an alias before its anchor."""
     entries = changes.collection.entries
     starts = [entry.value.start if entry.key is None else entry.key.start for entry in entries]
     users = bisect_right(starts, alias.start) - 1

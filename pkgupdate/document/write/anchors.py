@@ -1,8 +1,8 @@
-"""What an alias that comes from another document stands for, and which anchors come along.
+"""Resolve the anchors and aliases in content copied from another document.
 
-An alias stays one wherever its anchor can be found: it comes along, or this document has it at the
-same place, under whatever name, or with the same value. A value that is here without the anchor
-gets it. Only where none of this holds is the alias written out.
+An alias is kept if its anchor is copied too, or if the target document has an anchor at the same
+path (under any name) or with the same value. If the target has the value without an anchor, one is
+added. Otherwise the alias is expanded.
 """
 
 from __future__ import annotations
@@ -29,9 +29,9 @@ Place: TypeAlias = tuple[Collection, int]
 
 
 class Anchors:
-    """The anchors of one document while new content comes in.
+    """The anchors of a document that receives new content.
 
-    added: places whose values get an anchor, for an alias that comes in, with its name.
+    added: the existing values that need an anchor for an incoming alias, with its name.
     """
 
     def __init__(
@@ -43,7 +43,8 @@ class Anchors:
     ) -> None:
         """Prepare for a set of changes.
 
-        is_removed: does an anchored value go away? is_covered: does an entry, or its value?
+        is_removed: tests whether an anchored value is removed.
+        is_covered: tests whether an entry is deleted or its value replaced.
         """
         self.document = document
         self.added: dict[int, tuple[Place, str]] = {}
@@ -53,16 +54,16 @@ class Anchors:
         self._contents = {id(content): (content, at) for content, at in changes.landings()}
 
     def landing(self, content: Content) -> int:
-        """The offset in the document at which new content arrives."""
+        """Return the offset at which new content is inserted."""
         return self._contents[id(content)][1] if id(content) in self._contents else 0
 
     def put(self, content: Content, position: int) -> None:
-        """Say where content arrives that no edit brings."""
+        """Register the offset of content that is not part of an edit."""
         self._contents[id(content)] = content, position
 
     def target(self, alias: Alias, source: Document, position: int) -> Node | None:
-        """The value of this document that an alias means at a position, None if there is none."""
-        if self._comes_along(alias.target, position):
+        """Return the node in this document that an incoming alias resolves to, if any."""
+        if self._is_copied(alias.target, position):
             return None
         node = self._known_as(alias.name, position)
         if source is self.document:
@@ -71,29 +72,29 @@ class Anchors:
             node.data == alias.data or is_same_place(self.document, node, source, alias.target)
         ):
             return node
-        way = _way_to(source, alias.target)
-        renamed = self._by_way.get(_known_by(way))
+        path = _path_to(source, alias.target)
+        renamed = self._by_path.get(_path_key(path))
         if (
             renamed
             and self._known_as(renamed.anchor, position) is renamed
-            and (renamed.data == alias.data or _is_told_by_names(way))
+            and (renamed.data == alias.data or _is_keyed_path(path))
         ):
             return renamed
         place = None if node else self._without_anchor(alias, source, position)
         return place[0].entries[place[1]].value if place else None
 
     def _known_as(self, name: str, position: int) -> Node | None:
-        """The value of this document that an alias of this name means at a position."""
+        """Return the node that an anchor name refers to at a position."""
         known = [node for node in self._present.get(name, ()) if node.start < position]
         return known[-1] if known and not self.has_moved(known[-1]) else None
 
     def name(self, alias: Alias, source: Document, position: int) -> str:
-        """The name of an alias that stays one: its anchor may have another one in this document."""
+        """Return the name of a kept alias, whose anchor may be named differently here."""
         node = self.target(alias, source, position)
         return (node and node.anchor) or alias.name
 
     def keep(self, node: Node, source: Document, position: int) -> bool:
-        """Can the whole text of a node stay, with its anchors and aliases?"""
+        """Return whether a node can be copied with all its anchors and aliases."""
         return all(
             self.keeps_alias(inner, source, position)
             if isinstance(inner, Alias)
@@ -102,12 +103,12 @@ class Anchors:
         )
 
     def keeps_anchor(self, node: Node) -> bool:
-        """Does an anchor come along with its value?"""
-        return id(node) in self._arriving
+        """Return whether a node is copied together with its anchor."""
+        return id(node) in self._incoming
 
     def keeps_alias(self, alias: Alias, source: Document, position: int) -> bool:
-        """Does an alias stay one? Then its anchor is there after the edits."""
-        if self._comes_along(alias.target, position):
+        """Return whether an alias is kept, adding an anchor for it if necessary."""
+        if self._is_copied(alias.target, position):
             return True
         node = self.target(alias, source, position)
         if node is not None and not node.anchor:
@@ -116,12 +117,12 @@ class Anchors:
             self.added[id(node)] = place, alias.name
         return node is not None
 
-    def _comes_along(self, node: Node, position: int) -> bool:
-        return self._arriving.get(id(node), position + 1) <= position
+    def _is_copied(self, node: Node, position: int) -> bool:
+        return self._incoming.get(id(node), position + 1) <= position
 
     @cached_property
-    def _arriving(self) -> dict[int, int]:
-        """Anchored nodes that come in with their anchor, by identity, and where they arrive."""
+    def _incoming(self) -> dict[int, int]:
+        """The offsets of incoming nodes that keep their anchor, by node id."""
         return {
             id(node): position
             for content, position in self._contents.values()
@@ -130,19 +131,20 @@ class Anchors:
             for node in walk(root)
             if node.anchor
             and (
-                self._heirs.get(node.anchor) is node or self._is_free(node.anchor, source, position)
+                self._successors.get(node.anchor) is node
+                or self._is_free(node.anchor, source, position)
             )
         }
 
-    def has_heir(self, node: Node) -> bool:
-        """Does the anchor of a value that goes away arrive with an equal one, for its aliases?"""
-        return node.anchor in self._heirs and self._is_removed(node)
+    def has_successor(self, node: Node) -> bool:
+        """Return whether an equal incoming value takes over a removed node's anchor."""
+        return node.anchor in self._successors and self._is_removed(node)
 
     @cached_property
-    def _heirs(self) -> dict[str, Node]:
-        """By their anchors, values that arrive and take the aliases of equal ones that go away.
+    def _successors(self) -> dict[str, Node]:
+        """Incoming values that take over the aliases of equal removed values, by anchor name.
 
-        So it is where the key of a shared value gets another name.
+        This happens when the key of an anchored value is renamed.
         """
         return {
             node.anchor: node
@@ -150,11 +152,11 @@ class Anchors:
             if not self._has_new_order and source_of(content) is not self.document
             if (root := node_of(content))
             for node in walk(root)
-            if node.anchor and self._is_heir(node, position)
+            if node.anchor and self._is_successor(node, position)
         }
 
-    def _is_heir(self, node: Node, position: int) -> bool:
-        """Does a value arrive above all aliases of an equal one that goes away?"""
+    def _is_successor(self, node: Node, position: int) -> bool:
+        """Return whether a value is inserted above all aliases of an equal removed value."""
         known = self.document.anchored.get(node.anchor, ())
         return (
             len(known) == 1
@@ -169,10 +171,10 @@ class Anchors:
         )
 
     def _is_free(self, name: str, source: Document, position: int) -> bool:
-        """Would an anchor of this name leave the aliases alone that follow it?
+        """Return whether an anchor can be inserted without capturing later aliases.
 
-        Not all readers take one name for two values, so it has to be the only one, unless others
-        of its name stood beside each other before.
+        Some parsers reject duplicate anchors, so the name must also be unique unless an input
+        already repeats it.
         """
         if any(
             alias.name == name and alias.start > position and not self._is_replaced(alias)
@@ -180,10 +182,12 @@ class Anchors:
         ):
             return False
         is_repeated = any(len(d.anchored.get(name, ())) > 1 for d in (self.document, source))
-        return is_repeated or all(map(self._gives_way, self.document.anchored.get(name, ())))
+        return is_repeated or all(
+            map(self._can_release_anchor, self.document.anchored.get(name, ()))
+        )
 
-    def _gives_way(self, node: Node) -> bool:
-        """Does a value lose its anchor if one of that name arrives elsewhere?"""
+    def _can_release_anchor(self, node: Node) -> bool:
+        """Return whether a node can lose its anchor to an incoming node of the same name."""
         place = self._places.get(id(node))
         return (
             place is not None
@@ -194,13 +198,13 @@ class Anchors:
         )
 
     def _stays(self, alias: Alias) -> bool:
-        """Does an alias go on referring to its value here, perhaps as a new one of its name?"""
+        """Return whether an alias, or a same-named replacement, still refers to its target."""
         is_new_one = self._new_aliases.get(alias.start) == alias.name
         return not self._is_replaced(alias) or (is_new_one and not self._is_removed(alias.target))
 
     def has_moved(self, node: Node) -> bool:
-        """Does the anchor of a value arrive elsewhere, while no alias that stays refers to it?"""
-        return node.anchor in self._new_names and self._gives_way(node)
+        """Return whether a node's anchor moves elsewhere and no remaining alias needs it."""
+        return node.anchor in self._new_names and self._can_release_anchor(node)
 
     @cached_property
     def _new_names(self) -> frozenset[str]:
@@ -214,7 +218,7 @@ class Anchors:
 
     @cached_property
     def _new_aliases(self) -> dict[int, str]:
-        """The names of the aliases that arrive, by where that is."""
+        """The names of incoming aliases, by offset."""
         arriving = ((node_of(content), position) for content, position in self._contents.values())
         return {position: node.name for node, position in arriving if isinstance(node, Alias)}
 
@@ -231,13 +235,13 @@ class Anchors:
         }
 
     @cached_property
-    def _by_way(self) -> dict[str, Node]:
-        """The anchored nodes that stay, by the way to them."""
+    def _by_path(self) -> dict[str, Node]:
+        """The remaining anchored nodes, by path."""
         nodes = [node for known in self._present.values() for node in known]
-        return {_known_by(_way_to(self.document, node)): node for node in nodes}
+        return {_path_key(_path_to(self.document, node)): node for node in nodes}
 
     def _without_anchor(self, alias: Alias, source: Document, position: int) -> Place | None:
-        """Where this document has the value that an alias stands for, but not its anchor."""
+        """Find the unanchored value in this document that corresponds to an alias's target."""
         place = None if self._present.get(alias.name) else self._place(alias, source)
         if place is None:
             return None
@@ -250,7 +254,7 @@ class Anchors:
         return place if can_have_one else None
 
     def value_here(self, alias: Alias, source: Document, position: int) -> Node | None:
-        """What this document has in the place of the value that an alias stands for."""
+        """Return this document's node at the path of an alias's target."""
         place = self._place(alias, source)
         return place[0].entries[place[1]].value if place else None
 
@@ -277,7 +281,7 @@ class Anchors:
 
 
 def places_of(root: Node | None) -> dict[int, Place]:
-    """For every value node: the entry that holds it."""
+    """Map the id of each value node to its entry."""
     places: dict[int, Place] = {}
     pending = [] if root is None else [root]
     while pending:
@@ -290,28 +294,28 @@ def places_of(root: Node | None) -> dict[int, Place]:
 
 
 def is_same_place(one: Document, node: Node, other: Document, other_node: Node) -> bool:
-    """Do two documents have these anchored values at one place?
+    """Return whether two anchored nodes have the same path in their documents.
 
-    Maps are told by their keys. Items of lists are by their names, or by their positions as long as
-    the lists have one length: else these have shifted, and say nothing.
+    List items are compared by name. Unnamed items are compared by position, but only in lists of
+    equal length, since positions may otherwise have shifted.
     """
-    way, other_way = _way_to(one, node), _way_to(other, other_node)
-    return len(way) == len(other_way) and all(
+    path, other_path = _path_to(one, node), _path_to(other, other_node)
+    return len(path) == len(other_path) and all(
         a.name == b.name and (a.position == b.position or a.length != b.length or bool(a.name))
-        for a, b in zip(way, other_way, strict=True)
+        for a, b in zip(path, other_path, strict=True)
     )
 
 
 def is_same_anchor(one: Document, node: Node, other: Document, other_node: Node) -> bool:
-    """Are two anchored values at one place, and did neither anchor come from another item there?
+    """Return whether two anchors have the same path and neither moved from a different item.
 
-    It did if the value of the other one is there, too, under another anchor.
+    An anchor counts as moved if the other document has its value under a different anchor.
     """
     if not is_same_place(one, node, other, other_node):
         return False
     return (
         node.data == other_node.data
-        or _is_told_by_names(_way_to(one, node))
+        or _is_keyed_path(_path_to(one, node))
         or all(
             known.data != value.data
             for document, value in ((one, other_node), (other, node))
@@ -321,32 +325,32 @@ def is_same_anchor(one: Document, node: Node, other: Document, other_node: Node)
 
 
 class _Step(NamedTuple):
-    """An entry on the way to a value: the key of a map's, or the `name` and place of an item."""
+    """A path segment: a map key, or the `name` and position of a list item."""
 
     name: Value
     position: int = 0
     length: int = 0
 
 
-def _way_to(document: Document, node: Node) -> list[_Step]:
-    way = []
+def _path_to(document: Document, node: Node) -> list[_Step]:
+    path = []
     here = document.root
     for step in document.anchor_paths.get(id(node), ()):
         if isinstance(here, Sequence) and isinstance(step, int):
             length, here = len(here.entries), here.entries[step].value
             name = here.get("name") if isinstance(here, Mapping) else None
-            way.append(_Step("" if name is None else name.data, step, length))
+            path.append(_Step("" if name is None else name.data, step, length))
         elif isinstance(here, Mapping) and not isinstance(step, int):
-            way.append(_Step(step))
+            path.append(_Step(step))
             here = here.get(step)
-    return way
+    return path
 
 
-def _is_told_by_names(way: list[_Step]) -> bool:
-    """Does no step depend on the place of an item?"""
-    return all(step.name or not step.length for step in way)
+def _is_keyed_path(path: list[_Step]) -> bool:
+    """Return whether the path is independent of list positions."""
+    return all(step.name or not step.length for step in path)
 
 
-def _known_by(way: list[_Step]) -> str:
-    """What tells a way from all others: an item has its place only if it has no name."""
-    return repr([(step.name, step.length > 0) if step.name else step for step in way])
+def _path_key(path: list[_Step]) -> str:
+    """Return a lookup key for a path, using positions only for unnamed items."""
+    return repr([(step.name, step.length > 0) if step.name else step for step in path])

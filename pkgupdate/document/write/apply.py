@@ -1,7 +1,7 @@
-"""Edits to text: the way in to all writing of documents.
+"""Apply edits to a document. This is the entry point for all writing.
 
-The new text is always parsed again and compared with what the edits intend; where a splice does
-not give that, other writers follow (see `fallback`), and at last an error, never a wrong file.
+The result is always parsed again and compared with the intended value. If splicing fails that
+check, the writers in `fallback` are tried, and finally an error is raised.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from pkgupdate.document.write.verify import Expectation
 
 
 def apply_edits(document: Document, edits: Iterable[Edit]) -> str:
-    """The text of `document` (with its byte order mark) after `edits`.
+    """Return the text of `document` (with its BOM) after `edits`.
 
     Raises DocumentError `edit-failed`, with file and line, if no writer gives a text that reads
     back as intended and keeps every comment outside of the edits.
@@ -34,14 +34,14 @@ def apply_edits(document: Document, edits: Iterable[Edit]) -> str:
 
 
 def reads_as_edited(document: Document, edits: Iterable[Edit], text: str) -> bool:
-    """Is `text` (without byte order mark) what `edits` make of the document, however written?"""
+    """Return whether `text` (without BOM) has the data and comments that `edits` intend."""
     document, edits = on_copy(document, edits)
     changes = group_edits(in_json(document, edits))
     return Expectation(document, changes, Intent(document, changes)).holds(text)
 
 
 def _applied(document: Document, edits: list[Edit]) -> str:
-    """The text with all edits but those of the document's own comments."""
+    """Return the text with all edits but those of the document's own comments."""
     if not edits:
         return document.text
     edits = list(in_json(document, edits))
@@ -52,6 +52,6 @@ def _applied(document: Document, edits: list[Edit]) -> str:
         text = spliced(document, changes, intent, expectation)
         if text is not None:
             return text
-    from pkgupdate.document.write.fallback import written_otherwise
+    from pkgupdate.document.write.fallback import write_with_fallback
 
-    return written_otherwise(document, edits, intent, expectation)
+    return write_with_fallback(document, edits, intent, expectation)

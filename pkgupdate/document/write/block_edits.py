@@ -8,7 +8,7 @@ from pkgupdate.document.geometry import Geometry
 from pkgupdate.document.nodes import Collection, Mapping
 from pkgupdate.document.write.changeset import Changes
 from pkgupdate.document.write.edits import InsertEntry
-from pkgupdate.document.write.fragment import Fragment, Planter
+from pkgupdate.document.write.fragment import Fragment, FragmentBuilder
 from pkgupdate.document.write.render import indented
 from pkgupdate.document.write.splices import Piece, Span, Splices, merged
 from pkgupdate.lines import bare_lines
@@ -18,10 +18,15 @@ class BlockEditor:
     """Deletes, inserts and reorders the entries of one non-empty block collection."""
 
     def __init__(
-        self, geometry: Geometry, planter: Planter, splices: Splices, changes: Changes, depth: int
+        self,
+        geometry: Geometry,
+        builder: FragmentBuilder,
+        splices: Splices,
+        changes: Changes,
+        depth: int,
     ) -> None:
         self.geometry = geometry
-        self.planter = planter
+        self.builder = builder
         self.splices = splices
         self.changes = changes
         self.collection = changes.collection
@@ -38,14 +43,14 @@ class BlockEditor:
         self._insert()
 
     def beside_dash(self) -> set[int]:
-        """Entries that leave or come to the place beside a dash; their heads move with `run`."""
+        """Return the entries that move onto a dash's line; `run` moves their head comments."""
         if not self.compact or not (self.changes.reordered or self._first_changes()):
             return set()
         first = self.changes.slots()[:1]
         return {slot for slot in first if isinstance(slot, int)}
 
     def _first_changes(self) -> bool:
-        """Does something else come to stand beside the dash of a compact collection?"""
+        """Return whether a compact collection gets a different first entry."""
         slots = self.changes.slots()
         return not slots or slots[0] != 0
 
@@ -53,7 +58,7 @@ class BlockEditor:
         return "".join(line + self.geometry.newline for line in lines)
 
     def _fragment(self, insert: InsertEntry) -> Fragment:
-        return self.planter.entry(insert.content, insert.key, self.collection)
+        return self.builder.entry(insert.content, insert.key, self.collection)
 
     def _insert(self) -> None:
         for anchor, inserts in self.changes.groups():
@@ -70,7 +75,7 @@ class BlockEditor:
             self.splices.put(position, position, self._join(lines), depth=self.depth)
 
     def _place_after(self, anchor: int, new: list[Fragment]) -> tuple[int, int, int]:
-        """Where new entries go, and how many blank lines they bring before and after them.
+        """Return where new entries go, and how many blank lines they bring before and after them.
 
         anchor: the entry that they follow, -1 if they come first.
         """
@@ -95,7 +100,7 @@ class BlockEditor:
     def _delete(self) -> None:
         """Delete entries with their own comments, so that no two gaps of blank lines remain.
 
-        What takes the place of an entry brings its own gap above, so that the old one goes.
+        A replacement entry brings its own blank lines, so the old ones are removed.
         """
         geometry, collection, text = self.geometry, self.collection, self.geometry.text
         live = self.changes.live
@@ -128,7 +133,7 @@ class BlockEditor:
             self.splices.put(start, end, depth=self.depth)
 
     def _rewrite(self) -> None:
-        """Write all entries anew, as moved spans, with the gaps between them where they were."""
+        """Rewrite all entries as moved spans, leaving the gaps between them in place."""
         geometry, collection = self.geometry, self.collection
         count = len(collection.entries)
         start = (
@@ -192,7 +197,7 @@ class BlockEditor:
         return [self._join([x for text in texts for x in bare_lines(text) if x.strip()])]
 
     def _gaps(self) -> tuple[list[list[Piece]], list[Piece]]:
-        """What lies between entries: one gap before each survivor, and what is left at the end.
+        """Return the gap before each surviving entry, and the trailing gap.
 
         Comments of gaps around deleted entries stay; their blank lines go.
         """
@@ -217,5 +222,5 @@ class BlockEditor:
 
 
 def empty_text(collection: Collection) -> str:
-    """How an empty collection of this kind is written."""
+    """Return how an empty collection of this kind is written."""
     return "{}" if isinstance(collection, Mapping) else "[]"

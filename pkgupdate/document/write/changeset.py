@@ -36,7 +36,7 @@ Slot: TypeAlias = "int | InsertEntry"
 
 @dataclass(slots=True, eq=False)
 class Changes:
-    """What happens to one collection."""
+    """The edits to one collection."""
 
     collection: Collection
     sets: dict[int, Content] = field(default_factory=dict)
@@ -53,7 +53,7 @@ class Changes:
 
     @property
     def reordered(self) -> bool:
-        """Do surviving entries change places?"""
+        """Whether the surviving entries change order."""
         return self.order is not None and self._order() != self.live
 
     def _order(self) -> list[int]:
@@ -66,7 +66,8 @@ class Changes:
         return order + [i for i in live if i in unnamed]
 
     def groups(self) -> list[tuple[int, list[InsertEntry]]]:
-        """Surviving entries in their new order, each with the new entries that follow it.
+        """Return the surviving entries in their new order, each with the new entries that follow
+        it.
 
         The first group has index -1: what comes before all surviving entries.
         """
@@ -79,7 +80,7 @@ class Changes:
         return [(i, followers.get(i, [])) for i in (-1, *self._order())]
 
     def slots(self) -> list[Slot]:
-        """All entries after the edits."""
+        """Return all entries after the edits."""
         slots: list[Slot] = []
         for index, inserts in self.groups():
             if index >= 0:
@@ -96,7 +97,7 @@ class ChangeSet:
     root: Content | None = None
 
     def landings(self) -> Iterator[tuple[Content, int]]:
-        """All new content, with the offset in the text at which it arrives."""
+        """Yield all new content with its insertion offset."""
         if self.root is not None:
             yield self.root, 0
         for changes in self.by_collection.values():
@@ -108,16 +109,16 @@ class ChangeSet:
                 yield insert.content, collection.start if before is None else before
 
     def of(self, node: Node) -> Changes | None:
-        """The changes of a collection, None if it has none of its own."""
+        """Return the changes of a collection, None if it has none of its own."""
         return self.by_collection.get(id(node))
 
     def on(self, collection: Collection) -> Changes:
-        """The changes of a collection, to add to."""
+        """Return the changes of a collection, to add to."""
         return self.by_collection.setdefault(id(collection), Changes(collection))
 
 
 def group_edits(edits: Iterable[Edit]) -> ChangeSet:
-    """Sort edits by collection; the last of several edits of one place wins, a delete over all.
+    """Group edits by collection. The last edit of an entry wins, but a delete always wins.
 
     Edits of the document's own comments are not among them (see `document_comments`).
     """
@@ -155,12 +156,14 @@ def group_edits(edits: Iterable[Edit]) -> ChangeSet:
 
 
 def source_of(content: Content) -> Document | None:
-    """The document that new content is taken from, None for bare data."""
+    """Return the document that new content is taken from, None for bare data."""
     return None if isinstance(content, FromData) else content.document
 
 
 def node_of(content: Content) -> Node | None:
-    """The node that new content stands for, None for bare data and a document without a root."""
+    """Return the node that new content stands for, None for bare data and a document without a
+    root.
+    """
     match content:
         case FromEntry():
             return content.collection.entries[content.index].value

@@ -20,7 +20,7 @@ _DEEPER: Final = 2
 
 
 def with_gap(comment: str, gap: str = " ") -> str:
-    """A comment as it stands beside a value: with a gap of its own, else with this one."""
+    """Prefix a line comment with `gap` unless it has its own leading whitespace."""
     return comment if comment[:1].isspace() else gap + comment
 
 
@@ -55,7 +55,7 @@ class CommentEditor:
             self._set_foot(index, lines)
 
     def set_inside(self, place: CommentPlace, lines: tuple[str, ...]) -> None:
-        """Write the comment lines behind the opening or above the closing bracket."""
+        """Write the comment lines after the opening or above the closing bracket."""
         collection = self.collection
         if place == "opening":
             self._set_beside(opening_span(self.geometry, collection), lines)
@@ -83,19 +83,19 @@ class CommentEditor:
             self._set_lines(span, lines, column)
 
     def _indent_at(self, position: int) -> int:
-        """How far the line of a position is indented."""
+        """Return how far the line of a position is indented."""
         before = self.geometry.text[self.geometry.line_start(position) : position]
         return len(before) - len(before.lstrip())
 
     def _set_lines(self, span: tuple[int, int] | None, lines: tuple[str, ...], column: int) -> None:
         if span is None:
-            raise SpliceError("no line that the comment could stand on")
+            raise SpliceError("no line available for the comment")
         self._put(*span, self._join(lines, column), leads=True)
 
     def _set_beside(self, span: tuple[int, int] | None, lines: tuple[str, ...]) -> None:
         """Write a comment at the end of a line."""
         if span is None:
-            raise SpliceError("no line that the comment could stand on")
+            raise SpliceError("no line available for the comment")
         start, end = span
         text = lines[0] if lines else ""
         if text[:1].isspace() or (start < end and not text):

@@ -1,8 +1,8 @@
-"""Document comments: those that belong to a document and to none of its entries.
+"""Comments that belong to a document rather than to one of its entries.
 
-The *header* is all that stands above the first entry: a licence, say, and what is said about the
-document. (Where a ``---`` line parts the two, it is what stands above that.) The *end* stands below
-the last entry. A document that is one flow collection has two more, beside its brackets.
+The *header* is everything above the first entry, such as a licence; if a ``---`` line divides it,
+only the part above that line. The *end* comment follows the last entry. A document that is a single
+flow collection also has comments at its brackets.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ _COMMENT_LINES = regex(r"^[ \t]*#.*(?:\n(?:[ \t]*(?:#[^\n]*)?\r?\n)*[ \t]*#.*)?\
 
 
 def document_comment(document: Document, place: DocumentCommentPlace) -> tuple[str, ...]:
-    """The lines of one of the comments; those between its first and last may be empty."""
+    """Return the lines of one of the comments; those between its first and last may be empty."""
     if place in ("opening", "closing"):
         span = _beside_bracket(document, place)
         return tuple(line.strip() for line in document.geometry.lines(*span)) if span else ()
@@ -36,7 +36,7 @@ def document_comment(document: Document, place: DocumentCommentPlace) -> tuple[s
 
 
 def has_room(document: Document, place: DocumentCommentPlace) -> bool:
-    """Is there a line on which the comment could stand?"""
+    """Return whether the document has a line for this comment."""
     return place in ("header", "end") or _beside_bracket(document, place) is not None
 
 
@@ -47,7 +47,7 @@ def _beside_bracket(document: Document, place: DocumentCommentPlace) -> tuple[in
 
 
 def is_parted(document: Document, place: DocumentCommentPlace) -> bool:
-    """Does a blank line part the comment from the entries?"""
+    """Return whether a blank line separates the comment from the entries."""
     start, end = _range(document, place)
     first, last = _comment(document.geometry, start, end)
     between = slice(start, first) if place == "end" else slice(last, end)
@@ -55,7 +55,7 @@ def is_parted(document: Document, place: DocumentCommentPlace) -> bool:
 
 
 def owns_first_comment(document: Document) -> bool:
-    """Does the comment directly above the first entry belong to the header?"""
+    """Return whether the comment directly above the first entry is part of the header."""
     start, end = header_range(document)
     return 0 not in document.geometry.heads and (
         end == start or _START_LINE.match(document.text, end) is None
@@ -63,14 +63,14 @@ def owns_first_comment(document: Document) -> bool:
 
 
 def header_range(document: Document) -> tuple[int, int]:
-    """Where the header may stand: whole lines of comments and blanks."""
+    """Return the range of comment and blank lines that may hold the header."""
     return _range(document, "header")
 
 
 def set_document_comments(
     text: str, edits: Iterable[SetDocumentComment], header_end: int | None = None
 ) -> str:
-    """The text (without byte order mark) with these comments.
+    """Return the text (without BOM) with these comments.
 
     header_end: where the comments begin that belong to the first entry, if some do.
     Raises DocumentError `edit-failed`.
@@ -114,7 +114,7 @@ def _set(document: Document, edit: SetDocumentComment) -> str:
 
 
 def _range(document: Document, place: DocumentCommentPlace) -> tuple[int, int]:
-    """Where the comment may stand: whole lines of comments and blanks."""
+    """Return the range of comment and blank lines that may hold the comment."""
     if document.root is None or document.has_odd_breaks:
         return 0, 0
     try:
@@ -132,7 +132,7 @@ def _end(geometry: Geometry, root: Node) -> tuple[int, int]:
 
 
 def _header(geometry: Geometry, root: Node) -> tuple[int, int]:
-    """Above the ``---`` line if a comment stands there, else below it."""
+    """Return the range above ``---`` if it has a comment, otherwise the range below."""
     body = geometry.heads.get(0, geometry.line_start(root.start))
     marker = _START_LINE.search(geometry.text, 0, root.start)
     if marker is None:

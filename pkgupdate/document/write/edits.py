@@ -1,4 +1,4 @@
-"""What can be changed in a document: the edits that decisions carry and `splice` carries out.
+"""The document edits that decisions carry and `splice` applies.
 
 Edits name a collection of the *local* tree and the index of an entry in it, as parsed; several
 edits of one document are independent of their order (an index never shifts). `after` of an insert
@@ -45,7 +45,7 @@ class FromRoot:
 class FromData(NamedTuple):
     """New content rendered from a canonical value (a merged string, say), in the local style.
 
-    like: content of another document, whose spelling serves for the lines of a text that it shares.
+    like: content of another document, whose formatting is reused for shared lines.
     """
 
     data: Value
@@ -66,7 +66,7 @@ class SetValue:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class SetKey:
-    """Give entry `index` of a map another key, in the quotes of the old one (all else stays)."""
+    """Rename the key of entry `index`, keeping its quoting."""
 
     collection: Collection
     index: int
@@ -116,7 +116,7 @@ class Reorder:
 class SetComment:
     """Set or (empty `lines`) remove a comment of entry `index`; `lines` begin with ``#``.
 
-    One beside a value may have blanks before that, the gap; else the gap stays as it is.
+    A line comment may include leading whitespace; otherwise the existing spacing is kept.
     """
 
     collection: Collection
@@ -128,8 +128,8 @@ class SetComment:
 class SetDocumentComment(NamedTuple):
     """Set or (empty `lines`) remove a comment that belongs to the document as a whole.
 
-    lines: each begins with ``#`` or is empty. is_parted: does a blank line part a header, or a new
-    comment at the end, from the entries?
+    lines: each begins with ``#`` or is empty. is_parted: whether a blank line separates a header,
+    or a new end comment, from the entries.
     """
 
     place: DocumentCommentPlace
@@ -139,7 +139,7 @@ class SetDocumentComment(NamedTuple):
 
 @dataclass(frozen=True, slots=True, eq=False)
 class OnCopy:
-    """The edits beside this one are about a copy of the document, with some aliases written out."""
+    """Marks the accompanying edits as applying to a copy with some aliases expanded."""
 
     document: Document
 
@@ -158,7 +158,7 @@ Edit: TypeAlias = (
 
 
 def on_copy(document: Document, edits: Iterable[Edit]) -> tuple[Document, list[Edit]]:
-    """The document that edits are about, and those that change it."""
+    """Return the document that the edits apply to, and the edits without `OnCopy`."""
     edits = list(edits)
     copies = (edit.document for edit in edits if isinstance(edit, OnCopy))
     return next(copies, document), [edit for edit in edits if not isinstance(edit, OnCopy)]

@@ -1,7 +1,7 @@
 """Writers for edits that cannot be spliced as they are; every result is verified like a splice.
 
 In this order: the contents that do not fit are rendered from data; the smallest collection around
-all edits is written anew; ruamel.yaml writes the whole document. If all fail, nothing is written.
+all edits is rewritten; ruamel.yaml writes the whole document. If all fail, nothing is written.
 """
 
 from __future__ import annotations
@@ -32,10 +32,10 @@ from pkgupdate.document.write.verify import Expectation
 from pkgupdate.errors import DocumentError, Location
 
 
-def written_otherwise(
+def write_with_fallback(
     document: Document, edits: list[Edit], intent: Intent, expectation: Expectation
 ) -> str:
-    """The verified text of the first writer that succeeds, without byte order mark.
+    """Return the verified text of the first writer that succeeds, without byte order mark.
 
     Raises DocumentError `edit-failed`.
     """
@@ -53,7 +53,7 @@ def written_otherwise(
 
 
 def edit_failed(document: Document, position: int) -> DocumentError:
-    """The error for an edit that no writer can make."""
+    """Return the error for an edit that no writer can make."""
     return DocumentError(
         "edit-failed",
         "this YAML document cannot be changed without risk to the rest of it",
@@ -68,7 +68,7 @@ def edit_failed(document: Document, position: int) -> DocumentError:
 def _by_value(
     document: Document, edits: list[Edit], intent: Intent, expectation: Expectation
 ) -> str | None:
-    """Contents that fail on their own are rendered, the others keep their text; then all are."""
+    """Render from data the content that cannot be copied; failing that, all content."""
     contents = {
         id(edit.content): edit
         for edit in edits
@@ -95,7 +95,7 @@ def _by_value(
 
 
 def _enclosing(document: Document, intent: Intent, expectation: Expectation) -> str | None:
-    """Write the smallest collection that holds all edits anew, else the next one around it."""
+    """Rewrite the smallest collection that contains all edits, or else one of its ancestors."""
     for collection in _around(intent):
         content = FromData(intent.of(collection))
         place = intent.parents.get(id(collection))
@@ -108,7 +108,7 @@ def _enclosing(document: Document, intent: Intent, expectation: Expectation) -> 
 
 
 def _around(intent: Intent) -> Iterator[Collection]:
-    """Collections that hold all changed ones, the innermost first."""
+    """Yield the collections that hold all changed ones, the innermost first."""
     chains: list[list[Collection]] = []
     for changes in intent.changes.by_collection.values():
         chain = [changes.collection]
@@ -122,7 +122,7 @@ def _around(intent: Intent) -> Iterator[Collection]:
 
 
 def _position(edits: list[Edit]) -> int:
-    """Where the first edit lies in the text."""
+    """Return the offset of the first edit."""
     for edit in edits:
         if isinstance(edit, SetRoot | SetDocumentComment | OnCopy):
             continue
@@ -134,7 +134,7 @@ def _position(edits: list[Edit]) -> int:
 
 
 def round_trip(intent: Intent) -> str | None:
-    """The document with all changes, as ruamel.yaml writes it; None if it cannot."""
+    """Return the document with all changes, as ruamel.yaml writes it; None if it cannot."""
     document = intent.document
     from ruamel.yaml import YAML
 

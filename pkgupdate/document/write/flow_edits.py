@@ -11,7 +11,7 @@ from pkgupdate.document.nodes import Mapping, Sequence
 from pkgupdate.document.write.changeset import Changes
 from pkgupdate.document.write.comment_edits import CommentEditor, with_gap
 from pkgupdate.document.write.edits import FromEntry, InsertEntry
-from pkgupdate.document.write.fragment import Fragment, Planter
+from pkgupdate.document.write.fragment import Fragment, FragmentBuilder
 from pkgupdate.document.write.json_style import colon_in, is_json
 from pkgupdate.document.write.render import flow_text, in_steps, spread_lines
 from pkgupdate.document.write.splices import Piece, Span, Splices
@@ -27,10 +27,15 @@ class FlowEditor:
     """Edits the entries of one flow collection, with its own spacing."""
 
     def __init__(
-        self, geometry: Geometry, planter: Planter, splices: Splices, changes: Changes, depth: int
+        self,
+        geometry: Geometry,
+        builder: FragmentBuilder,
+        splices: Splices,
+        changes: Changes,
+        depth: int,
     ) -> None:
         self.geometry = geometry
-        self.planter = planter
+        self.builder = builder
         self.splices = splices
         self.changes = changes
         self.collection = changes.collection
@@ -39,14 +44,14 @@ class FlowEditor:
     def run(self, *, keeps_comments: bool = False) -> None:
         """Add the splices for values, deletes, inserts and the order.
 
-        keeps_comments: does one beside a bracket stay if all entries go?
+        keeps_comments: keep the comments at the brackets when all entries are deleted.
         """
-        remarks = CommentEditor(self.geometry, self.splices, self.collection, self.depth + 1)
+        comment_editor = CommentEditor(self.geometry, self.splices, self.collection, self.depth + 1)
         for (index, place), lines in self.changes.comments.items():
-            remarks.set(index, place, lines)
+            comment_editor.set(index, place, lines)
         structural = self.changes.inserts or self.changes.deletes or self.changes.reordered
         for index, content in self.changes.sets.items():
-            new = self.planter.value(content, self.collection, index)
+            new = self.builder.value(content, self.collection, index)
             self._set(index, self._text(new, self._line_indent(self._start(index))))
         if not structural:
             return
@@ -66,7 +71,7 @@ class FlowEditor:
             self._put(self._end(0), self._end(0), "}")
 
     def _opening(self) -> int:
-        """Offset of the opening bracket."""
+        """Return the offset of the opening bracket."""
         position = self.geometry.after_properties(self.collection)
         while self.geometry.text[position].isspace():
             position += 1
@@ -98,38 +103,40 @@ class FlowEditor:
             self._put(lead, lead, " " + text, extra=3)
 
     def _item(self, insert: InsertEntry, line_indent: str) -> str:
-        """A new entry on a line that begins with these blanks."""
-        new = self.planter.entry(insert.content, insert.key, self.collection)
+        """Return a new entry on a line that begins with these blanks."""
+        new = self.builder.entry(insert.content, insert.key, self.collection)
         value = self._text(new, line_indent)
         if not isinstance(self.collection, Mapping):
             return value
         return new.flow_key + self._colon + value
 
     def _text(self, new: Fragment, line_indent: str) -> str:
-        """A new value. It takes several lines if it did in its source, or its neighbours do."""
+        """Return a new value. It takes several lines if it did in its source, or its
+        neighbours do.
+        """
         geometry, lines = self.geometry, new.spread or [new.flow]
         is_collection = isinstance(new.data, dict | list)
         if self._colon == ":":  # it is minified
             is_rendered = is_collection and (new.spread or not new.is_own_text)
             lines = [flow_text(new.data, json_style=True, gap="") if is_rendered else new.flow]
         elif is_collection and not new.is_own_text and not new.spread and self._is_spread():
-            json_style = is_json(self.planter.target, self.collection)
+            json_style = is_json(self.builder.target, self.collection)
             lines = spread_lines(new.data, json_style, 2)
         if not lines[0]:
             raise SpliceError("content without a form for flow collections")
         if is_collection and len(lines) > 1:
-            lines = in_steps(lines, self._deeper())
+            lines = in_steps(lines, self._indent_step())
         return geometry.newline.join(
             [lines[0], *(line and line_indent + line for line in lines[1:])]
         )
 
     @cached_property
     def _colon(self) -> str:
-        return colon_in(self.planter.target, self.collection)
+        return colon_in(self.builder.target, self.collection)
 
-    def _deeper(self) -> str:
-        """The blanks by which entries are indented here, or around; nothing if none shows it."""
-        collection, parents = self.collection, self.planter.intent.parents
+    def _indent_step(self) -> str:
+        """Return the indent step of this collection or an ancestor; empty if unknown."""
+        collection, parents = self.collection, self.builder.intent.parents
         while collection.flow:
             for index in range(len(collection.entries)):
                 if self.geometry.on_own_line(collection, index):
@@ -142,7 +149,7 @@ class FlowEditor:
         return ""
 
     def _is_spread(self) -> bool:
-        """Do the collections in this one take several lines, or else its entries one each?"""
+        """Return whether nested collections, or else the entries, span several lines."""
         values = [entry.value for entry in self.collection.entries]
         inner = [v for v in values if isinstance(v, Mapping | Sequence) and v.entries]
         if inner:
@@ -150,13 +157,13 @@ class FlowEditor:
         return bool(values) and self.geometry.on_own_line(self.collection, 0)
 
     def _line_indent(self, position: int) -> str:
-        """The blanks before the text of the line of a position."""
+        """Return the blanks before the text of the line of a position."""
         start = self.geometry.line_start(position)
         line = self.geometry.text[start : self.geometry.line_end(position)]
         return line[: len(line) - len(line.lstrip())]
 
     def _separator(self) -> str:
-        """What stands between two entries here."""
+        """Return the separator between this collection's entries."""
         text, count = self.geometry.text, len(self.collection.entries)
         if count > 1:
             between = text[self._end(0) : self._start(1)]
@@ -171,11 +178,8 @@ class FlowEditor:
         return self._separator_around()
 
     def _separator_around(self) -> str:
-        """What stands between two entries on one line.
-
-        As a collection around this one has it, else the one that the new entries come from.
-        """
-        models, parents = [], self.planter.intent.parents
+        """Return the single-line separator of an ancestor, or of the new entries' source."""
+        models, parents = [], self.builder.intent.parents
         outer = self.collection
         while id(outer) in parents and (outer := parents[id(outer)][0]).flow:
             models.append((self.geometry, outer))
@@ -189,12 +193,12 @@ class FlowEditor:
         return ", "
 
     def _is_spread_out(self) -> bool:
-        """Do both brackets have lines without entries?"""
+        """Return whether neither bracket shares a line with an entry."""
         ends = (opening_span, closing_span)
         return all(span(self.geometry, self.collection) is not None for span in ends)
 
     def _clear(self, keeps_comments: bool) -> None:
-        """All entries go, with the comments above and beside them, and none comes."""
+        """Delete all entries with their comments."""
         geometry = self.geometry
         opening = opening_span(geometry, self.collection)
         closing = closing_span(geometry, self.collection)
@@ -206,7 +210,7 @@ class FlowEditor:
             self._put(closing[1], self.collection.end - 1)
 
     def _refill(self, single_pair: bool) -> None:
-        """Nothing of the old content survives."""
+        """Replace all entries."""
         inserts = sorted(self.changes.inserts, key=lambda insert: insert.after)
         if self.collection.entries and inserts and self._has_line(0):
             self._refill_lines(inserts)
@@ -240,16 +244,16 @@ class FlowEditor:
         rest = _REST_OF_LINE.match(geometry.text, end)
         text, note = indent, ""
         for number, insert in enumerate(inserts):
-            text += _with_note(gap, note) if number else ""
-            text += self._remarks(insert, gap) + self._item(insert, indent)
-            note = self._note(insert, gap)
+            text += _with_comment(gap, note) if number else ""
+            text += self._head_comments(insert, gap) + self._item(insert, indent)
+            note = self._line_comment(insert, gap)
         if rest:
             end, text = rest.end(), text + rest[1] + note
         self._put(head[0], end, text)
 
     def _insert(self) -> None:
         live = self.changes.live
-        for anchor, inserts in self._arrivals():
+        for anchor, inserts in self._insertions():
             if anchor < 0:
                 self._put_first(inserts, live[0])
                 continue
@@ -257,20 +261,20 @@ class FlowEditor:
             for insert in inserts:
                 gap = self._gap(insert)
                 line_indent = gap.rpartition("\n")[2] if "\n" in gap else line_indent
-                text += _with_note(gap, note)
-                text += self._remarks(insert, gap) + self._item(insert, line_indent)
-                note = self._note(insert, gap)
+                text += _with_comment(gap, note)
+                text += self._head_comments(insert, gap) + self._item(insert, line_indent)
+                note = self._line_comment(insert, gap)
             self._put_after(anchor, text, note)
 
     def _put_first(self, inserts: list[InsertEntry], index: int) -> None:
-        """Put new entries before one, and before the comments over it."""
+        """Insert entries before entry `index` and its head comments."""
         start = self._start(index)
         line_indent = self._line_indent(start)
         gaps = [self._gap(insert) for insert in inserts]
         text = "".join(
-            self._remarks(insert, gap)
+            self._head_comments(insert, gap)
             + self._item(insert, line_indent)
-            + _with_note(gap, self._note(insert, gap))
+            + _with_comment(gap, self._line_comment(insert, gap))
             for insert, gap in zip(inserts, gaps, strict=True)
         )
         head = flow_span(self.geometry, self.collection, index, "head")
@@ -279,20 +283,20 @@ class FlowEditor:
             text = line_indent + text[: text.rindex("\n") + 1]
         self._put(start, start, text)
 
-    def _remarks(self, insert: InsertEntry, gap: str) -> str:
-        """The comment lines that a new entry on a line of its own brings."""
+    def _head_comments(self, insert: InsertEntry, gap: str) -> str:
+        """Return the comment lines that a new entry on a line of its own brings."""
         content = insert.content
         if "\n" not in gap or not isinstance(content, FromEntry) or not content.collection.flow:
             return ""
-        if is_json(self.planter.target, self.collection):
+        if is_json(self.builder.target, self.collection):
             return ""
         geometry = content.document.geometry
         span = flow_span(geometry, content.collection, content.index, "head")
         lines = geometry.lines(*span) if span else []
         return "".join(line.lstrip() + gap[gap.index("\n") - gap.count("\r") :] for line in lines)
 
-    def _note(self, insert: InsertEntry, gap: str) -> str:
-        """The comment beside a new entry on a line of its own, with the blanks before it."""
+    def _line_comment(self, insert: InsertEntry, gap: str) -> str:
+        """Return the comment beside a new entry on a line of its own, with the blanks before it."""
         content = insert.content
         if "\n" not in gap or not isinstance(content, FromEntry):
             return ""
@@ -301,15 +305,15 @@ class FlowEditor:
             start, end = flow_span(geometry, *place, "line") or (0, 0)
         else:
             start, end = geometry.line_comment(*place) or (0, 0)
-        if start == end or is_json(self.planter.target, self.collection):
+        if start == end or is_json(self.builder.target, self.collection):
             return ""
         before = geometry.text[geometry.line_start(start) : start]
         return (before[len(before.rstrip()) :] or " ") + geometry.text[start:end].rstrip()
 
     def _put_after(self, index: int, text: str, note: str) -> None:
-        """Put new entries behind one; those on a line of their own go below its comment.
+        """Insert entries after entry `index`, below its comment if they start a new line.
 
-        note: what stands beside the last of them.
+        note: the line comment of the last new entry.
         """
         end = self._end(index)
         rest = _REST_OF_LINE.match(self.geometry.text, end)
@@ -325,7 +329,7 @@ class FlowEditor:
             self._put(rest.end(), rest.end(), text[1:] + note)
 
     def _gap(self, insert: InsertEntry) -> str:
-        """What stands between a new entry and its neighbour.
+        """Return the separator between a new entry and its neighbour.
 
         In a collection over several lines it has a line of its own if it had one in its source.
         """
@@ -339,7 +343,7 @@ class FlowEditor:
         return self._separator()
 
     def _indent(self) -> str:
-        """The blanks before the entries that have a line of their own."""
+        """Return the blanks before the entries that have a line of their own."""
         places = range(len(self.collection.entries))
         alone = (i for i in places if self.geometry.on_own_line(self.collection, i))
         index = next(alone, None)
@@ -368,16 +372,16 @@ class FlowEditor:
         final = len(self.collection.entries) - 1
         if final > last and self._has_line(last + 1) and not _COMMA.match(text, self._end(final)):
             comma = _COMMA.match(text, self._end(last))
-            if comma and last not in dict(self._arrivals()):
+            if comma and last not in dict(self._insertions()):
                 self._put(self._end(last), comma.end())
 
     def _has_line(self, index: int) -> bool:
-        """Does the entry have a line for itself, perhaps with a comment?"""
+        """Return whether the entry is alone on its line, apart from a comment."""
         is_alone = _REST_OF_LINE.match(self.geometry.text, self._end(index)) is not None
         return is_alone and self.geometry.on_own_line(self.collection, index)
 
-    def _arrivals(self) -> list[tuple[int, list[InsertEntry]]]:
-        """New entries by the one that they follow (-1: they come first)."""
+    def _insertions(self) -> list[tuple[int, list[InsertEntry]]]:
+        """Group new entries by the index that they follow (-1 for the start)."""
         return [(anchor, inserts) for anchor, inserts in self.changes.groups() if inserts]
 
     def _rewrite(self) -> None:
@@ -412,8 +416,8 @@ class FlowEditor:
             comma = "" if ends_bare and number == len(slots) - 1 else ","
             if isinstance(slot, InsertEntry):
                 gap = "," + geometry.newline + indent
-                entry = self._remarks(slot, gap) + self._item(slot, indent)
-                pieces.append(indent + entry + comma + self._note(slot, gap))
+                entry = self._head_comments(slot, gap) + self._item(slot, indent)
+                pieces.append(indent + entry + comma + self._line_comment(slot, gap))
             else:
                 start, end, below = spans[slot]
                 behind = _COMMA.match(text, end, below)
@@ -428,6 +432,6 @@ class FlowEditor:
         self._put(spans[0][0], spans[-1][2], *pieces)
 
 
-def _with_note(gap: str, note: str) -> str:
-    """What parts two entries, with a comment beside the first one."""
+def _with_comment(gap: str, note: str) -> str:
+    """Insert a line comment into a separator."""
     return re.sub(r"(?=\r?\n)", lambda _: note, gap, count=1)

@@ -55,8 +55,8 @@ class Fragment:
     entry: the whole entry at column 0, head comments first (`heads` of them).
     flow, flow_key: one line each, for use in a flow collection.
     spread: a flow collection (or a text in one) that its source has on several lines, relative to
-        the first one's margin; `is_own_text`: are `flow` and `spread` the source's text?
-    blanks_before, blanks_after: how many blank lines part it from its neighbours in the source.
+        the first one's margin; `is_own_text`: whether `flow` and `spread` are copied text.
+    blanks_before, blanks_after: how many blank lines separate it from its neighbours in the source.
     """
 
     data: Value
@@ -76,14 +76,14 @@ class Fragment:
 
     @property
     def is_block_scalar(self) -> bool:
-        """Is the content a literal or folded block scalar?"""
+        """Whether the content is a literal or folded block scalar."""
         return len(self.inline) > 0 and _BLOCK_SCALAR.match(self.inline[0]) is not None
 
 
 _BLOCK_SCALAR = regex(r"(?:[&!]\S*[ \t]+)*[|>][-+0-9]*[ \t]*(?:[ \t]#.*)?\Z")
 
 
-class Planter:
+class FragmentBuilder:
     """Makes fragments for one target document."""
 
     def __init__(self, intent: Intent, by_value: frozenset[int] = frozenset()) -> None:
@@ -94,7 +94,7 @@ class Planter:
         self.by_value = by_value
 
     def style_in(self, collection: Collection) -> Style:
-        """The local style, with the dash width of this very list."""
+        """Return the local style, with the dash width of this very list."""
         if isinstance(collection, Sequence) and not collection.flow:
             width = dash_width(self.target.geometry, collection)
             if width is not None:
@@ -102,13 +102,13 @@ class Planter:
         return self.style
 
     def style_for(self, content: Content, style: Style | None = None) -> Style:
-        """The local style, where that shows no habit the style of the content's source."""
+        """Return the local style, with unknown indents taken from the content's source."""
         source = source_of(content)
         style = style or self.style
         return (style.or_else(source.style) if source else style).or_else(DEFAULT)
 
     def entry(self, content: Content, key: Value | None, collection: Collection) -> Fragment:
-        """A new entry of `collection`."""
+        """Return a new entry of `collection`."""
         style = self.style_in(collection)
         json_style = is_json(self.target, collection)
         fragment = self._rendered(content, key, style, json_style)
@@ -125,7 +125,7 @@ class Planter:
         return fragment
 
     def value(self, content: Content, collection: Collection, index: int) -> Fragment:
-        """A new value for entry `index` of `collection`."""
+        """Return a new value for entry `index` of `collection`."""
         style, json_style = self.style_in(collection), is_json(self.target, collection)
         fragment = self._rendered(content, None, style, json_style)
         if isinstance(content, FromEntry) and _is_cut_off(content.document, _node(content)):
@@ -137,7 +137,7 @@ class Planter:
         return _usable(fragment)
 
     def whole(self, inserts: list[InsertEntry]) -> Content | None:
-        """The collection of another document that these are all entries of, in order."""
+        """Return the source collection if the inserts are exactly its entries, in order."""
         contents = [insert.content for insert in inserts]
         first = contents[0]
         if not isinstance(first, FromEntry) or len(first.collection.entries) != len(contents):
@@ -151,7 +151,7 @@ class Planter:
         return FromEntry(first.document, *place) if place else FromRoot(first.document)
 
     def root(self, content: Content) -> Fragment:
-        """A new root node."""
+        """Return a new root node."""
         fragment = self._rendered(content, None, self.style, False)
         if not isinstance(content, FromData) and id(content) not in self.by_value:
             self._use_value_text(fragment, content, None, self.style, False)
@@ -211,7 +211,7 @@ class Planter:
     def _keep_lines(
         self, fragment: Fragment, text: str, like: FromEntry | FromRoot | None, old: Written
     ) -> None:
-        """Spell a text of several lines as the one that it replaces."""
+        """Format a multi-line string like the string that it replaces."""
         other = None
         if isinstance(like, FromEntry) and isinstance(_node(like), Scalar):
             other = Written.at(like.document, like.collection, like.index)
@@ -256,7 +256,7 @@ class Planter:
                 own = relocation.style or Style()
                 fragment.indent = own.indent(collection, node, indent) if collection else 0
                 while isinstance(collection, Sequence) and not fragment.lines[0]:
-                    del fragment.lines[0]  # it may come to stand beside the dash
+                    del fragment.lines[0]  # the first line may follow the dash
                 return
             if node.end <= node.start:
                 fragment.inline = [""]
@@ -302,7 +302,7 @@ class Planter:
             fragment.flow_key = self._key_text(content) or fragment.flow_key
 
     def _key_text(self, content: FromEntry) -> str:
-        """The key as written in the source, '' if it is not a simple one."""
+        """Return the key as written in the source, '' if it is not a simple one."""
         key = content.collection.entries[content.index].key
         text, anchors = content.document.text, self.intent.anchors
         if isinstance(key, Alias):
@@ -317,14 +317,14 @@ class Planter:
     def _relocation(self, content: Content, source: Document, style: Style) -> Relocation | None:
         if source.has_odd_breaks:
             return None
-        # Files may mix indents, so that a habit which both have says nothing about this place.
-        habits = zip(style, source.style, strict=True)
-        other = Style(*(None if its in (None, mine) else mine for mine, its in habits))
+        # Files may mix indents. If both have the same style, keep the source's indentation.
+        indents = zip(style, source.style, strict=True)
+        other = Style(*(None if its in (None, mine) else mine for mine, its in indents))
         position = self.intent.anchors.landing(content)
         return Relocation(source, None if other == Style() else other, self.intent, position)
 
     def _assembled(self, fragment: Fragment, key: Value | None, style: Style) -> list[str]:
-        """An entry put together from its key and the forms of the value."""
+        """Return an entry put together from its key and the forms of the value."""
         lead = "-" if key is None else (fragment.flow_key or scalar_text(key)) + ":"
         props = f" {fragment.properties}" if fragment.properties else ""
         if not fragment.lines:
@@ -341,14 +341,14 @@ class Planter:
 
 
 def _usable(fragment: Fragment) -> Fragment:
-    """The fragment, if it has a text at all."""
+    """Return the fragment, if it has a text at all."""
     if not fragment.inline and not fragment.lines:
         raise SpliceError("content without a form in text")
     return fragment
 
 
 def _has_key(content: FromEntry, key: Value | None) -> bool:
-    """Is the source entry of the kind that is wanted: with this key, or a list item (None)?"""
+    """Return whether the source entry has this key, or is a list item if `key` is None."""
     entry = content.collection.entries[content.index]
     if entry.key is None or key is None:
         return entry.key is None and key is None
@@ -356,7 +356,7 @@ def _has_key(content: FromEntry, key: Value | None) -> bool:
 
 
 def _node(content: Content) -> Node:
-    """The node that new content stands for."""
+    """Return the node that new content stands for."""
     node = node_of(content)
     if node is None:
         raise SpliceError("the source has no root")
@@ -364,7 +364,7 @@ def _node(content: Content) -> Node:
 
 
 def _is_bare_pair(source: Document, node: Node) -> bool:
-    """Is the node a map without braces, as in ``[a: 1]``?"""
+    """Return whether the node is a map without braces, as in ``[a: 1]``."""
     if not isinstance(node, Mapping) or not node.flow:
         return False
     return source.text[source.geometry.after_properties(node) :].lstrip()[:1] != "{"
@@ -379,5 +379,5 @@ def _is_plain(node: Node) -> bool:
 
 
 def _is_cut_off(source: Document, node: Node) -> bool:
-    """Is this the text that the source ends with, without its final newline?"""
+    """Return whether the node is a block scalar that ends the source without a newline."""
     return closing_indicator(source) is not None and node is last_block_scalar(source)

@@ -1,4 +1,4 @@
-"""The value that a document should have after some edits, worked out on data alone.
+"""Compute the value that a document should have after edits, without touching its text.
 
 An alias follows its anchor: editing below an anchored node, or setting its value (the anchor
 stays), changes every alias of it. Deleting an anchored node leaves its aliases with the value it
@@ -32,7 +32,7 @@ from pkgupdate.document.write.edits import Content, Edit, FromData, FromEntry, I
 
 
 def apply_to_data(document: Document, edits: Iterable[Edit]) -> Value:
-    """The canonical value that the edits of this document intend."""
+    """Return the canonical value that the edits of this document intend."""
     document, edits = on_copy(document, edits)
     return Intent(document, group_edits(edits)).data()
 
@@ -54,7 +54,7 @@ class Intent:
         }
 
     def _touched(self) -> set[int]:
-        """Changed collections and all collections around them, through aliases too."""
+        """Return the changed collections and all collections around them, through aliases too."""
         pending: list[Node] = [c.collection for c in self.changes.by_collection.values()]
         touched: set[int] = set()
         while pending:
@@ -67,7 +67,7 @@ class Intent:
         return touched
 
     def data(self) -> Value:
-        """The value of the whole document."""
+        """Return the value of the whole document."""
         if self.changes.root is not None:
             return self.content(self.changes.root)
         if self.document.root is None:
@@ -75,7 +75,7 @@ class Intent:
         return self.of(self.document.root)
 
     def of(self, node: Node) -> Value:
-        """The value of one node of the tree after the edits."""
+        """Return the value of one node of the tree after the edits."""
         if isinstance(node, Scalar):
             return node.data
         if isinstance(node, Alias):
@@ -110,7 +110,9 @@ class Intent:
         return as_key(self.of(entry.key)) if isinstance(entry.key, Alias) else key_data(entry)
 
     def _new_key(self, insert: InsertEntry) -> Value:
-        """The key of a new entry; one that is an alias has the value that its anchor has here."""
+        """Return the key of a new entry; one that is an alias has the value that its anchor has
+        here.
+        """
         content, key = insert.content, insert.key
         assert key is not None
         if isinstance(content, FromEntry):
@@ -121,7 +123,7 @@ class Intent:
         return key
 
     def content(self, content: Content) -> Value:
-        """The value that new content has in this document."""
+        """Return the value that new content has in this document."""
         if isinstance(content, FromData):
             return content.data
         node = node_of(content)
@@ -134,7 +136,7 @@ class Intent:
     def arriving(
         self, node: Node, source: Document, position: int, known: dict[int, Value]
     ) -> Value:
-        """The value of a node of another document at a position in this one.
+        """Return the value of a node of another document at a position in this one.
 
         known: the values that were found so far, by the identity of their nodes.
         """
@@ -167,7 +169,7 @@ class Intent:
         return tagged(node.tag, map_data(zip(keys, values, strict=True)))
 
     def _may_need(self, node: Node, position: int) -> bool:
-        """Might a value refer to something around a position, or below it?"""
+        """Return whether a node may refer to an anchor that encloses or follows `position`."""
         return node.start >= position and any(
             inner.target.end >= position + (id(inner.target) not in self.touched)
             for inner in walk(node)
@@ -181,7 +183,7 @@ class Intent:
         return self._aliases[id(target)]
 
     def of_target(self, target: Node) -> Value:
-        """What aliases of an anchored node stand for after the edits."""
+        """Return the value of an anchored node's aliases after the edits."""
         if id(target) in self._replaced:
             return self.content(self._replaced[id(target)])
         if self.is_removed(target):
@@ -189,14 +191,14 @@ class Intent:
         return self.of(target)
 
     def is_covered_entry(self, collection: Collection, index: int) -> bool:
-        """Does this entry go away, or is its value replaced, or does it lie in such an entry?"""
+        """Return whether this entry or an ancestor is deleted or replaced."""
         changes = self.changes.of(collection)
         if changes and (index in changes.deletes or index in changes.sets):
             return True
         return self.is_covered(collection)
 
     def is_removed(self, node: Node) -> bool:
-        """Does an anchored node go away, with an entry that is deleted or replaced around it?"""
+        """Return whether an anchored node is inside a deleted or replaced entry."""
         return id(node) in self._removed_anchors
 
     @cached_property
@@ -210,7 +212,7 @@ class Intent:
         }
 
     def _lost_entries(self) -> list[tuple[Entry, bool]]:
-        """Deleted entries (True) and entries whose value is replaced (False)."""
+        """Return the deleted entries (True) and entries whose value is replaced (False)."""
         lost = []
         for changes in self.changes.by_collection.values():
             entries = changes.collection.entries
@@ -219,7 +221,7 @@ class Intent:
         return lost
 
     def is_covered(self, collection: Collection) -> bool:
-        """Does the collection lie inside an entry that is itself deleted or replaced?"""
+        """Return whether the collection is inside a deleted or replaced entry."""
         node = collection
         while id(node) in self.parents:
             node, index = self.parents[id(node)]
@@ -230,7 +232,9 @@ class Intent:
 
 
 def anchored_below(entry: Entry, whole: bool) -> list[Node]:
-    """Nodes with an anchor in an entry; without `whole`, the value node itself does not count."""
+    """Return the nodes with an anchor in an entry; without `whole`, the value node itself does not
+    count.
+    """
     pending: list[Node] = [entry.value]
     if whole and entry.key is not None:
         pending.append(entry.key)

@@ -1,8 +1,7 @@
-"""Does a text that was put together hold its documents, and nothing else?
+"""Verify that an assembled file contains exactly its merged documents.
 
-Documents are checked one by one when they are merged; that their texts are joined afterwards, to a
-file or a text in one, is not seen there. This module has its own idea of how documents stand in a
-text; it uses none of the code that puts them there.
+Each document is verified when it is merged, but that does not cover joining them. To be an
+independent check, this module shares no code with the writer.
 """
 
 from __future__ import annotations
@@ -16,12 +15,11 @@ _BOM = "\ufeff"
 
 
 def check_text(path: str, text: str, documents: Sequence[str]) -> None:
-    """Refuse a text that is not these documents in a row, the comments at its top being the first.
+    """Check that `text` is the concatenation of `documents`; the first is the file header.
 
-    One ``---`` line, or ``...``, stands between any two, whoever of them brings it along; besides
-    these lines and the byte order mark, not a character may differ.
-    The last line has an end if the last document has one; where that is empty, it may have one.
-    Raises WriteCheckError `write-check`.
+    Exactly one ``---`` or ``...`` line must separate documents. Apart from these lines and the BOM,
+    no character may differ. The text must end with a newline exactly if the last document does; an
+    empty last document allows either. Raises WriteCheckError `write-check`.
     """
     text = text.removeprefix(_BOM)
     end = len(text)
@@ -46,7 +44,7 @@ def check_text(path: str, text: str, documents: Sequence[str]) -> None:
         found = _found(document, text, position, above, line_ends or ["\n"])
         if found is None:
             place = f"document {number}" if number else "the top of the file"
-            raise write_refused(path, f"{place} would not be as it was merged")
+            raise write_refused(path, f"{place} would differ from the merge result")
         position += len(found)
         above = _above_next(found, is_top=not number)
     if position not in (end, len(text)):
@@ -55,16 +53,14 @@ def check_text(path: str, text: str, documents: Sequence[str]) -> None:
     if position > end and text[end - 1 : end] == "\n":
         raise write_refused(path, "it would lose a line at its end")
     if last and last.endswith("\n") != (position <= end):
-        has = "no end" if position > end else "an end that nobody gave it"
+        has = "no newline" if position > end else "an unexpected newline"
         raise write_refused(path, f"its last line would have {has}")
 
 
 def check_pieces(path: str, text: str, pieces: Iterable[str]) -> None:
-    """Refuse a text that is not these pieces in a row. Raises WriteCheckError `write-check`."""
+    """Check that `text` is the concatenation of `pieces`. Raises WriteCheckError."""
     if text != "".join(pieces):
-        raise write_refused(
-            path, "it would not be made of what was chosen and the lines around that"
-        )
+        raise write_refused(path, "it would differ from the chosen lines and their context")
 
 
 def documents_after(
@@ -74,39 +70,39 @@ def documents_after(
     *,
     has_header: bool = True,
 ) -> tuple[str, ...]:
-    """What a file of these documents holds once some are changed (None: deleted) and others added.
+    """Return the expected documents of a file after changes (None deletes) and additions.
 
-    added: each with the index of the document that it follows, -1 for the top of the file. The
-    comments at the top belong to the file and stay there, whatever becomes of its first document;
-    has_header: they are still in the documents.
-    An empty document at the end says that the last line may have an end or none: where documents
-    come or go, the file ends as it did, if it can.
+    added: each text with the index of the document that it follows, or -1 for the top.
+    has_header: the first document still includes the file header, which always stays at the top.
+
+    A trailing empty document means that the final newline is optional: when documents are added or
+    removed, the file keeps its previous ending if possible.
     """
     texts = [changed.get(index, text) for index, text in enumerate(documents)]
     first = texts[0]
     top = _top(documents[0] if first is None else first) if has_header else ""
     if first is not None:
         texts[0] = first.removeprefix(_BOM)[len(top) :]
-    behind: dict[int, list[str]] = {}
+    following: dict[int, list[str]] = {}
     line_end = _line_end(documents[0], documents[0].find("\n"))
     for index, text in added:
         lines = text.replace("\r\n", "\n").replace("\n", line_end)
-        behind.setdefault(index, []).append(lines)
+        following.setdefault(index, []).append(lines)
     found = [
         text
         for index, kept in enumerate([None, *texts], -1)
-        for text in (kept, *behind.get(index, ()))
+        for text in (kept, *following.get(index, ()))
         if text is not None
     ]
     if not found:
         return ()
-    is_joined = behind or None in texts
+    is_joined = following or None in texts
     is_open = not (documents[-1].endswith("\n") and found[-1].endswith("\n"))
     return (top, *found, "") if is_joined and is_open else (top, *found)
 
 
 class _Above(Enum):
-    """What a document finds above it in the file: that tells whether a ``---`` line comes first."""
+    """The content before a document, which determines whether it needs a ``---`` line."""
 
     NOTHING = "no value: it needs none"
     MARKER = "such a line above the comments at the top: there must not be another"
@@ -115,7 +111,7 @@ class _Above(Enum):
 
 
 def _above_next(document: str, *, is_top: bool) -> _Above:
-    """What the document below this one finds; is_top: is this one the comments at the top?"""
+    """Classify a document (or the header, if `is_top`) as the predecessor of the next."""
     if _is_ended(document):
         return _Above.END
     if not _is_empty(document):
@@ -125,14 +121,14 @@ def _above_next(document: str, *, is_top: bool) -> _Above:
 
 
 def _line_end(text: str, newline: int) -> str:
-    """The line end at this position; that of Unix where there is none."""
+    """Return the line end at this position; that of Unix where there is none."""
     return "\r\n" if newline > 0 and text[newline - 1] == "\r" else "\n"
 
 
 def _found(
     document: str, text: str, position: int, above: _Above, line_ends: Sequence[str]
 ) -> str | None:
-    """The document as it stands in the text from `position` on; None if it is not there."""
+    """Return the form of the document that appears at `position`, if any."""
     for form in _forms(document, above, line_ends):
         if text.startswith(form, position):
             return form
@@ -145,7 +141,7 @@ def _found(
 
 
 def _forms(document: str, above: _Above, line_ends: Sequence[str]) -> Iterator[str]:
-    """The ways in which a document may stand below `above`, the likeliest first."""
+    """Yield the valid forms of a document after `above`, the likeliest first."""
     whole = document.removeprefix(_BOM)
     for end in line_ends if whole and not whole.endswith("\n") else ("",):
         text = whole + end
@@ -161,19 +157,20 @@ def _forms(document: str, above: _Above, line_ends: Sequence[str]) -> Iterator[s
 
 
 def _is_empty(document: str) -> bool:
-    """Does it hold only comments and blank lines, and perhaps a ``---`` line above them?"""
+    """Return whether the document has only comments, blank lines and an optional ``---``."""
     bare = _unmarked(document.removeprefix(_BOM))
     return _comments_end(bare) == len(bare)
 
 
 def _is_ended(document: str) -> bool:
-    """Is a ``...`` line its last one, comments and blank lines left out?"""
+    """Return whether the document ends with ``...``, ignoring comments and blank lines."""
     end = document.rfind("\n...")
     return end >= 0 and _comments_end(document, document.find("\n", end + 1) + 1) == len(document)
 
 
 def _closed(document: str, text: str) -> str:
-    """The document with ``-`` after a ``|`` or ``>``, if that is where it differs from the text.
+    """Return the document with ``-`` after a ``|`` or ``>``, if that is where it differs from the
+    text.
 
     A text in a block scalar that ended with the file has no line end, and gets none that way.
     """
@@ -185,14 +182,14 @@ def _closed(document: str, text: str) -> str:
 
 
 def _unmarked(document: str) -> str:
-    """The document without the ``---`` line that it begins with."""
+    """Return the document without the ``---`` line that it begins with."""
     start = _comments_end(document)
     end = document.find("\n", start) + 1
     return document[:start] + document[end:] if document[start:end].rstrip() == "---" else document
 
 
 def _top(document: str) -> str:
-    """The comments above a document, also below a ``---`` line that comes first.
+    """Return the comments above a document, also below a ``---`` line that comes first.
 
     None if there is nothing else, or if directives follow.
     """
@@ -203,7 +200,7 @@ def _top(document: str) -> str:
 
 
 def _comments_end(text: str, start: int = 0) -> int:
-    """Where the first line from `start` on begins that is neither blank nor a comment."""
+    """Return where the first line from `start` on begins that is neither blank nor a comment."""
     while start < len(text):
         end = text.find("\n", start) + 1 or len(text)
         if text[start:end].strip() and not text[start:end].lstrip().startswith("#"):
@@ -213,12 +210,12 @@ def _comments_end(text: str, start: int = 0) -> int:
 
 
 def write_refused(path: str, why: str) -> WriteCheckError:
-    """The error for a file whose new content is not what was decided."""
+    """Return the error for a file whose new content is not what was decided."""
     return WriteCheckError(
         "write-check",
         "the new content of a file is not what the merge decided, so nothing was written",
         where=Location(path),
         why=why,
-        hint="this is a fault of pkgupdate, please report it; until it is mended, "
+        hint="this is a bug in pkgupdate, please report it; as a workaround, "
         "`pkgupdate protect FILE` leaves the file out of updates",
     )

@@ -1,4 +1,4 @@
-"""JSON in a document: what arrives there is JSON, whatever it was where it comes from."""
+"""Keep JSON valid by converting any YAML content that is inserted into it."""
 
 from __future__ import annotations
 
@@ -22,10 +22,10 @@ _COLON = regex(r" ?: ?\Z")
 
 
 def is_json(document: Document, collection: Collection) -> bool:
-    """Is this a flow collection whose keys are in double quotes?
+    """Return whether this is a flow collection with double-quoted keys.
 
-    One without keys is like what is around it, then as its texts are written. An empty one is JSON
-    in a `.json` file alone.
+    A collection without keys follows its parent or, at the root, the quoting of its strings.
+    Without either, only a `.json` file counts as JSON.
     """
     known = document.json_collections
     if id(collection) not in known:
@@ -34,7 +34,7 @@ def is_json(document: Document, collection: Collection) -> bool:
 
 
 def colon_in(document: Document, collection: Collection) -> str:
-    """What parts a key from its value here: JSON may have no blanks there, or one on each side."""
+    """Return the key separator used in a collection, including its spacing."""
     place: tuple[Collection, int] | None = (collection, 0)
     while place and is_json(document, collection):
         if entry := _first_pair(place[0]):
@@ -58,7 +58,7 @@ def _is_json(document: Document, collection: Collection) -> bool:
 
 
 def in_json(document: Document, edits: Iterable[Edit]) -> Iterator[Edit]:
-    """The edits, with JSON's values and keys for what comes into JSON.
+    """Yield the edits, converting the keys and values that are inserted into JSON.
 
     Raises DocumentError `edit-failed` for a value that JSON has no form for.
     """
@@ -76,11 +76,10 @@ def in_json(document: Document, edits: Iterable[Edit]) -> Iterator[Edit]:
 
 
 def as_json(value: Value, where: Location | None = None) -> Value:
-    """The value that JSON can hold in the place of this one.
+    """Convert a value to its JSON equivalent.
 
-    Dates, and what only old YAML takes for booleans or numbers, are strings to Kubernetes. What
-    only YAML has stays: merge keys, and what has a tag. where: the place that is to hold the value.
-    Raises DocumentError `edit-failed` for infinity and for what is not a number.
+    Dates and YAML 1.1 booleans and numbers become strings. Merge keys and tagged values are kept.
+    Raises DocumentError `edit-failed` at `where` for infinity and NaN.
     """
     if isinstance(value, dict):
         return {_as_key(key): as_json(item, where) for key, item in value.items()}
@@ -93,7 +92,7 @@ def as_json(value: Value, where: Location | None = None) -> Value:
                 "edit-failed",
                 f"JSON has no such value as `{text}`",
                 where=where,
-                hint="give it a number, or a text in quotes",
+                hint="use a finite number or a quoted string",
             )
         if value.tag in AS_WRITTEN:
             return str(value.value)
@@ -115,14 +114,14 @@ def _content_in_json(content: Content, where: Location) -> Content:
 
 
 def _key_quote(node: Node) -> str | None:
-    """The quote around the first key in a flow collection; None if there is no key."""
+    """Return the quote around the first key in a flow collection; None if there is no key."""
     if (entry := _first_pair(node)) is None:
         return None
     return entry.key.style if isinstance(entry.key, Scalar) else ""
 
 
 def _first_pair(node: Node) -> Entry | None:
-    """The first entry in a collection, or in those within it, that has a key."""
+    """Return the first entry in a collection, or in those within it, that has a key."""
     if not isinstance(node, Mapping | Sequence):
         return None
     found = (e if e.key is not None else _first_pair(e.value) for e in node.entries)

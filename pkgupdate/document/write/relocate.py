@@ -1,6 +1,6 @@
-"""Text of an entry or value at column 0, in the layout of another document.
+"""Copy an entry or value to column 0, re-indented for the target document.
 
-Works down the tree of the source: the text of scalars, keys and comments is copied as it stands,
+Works down the tree of the source: the text of scalars, keys and comments is copied verbatim,
 while the indent of every block collection is the one that the target's style asks for. Where that
 is the source's own, a collection without comments or anchors is moved as one text.
 """
@@ -35,11 +35,13 @@ class Relocation:
         self.closing = closing_indicator(source)
 
     def keeps(self, node: Node) -> bool:
-        """Can the whole text of a node stay, with its anchors and aliases?"""
+        """Return whether a node can be copied with all its anchors and aliases."""
         return self.intent.anchors.keep(node, self.source, self.position)
 
     def entry(self, collection: Collection, index: int) -> tuple[list[str], int]:
-        """The lines of a block entry with its head comments, and how many of those there are."""
+        """Return the lines of a block entry with its head comments, and how many of those there
+        are.
+        """
         geometry = self.geometry
         start = geometry.start(collection, index)
         head: list[str] = []
@@ -47,11 +49,13 @@ class Relocation:
             head = geometry.lines(
                 geometry.owned_head(collection, index), geometry.line_start(start)
             )
-        above = self._remarks(head, geometry.column(start))
+        above = self._comment_lines(head, geometry.column(start))
         return above + self._body(collection, index), len(above)
 
     def blanks(self, collection: Collection, index: int) -> tuple[int, int]:
-        """How many blank lines precede and follow the entry, between it and its neighbours."""
+        """Return how many blank lines precede and follow the entry, between it and its
+        neighbours.
+        """
         geometry = self.geometry
         before = after = 0
         if index > 0:
@@ -66,7 +70,8 @@ class Relocation:
     def value_lines(
         self, collection: Collection | None, index: int, node: Collection
     ) -> tuple[list[str], int]:
-        """A block value at column 0, and how far it is indented from its entry in the source.
+        """Return a block value at column 0, and how far it is indented from its entry in the
+        source.
 
         The comments below it belong to the entry, and are not among the lines.
         """
@@ -78,21 +83,21 @@ class Relocation:
         return self._above(collection, index, node) + self.collection(node), indent
 
     def collection(self, node: Collection) -> list[str]:
-        """A block collection at column 0, without the comments above its first entry."""
+        """Return a block collection at column 0, without the comments above its first entry."""
         geometry = self.geometry
         column = geometry.column(geometry.start(node, 0))
-        if (text := self._text_as_it_is(node)) is not None:
+        if (text := self._verbatim_lines(node)) is not None:
             first, *rest = text
             return [first, *dedented(rest, column)]
         lines = self._body(node, 0)
         for index in range(1, len(node.entries)):
             gap = geometry.lines(geometry.tail(node, index - 1), geometry.head(node, index))
-            lines += self._remarks(gap, column)
+            lines += self._comment_lines(gap, column)
             lines += self.entry(node, index)[0]
         return lines
 
-    def _text_as_it_is(self, node: Collection) -> list[str] | None:
-        """The lines of a block collection that needs no new indents; None if others may do."""
+    def _verbatim_lines(self, node: Collection) -> list[str] | None:
+        """Return the lines of a block collection if it can be copied verbatim."""
         tree = self.source.tree
         if self.style is not None or tree.anchored or tree.aliases or self.closing:
             return None
@@ -105,16 +110,19 @@ class Relocation:
         return self.geometry.lines(start, end)
 
     def inline(self, node: Node, column: int) -> list[str]:
-        """A scalar, alias or flow collection; the lines after the first lose `column` columns."""
+        """Return a scalar, alias or flow collection; the lines after the first lose `column`
+        columns.
+        """
         if self.keeps(node):
             first, *rest = self._source_text(node.start, node.end).split("\n")
-            return self._in_local_steps(node, column, [first, *dedented(rest, column)])
+            return self._reindented(node, column, [first, *dedented(rest, column)])
         return self._inline_text(node, node.end, column)
 
     def _source_text(self, start: int, end: int) -> str:
-        """Text of the source, in which aliases have the names that their anchors have here.
+        """Return source text with aliases renamed to match the target's anchors.
 
-        A text that is cut off at the end of the source says so, as lines may follow it here.
+        A block scalar that ends the source without a newline becomes ``|-``, since lines may
+        follow.
         """
         text = self.geometry.text
         aliases = self.source.tree.aliases
@@ -141,21 +149,21 @@ class Relocation:
         return self._source_text(start, end).removesuffix("\n").split("\n")
 
     def _inline_text(self, node: Node, end: int, column: int) -> list[str]:
-        """The text of a node up to `end`, without anchors that cannot stay."""
+        """Return the text of a node up to `end`, without anchors that cannot stay."""
         if self.keeps(node):
             first, *rest = self._source_lines(node.start, end)
-            return self._in_local_steps(node, column, [first, *dedented(rest, column)])
+            return self._reindented(node, column, [first, *dedented(rest, column)])
         if isinstance(node, Scalar):
             first, *rest = self.geometry.lines(self.geometry.after_properties(node), end) or [""]
             return [f"{self.properties(node)} {first.strip()}".strip(), *dedented(rest, column)]
         value = self.intent.arriving(node, self.source, self.position, {})
         return [flow_text(value) + self.geometry.text[node.end : end].rstrip()]
 
-    def _in_local_steps(self, node: Node, column: int, lines: list[str]) -> list[str]:
-        """The lines of a text or flow collection, indented from their key as maps are here.
+    def _reindented(self, node: Node, column: int, lines: list[str]) -> list[str]:
+        """Re-indent a multi-line scalar or flow collection to the target's map indent.
 
-        Only if they were indented so in the source; a text with an indicator of its indent stays.
-        column: that of the key.
+        This applies only if it used the source's map indent and has no indentation indicator.
+        `column` is the column of its key.
         """
         if self.geometry.text.startswith("- ", self.geometry.line_start(node.start) + column):
             return lines
@@ -169,7 +177,7 @@ class Relocation:
         return [lines[0], *move(lines[1:], abs(new - old))]
 
     def properties(self, node: Node) -> str:
-        """The tag of a block collection, and its anchor where that can stay."""
+        """Return the tag of a block collection, and its anchor where that can stay."""
         text = self.geometry.text[node.start : self.geometry.after_properties(node)]
         if node.anchor and not self.intent.anchors.keeps_anchor(node):
             text = " ".join(word for word in text.split() if not word.startswith("&"))
@@ -178,7 +186,7 @@ class Relocation:
         return text
 
     def _body(self, collection: Collection, index: int) -> list[str]:
-        """The lines of a block entry, without head comments."""
+        """Return the lines of a block entry, without head comments."""
         geometry = self.geometry
         key = collection.entries[index].key
         if key is not None and not self.keeps(key):
@@ -197,7 +205,7 @@ class Relocation:
         foot = geometry.lines(
             geometry.content_end(collection, index), geometry.tail(collection, index)
         )
-        return lines + after[1:] + self._remarks(foot, column)
+        return lines + after[1:] + self._comment_lines(foot, column)
 
     def _block_value(
         self, collection: Collection, index: int, lead: int, value: Collection
@@ -248,17 +256,19 @@ class Relocation:
         return [gap + first.lstrip(), *rest]
 
     def _above(self, collection: Collection, index: int, value: Collection) -> list[str]:
-        """The comment and blank lines between a key and the first entry of its block value."""
+        """Return the comment and blank lines between a key and the first entry of its block
+        value.
+        """
         geometry = self.geometry
         first = geometry.start(value, 0)
         if not geometry.on_own_line(value, 0):
             return []
         begin = geometry.line_end(geometry.first_line_end(collection, index))
-        return self._remarks(
+        return self._comment_lines(
             geometry.lines(begin, geometry.line_start(first)), geometry.column(first)
         )
 
-    def _remarks(self, lines: list[str], column: int) -> list[str]:
+    def _comment_lines(self, lines: list[str], column: int) -> list[str]:
         """Comment and blank lines, relative to `column`."""
         texts = ((line.lstrip(), len(line) - len(line.lstrip()) - column) for line in lines)
         return [

@@ -17,13 +17,13 @@ _PLAIN = regex(rf"[A-Za-z0-9_./$(][^{_UNSAFE}:#{_MARKS}]*(?::[^{_UNSAFE} #{_MARK
 _BARELY_PLAIN = regex(
     rf"(?:-(?! |\Z)|[^-{_UNSAFE} ?:#@{_MARKS}])(?:[^{_UNSAFE}:#]|:(?! |\Z)|(?<! )#)*(?<! )\Z"
 )
-"""What needs no quotes outside of flow collections, although many would put some."""
+"""Strings that are often quoted but need no quotes outside flow collections."""
 _ENDS_IN_FLOW = regex(r"[,\[\]{}]|:\?")
 _TAGS = {"null": "null", "merge": "<<"}
 
 
 def scalar_text(value: Value, style: str = "") -> str:
-    """One line of text for a scalar; `style` is the wanted quote, kept where it is safe.
+    """Return one line of text for a scalar; `style` is the wanted quote, kept where it is safe.
 
     Words that some reader takes for another type are quoted.
     Raises SpliceError for values that have no scalar form.
@@ -40,7 +40,7 @@ def scalar_text(value: Value, style: str = "") -> str:
 
 
 def unquoted(text: str, *, in_flow: bool) -> str:
-    """The text without quotes, for those who use as few as possible; '' if it needs some."""
+    """Return the text if it is valid without quotes, otherwise ''."""
     is_cut = in_flow and _ENDS_IN_FLOW.search(text)
     return text if not is_cut and _is_plain(text, _BARELY_PLAIN) else ""
 
@@ -78,9 +78,9 @@ def _tag_text(tag: str) -> str:
 
 
 def flow_text(value: Value, json_style: bool = False, gap: str = " ") -> str:
-    """The value on one line; `json_style` quotes every key and string.
+    """Return the value on one line; `json_style` quotes every key and string.
 
-    gap: what stands behind a comma or colon.
+    gap: the spacing after a comma or colon.
     """
     quote = '"' if json_style else ""
     if isinstance(value, dict):
@@ -99,7 +99,7 @@ def _flow_key(key: Value, quote: str) -> str:
 
 
 def reads_as_json(text: str) -> bool:
-    """Is the text JSON?"""
+    """Return whether the text is valid JSON."""
     try:
         json.loads(text)
     except (ValueError, RecursionError):
@@ -108,7 +108,7 @@ def reads_as_json(text: str) -> bool:
 
 
 def spread_lines(value: Value, json_style: bool, indent: int) -> list[str]:
-    """The value as a flow collection with a line for each entry, at column 0."""
+    """Return the value as a flow collection with a line for each entry, at column 0."""
     if not isinstance(value, dict | list) or not value:
         return [flow_text(value, json_style)]
     entries = [
@@ -126,7 +126,7 @@ def spread_lines(value: Value, json_style: bool, indent: int) -> list[str]:
 
 
 def block_lines(value: Value, style: Style = DEFAULT) -> list[str]:
-    """The lines of a non-empty map or list in block style, at column 0."""
+    """Return the lines of a non-empty map or list in block style, at column 0."""
     style = style.or_else(DEFAULT)
     if isinstance(value, dict):
         lines: list[str] = []
@@ -138,7 +138,7 @@ def block_lines(value: Value, style: Style = DEFAULT) -> list[str]:
 
 
 def entry_lines(key: Value | None, value: Value, style: Style = DEFAULT) -> list[str]:
-    """The lines of one entry (`key` None: a list item) in block style, at column 0."""
+    """Return the lines of one entry (`key` None: a list item) in block style, at column 0."""
     style = style.or_else(DEFAULT)
     lead = "-" if key is None else scalar_text(key) + ":"
     if not isinstance(value, dict | list) or not value:
@@ -153,7 +153,8 @@ def entry_lines(key: Value | None, value: Value, style: Style = DEFAULT) -> list
 
 
 def inline_lines(value: Value, quote: str = "") -> list[str]:
-    """A scalar or empty collection as it follows `key: `; rest lines are relative to the key.
+    """Return a scalar or empty collection as it follows `key: `; rest lines are relative to the
+    key.
 
     quote: the wanted quote, kept where it is safe.
     """
@@ -165,10 +166,9 @@ def inline_lines(value: Value, quote: str = "") -> list[str]:
 
 
 class Loose(str):
-    """A line of blanks only, or a comment left of its neighbours.
+    """A whitespace-only line, or a comment indented less than its neighbours.
 
-    It moves with them, also if that takes all its blanks.
-    width: how many it has; below 0 if its neighbours were moved further left than it can be.
+    width: its indent. This may become negative, so that dedenting and indenting are reversible.
     """
 
     __slots__ = ("text", "width")
@@ -176,18 +176,18 @@ class Loose(str):
     width: int
 
     def __new__(cls, width: int, text: str = "") -> Loose:
-        """A line with so many blanks before the text."""
+        """Create a line indented by `width`."""
         line = super().__new__(cls, " " * width + text)
         line.text, line.width = text, width
         return line
 
     def moved(self, width: int) -> Loose:
-        """The same, so much further right."""
+        """Return the line indented by `width` more columns."""
         return Loose(self.width + width, self.text)
 
 
 def indented(lines: list[str], width: int) -> list[str]:
-    """The lines moved right; empty ones stay empty."""
+    """Return the lines moved right; empty ones stay empty."""
     pad = " " * width
     return [
         line.moved(width) if isinstance(line, Loose) else pad + line if line else line
@@ -196,7 +196,7 @@ def indented(lines: list[str], width: int) -> list[str]:
 
 
 def dedented(lines: list[str], width: int) -> list[str]:
-    """The lines moved left by up to `width` blanks."""
+    """Return the lines moved left by up to `width` blanks."""
     return [_dedented(line, width) for line in lines]
 
 
@@ -209,7 +209,9 @@ def _dedented(line: str, width: int) -> str:
 
 
 def in_steps(lines: list[str], width: str) -> list[str]:
-    """The lines of a flow collection, each level indented by these blanks (if there are any)."""
+    """Return the lines of a flow collection, each level indented by these blanks (if there are
+    any).
+    """
     old = lines[1][: len(lines[1]) - len(lines[1].lstrip())]
     if not (old and width) or old == width:
         return lines

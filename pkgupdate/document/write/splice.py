@@ -14,7 +14,7 @@ from pkgupdate.document.write.changeset import Changes, ChangeSet, node_of
 from pkgupdate.document.write.comment_edits import CommentEditor
 from pkgupdate.document.write.edits import Content, FromData
 from pkgupdate.document.write.flow_edits import FlowEditor
-from pkgupdate.document.write.fragment import Fragment, Planter
+from pkgupdate.document.write.fragment import Fragment, FragmentBuilder
 from pkgupdate.document.write.intent import Intent
 from pkgupdate.document.write.render import scalar_text
 from pkgupdate.document.write.splices import Splices
@@ -31,7 +31,7 @@ def spliced(
     expectation: Expectation,
     by_value: frozenset[int] = frozenset(),
 ) -> str | None:
-    """The text with the changes spliced in, None if that cannot be done or does not verify.
+    """Return the text with the changes spliced in, None if that cannot be done or does not verify.
 
     by_value: ids of contents that are rendered from data instead of transplanted.
     """
@@ -52,13 +52,13 @@ class Splicer:
         self.geometry = document.geometry
         self.changes = changes
         self.intent = intent
-        self.planter = Planter(intent, by_value)
+        self.builder = FragmentBuilder(intent, by_value)
         self.splices = Splices(self.geometry.text)
         self.comments = {key: dict(c.comments) for key, c in changes.by_collection.items()}
-        """Of each collection those that are still to be written; who writes one takes it out."""
+        """Pending comment edits by collection; each editor removes those that it writes."""
 
     def candidates(self) -> list[str]:
-        """The new text; without a newline at the end of the source, in several variants.
+        """Return the new text; without a newline at the end of the source, in several variants.
 
         A last line without newline stays so, unless what ends the text now needs one. A block
         scalar that is cut off there has a value without final newline, and keeps it as `|-`.
@@ -71,7 +71,7 @@ class Splicer:
                 if not self.intent.is_covered(changes.collection):
                     self._collection(changes)
             for alias_place, content, anchor in orphans(self.document, self.intent):
-                self._write_out(*alias_place, content, anchor)
+                self._expand_alias(*alias_place, content, anchor)
             for place, name in self.intent.anchors.added.values():
                 self._add_anchor(*place, name)
         text = self.splices.apply()
@@ -104,13 +104,13 @@ class Splicer:
         if not collection.entries:
             self._fill(changes, depth)
         elif collection.flow:
-            editor = FlowEditor(self.geometry, self.planter, self.splices, changes, depth)
+            editor = FlowEditor(self.geometry, self.builder, self.splices, changes, depth)
             editor.run(keeps_comments=self._keeps_comments(collection))
         else:
             self._block(changes, depth)
 
     def _keeps_comments(self, collection: Collection) -> bool:
-        """Do comments beside the brackets of a flow collection stay, or come?"""
+        """Return whether a flow collection has comments at its brackets after the edits."""
         place = self.intent.parents.get(id(collection))
         outer = self.changes.of(place[0]) if place else None
         edited = {
@@ -127,24 +127,24 @@ class Splicer:
     def _block(self, changes: Changes, depth: int) -> None:
         collection = changes.collection
         comments = self.comments[id(collection)]
-        editor = BlockEditor(self.geometry, self.planter, self.splices, changes, depth)
-        values = ValueEditor(self.geometry, self.planter, self.splices, depth + 1, comments)
+        editor = BlockEditor(self.geometry, self.builder, self.splices, changes, depth)
+        values = ValueEditor(self.geometry, self.builder, self.splices, depth + 1, comments)
         for index, content in changes.sets.items():
-            if self._alias_will_do(collection, index, content):
+            if self._alias_has_value(collection, index, content):
                 continue
-            values.replace(collection, index, self.planter.value(content, collection, index))
-        remarks = CommentEditor(self.geometry, self.splices, collection, depth + 1)
+            values.replace(collection, index, self.builder.value(content, collection, index))
+        comment_editor = CommentEditor(self.geometry, self.splices, collection, depth + 1)
         beside_dash = editor.beside_dash()
         for (index, place), lines in comments.items():
             if place != "head" or index not in beside_dash:
-                remarks.set(index, place, lines)
+                comment_editor.set(index, place, lines)
         if not changes.live and not changes.inserts:
             self._empty(collection, depth)
         else:
             editor.run()
 
-    def _alias_will_do(self, collection: Collection, index: int, content: Content) -> bool:
-        """Does the alias at this entry have the wanted value anyway, through its anchor?"""
+    def _alias_has_value(self, collection: Collection, index: int, content: Content) -> bool:
+        """Return whether the entry's alias already resolves to the intended value."""
         alias = collection.entries[index].value
         if not isinstance(alias, Alias) or self.intent.is_removed(alias.target):
             return False
@@ -153,7 +153,7 @@ class Splicer:
         return is_same and self.intent.of(alias) == self.intent.content(content)
 
     def _empty(self, collection: Collection, depth: int) -> None:
-        """All entries go: the collection becomes `{}` or `[]` behind its key."""
+        """Delete all entries, leaving `{}` or `[]` after the key."""
         geometry, text = self.geometry, empty_text(collection)
         place = self.intent.parents.get(id(collection))
         count = len(collection.entries)
@@ -178,39 +178,39 @@ class Splicer:
                     self.splices.put(end, after, depth=depth)
 
     def _fill(self, changes: Changes, depth: int) -> None:
-        """Entries for a collection that has none: `{}` grows into lines below its key."""
+        """Insert entries into an empty collection; `{}` becomes a block below its key."""
         collection = changes.collection
         place = self.intent.parents.get(id(collection))
         if not changes.inserts:
             return
         beside = self.comments.get(id(place[0]), {}) if place else {}
         inserts = sorted(changes.inserts, key=lambda insert: insert.after)
-        whole = self.planter.whole(inserts)
+        whole = self.builder.whole(inserts)
         if all(isinstance(insert.content, FromData) for insert in inserts):
             whole = FromData(self.intent.of(collection))
         has_comment = "#" in self.geometry.text[collection.start : collection.end]
         if place and place[0].flow and whole is not None and not has_comment:
             self.intent.anchors.put(whole, collection.start)
             outer = Changes(place[0], sets={place[1]: whole})
-            FlowEditor(self.geometry, self.planter, self.splices, outer, depth - 2).run()
+            FlowEditor(self.geometry, self.builder, self.splices, outer, depth - 2).run()
             return
         if (place is not None and place[0].flow) or has_comment:
-            FlowEditor(self.geometry, self.planter, self.splices, changes, depth).run()
+            FlowEditor(self.geometry, self.builder, self.splices, changes, depth).run()
             return
         if whole is not None and place is None:
             self._set_root(whole)
             return
         if whole is not None and place is not None:
             self.intent.anchors.put(whole, collection.start)
-            new = self.planter.value(whole, *place)
-            ValueEditor(self.geometry, self.planter, self.splices, depth + 1, beside).replace(
+            new = self.builder.value(whole, *place)
+            ValueEditor(self.geometry, self.builder, self.splices, depth + 1, beside).replace(
                 *place, new
             )
             return
         lines: list[str] = []
         for insert in inserts:
-            lines += self.planter.entry(insert.content, insert.key, collection).entry
-        style = self.planter.style_for(changes.inserts[0].content)
+            lines += self.builder.entry(insert.content, insert.key, collection).entry
+        style = self.builder.style_for(changes.inserts[0].content)
         indent = style.list_in_map if isinstance(collection, Sequence) else style.map_in_map
         new = Fragment(self.intent.of(collection), lines=lines, indent=indent or 0)
         if place is None:
@@ -222,11 +222,11 @@ class Splicer:
             ]
             words = [word for word in properties.split() if not word.startswith("&")]
             new.properties = " ".join(words)
-        editor = ValueEditor(self.geometry, self.planter, self.splices, depth + 1, beside)
+        editor = ValueEditor(self.geometry, self.builder, self.splices, depth + 1, beside)
         editor.replace(*place, new)
 
     def _set_root(self, content: Content) -> None:
-        self._replace_root(self.planter.root(content))
+        self._replace_root(self.builder.root(content))
 
     def _replace_root(self, new: Fragment) -> None:
         """Write a new root where the old one is, or at the end of a document without one."""
@@ -260,10 +260,12 @@ class Splicer:
         else:
             self.splices.put(value.start, value.start, f"&{name} ", depth=depth)
 
-    def _write_out(self, collection: Collection, index: int, content: Content, anchor: str) -> None:
-        """Put the value of an alias in its place; with `anchor`, it takes over that name."""
+    def _expand_alias(
+        self, collection: Collection, index: int, content: Content, anchor: str
+    ) -> None:
+        """Expand an alias, optionally anchoring the value as `anchor`."""
         self.intent.anchors.put(content, collection.entries[index].value.start)
-        new = self.planter.value(content, collection, index)
+        new = self.builder.value(content, collection, index)
         mark = f"&{anchor} " if anchor else ""
         depth = self._depth(collection) + 1
         if collection.flow:
@@ -274,6 +276,6 @@ class Splicer:
             new.properties = f"{mark}{new.properties}".rstrip()
         else:
             new.inline[0] = mark + new.inline[0]
-        ValueEditor(self.geometry, self.planter, self.splices, depth, {}).replace(
+        ValueEditor(self.geometry, self.builder, self.splices, depth, {}).replace(
             collection, index, new
         )

@@ -1,4 +1,4 @@
-"""Replacing ranges of a text, also when whole ranges change places with edits inside them."""
+"""Replace ranges of a text, including ranges that move and contain further edits."""
 
 from __future__ import annotations
 
@@ -47,12 +47,12 @@ class Splices:
         self.items.append(Splice(start, end, pieces, depth, leads))
 
     def apply(self) -> str:
-        """The new text. Raises SpliceError where ranges overlap."""
+        """Return the new text. Raises SpliceError where ranges overlap."""
         return _apply(self.text, 0, len(self.text), self.items)
 
 
 def _apply(text: str, start: int, end: int, splices: list[Splice]) -> str:
-    """The text from `start` to `end` with all these splices, which lie in it."""
+    """Return the text from `start` to `end` with all these splices, which lie in it."""
     moves = [s for s in splices if any(isinstance(piece, Span) for piece in s.pieces)]
     if moves:
         outer = min(moves, key=lambda s: s.depth)
@@ -90,12 +90,12 @@ def _apply(text: str, start: int, end: int, splices: list[Splice]) -> str:
 
 
 def _is_inside(splice: Splice, outer: Splice) -> bool:
-    """Does a splice belong to what `outer` moves around?"""
+    """Return whether a splice lies in the text that `outer` moves."""
     return splice.depth > outer.depth and splice.start >= outer.start and splice.end <= outer.end
 
 
 def _is_within(splice: Splice, span: Span) -> bool:
-    """Does a splice belong to this span? At its edges insertions go by what they belong to."""
+    """Return whether a splice belongs to a span; `leads` decides for insertions at its edges."""
     if splice.start < span.start or splice.end > span.end:
         return False
     if splice.start == splice.end:
@@ -106,7 +106,7 @@ def _is_within(splice: Splice, span: Span) -> bool:
 
 
 def merged(ranges: list[tuple[int, int]]) -> list[tuple[int, int]]:
-    """Sorted ranges, overlapping ones joined."""
+    """Return the sorted ranges, overlapping ones joined."""
     merged: list[tuple[int, int]] = []
     for start, end in ranges:
         if merged and start < merged[-1][1]:

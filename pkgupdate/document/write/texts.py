@@ -1,7 +1,7 @@
-"""Texts of several lines: how a new one is written, and how a changed one keeps its spelling.
+"""Write multi-line strings, preserving their formatting.
 
-Where one text takes the place of another, its style stays, and every line that both have keeps its
-characters: blanks on empty lines, folds, escapes. The others are written as a person would there.
+A changed string keeps its scalar style, and unchanged lines keep their whitespace, folds and
+escapes. New lines follow the style of their neighbours.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 _MUST_BE_ESCAPED = regex("[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028\u2029\ud800-\udfff\ufeff\ufffe\uffff]")
 """All but YAML's printable characters; U+2028 and U+2029 are line breaks to some readers.
 
-A byte order mark is printable, but may stand in no scalar as it is (YAML 1.2.2, rule `nb-char`).
+A byte order mark is printable, but must be escaped in a scalar (YAML 1.2.2, rule `nb-char`).
 """
 _BREAKS = regex("\n+")
 _HEADER = regex(r"[|>](?:([1-9])[-+]?|[-+]?([1-9])?)(?=\s|\Z)")
@@ -36,11 +36,12 @@ _ESCAPED_BREAK = regex(r"\\\n[ \t]*")
 
 
 class Written(NamedTuple):
-    """A scalar as it stands in a source.
+    """A scalar as written in its source.
 
-    text: its value. lines: its own text without anchor and tag; the first one begins with the quote
-    or header, the others with their indent. column: that of its entry. is_parted: does a blank
-    line part it from what comes next in the document?
+    text: its value.
+    lines: its source without anchor or tag, starting at the quote or block header.
+    column: the column of its entry.
+    is_parted: whether a blank line follows it.
     """
 
     style: str
@@ -51,7 +52,7 @@ class Written(NamedTuple):
 
     @classmethod
     def at(cls, document: Document, collection: Collection, index: int) -> Written:
-        """The scalar that is the value of an entry."""
+        """Return the scalar that is the value of an entry."""
         geometry, node = document.geometry, collection.entries[index].value
         assert isinstance(node, Scalar)
         source = geometry.text[geometry.after_properties(node) : node.end].lstrip()
@@ -62,15 +63,15 @@ class Written(NamedTuple):
         return cls(node.style, node.text, lines, column, is_parted)
 
     def folds(self) -> str:
-        """Its content, with a line for each that the source has; '' if no line goes on below."""
-        spelling = _Spelling.of(self) if self.style not in ("|", '"') else None
-        if spelling is None or all(len(lines) == 1 for lines in spelling.lines):
+        """Return the content with the source's line breaks, or '' if no line is folded."""
+        layout = _Layout.of(self) if self.style not in ("|", '"') else None
+        if layout is None or all(len(lines) == 1 for lines in layout.lines):
             return ""
-        pairs = zip(spelling.gaps, [*spelling.lines, []], strict=True)
+        pairs = zip(layout.gaps, [*layout.lines, []], strict=True)
         return "\n".join(line for gap, lines in pairs for line in [*map(str.strip, gap), *lines])
 
     def with_folds(self, content: str) -> str | None:
-        """The text that it holds once it has such a content; None if it cannot have that."""
+        """Return the value for content in the form of `folds`, or None if it is invalid."""
         indent = " " * (self.column + 2)
         lines = [indent + line if line else "" for line in content.split("\n")]
         if self.style == ">":
@@ -88,7 +89,7 @@ class Written(NamedTuple):
         return text.removesuffix("\n") if _is_cut_off(self) else text
 
     def is_like(self, other: Written) -> bool:
-        """Are both spelled alike? How far their entries are indented does not count."""
+        """Return whether both have the same source text, ignoring their entries' indents."""
         (first, *rest), (other_first, *other_rest) = self.lines, other.lines
         return first == other_first and [line[self.column :] for line in rest] == [
             line[other.column :] for line in other_rest
@@ -96,32 +97,34 @@ class Written(NamedTuple):
 
 
 def is_printable(text: str) -> bool:
-    """May every character stand in a YAML text as it is?"""
+    """Return whether the text can be written in YAML without escapes."""
     return _MUST_BE_ESCAPED.search(text) is None
 
 
 def _is_as_printable(text: str, old: str) -> bool:
-    """May every character that the old text does not have already stand in YAML as it is?"""
+    """Return whether `text` adds no characters to `old` that need escaping."""
     return set(_MUST_BE_ESCAPED.findall(text)) <= set(_MUST_BE_ESCAPED.findall(old))
 
 
 def double_quoted(text: str) -> str:
-    """The text in double quotes, on one line; also valid JSON."""
+    """Return the text in double quotes, on one line; also valid JSON."""
     quoted = json.dumps(text, ensure_ascii=False)
     return _MUST_BE_ESCAPED.sub(lambda match: f"\\u{ord(match[0]):04x}", quoted)
 
 
 def new_text(text: str) -> list[str] | None:
-    """The lines of a text as a literal block scalar at column 0; None where quotes serve better."""
+    """Return the lines of a text as a literal block scalar at column 0; None where quotes serve
+    better.
+    """
     if re.search(r"[ \t]$", text, re.MULTILINE):
         return None  # blanks at the end of a line are seen in quotes only, and easily lost
     return changed_text(text, Written("|", "", ["|"], 0))
 
 
 def changed_text(text: str, old: Written, other: Written | None = None) -> list[str] | None:
-    """The lines of a text that takes the place of `old`, in its style; None if that cannot be.
+    """Format a string in the style of `old`; return None if that is impossible.
 
-    other: a text that some of the lines may come from, with their spelling.
+    other: a second scalar whose formatting is reused for the lines that it shares.
     """
     lines: list[str] | None = None  # a value that was on one line becomes a block scalar
     if old.style == '"':
@@ -162,7 +165,7 @@ class _Parts(NamedTuple):
         return cls(_BREAKS.split(text), [before, *breaks, after])
 
     def empty_lines(self, index: int, style: str) -> int:
-        """How many empty lines the source has before a part, or after the last."""
+        """Return how many empty lines the source has before a part, or after the last."""
         breaks = self.breaks[index]
         if index == 0:
             return breaks
@@ -173,11 +176,11 @@ class _Parts(NamedTuple):
 
 
 def _stays_apart(style: str, above: str, below: str) -> bool:
-    """Is the break between two lines of a folded text kept, since one is indented further?"""
+    """Return whether a folded scalar keeps this line break because of extra indentation."""
     return style == ">" and (above[:1] in (" ", "\t") or below[:1] in (" ", "\t"))
 
 
-class _Spelling(NamedTuple):
+class _Layout(NamedTuple):
     """How the parts of a text are written.
 
     lines: of each part, without the indent; a part may be folded. gaps: the empty lines before each
@@ -190,8 +193,8 @@ class _Spelling(NamedTuple):
     indent: int
 
     @classmethod
-    def of(cls, written: Written) -> _Spelling:
-        """Read the spelling of a scalar that is not in double quotes."""
+    def of(cls, written: Written) -> _Layout:
+        """Read the layout of a scalar that is not in double quotes."""
         style, (first, *rest) = written.style, written.lines
         is_block = style in ("|", ">")
         texts = _Parts.of(written.text, is_block).texts
@@ -222,7 +225,7 @@ class _Spelling(NamedTuple):
 
 
 def _indent(written: Written, texts: list[str]) -> int:
-    """The column of the content."""
+    """Return the column of the content."""
     header = _HEADER.match(written.lines[0])
     if header and (header[1] or header[2]):
         return written.column + int(header[1] or header[2])
@@ -233,46 +236,46 @@ def _indent(written: Written, texts: list[str]) -> int:
 
 
 def _in_parts(text: str, old: Written, other: Written | None) -> list[str] | None:
-    """The lines of a text in any style but double quotes."""
+    """Return the lines of a text in any style but double quotes."""
     style, is_block = old.style, old.style in ("|", ">")
-    parts, spelling = _Parts.of(text, is_block), _Spelling.of(old)
-    spelled: dict[str, list[str]] = {}
+    parts, layout = _Parts.of(text, is_block), _Layout.of(old)
+    formatted: dict[str, list[str]] = {}
     gaps: dict[str, list[str]] = {}
     if other and other.style == style:
-        theirs = _Spelling.of(other)
-        spelled = dict(zip(theirs.texts, theirs.lines, strict=True))
-        shift = spelling.indent - theirs.indent
+        theirs = _Layout.of(other)
+        formatted = dict(zip(theirs.texts, theirs.lines, strict=True))
+        shift = layout.indent - theirs.indent
         gaps = {
             text: [" " * (len(line) + shift) if line else "" for line in gap]
             for text, gap in zip(theirs.texts, theirs.gaps, strict=False)
         }
     known = defaultdict(set)
-    folds = (*spelling.lines, *spelled.values()) if style != "|" else ()
+    folds = (*layout.lines, *formatted.values()) if style != "|" else ()
     for line in chain.from_iterable(folds):
         known[line.partition(" ")[0]].add(line)
-    partners = {new: old for old, new in align(spelling.texts, parts.texts)}
-    empty = _empty_lines(parts, style, spelling, partners)
+    matches = {new: old for old, new in align(layout.texts, parts.texts)}
+    empty = _empty_lines(parts, style, layout, matches)
     lines: list[str] = []
     for index, part in enumerate(parts.texts):
-        if index in partners:
-            own = spelling.lines[partners[index]]
+        if index in matches:
+            own = layout.lines[matches[index]]
         else:
             written = part.replace("'", "''") if style == "'" else part
-            own = spelled.get(part) or _folded(written, known)
+            own = formatted.get(part) or _folded(written, known)
             if part in gaps and len(gaps[part]) == len(empty[index]):
                 empty[index] = gaps[part]
         lines += empty[index]
-        lines += [" " * spelling.indent + line for line in own]
+        lines += [" " * layout.indent + line for line in own]
     if is_block:
-        header = _header(old, parts, spelling.indent - old.column)
+        header = _header(old, parts, layout.indent - old.column)
         return [header, *lines, *empty[-1]] if header else None
-    lines[0] = style + lines[0][spelling.indent :]
+    lines[0] = style + lines[0][layout.indent :]
     lines[-1] += style
     return lines
 
 
 def _folded(text: str, known: Mapping[str, set[str]]) -> list[str]:
-    """A part of a text on lines that are known, and one for what is between two of them.
+    """Fold a paragraph, reusing known source lines where they occur.
 
     known: these lines by their first word.
     """
@@ -291,14 +294,14 @@ def _folded(text: str, known: Mapping[str, set[str]]) -> list[str]:
 
 
 def _empty_lines(
-    parts: _Parts, style: str, spelling: _Spelling, partners: dict[int, int]
+    parts: _Parts, style: str, layout: _Layout, matches: dict[int, int]
 ) -> list[list[str]]:
-    """The empty lines before each part and after the last, as the old text has them."""
-    ends = len(parts.texts), len(spelling.texts)
+    """Return the empty lines before each part and after the last, as the old text has them."""
+    ends = len(parts.texts), len(layout.texts)
     found: list[list[str]] = []
     above = -1
-    for below, old in [*sorted(partners.items()), ends]:
-        left = [line for gap in spelling.gaps[above + 1 : old + 1] for line in gap]
+    for below, old in [*sorted(matches.items()), ends]:
+        left = [line for gap in layout.gaps[above + 1 : old + 1] for line in gap]
         for index in range(len(found), below + 1):
             count = parts.empty_lines(index, style)
             taken = left[max(0, len(left) - count) :] if index == below else left[:count]
@@ -309,7 +312,7 @@ def _empty_lines(
 
 
 def _header(old: Written, parts: _Parts, width: int) -> str:
-    """The header of a block scalar, as it was if that fits; '' where no header does."""
+    """Return the header of a block scalar, as it was if that fits; '' where no header does."""
     match = _HEADER.match(old.lines[0])
     assert match
     before, breaks = match[0], parts.breaks[-1]
@@ -324,25 +327,25 @@ def _header(old: Written, parts: _Parts, width: int) -> str:
 
 
 def _is_cut_off(written: Written) -> bool:
-    """Is it a block scalar whose last line has no end, since the file has none there?"""
+    """Return whether this is a block scalar that ends its file without a newline."""
     header = _HEADER.match(written.lines[0])
     return bool(header and "-" not in header[0] and written.text[-1:] not in ("", "\n"))
 
 
 def _in_double_quotes(text: str, old: Written, other: Written | None) -> list[str]:
-    """The lines of a text in double quotes, where a line of the text may end anywhere."""
+    """Return the lines of a text in double quotes, where a line of the text may end anywhere."""
     before, after = lines_of(old.text), lines_of(text)
     chunks = _chunks(old)
-    spelled = dict(zip(lines_of(other.text), _chunks(other), strict=False)) if other else {}
-    partners = {new: old for old, new in align(before, after)} if len(chunks) == len(before) else {}
+    formatted = dict(zip(lines_of(other.text), _chunks(other), strict=False)) if other else {}
+    matches = {new: old for old, new in align(before, after)} if len(chunks) == len(before) else {}
     breaks = [match[0] for _, chunk in chunks[1:] if (match := _ESCAPED_BREAK.match(chunk))]
     indent = next((indent for indent, _ in chunks if indent), " " * (old.column + 2))
     out = ""
     for index, line in enumerate(after):
-        if index in partners:
-            own, chunk = chunks[partners[index]]
+        if index in matches:
+            own, chunk = chunks[matches[index]]
         else:
-            own, chunk = spelled.get(line, ("", ""))
+            own, chunk = formatted.get(line, ("", ""))
             if not chunk or ("\n" in chunk and len(old.lines) == 1):
                 own, chunk = "", double_quoted(line)[1:-1]
                 if index and len(old.lines) > 1:
@@ -356,10 +359,7 @@ def _in_double_quotes(text: str, old: Written, other: Written | None) -> list[st
 
 
 def _chunks(written: Written) -> list[tuple[str, str]]:
-    """What is written in double quotes, parted where a line of the text ends.
-
-    Each part with the indent before it, where it begins a line of the source.
-    """
+    """Split double-quoted source at the value's newlines into (indent, text) pairs."""
     if written.style != '"':
         return []
     source = "\n".join(written.lines)[1:-1]

@@ -6,7 +6,7 @@ from pkgupdate.document.entry_comments import CommentPlace
 from pkgupdate.document.geometry import Geometry, is_block_scalar
 from pkgupdate.document.nodes import Collection, Mapping, Sequence, is_block
 from pkgupdate.document.write.comment_edits import with_gap
-from pkgupdate.document.write.fragment import Fragment, Planter
+from pkgupdate.document.write.fragment import Fragment, FragmentBuilder
 from pkgupdate.document.write.render import indented
 from pkgupdate.document.write.splices import Splices
 from pkgupdate.regex import regex
@@ -20,14 +20,14 @@ class ValueEditor:
     def __init__(
         self,
         geometry: Geometry,
-        planter: Planter,
+        builder: FragmentBuilder,
         splices: Splices,
         depth: int,
         comments: dict[tuple[int, CommentPlace], tuple[str, ...]],
     ) -> None:
         """`comments`: pending comment edits of the collection; those written here are removed."""
         self.geometry = geometry
-        self.planter = planter
+        self.builder = builder
         self.splices = splices
         self.depth = depth
         self.comments = comments
@@ -49,7 +49,7 @@ class ValueEditor:
         value = collection.entries[index].value
         lead = geometry.lead(collection, index)
         column = geometry.column(geometry.start(collection, index))
-        has_moved = bool(value.anchor) and self.planter.intent.anchors.has_moved(value)
+        has_moved = bool(value.anchor) and self.builder.intent.anchors.has_moved(value)
         anchor = f"&{value.anchor} " if value.anchor and not has_moved else ""
         keeps_tag = new.is_placed or not value.tag
         if is_block_scalar(value) and keeps_tag and _HEADER.match("".join(new.inline[:1])):
@@ -74,7 +74,7 @@ class ValueEditor:
             self._put(lead, max(lead, end), " " + text if text else "")
 
     def _replace_text(self, collection: Collection, index: int, new: Fragment) -> None:
-        """A block scalar for a block scalar: what is beside its header stays."""
+        """Replace one block scalar with another, keeping the comment on its header."""
         geometry = self.geometry
         value = collection.entries[index].value
         header = _HEADER.search(geometry.text, geometry.after_properties(value))
@@ -92,7 +92,7 @@ class ValueEditor:
     def _replace_lines(
         self, collection: Collection, index: int, value: Collection, new: Fragment
     ) -> None:
-        """A block collection for a block collection: the line of the key stays untouched."""
+        """Replace one block collection with another, keeping the key's line."""
         geometry = self.geometry
         first = geometry.start(value, 0)
         end = geometry.tail(collection, index)
@@ -113,12 +113,12 @@ class ValueEditor:
             self._put(first, end, self._join(lines)[column:])
 
     def _replace_all(self, collection: Collection, index: int, anchor: str, new: Fragment) -> None:
-        """Everything after the ``:`` or dash is written anew, with the line comment."""
+        """Rewrite everything after the ``:`` or dash, keeping the line comment."""
         geometry = self.geometry
         value = collection.entries[index].value
         lead = geometry.lead(collection, index)
         column = geometry.column(geometry.start(collection, index))
-        note = self._note(collection, index)
+        note = self._line_comment(collection, index)
         end = below = geometry.line_end(max(value.end, lead))
         foot: list[str] = []
         if is_block(value) or new.lines or (index, "foot") in self.comments:
@@ -148,7 +148,7 @@ class ValueEditor:
         self._put(lead, end, text)
 
     def _below_shared_blanks(self, position: int, new: Fragment) -> int:
-        """Where a value goes below its key: the blank lines that it begins with may be there."""
+        """Return the offset for a block value, reusing existing blank lines below its key."""
         geometry = self.geometry
         end = geometry.blank_lines_end(position)
         while position < end and not new.lines[0]:
@@ -167,7 +167,7 @@ class ValueEditor:
         properties = " ".join(filter(None, (anchor.strip(), _drop_anchor(new.properties, anchor))))
         bare = not note and not properties and not new.lines[0].startswith("#")
         if isinstance(collection, Sequence) and bare:
-            width = max(2, self.planter.style_in(collection).after_dash or 2)
+            width = max(2, self.builder.style_in(collection).after_dash or 2)
             lines = indented(new.lines, width)
             lines = [lines[0][1:], *indented(lines[1:], column)]
             return self._join(lines)
@@ -176,7 +176,7 @@ class ValueEditor:
         return properties + note + self.geometry.newline + self._join(indented(new.lines, indent))
 
     def _beyond_foot(self, collection: Collection, index: int, lines: list[str]) -> int:
-        """How much further right a block scalar must be than comments that stay below it."""
+        """Return how much further right a block scalar must be than comments that stay below it."""
         geometry = self.geometry
         begin = geometry.content_end(collection, index)
         foot = geometry.lines(begin, geometry.tail(collection, index))
@@ -186,14 +186,14 @@ class ValueEditor:
         return 0 if own > widest else widest - own + 2
 
     def _indent(self, collection: Collection, new: Fragment) -> int:
-        """Columns from the entry to its new block value; never less than YAML needs."""
+        """Return the columns from the entry to its new block value; never less than YAML needs."""
         if isinstance(collection, Mapping):
             is_list = new.lines and isinstance(new.data, list)
             return max(new.indent, 0 if is_list else 1)
-        return max(2, self.planter.style_in(collection).after_dash or 2)
+        return max(2, self.builder.style_in(collection).after_dash or 2)
 
-    def _note(self, collection: Collection, index: int) -> str:
-        """The line comment that the new value keeps or gets, with the gap before it."""
+    def _line_comment(self, collection: Collection, index: int) -> str:
+        """Return the line comment that the new value keeps or gets, with the gap before it."""
         geometry = self.geometry
         span = geometry.line_comment(collection, index)
         gap = old = ""
@@ -205,7 +205,7 @@ class ValueEditor:
         return with_gap(pending[0], gap or " ") if pending else ""
 
     def _foot(self, collection: Collection, index: int, indent: int) -> list[str]:
-        """The comments below a value, those that are there if no others are to come."""
+        """Return the new comments below a value, or else the existing ones."""
         geometry = self.geometry
         begin, end = geometry.content_end(collection, index), geometry.tail(collection, index)
         here = tuple(line.strip() for line in geometry.lines(begin, end) if line.strip())
@@ -214,7 +214,7 @@ class ValueEditor:
 
 
 def _without_anchor(lines: list[str], anchor: str) -> list[str]:
-    """Lines of a value; its own anchor gives way to the local one."""
+    """Drop the value's own anchor if it gets the local `anchor`."""
     if not anchor or not lines[0].startswith("&"):
         return lines
     return [lines[0].partition(" ")[2], *lines[1:]]

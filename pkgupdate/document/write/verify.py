@@ -1,4 +1,4 @@
-"""Does a new text read back as intended, with every comment that no edit touches?"""
+"""Verify that edited text has the intended value and keeps all untouched comments."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from pkgupdate.errors import DocumentError
 
 
 class Expectation:
-    """What the new text of one document has to hold."""
+    """The data and comments that an edited document must have."""
 
     def __init__(self, document: Document, changes: ChangeSet, intent: Intent) -> None:
         self.document = document
@@ -50,7 +50,7 @@ class Expectation:
         return kept
 
     def holds(self, text: str) -> bool:
-        """Is `text` (without byte order mark) right?"""
+        """Return whether `text` (without BOM) meets the expectation."""
         try:
             new = Document(text)
         except DocumentError:
@@ -60,7 +60,7 @@ class Expectation:
         )
 
     def _edited_ranges(self) -> Iterator[tuple[int, int]]:
-        """Ranges of the old text whose comments an edit may remove."""
+        """Yield the ranges of the old text whose comments an edit may remove."""
         root, geometry = self.document.root, self.document.geometry
         if self.changes.root is not None and root is not None:
             end = geometry.tail(root, len(root.entries) - 1) if is_block(root) else root.end
@@ -115,12 +115,12 @@ class Expectation:
 
 
 def same_value(one: Value, other: Value) -> bool:
-    """Are two values equal, the order of map keys included?"""
+    """Compare two values, including the order of map keys."""
     return one == other and _same_order(one, other)
 
 
 def _same_order(one: Value, other: Value) -> bool:
-    """For two equal values: do their maps have their keys in the same order?"""
+    """Return whether two equal values also have the same key order."""
     if isinstance(one, dict) and isinstance(other, dict):
         return list(one) == list(other) and all(
             _same_order(value, other[key])
