@@ -211,4 +211,8 @@ def _load(target: str) -> Callable[..., None]:
 def _built(function: Callable[..., None], name: str) -> Any:
     app = typer.Typer(rich_markup_mode=None, add_completion=False, context_settings=_CONTEXT)
     app.command(name, cls=Command)(function)
-    return typer.main.get_command(app)
+    command = typer.main.get_command(app)
+    options = {flag: parameter for parameter in command.params for flag in parameter.opts}
+    if "--format" in options and "-o" not in options:  # as in kubectl
+        options["--format"].opts.append("-o")
+    return command

@@ -155,7 +155,7 @@ def terminal_dialog() -> Dialog:
             "not-a-terminal",
             "nobody can be asked: this is not a terminal",
             hint="update and plan take --on-conflict upstream, local or fail; "
-            "for a conflict of Git: git checkout --ours (or --theirs) FILE",
+            "for a Git conflict, edit the marked blocks, then run: git add FILE",
         )
     page = Page(console.width(sys.stderr), console.has_color(sys.stderr))
     return Dialog(console.answer, console.say, _edit, page)

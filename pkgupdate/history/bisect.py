@@ -114,7 +114,7 @@ class _Search:
 
 def bisect_package(
     root: Path,
-    good: str,
+    good: str | None,
     bad: str,
     command: Sequence[str],
     options: UpdateOptions,
@@ -130,6 +130,7 @@ def bisect_package(
     `route` and `plan_update` raise.
     """
     kptfile = kptfile_of(root)
+    good = good or kptfile.require_lock().commit
     way = route(kptfile, good, bad, Pace.CHANGES, repositories, options)
     return _Search(root, way, options, repositories, command, tell).run(good, bad)
 

@@ -1,15 +1,15 @@
-"""Carrying local commits of a package over to another package that follows the same upstream.
+"""Cherry-pick local commits onto a package by resource and field.
 
-The difference of a commit is a three-way merge with its parent as the original: a cherry-pick by
-structure, with the report of an update.
+Each commit is a three-way merge with its parent as the original. The commit comes from another fork
+of the same upstream, or from the package itself (a self merge).
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.errors import PackageError
 from pkgupdate.git.merge_state import GitTree, commit_tree
@@ -17,6 +17,7 @@ from pkgupdate.git.process import Git, top_level
 from pkgupdate.journal.state import place_in_repository
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, UpstreamSection, address_of, kptfile_of, source_of
+from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.sources import ancestors
 from pkgupdate.package.load.subpackages import kptfile_dirs, kptfile_in
@@ -30,7 +31,7 @@ from pkgupdate.printable import printable
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
     from pkgupdate.merge.warnings import MergeWarning
-    from pkgupdate.package.changes import FileChange
+    from pkgupdate.package.changes import FileChange, PackageMerge
     from pkgupdate.planning.update_options import UpdateOptions
 
 
@@ -44,51 +45,111 @@ class Replay:
     warnings: list[MergeWarning] = field(default_factory=list, kw_only=True)
 
 
-def replay_commits(commits: Sequence[str], onto: Path, options: UpdateOptions) -> Replay:
-    """Work out what these commits, in this order, change in the package at `onto`.
+class _Pick(NamedTuple):
+    """One package before and after a commit. title: the short commit ID and subject."""
 
-    commits: of the repository around the working directory, also as `A..B`; each, or one of such a
-    range, has to change a package that follows the same directory of the same upstream.
+    title: str
+    directory: str
+    before: Tree
+    after: Tree
 
-    Raises PackageError `commit-unknown`, `commit-unrelated`, and what `check_package` and
-    `check_clean` raise.
+
+def replay_commits(
+    commits: Sequence[str], onto: Path, options: UpdateOptions, *, self_merge: bool = False
+) -> Replay:
+    """Plan the changes that commits or ranges of the current repository make to a package.
+
+    An argument that changes other forks of the same upstream contributes those changes. Otherwise,
+    or with `self_merge`, it contributes its changes to the package itself.
+
+    Raises PackageError `commit-unknown` or `commit-unrelated`, or if the package is not clean.
     """
     check_package(onto)
     checkout = Checkout(onto)
     check_clean(checkout, allow_dirty=options.allow_dirty)
     git = Git(top_level())
     target = kptfile_of(onto)
-    default_plan_path = place_in_repository(onto) if top_level(onto) == top_level() else None
-    workspace = Workspace(checkout.files)
-    result = Replay()
+    directory = place_in_repository(onto) if top_level(onto) == top_level() else None
+    replayer = _Replayer(checkout, Workspace(checkout.files), options)
     for name in commits:
-        found = len(result.notes)
-        for commit, parent, subject in _commits(git, name):
-            before, after = commit_tree(git, parent), commit_tree(git, commit)
-            for fork in _changed_packages(before, after):
-                if fork == default_plan_path or not _is_fork(after, fork, target):
-                    continue
-                sides: Sides[Tree] = Sides(
-                    before.below(fork), after.below(fork), workspace.tree("")
-                )
-                merge = merge_trees(
-                    checkout.as_stored("", sides),
-                    policy=options.policy,
-                    schema_entries=options.schema_entries,
-                )
-                workspace.take("", merge.changes)
-                result.decisions += merge.decisions
-                result.warnings += merge.warnings
-                result.notes.append(printable(f"{commit[:7]} {subject}, from {fork or 'the top'}"))
-        if len(result.notes) == found:
+        picks = list(_picks(git, name, target))
+        others = [pick for pick in picks if pick.directory != directory and not self_merge]
+        own = [pick for pick in picks if pick.directory == directory]
+        if others:
+            replayer.cherry_pick(others)
+        elif not all(map(_is_update, own)):
+            replayer.restore(own)
+        else:
             raise PackageError(
                 "commit-unrelated",
-                f"commit {printable(name)} changes no package that follows the same upstream",
-                why=f"{onto} follows {printable(address_of(target.require_upstream()))}",
-                hint="name a commit that changed another copy of this package",
+                f"{printable(name)} has no local change to replay onto {onto}",
+                why="it only fetches or updates the package"
+                if own
+                else f"{onto} follows {printable(address_of(target.require_upstream()))}",
+                hint="name a commit that edited this package, or another fork of its upstream",
             )
-    result.changes = checkout.on_disk(workspace.changes())
-    return result
+    replayer.result.changes = checkout.on_disk(replayer.workspace.changes())
+    return replayer.result
+
+
+@dataclass(slots=True)
+class _Replayer:
+    """Accumulates replayed commits in a workspace."""
+
+    checkout: Checkout
+    workspace: Workspace
+    options: UpdateOptions
+    result: Replay = field(default_factory=Replay)
+
+    def cherry_pick(self, picks: Iterable[_Pick]) -> None:
+        """Merge other forks' commits under the package's policy."""
+        for pick in picks:
+            self._apply(pick.before, pick.after, self.options.policy)
+            self._note(f"{pick.title}, from {pick.directory or 'the repository root'}")
+
+    def restore(self, picks: Sequence[_Pick]) -> None:
+        """Reapply the package's own commits. Their values win, even over protected ones."""
+        policy = self.options.policy
+        filters = tuple(rule for rule in policy.rules if rule.name == "--where")
+        winning = Policy(on_conflict=OnConflict.UPSTREAM, kpt_compat=policy.kpt_compat)
+        current = self.checkout.compared(self.workspace.tree(""), picks[0].before, picks[-1].after)
+        restored = Workspace(current)
+        for pick in picks:
+            if _is_update(pick):  # it would overwrite the restored values again
+                self._note(f"{pick.title}, skipped because it moves the upstream lock")
+                continue
+            sides = Sides(pick.before, pick.after, restored.tree(""))
+            restored.take("", self._merge(sides, winning).changes)
+            self._note(f"{pick.title}, reapplied")
+        # Report the net effect, in which nothing collides.
+        self._apply(current, restored.tree(""), replace(policy, protected=(), rules=filters))
+
+    def _apply(self, before: Tree, after: Tree, policy: Policy) -> None:
+        sides = self.checkout.as_stored("", Sides(before, after, self.workspace.tree("")))
+        merge = self._merge(sides, policy)
+        self.workspace.take("", merge.changes)
+        self.result.decisions += merge.decisions
+        self.result.warnings += merge.warnings
+
+    def _merge(self, sides: Sides[Tree], policy: Policy) -> PackageMerge:
+        return merge_trees(sides, policy=policy, schema_entries=self.options.schema_entries)
+
+    def _note(self, text: str) -> None:
+        self.result.notes.append(printable(text))
+
+
+def _picks(git: Git, name: str, target: Kptfile) -> Iterator[_Pick]:
+    """Yield the changes that a commit or range made to forks of the target's upstream."""
+    for commit, parent, subject in _commits(git, name):
+        before, after = commit_tree(git, parent), commit_tree(git, commit)
+        for fork in _changed_packages(before, after):
+            if _is_fork(after, fork, target):
+                yield _Pick(f"{commit[:7]} {subject}", fork, before.below(fork), after.below(fork))
+
+
+def _is_update(pick: _Pick) -> bool:
+    before, after = kptfile_in(pick.before), kptfile_in(pick.after)
+    return before is None or after is None or before.lock != after.lock
 
 
 def _commits(git: Git, name: str) -> Iterator[tuple[str, str, str]]:

@@ -73,6 +73,9 @@ def blame_package(
     """
     package = open_package(root)
     with open_origins(root, options) as origins, readable(root):
+        if target and target.path:  # the colon may be part of a name: ClusterRole/system:auth
+            resource = Target(f"{target.resource}:{format_path(target.path)}")
+            target = resource if any(origins.local.lines(resource.names)) else target
         found = [
             Blamed(_shown(line), origins.in_upstream(line) if deep else None)
             for line in (origins.local.lines(target.names) if target else origins.local.lines())

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import groupby
@@ -116,6 +117,27 @@ def render_text(versions: Versions, kind: DiffType, found: Found, *, style: Styl
         lines += _two_way(found[pair], style)
     else:
         lines += _three_way(found, style)
+    lines += (_left_out(directory, versions) for directory in versions.left_out)
+    lines.append(style(_summary(found), "title"))
+    return "\n".join(lines) + "\n"
+
+
+def render_stat(versions: Versions, kind: DiffType, found: Found, *, style: Style = plain) -> str:
+    """Count the differences in each file, like `git diff --stat`."""
+    lines = [style(title_of(versions, kind), "title"), ""]
+    for (_, side), differences in found.items():
+        files: dict[str, Counter[str]] = {}
+        for difference in differences:
+            files.setdefault(printable(difference.place.file), Counter())[difference.change] += 1
+        if not files:
+            continue
+        if len(found) > 1:
+            lines.append(style(side, "title"))
+        width = max(map(len, files))
+        for file, counts in sorted(files.items()):
+            parts = (style(f"{counts[c]} {c}", color) for c, color in _COLORS.items() if counts[c])
+            lines.append(f"  {file:{width}} | {', '.join(parts)}")
+        lines.append("")
     lines += (_left_out(directory, versions) for directory in versions.left_out)
     lines.append(style(_summary(found), "title"))
     return "\n".join(lines) + "\n"

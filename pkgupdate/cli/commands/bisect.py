@@ -37,11 +37,17 @@ def bisect(
     command: Annotated[
         list[str], typer.Argument(metavar="-- COMMAND", help="Run in a copy of the package.")
     ],
+    *,
     good: Annotated[
-        str, typer.Option("--good", metavar="REF", help="A version at which the command succeeds.")
-    ],
+        str | None,
+        typer.Option(
+            "--good",
+            metavar="REF",
+            help="A version at which the command succeeds. Default: the locked commit.",
+        ),
+    ] = None,
     bad: Annotated[
-        str, typer.Option("--bad", metavar="REF", help="A later one at which it fails.")
+        str, typer.Option("--bad", metavar="REF", help="A later version at which it fails.")
     ],
     form: Annotated[
         BisectFormat, typer.Option("--format", help="The form of the answer.")

@@ -94,6 +94,9 @@ def diff(
     exit_code: Annotated[
         bool, typer.Option("--exit-code", help="Exit 1 if there are differences.")
     ] = False,
+    stat: Annotated[
+        bool, typer.Option("--stat", help="Only count the differences in each file.")
+    ] = False,
 ) -> int:
     """Show what differs: resource by resource, path by path.
 
@@ -104,13 +107,10 @@ def diff(
     from pkgupdate.inspect.diff_tool import OPTIONS_VARIABLE, TOOL_VARIABLE, run_diff_tool
     from pkgupdate.planning.repositories import Repositories
 
-    if diff_tool and form:
-        raise UsageError("usage", "--diff-tool and --format exclude each other")
-    if show_secrets and form is not DiffFormat.PATCHES:
-        raise UsageError("usage", "--show-secrets goes with --format patches only")
-    if keep_local and (diff_type or diff_tool or form not in (None, *_BY_PATH)):
-        raise UsageError("usage", "--keep-local goes with --format text, json and markdown only")
-    tool = diff_tool or (None if form else os.environ.get(TOOL_VARIABLE))
+    _check_options(
+        form, diff_type, diff_tool, stat=stat, show_secrets=show_secrets, keep_local=keep_local
+    )
+    tool = diff_tool or (None if form or stat else os.environ.get(TOOL_VARIABLE))
     reached = update_settings(load(context, None))
     targets = find_targets(packages or (), everywhere=everywhere)
     wanted = form or DiffFormat.TEXT
@@ -131,9 +131,9 @@ def diff(
                 pages.append(difference_page(versions, kind))
                 return Compared("", bool(pages[-1].sections))
             if keep_local:
-                return _dropped(versions, wanted)
+                return _dropped(versions, wanted, stat=stat)
             if not tool:
-                return _rendered(versions, kind, wanted, show_secrets=show_secrets)
+                return _rendered(versions, kind, wanted, show_secrets=show_secrets, stat=stat)
             options = diff_tool_opts or os.environ.get(OPTIONS_VARIABLE, "")
             console.clear_progress()
             return Compared("", run_diff_tool(versions, kind, tool, options))
@@ -166,6 +166,26 @@ def diff(
 
 
 _BY_PATH: Final = (DiffFormat.TEXT, DiffFormat.JSON, DiffFormat.MARKDOWN)
+
+
+def _check_options(
+    form: DiffFormat | None,
+    diff_type: Type | None,
+    diff_tool: str | None,
+    *,
+    stat: bool,
+    show_secrets: bool,
+    keep_local: bool,
+) -> None:
+    """Reject options that cannot be combined."""
+    if stat and (diff_tool or form not in (None, DiffFormat.TEXT)):
+        raise UsageError("usage", "--stat works only with --format text")
+    if diff_tool and form:
+        raise UsageError("usage", "--diff-tool and --format exclude each other")
+    if show_secrets and form is not DiffFormat.PATCHES:
+        raise UsageError("usage", "--show-secrets goes with --format patches only")
+    if keep_local and (diff_type or diff_tool or form not in (None, *_BY_PATH)):
+        raise UsageError("usage", "--keep-local goes with --format text, json and markdown only")
 
 
 class Compared(NamedTuple):
@@ -221,7 +241,7 @@ def _joined(found: Mapping[str, Compared | PkgUpdateError], form: DiffFormat) ->
     return "\n".join([*parts, console.style(head, "title"), *lines]) + "\n"
 
 
-def _dropped(versions: Versions, form: DiffFormat) -> Compared:
+def _dropped(versions: Versions, form: DiffFormat, *, stat: bool) -> Compared:
     """What `--keep-local` would not take of upstream's changes."""
     from pkgupdate.inspect.compared_versions import DiffType
     from pkgupdate.inspect.differences import dropped
@@ -229,16 +249,19 @@ def _dropped(versions: Versions, form: DiffFormat) -> Compared:
 
     trees = versions.trees
     found = dropped(Sides(trees["original"], trees["upstream"], trees["local"]))
-    return _by_path(versions, DiffType.REMOTE, form, {("original", "upstream"): found})
+    return _by_path(versions, DiffType.REMOTE, form, {("original", "upstream"): found}, stat=stat)
 
 
-def _by_path(versions: Versions, kind: DiffType, form: DiffFormat, changes: Found) -> Compared:
+def _by_path(
+    versions: Versions, kind: DiffType, form: DiffFormat, changes: Found, *, stat: bool
+) -> Compared:
     """The differences path by path."""
     from pkgupdate.inspect.differences import (
         extent,
         extent_text,
         render_json,
         render_markdown,
+        render_stat,
         render_text,
     )
 
@@ -247,13 +270,14 @@ def _by_path(versions: Versions, kind: DiffType, form: DiffFormat, changes: Foun
     elif form is DiffFormat.MARKDOWN:
         text = render_markdown(versions, kind, changes)
     else:
-        text = console.fitted(render_text(versions, kind, changes, style=console.style))
+        render = render_stat if stat else render_text
+        text = console.fitted(render(versions, kind, changes, style=console.style))
     size = extent_text(extent(d for found in changes.values() for d in found))
     return Compared(text, any(changes.values()), size)
 
 
 def _rendered(
-    versions: Versions, kind: DiffType, form: DiffFormat, *, show_secrets: bool
+    versions: Versions, kind: DiffType, form: DiffFormat, *, show_secrets: bool, stat: bool
 ) -> Compared:
     """The differences in a form."""
     from pkgupdate.inspect.differences import file_changes
@@ -265,9 +289,9 @@ def _rendered(
         trees = versions.trees
         changes = {pair: differences(trees[pair[0]], trees[pair[1]]) for pair in kind.pairs}
         for pair, differing in changes.items():
-            if pair == ("original", "local"):
+            if pair == ("original", "local") and not stat:
                 changes[pair] = with_origins(versions.package.root, differing)
-        return _by_path(versions, kind, form, changes)
+        return _by_path(versions, kind, form, changes, stat=stat)
     if len(kind.pairs) > 1:
         raise UsageError(
             "usage", f"a diff of type {kind.value} has the formats text, json and markdown only"

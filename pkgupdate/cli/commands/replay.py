@@ -24,7 +24,8 @@ from pkgupdate.report.report import make_report
 def replay(
     context: typer.Context,
     commits: Annotated[
-        list[str], typer.Argument(metavar="COMMIT", help="Commits of this repository.")
+        list[str],
+        typer.Argument(metavar="COMMIT", help="Commits or ranges (A..B) of this repository."),
     ],
     onto: Annotated[
         Path,
@@ -37,15 +38,20 @@ def replay(
     ] = False,
     form: FormatOption = Format.TEXT,
     exit_code: ExitCodeOption = False,
+    self_merge: Annotated[
+        bool, typer.Option("--self", help="Ignore what the commits changed in other forks.")
+    ] = False,
 ) -> int:
-    """Carry what commits changed in one package over to another one of the same upstream.
+    """Cherry-pick local commits onto a package, by resource and field.
 
-    Each commit is merged by structure, as an update is: its parent is the original.
+    A commit of another fork of the same upstream is merged like an update. A commit of the package
+    itself restores edits that an update overwrote: its values win, even over protected ones.
     """
     config = load(context, onto)
 
     def merge(choices: Choices) -> Replay:
-        return replay_commits(commits, onto, update_settings(config, None, choices))
+        options = update_settings(config, None, choices)
+        return replay_commits(commits, onto, options, self_merge=self_merge)
 
     with exclusive(onto) as notes:
         done = merge_with_answers(config, None, merge)
