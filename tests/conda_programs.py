@@ -16,6 +16,8 @@ from pkgupdate.locks import locked_file
 
 PACKAGES = {
     "etcd": "etcd=3.4",
+    "helm": "kubernetes-helm=4",
+    "oras": "oras=1",
     "kube-apiserver": "kubernetes-server=1.34",
 }
 """The conda-forge package of each program."""

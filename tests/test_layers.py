@@ -19,7 +19,7 @@ LAYERS = (
     ("merge",),
     ("kptfile", "settings"),
     ("package",),
-    ("journal", "patch"),
+    ("journal", "patch", "sources"),
     ("functions",),
     ("provenance", "adoption"),
     ("planning",),

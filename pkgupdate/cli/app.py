@@ -194,7 +194,8 @@ def _command(name: str) -> Any:
 
 def _shared(group: str) -> Iterator[Any]:
     """The options of a group in `options.py`, whose docstring is their title in the help."""
-    function = _load(f"pkgupdate.cli.options:{group}_options")
+    module = "source_options" if group == "source" else "options"
+    function = _load(f"pkgupdate.cli.{module}:{group}_options")
     for parameter in _built(function, group).params:
         if not parameter.expose_value:
             parameter.rich_help_panel = (function.__doc__ or "").rstrip(".")

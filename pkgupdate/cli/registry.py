@@ -22,16 +22,16 @@ class Entry(NamedTuple):
 
 _COMMANDS = "pkgupdate.cli.commands."
 
-_UPDATE = ("policy", "update", "render", "function", "upstream", "network")
+_UPDATE = ("policy", "update", "render", "function", "upstream", "source", "network")
 
 COMMANDS: dict[str, Entry] = {
     "get": Entry(
         _COMMANDS + "get:get",
         "Fetch a package from its upstream into a new folder.",
-        ("upstream", "network"),
+        ("upstream", "source", "network"),
     ),
     "adopt": Entry(
-        _COMMANDS + "adopt:adopt", "Track manifests that you copied by hand.", ("network",)
+        _COMMANDS + "adopt:adopt", "Track manifests that you copied by hand.", ("source", "network")
     ),
     "update": Entry(
         _COMMANDS + "update:update", "Merge upstream's changes into a package.", (*_UPDATE, "walk")
@@ -44,7 +44,7 @@ COMMANDS: dict[str, Entry] = {
     "review": Entry(
         _COMMANDS + "review:review",
         "Decide on an update in a browser.",
-        ("policy", "update", "upstream"),
+        ("policy", "update", "upstream", "source"),
     ),
     "apply": Entry(_COMMANDS + "apply:apply", "Carry out a stored plan."),
     "recover": Entry(_COMMANDS + "recover:recover", "Finish or take back an interrupted update."),
@@ -64,7 +64,9 @@ COMMANDS: dict[str, Entry] = {
         _COMMANDS + "replay:replay", "Carry commits over to another copy of a package.", ("policy",)
     ),
     "diff": Entry(
-        _COMMANDS + "diff:diff", "Show what differs: local, upstream or both.", ("network",)
+        _COMMANDS + "diff:diff",
+        "Show what differs: local, upstream or both.",
+        ("source", "network"),
     ),
     "status": Entry(
         _COMMANDS + "status:status",

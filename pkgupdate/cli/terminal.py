@@ -12,6 +12,7 @@ import typer
 from pkgupdate.cli import console, output
 from pkgupdate.cli.options import Format, flags_of, load, update_settings
 from pkgupdate.cli.output import print_reports
+from pkgupdate.cli.source_options import source_input
 from pkgupdate.merge.decisions import Choice, Choices, DecisionKey, Kind
 from pkgupdate.merge.policy import Target
 from pkgupdate.planning.plan import Plan
@@ -30,9 +31,16 @@ class Terminal:
         self.flags, self._form = flags_of(context), form
         self.is_interactive, self.is_tracing = console.is_interactive(), console.is_verbose(2)
         self.config = partial(load, context)
-        self.options = partial(update_settings, form=form, **extra)
+        self._extra, self._source = extra, source_input(context)
         self.interrupted = partial(print_reports, form=Format.TEXT)
         self.ask, self.task, self.note = merge_with_answers, console.task, console.note
+
+    def options(
+        self, config: Config, ref: str | None = None, choices: Choices | None = None
+    ) -> UpdateOptions:
+        """Convert settings to planner options."""
+        options = update_settings(config, ref, choices, form=self._form, **self._extra)
+        return options._replace(source=self._source)
 
     def enrich(self, report: Report, plan: Plan, options: UpdateOptions) -> Report:
         """Add the upstream data that the output format shows."""

@@ -6,10 +6,12 @@ step, so that an interruption leaves it either handed in or untouched.
 
 from __future__ import annotations
 
+import os
 import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -37,7 +39,7 @@ from pkgupdate.planning.refusals import refused_for
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.update import UpdateResult
-from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.planning.update_options import SourceInput, UpdateOptions
 from pkgupdate.report.report import Changelog, PackageReport, Report, report_plan
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import (
@@ -131,7 +133,8 @@ def _update(
     policies: Mapping[str, str],
 ) -> Made:
     config = _config(batch, order, repository, policies)
-    options = UpdateOptions.of(config, order.target.ref)
+    values = SourceInput(partial(_read_values, repository, batch.tip, order.fork.directory))
+    options = UpdateOptions.of(config, order.target.ref)._replace(source=values)
     tree = CommitTree(repository, batch.tip, f"/{order.fork.directory}")
     if config["walk"] != "false" and not batch.dry_run:
         return _walk(batch, order, tree, options, config, upstreams)
@@ -153,6 +156,17 @@ def _update(
     if batch.dry_run and not order.is_replacing:
         return Made(order, outcome, report)
     return Made(order, outcome, report, [_draft(batch, order, plan.changes, report, changelog)])
+
+
+def _read_values(repository: Downstream, tip: str, package: str, name: str) -> bytes:
+    """Read a package's Helm values from the fork's repository."""
+    from pkgupdate.planning.source_adapters import values_unreadable
+
+    path = os.path.normpath(f"./{package}/{name}")
+    if not repository.is_file(tip, path):
+        raise values_unreadable(name, "it is not a file in the repository")
+    repository.ensure([tip], path)
+    return repository.read_one(repository.tree_id(tip, path))
 
 
 def _page(report: Report, plan: Plan, tree: Tree, upstreams: Repositories) -> PackagePage:

@@ -19,7 +19,7 @@ from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError, Upstre
 from pkgupdate.git.findings import Code, Finding
 from pkgupdate.git.markers import MARK, read_conflicts
 from pkgupdate.inspect.packages import readable
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, git_fields
 from pkgupdate.kptfile.lock import unit_of
 from pkgupdate.kptfile.pipeline import short_name
@@ -63,6 +63,7 @@ def check_package(tree: Tree) -> list[Finding]:
     if (kptfile := kptfile_in(tree)) is not None:
         findings += _check_functions(kptfile)
         findings += _check_lock(kptfile)
+        findings += _check_base(tree, kptfile)
     return findings
 
 
@@ -152,6 +153,17 @@ def _check_functions(kptfile: Kptfile) -> Iterator[Finding]:
             if len(configs) > 1:
                 text = f"{where}: {' beside '.join(configs)}"
                 yield Finding(Code.CONFIG, KPTFILE, line, text, "a function takes one of them")
+
+
+def _check_base(tree: Tree, kptfile: Kptfile) -> Iterator[Finding]:
+    """Report a stored base that does not belong to the Kptfile."""
+    try:
+        if kptfile.stores_base:
+            from pkgupdate.sources.base_file import read_base
+
+            read_base(tree, kptfile)
+    except PkgUpdateError as error:
+        yield Finding(Code.LOCK, BASE_FILE, 0, f"{error.what}: {error.why}", error.hint)
 
 
 def _check_lock(kptfile: Kptfile) -> Iterator[Finding]:

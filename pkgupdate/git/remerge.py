@@ -12,7 +12,7 @@ from pkgupdate.git.driver import merge_contents
 from pkgupdate.git.markers import MarkerForm, write_markers
 from pkgupdate.git.process import Git
 from pkgupdate.git.two_ways import NO_POLICY, NotStructural, merge_twice
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.locks import replacing
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
@@ -36,7 +36,9 @@ class Remerge:
 def remerge(sides: Sides[Tree], form: MarkerForm, *, policy: Policy = NO_POLICY) -> Remerge:
     """Merge a package structurally; colliding files hold conflict markers."""
     result = Remerge()
-    rest: Sides[Tree] = sides.map(lambda tree: FilteredTree(tree, lambda path: path != KPTFILE))
+    rest: Sides[Tree] = sides.map(
+        lambda tree: FilteredTree(tree, lambda path: path not in (KPTFILE, BASE_FILE))
+    )
 
     def merge(policy: Policy) -> tuple[_Files, list[Decision]]:
         merged = merge_trees(rest, policy=policy, is_root=False)
@@ -57,7 +59,9 @@ def remerge(sides: Sides[Tree], form: MarkerForm, *, policy: Policy = NO_POLICY)
         else:
             result.colliding.add(path)
             result.files[path] = _marked(path, rest.original, theirs, ours, form)
-    _merge_kptfile(sides, form, result, policy)
+    _merge_lock_file(KPTFILE, sides, form, result, policy)
+    if any(BASE_FILE in tree.entries for tree in sides):
+        _merge_lock_file(BASE_FILE, sides, form, result, policy)
     return result
 
 
@@ -67,30 +71,6 @@ def stage(git: Git, root: Path, directory: str, result: Remerge) -> None:
     for path, state in result.files.items():
         _write(root / (start + path), state)
     git.stage(start + path for path in result.files if path not in result.colliding)
-
-
-def _merge_kptfile(sides: Sides[Tree], form: MarkerForm, result: Remerge, policy: Policy) -> None:
-    original, upstream, local = (
-        _state(tree, KPTFILE) if KPTFILE in tree.entries else None for tree in sides
-    )
-    if upstream is None or local is None:
-        if local is not None or original is None:
-            result.files[KPTFILE] = local or upstream
-        return
-    contents = Sides(original.content if original else b"", upstream.content, local.content)
-    if upstream.content == contents.original:
-        merged = local.content
-    elif local.content in (contents.original, upstream.content):
-        merged = upstream.content
-    else:
-        try:
-            merged, ways = merge_contents(contents, KPTFILE, form, policy=policy)
-        except NotStructural:
-            result.colliding.add(KPTFILE)
-            return
-        if not ways.is_clean:
-            result.colliding.add(KPTFILE)
-    result.files[KPTFILE] = FileState.whole(local.kind, merged)
 
 
 def _marked(
@@ -123,3 +103,29 @@ def _write(path: Path, state: FileState | None) -> None:
             new.write_bytes(state.content)
             if state.kind is FileKind.EXEC:
                 new.chmod(0o755)
+
+
+def _merge_lock_file(
+    name: str, sides: Sides[Tree], form: MarkerForm, result: Remerge, policy: Policy
+) -> None:
+    original, upstream, local = (
+        _state(tree, name) if name in tree.entries else None for tree in sides
+    )
+    if upstream is None or local is None:
+        if local is not None or original is None:
+            result.files[name] = local or upstream
+        return
+    contents = Sides(original.content if original else b"", upstream.content, local.content)
+    if upstream.content == contents.original:
+        merged = local.content
+    elif local.content in (contents.original, upstream.content):
+        merged = upstream.content
+    else:
+        try:
+            merged, ways = merge_contents(contents, name, form, policy=policy)
+        except NotStructural:
+            result.colliding.add(name)
+            return
+        if not ways.is_clean:
+            result.colliding.add(name)
+    result.files[name] = FileState.whole(local.kind, merged)

@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import TypeAlias, TypeVar
 
 from pkgupdate.document.document import BOM, Document
-from pkgupdate.errors import DocumentError
-from pkgupdate.kptfile import KPTFILE, lock
+from pkgupdate.errors import DocumentError, PkgUpdateError
+from pkgupdate.kptfile import BASE_FILE, KPTFILE, lock
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
@@ -65,7 +65,6 @@ Merge: TypeAlias = "Callable[[Policy], tuple[Result, list[Decision]]]"
 
 def known_ancestor(repo: str, older: str, newer: str) -> bool:
     """Return whether the upstream cache shows `older` as an ancestor of `newer`, offline."""
-    from pkgupdate.errors import PkgUpdateError
     from pkgupdate.settings.config import load_config
     from pkgupdate.upstream.gateway import GitFailure
     from pkgupdate.upstream.refs import is_commit_id
@@ -95,6 +94,8 @@ def merge_file(
     """
     name = path.rpartition("/")[2]
     try:
+        if name == BASE_FILE:
+            return _merge_base(texts)
         if name == KPTFILE:
             return _merge_kptfile(texts, path, is_ancestor, policy)
         return TwoWays(*merge_twice(partial(_merge_resources, texts, path), policy))
@@ -173,6 +174,24 @@ def _merge_resources(texts: Sides[str], path: str, policy: Policy) -> tuple[str,
             raise NotStructural(decision.note or "it is not YAML")
     state = merged.result(path, state_in(trees.local, path))
     return state.content.decode() if state else "", merged.decisions
+
+
+def _merge_base(texts: Sides[str]) -> TwoWays:
+    """Take one side's stored base whole: a mixture would match neither lock."""
+    from pkgupdate.sources.base_file import parse_base
+
+    try:
+        theirs, ours = parse_base(texts.upstream), parse_base(texts.local)
+    except PkgUpdateError as error:
+        raise NotStructural(error.what) from error
+    winner = (
+        lock.higher_side(theirs.version, ours.version) if theirs.source == ours.source else None
+    )
+    if texts.original in (texts.upstream, texts.local):
+        winner = "upstream" if texts.original == texts.local else "local"
+    if winner:
+        return TwoWays(getattr(texts, winner), getattr(texts, winner))
+    return TwoWays(texts.upstream, texts.local, spans=[(0, texts.local.count("\n"))])
 
 
 def _merge_kptfile(

@@ -104,6 +104,7 @@ def route(
     follows, lock = kptfile.require_upstream(), kptfile.require_lock()
     directory = normal_directory(follows.directory)
     upstream = repositories.open(follows.repo)
+    upstream.require_history()
     wanted = check_ref(follows.ref if target is None else target)
     resolved = options.resolved or upstream.resolve(
         wanted, directory, fetched=lock, prereleases=options.prereleases

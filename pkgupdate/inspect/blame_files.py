@@ -10,8 +10,8 @@ from typing import Final, NamedTuple
 
 from pkgupdate.inspect.packages import LocalPackage, open_package, readable
 from pkgupdate.planning.checkout import IGNORED, Checkout
+from pkgupdate.planning.origins import locked_trees
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.trees import fetched_trees
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
 from pkgupdate.provenance.changed_files import ChangedFiles, find_changed_files
@@ -39,7 +39,7 @@ def blame_files(root: Path, options: UpdateOptions) -> FileBlame:
     """
     package = open_package(root)
     with readable(root), Repositories(options) as repositories:
-        changed = find_changed_files(root, partial(fetched_trees, repositories))
+        changed = find_changed_files(root, partial(locked_trees, root, repositories))
     states = Checkout(root).states.items()
     return FileBlame(package, changed, [path for path, state in states if state != IGNORED])
 

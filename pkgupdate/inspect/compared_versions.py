@@ -16,6 +16,7 @@ from pkgupdate.inspect.packages import (
     own_files,
     readable,
 )
+from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.repositories import Repositories
@@ -82,25 +83,17 @@ def open_versions(
     UpstreamError.
     """
     package = open_package(root)
-    follows, lock = package.kptfile.require_upstream(), package.require_lock()
+    lock = package.require_lock()
     with readable(root):
         checkout = Checkout(root)
         local, left_out = own_files(checkout)
-        directory = normal_directory(lock.directory)
-        locked = repositories.open(lock.repo)
-        wanted = [lock.commit]
-        trees: dict[Side, Tree] = {"original": CommitTree(locked, lock.commit, directory)}
-        target = None
-        if kind is not DiffType.LOCAL:
-            upstream, place = repositories.open(follows.repo), normal_directory(follows.directory)
-            name = check_ref(follows.ref if ref is None else ref)
-            target = upstream.resolve(name, place, fetched=lock, prereleases=options.prereleases)
-            if (upstream, place) == (locked, directory):
-                wanted.append(target.commit)
-            else:
-                upstream.ensure([target.commit], place)
-            trees["upstream"] = CommitTree(upstream, target.commit, place)
-        locked.ensure(wanted, directory)
+        options = options._replace(root=root, ref=ref)
+        if options.source:
+            options.source.check(package.kptfile.source_type)
+        if package.kptfile.stores_base:
+            trees, target = _from_source(package.kptfile, local, kind, options, repositories)
+        else:
+            trees, target = _from_git(package.kptfile, kind, options, repositories)
         trees = {
             side: fetched_files(tree, left_out, package.kptfile) for side, tree in trees.items()
         }
@@ -108,3 +101,42 @@ def open_versions(
         local = local_view(local, package.kptfile, trees["original"], upstream_tree)
         local = checkout.compared(local, trees["original"], upstream_tree)
         yield Versions(package, lock.ref, lock.commit, target, {**trees, "local": local}, left_out)
+
+
+def _from_git(
+    kptfile: Kptfile, kind: DiffType, options: UpdateOptions, repositories: Repositories
+) -> tuple[dict[Side, Tree], Resolved | None]:
+    follows, lock, ref = kptfile.require_upstream(), kptfile.require_lock(), options.ref
+    directory = normal_directory(lock.directory)
+    locked = repositories.open(lock.repo)
+    wanted = [lock.commit]
+    trees: dict[Side, Tree] = {"original": CommitTree(locked, lock.commit, directory)}
+    target = None
+    if kind is not DiffType.LOCAL:
+        upstream, place = repositories.open(follows.repo), normal_directory(follows.directory)
+        name = check_ref(follows.ref if ref is None else ref)
+        target = upstream.resolve(name, place, fetched=lock, prereleases=options.prereleases)
+        if (upstream, place) == (locked, directory):
+            wanted.append(target.commit)
+        else:
+            upstream.ensure([target.commit], place)
+        trees["upstream"] = CommitTree(upstream, target.commit, place)
+    locked.ensure(wanted, directory)
+    return trees, target
+
+
+def _from_source(
+    kptfile: Kptfile,
+    local: Tree,
+    kind: DiffType,
+    options: UpdateOptions,
+    repositories: Repositories,
+) -> tuple[dict[Side, Tree], Resolved | None]:
+    from pkgupdate.planning.snapshots import take_snapshot
+    from pkgupdate.sources.base_file import base_tree
+
+    if kind is DiffType.LOCAL:
+        return {"original": base_tree(local, kptfile)}, None
+    snapshot = take_snapshot(local, kptfile, options.ref, options, repositories)
+    target = Resolved(snapshot.new.id, snapshot.new.version, "tag")
+    return {"original": snapshot.original, "upstream": snapshot.upstream}, target

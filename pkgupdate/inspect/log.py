@@ -48,6 +48,7 @@ def package_log(root: Path, ref: str | None, options: UpdateOptions) -> PackageL
     directory = normal_directory(follows.directory)
     with Repositories(options) as repositories:
         upstream = repositories.open(follows.repo)
+        upstream.require_history()
         find = upstream.newest if ref is None else upstream.resolve
         wanted = check_ref(follows.ref if ref is None else ref)
         target = find(wanted, directory, fetched=lock, prereleases=options.prereleases)

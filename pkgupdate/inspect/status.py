@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from pathlib import Path
 from shlex import quote
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, cast
 
 from pkgupdate.errors import PackageError, PkgUpdateError, UpstreamError
 from pkgupdate.inspect.differences import (
@@ -31,7 +31,7 @@ from pkgupdate.journal.state import pending
 from pkgupdate.journal.stopped_walk import StoppedWalk, stopped_walk
 from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection
 from pkgupdate.package.comparison import Difference, differences
-from pkgupdate.package.tree import EMPTY_TREE
+from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_clean
 from pkgupdate.planning.repositories import Repositories
@@ -49,6 +49,7 @@ from pkgupdate.upstream.refs import tells_no_version
 from pkgupdate.upstream.remote import parse_remote
 
 if TYPE_CHECKING:
+    from pkgupdate.sources.versions import VersionList
     from pkgupdate.upstream.refs import Resolved
 
 KIND: Final = "PackageStatusList"
@@ -103,6 +104,16 @@ class PackageStatus:
     def lock(self) -> LockSection | None:
         """What was last fetched, None if nothing was."""
         return self.package.kptfile.lock if self.package else None
+
+    @property
+    def stores_base(self) -> bool:
+        """Whether the source is not Git, so that `commits_behind` counts versions."""
+        return self.package is not None and self.package.kptfile.stores_base
+
+    @property
+    def distance(self) -> str:
+        """How far the package is behind, with the unit."""
+        return count(self.commits_behind or 0, "version" if self.stores_base else "commit")
 
     @property
     def is_behind(self) -> bool:
@@ -163,7 +174,8 @@ class _Survey:
         """Ask upstream for all that the status needs, and count commits."""
         try:
             self._look_up()
-            self._prefetch()
+            if not self._statuses[0].stores_base:
+                self._prefetch()
         except UpstreamError as e:
             for status in self._statuses:
                 status.error = status.error or e
@@ -224,6 +236,11 @@ class _Survey:
     def _count(self, status: PackageStatus) -> None:
         follows, lock = _sections(status)
         assert status.newest is not None
+        if status.stores_base:
+            versions = cast("VersionList", self._repositories.open(follows.repo))
+            status.commits_behind = versions.versions_between(lock.ref, status.newest.ref)
+            status.newest = None if status.commits_behind is None else status.newest
+            return
         try:
             upstream, locked = map(self._repositories.open, (follows.repo, lock.repo))
             if status.newest.commit.startswith(lock.commit):
@@ -245,8 +262,12 @@ def _changes(status: PackageStatus, repositories: Repositories) -> list[Differen
     upstream = repositories.open(lock.repo)
     checkout = Checkout(status.root)
     local, left_out = own_files(checkout)
-    commit = CommitTree(upstream, lock.commit, normal_directory(lock.directory))
+    commit: Tree = CommitTree(upstream, lock.commit, normal_directory(lock.directory))
     assert status.package
+    if status.stores_base:
+        from pkgupdate.sources.base_file import base_tree
+
+        commit = base_tree(local, status.package.kptfile)
     original = fetched_files(commit, left_out, status.package.kptfile)
     local = local_view(local, status.package.kptfile, original)
     return differences(original, checkout.compared(local, original, EMPTY_TREE))
@@ -380,7 +401,7 @@ def _row(status: PackageStatus) -> tuple[str, ...]:
         or _NONE,
         lock.commit[:_COMMIT] if lock else _NONE,
         _newest(status),
-        "?" if status.commits_behind is None else count(status.commits_behind, "commit"),
+        "?" if status.commits_behind is None else status.distance,
         "?" if changes is None else _NONE if not changes else extent_text(extent(changes)),
     )
 
@@ -428,11 +449,13 @@ def _outdated(status: PackageStatus, style: Style) -> Iterator[str]:
     if status.error:
         yield f"{name}: {style(error_line(status), 'error')}"
     elif status.is_behind and lock and newest:
-        commits = count(status.commits_behind or 0, "commit")
+        commits = status.distance
         old, new = short_ref(lock.ref or lock.commit), newest.ref
         if old == new:
             old, new = (f"{old} ({c[:_COMMIT]})" for c in (lock.commit, newest.commit))
         yield f"{style('Update', 'title')} {name} {printable(f'{old} → {new}')} ({commits})"
+    elif lock and newest is None and status.stores_base:
+        yield f"{name} is at {printable(lock.ref)}; its source lists no comparable versions"
     elif lock and (newest is None or _tells_no_version(newest)):
         yield f"{name} is at {printable(lock.ref)}; {FORM_UNKNOWN}"
 

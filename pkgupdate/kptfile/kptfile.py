@@ -131,6 +131,9 @@ class Kptfile:
     def _annotated_lock(self) -> LockSection:
         get = self.tracking.get
         source, version = get("source", ""), get("version", "")
+        if self.source_type not in (GIT_FILE, "generator", "url", "helm", "oci"):
+            why = f"{TRACKING_PREFIX}type {self.source_type!r} is unknown to this release"
+            raise _broken(self.file, self.line_of("metadata"), why)
         if self.stores_base:
             return LockSection(f"{self.source_type}::{source}", "/", version, get("base", ""))
         return LockSection(source, get("path", "/"), version, get("commit", ""))
@@ -323,7 +326,12 @@ def source_of(section: UpstreamSection | LockSection) -> tuple[tuple[str, str, s
 def address_of(section: UpstreamSection | LockSection) -> str:
     """Repository, directory and ref for people: as in a command, without credentials."""
     from pkgupdate.printable import printable, redact
+    from pkgupdate.upstream.remote import is_source
 
+    if is_source(section.repo):
+        return printable(
+            redact(f"{section.repo.partition('::')[2] or 'generator'}@{section.ref}")
+        ).rstrip("@")
     repo = section.repo.removesuffix(".git") + ".git"
     directory = section.directory.strip("/")
     place = f"{repo}/{directory}" if directory else repo

@@ -58,9 +58,19 @@ def later_side(sides: Sides[Document], is_ancestor: IsAncestor) -> Winner | None
     upstream, local = _fetched(sides.upstream), _fetched(sides.local)
     if upstream is None or local is None or not _is_same_source(upstream, local):
         return None
+    if Kptfile(sides.local, sides.local.name).stores_base:
+        return higher_side(upstream.ref, local.ref)
     if is_ancestor(local.repo, local.commit, upstream.commit):
         return "upstream"
     return "local" if is_ancestor(local.repo, upstream.commit, local.commit) else None
+
+
+def higher_side(upstream: str, local: str) -> Winner | None:
+    """Return the side with the higher version. A stored base and its lock both follow this."""
+    from pkgupdate.upstream.versions import higher_version
+
+    higher = higher_version(upstream, local)
+    return None if higher is None else "local" if higher == local else "upstream"
 
 
 def with_unit_of(target: Document, source: Document) -> str:

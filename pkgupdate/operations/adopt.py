@@ -11,6 +11,8 @@ from pathlib import Path
 from shlex import quote
 from typing import Final, NamedTuple
 
+from pkgupdate.adoption.features import FeatureReader
+from pkgupdate.adoption.scoring import Scorer, copied_files
 from pkgupdate.adoption.search import BaseSearch, Revision, revision_at, revisions_of
 from pkgupdate.errors import PackageError, UpstreamError, UsageError
 from pkgupdate.git.process import Git
@@ -38,6 +40,7 @@ from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import local_view, with_git_upstream
 from pkgupdate.printable import printable
 from pkgupdate.settings.policy_file import POLICY_FILES, UNDEPLOYED_POLICY, policy_among
+from pkgupdate.sources.addresses import SourceAddress, parse_source
 from pkgupdate.upstream.address import (
     Address,
     check_ref,
@@ -142,7 +145,9 @@ class _Copy:
         found = differences(original, local)
         lock = kptfile.require_lock()
         is_pinned = lock.ref in (lock.commit, candidates[0].tag)
-        command = f"pkgupdate update {quote(str(self.root))}{'@latest' * is_pinned}"
+        targets = {"generator": "@LABEL --from -", "url": "@VERSION"}
+        target = targets.get(kptfile.source_type, "@latest" * is_pinned)
+        command = f"pkgupdate update {quote(str(self.root))}{target}"
         return Adoption(
             self.root,
             source,
@@ -156,7 +161,11 @@ class _Copy:
 
 
 def adopt_package(
-    path: Path, address: str | None, options: UpdateOptions, *, dry_run: bool = False
+    path: Path,
+    address: str | SourceAddress | None,
+    options: UpdateOptions,
+    *,
+    dry_run: bool = False,
 ) -> Adoption:
     """Find the base of a copy and record it. Without an address, the Kptfile supplies one.
 
@@ -170,10 +179,54 @@ def adopt_package(
                 f"{copy.root} already follows {address_of(copy.kptfile.lock)}",
                 hint="--original REF replaces the base; a second upstream needs its own folder",
             )
-        adoption = _adopt_from_git(copy, _git_address(copy, address), repositories, options)
+        if isinstance(address, str):
+            address = parse_source(address) or address
+        if isinstance(address, SourceAddress):
+            adoption = _adopt_snapshot(copy, address, repositories, options)
+        else:
+            adoption = _adopt_from_git(copy, _git_address(copy, address), repositories, options)
     if not dry_run:
         apply_changes(copy.root, adoption.changes)
     return adoption
+
+
+def _adopt_snapshot(
+    copy: _Copy, address: SourceAddress, repositories: Repositories, options: UpdateOptions
+) -> Adoption:
+    """Adopt from one given version: without history there is nothing to search."""
+    from pkgupdate.planning.snapshots import record_snapshot, start_tracking, take_snapshot
+
+    address = address._replace(version=options.original or address.version)
+    if copy.kptfile.upstream and not copy.kptfile.source_type:
+        raise UsageError(
+            "usage",
+            f"{copy.root} follows a Git folder",
+            hint="remove `upstream` and `upstreamLock` from its Kptfile first",
+        )
+    ref = start_tracking(copy.workspace, address, {})
+    if ref and not address.version:
+        raise UsageError(
+            "usage", "this source has no history to search", hint="add the @VERSION that you copied"
+        )
+    fresh = options._replace(root=copy.root, original=None, accept_upstream=True)
+    snapshot = take_snapshot(
+        copy.tree, read_kptfile(copy.workspace.read(KPTFILE)), ref, fresh, repositories
+    )
+    reader, tree = FeatureReader(parses=True), snapshot.upstream
+    local = {path: reader.read(content) for path, content in copy.contents.items()}
+    version = {path: reader.read(tree.read(path)) for path in tree.entries}
+    files = copied_files(local, [version]) if "file" in snapshot.tracking else []
+    explained = Scorer({path: local[path] for path in files or local}).explained(version)
+    new = snapshot.new
+    if files:
+        new = new._replace(files=dict(zip(files, new.files.values(), strict=False)))
+    candidates = [Candidate(new.id, "", new.version, new.version, explained)]
+    source = address.source or "the generator's output"
+    if options.original is None:
+        _require_good_match(copy, source, candidates)
+    tracking = snapshot.tracking | copy.tracking(files) | {"base": new.id}
+    record_snapshot(copy.workspace, snapshot._replace(new=new, tracking=tracking))
+    return copy.result(source, candidates, files, tree)
 
 
 def _git_address(copy: _Copy, text: str | None) -> Address:

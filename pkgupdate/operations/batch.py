@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
-from pkgupdate.errors import PkgUpdateError
+from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.operations.target import Target, Targets
 from pkgupdate.planning.plan import Plan, plan_update
 from pkgupdate.planning.repositories import Repositories
@@ -30,7 +30,10 @@ def each_of(
     if not targets.are_many:
         return [work(targets.packages[0], None, None)]
     done: list[PackageReport] = []
-    with Repositories(ui.options(ui.config(None))) as repositories:
+    options = ui.options(ui.config(None))
+    if options.source and (options.source.paths or options.source.helm):
+        raise UsageError("usage", "--from and Helm options apply to one package", hint="name it")
+    with Repositories(options) as repositories:
         number = count(len(targets.packages), "package")
         ui.task(f"asking the upstreams of {number}")
         repositories.fetch_in_advance(targets.packages)

@@ -104,4 +104,7 @@ def after_get(plan: Plan) -> Iterator[str]:
         hidden = Checkout(root).ignored_among(plan.changes)
         add, why = ("add --force", "   # Git ignores some of its files") if hidden else ("add", "")
         yield f"git {add} -- {folder} && git commit --message {message}{why}"
-    yield f"pkgupdate outdated {folder}   # has upstream moved on?"
+    if plan.packages[0].repo.startswith("generator::"):
+        yield f"pkgupdate update {folder}@LABEL --from -   # merges the next output"
+    else:
+        yield f"pkgupdate outdated {folder}   # has upstream moved on?"

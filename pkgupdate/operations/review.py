@@ -32,6 +32,7 @@ from pkgupdate.planning.plan import Plan, as_told, exclusive, merges_alone, plan
 from pkgupdate.planning.policies import protections_after, with_protections
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import merge_alone
+from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update import Merge, run_update
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
@@ -59,10 +60,13 @@ def review_update(
 ) -> Report | None:
     """Plan an update and let the user apply or store it. Return a report if it was applied."""
     config = ui.config(root)
+    recorded = changed_tree(DiskTree(root), stored.changes) if stored else None
 
     def options(choices: Choices) -> UpdateOptions:
         # Only the first merge looks up who set each value.
-        return ui.options(config, ref, choices)._replace(root=root, tells_all=not choices)
+        return ui.options(config, ref, choices)._replace(
+            root=root, recorded=recorded, tells_all=not choices
+        )
 
     done: list[Plan] = []
     with Repositories(options({})) as repositories:

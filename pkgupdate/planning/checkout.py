@@ -99,6 +99,13 @@ class Checkout:
         """The files that Git leaves alone. Raises as `states`."""
         return {path for path, state in self.states.items() if state == IGNORED}
 
+    def committed_versions(self, name: str) -> Iterator[bytes]:
+        """Yield the contents that a file has had on the current branch, newest first."""
+        prefix, place = self._place()
+        for commit in self._run("rev-list", "HEAD", "--", place + name).decode().split():
+            with suppress(PackageError):  # this commit deleted it
+                yield self._run("cat-file", "blob", f"{commit}:{prefix}{name}")
+
     def ignored_among(self, written: Iterable[FileChange]) -> list[str]:
         """The new files that Git ignores, as far as it can tell: a clone would lack them."""
         with suppress(PkgUpdateError):

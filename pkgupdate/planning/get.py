@@ -38,6 +38,7 @@ from pkgupdate.upstream.address import Address, with_full_ref
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
+    from pkgupdate.sources.addresses import SourceAddress
 
 _MANIFEST_SUFFIXES = (".yaml", ".yml", ".json")
 
@@ -67,6 +68,33 @@ def get_package(
     is_inside = dest and root != dest.absolute() and not (dest / KPTFILE).exists()
     if is_inside and any(file.suffix in _MANIFEST_SUFFIXES for file in root.parent.iterdir()):
         plan.notes.append(f"{dest} already has manifests; {_adopt_hint(root.parent, address)}")
+    return plan
+
+
+def get_snapshot(address: SourceAddress, dest: Path | None, options: UpdateOptions) -> Plan:
+    """Create a package from a source other than Git. `dest` must not exist, or be empty."""
+    from pkgupdate.planning.snapshots import start_tracking
+
+    root = (dest or Path(address.name)).absolute()
+    if os.path.lexists(root) and (not root.is_dir() or root == Path.cwd() or any(root.iterdir())):
+        raise PackageError(
+            "destination-exists",
+            f"{root} is there already",
+            hint="name another folder; to track an existing copy, use: pkgupdate adopt",
+        )
+    workspace = Workspace(EMPTY_TREE)
+    workspace.plan(
+        KPTFILE, FileState.whole(FileKind.FILE, set_name(read_kptfile(NEW_KPTFILE), root.name))
+    )
+    ref = start_tracking(workspace, address, {"policy-file": UNDEPLOYED_POLICY})
+    options = options._replace(root=root, accept_upstream=True)
+    with _folders_around(root), locked(root), Repositories(options) as repositories:
+        _check_checkout(root)
+        planner = Planner(workspace, repositories, options)
+        plan = Plan(root, [planner.update("", ref=ref)], workspace.changes(), planner.notes)
+        _write(root, plan.changes)
+    if address.userinfo:
+        plan.notes.append("the credentials are not stored; for updates, put them in ~/.netrc")
     return plan
 
 

@@ -69,7 +69,9 @@ class LastUpdate:
             ) from None
         self.before = changed_tree(self._now, changes)
         lock = read_kptfile(self._now.read(KPTFILE)).require_lock()
-        self._options = options._replace(root=root, ref=lock.commit, offline=True)
+        self._options = options._replace(
+            root=root, ref=lock.commit, offline=True, recorded=self._now
+        )
 
     def plan(self, choices: Choices) -> Plan:
         """The update with these answers. Raises as `plan_tree`.

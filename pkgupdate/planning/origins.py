@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pkgupdate.document.encoding import lenient_text
 from pkgupdate.errors import PackageError
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.merge.decisions import Decision, Place, Subject
 from pkgupdate.merge.origin import Origin
 from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.load.subpackages import kptfile_in
-from pkgupdate.package.tree import DiskTree, Tree
+from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree, Tree
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.repositories import Repositories
@@ -47,17 +48,14 @@ class PackageOrigins:
         files: see `trace_package`; without them, repositories are needed. Raises PackageError as
         `trace_package` does, UpstreamError `git-missing`.
         """
-        self._repositories = repositories
+        self._root, self._repositories = root, repositories
         kptfile = kptfile_in(DiskTree(root, paths=[KPTFILE])) if repositories else None
         self._tracking = kptfile.tracking if kptfile else {}
         self._upstream: dict[str, Provenance | None] = {}
         self.local = trace_package(root, Checkout(root).uncommitted, self._fetched, files)
 
     def _fetched(self, locks: Iterable[LockSection]) -> Mapping[LockSection, Tree]:
-        trees = fetched_trees(self._repositories, locks) if self._repositories else {}
-        if not self._tracking:
-            return trees
-        return {lock: upstream_view(tree, self._tracking) for lock, tree in trees.items()}
+        return locked_trees(self._root, self._repositories, locks) if self._repositories else {}
 
     def of(self, place: Place, path: FieldPath) -> Origin | None:
         """Who set what is at a place of the local package, or took it away."""
@@ -87,6 +85,31 @@ class PackageOrigins:
         tracer = Tracer(Trace(), read, lambda locks: {})
         tracer.follow(steps)
         return Provenance(tracer)
+
+
+def locked_trees(
+    root: Path, repositories: Repositories, locks: Iterable[LockSection]
+) -> Mapping[LockSection, Tree]:
+    """Return the upstream files of earlier locks, from Git or from the committed bases."""
+    locks = list(locks)
+    trees = dict(fetched_trees(repositories, locks))
+    kptfile = kptfile_in(DiskTree(root, paths=[KPTFILE]))
+    if kptfile is None or not kptfile.tracking:
+        return trees
+    if kptfile.stores_base:
+        from pkgupdate.sources.base_file import parse_base
+        from pkgupdate.sources.masking import Masker
+
+        for content in Checkout(root).committed_versions(BASE_FILE):
+            with suppress(PackageError):
+                base = parse_base(lenient_text(content))
+                tree = MemoryTree(
+                    Masker(base.salt).restore(base.files, DiskTree(root))
+                    | {BASE_FILE: FileState.whole(FileKind.FILE, content)}
+                )
+                trees |= dict.fromkeys((lock for lock in locks if lock.commit == base.id), tree)
+        return trees
+    return {lock: upstream_view(tree, kptfile.tracking) for lock, tree in trees.items()}
 
 
 def try_provenance(root: Path, files: Collection[str]) -> Provenance | None:

@@ -132,7 +132,9 @@ class PackageWalk:
                 raise
             self._leave(directory, e.why or e.what)
             return
-        if kptfile.lock is None and any(outer.is_same_package(follows) for outer in around):
+        if kptfile.stores_base:
+            self._leave(directory, "its source is not Git; name it to update it")
+        elif kptfile.lock is None and any(outer.is_same_package(follows) for outer in around):
             self._leave(directory, "it would hold itself")
         elif _reaches_this_machine(follows, around[-1].follows, on_disk):
             self._leave(directory, "its Kptfile, which came from elsewhere, names a local path")

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, TypeAlias
 from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, LockSection, UpstreamSection, read_kptfile, source_of
-from pkgupdate.kptfile.rewrite import set_upstream
+from pkgupdate.kptfile.rewrite import set_tracking, set_upstream
 from pkgupdate.merge.decisions import Rule, Subject, Then
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.links import keep_links_inside
@@ -27,7 +27,7 @@ from pkgupdate.preload import preload
 from pkgupdate.printable import printable
 from pkgupdate.upstream.address import check_ref, normal_directory
 from pkgupdate.upstream.refs import is_commit_id, package_versions, tells_no_version, version_order
-from pkgupdate.upstream.remote import same_repo
+from pkgupdate.upstream.remote import is_source, same_repo
 from pkgupdate.upstream.versions import LATEST
 
 if TYPE_CHECKING:
@@ -109,6 +109,10 @@ class Planner:
         """
         kptfile = self.kptfile(directory)
         follows = kptfile.require_upstream()
+        if self._options.source and not directory:
+            self._options.source.check(kptfile.source_type)
+        if kptfile.stores_base:
+            return self._update_snapshot(kptfile, ref, strategy or DEFAULT_STRATEGY, left_out)
         upstream_directory = normal_directory(follows.directory)
         upstream = self._repositories.open(follows.repo)
         wanted = check_ref(follows.ref if ref is None else ref)
@@ -173,11 +177,33 @@ class Planner:
             self.notes.append(
                 f"{place}this goes back from {old} to {new}, which lacks some of its changes"
             )
-        self.merge(plan, sides, left_out)
+        self._merge(plan, sides, left_out)
         self._lock(directory, self.kptfile(directory), following, resolved)
         return plan
 
-    def merge(
+    def _update_snapshot(
+        self,
+        kptfile: Kptfile,
+        ref: str | None,
+        strategy: str,
+        left_out: Callable[[Sides[Tree]], list[str]],
+    ) -> PackagePlan:
+        """Plan the root package from a source other than Git."""
+        from pkgupdate.planning.snapshots import record_snapshot, take_snapshot
+
+        local = self.workspace.tree("")
+        snapshot = take_snapshot(local, kptfile, ref, self._options, self._repositories)
+        old, new = snapshot.old, snapshot.new
+        versions = old.version, old.id if old.files else "", new.version, new.id
+        plan = PackagePlan("", kptfile.name, public_repo(new.source), "/", strategy, *versions)
+        self.notes += snapshot.notes
+        self.workspace.rewrite(KPTFILE, set_tracking(kptfile, snapshot.tracking))
+        if new != old or strategy in RESETTING:
+            self._merge(plan, Sides(snapshot.original, snapshot.upstream, local), left_out)
+        record_snapshot(self.workspace, snapshot)
+        return plan
+
+    def _merge(
         self, plan: PackagePlan, sides: Sides[Tree], left_out: Callable[[Sides[Tree]], list[str]]
     ) -> None:
         """Merge the trees of one package into the workspace, and add the decisions to its plan."""
@@ -221,7 +247,12 @@ class Planner:
                 when = "without the filter"
             elif d.rule is Rule.PROTECTED and d.subject is Subject.FILE and d.note:
                 when = when or "once the withheld files can be merged by field"
-        if plan.from_commit and when:
+        if plan.from_commit and when and is_source(plan.repo):
+            self.notes.append(
+                "later updates will not offer the skipped changes again; "
+                f"to apply them, undo this update and repeat it {when}"
+            )
+        elif plan.from_commit and when:
             package = self._options.root / plan.directory if self._options.root else "PKG"
             command = join(["pkgupdate", "update", str(package), "--original", plan.from_commit])
             self.notes.append(

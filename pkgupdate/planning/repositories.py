@@ -11,7 +11,7 @@ from pkgupdate.errors import PkgUpdateError, UpstreamError
 from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection, kptfile_of
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.upstream.address import check_ref, normal_directory
-from pkgupdate.upstream.remote import parse_remote, same_repo
+from pkgupdate.upstream.remote import is_source, parse_remote, same_repo
 
 if TYPE_CHECKING:
     from pkgupdate.upstream.repository import Upstream
@@ -43,6 +43,10 @@ class Repositories:
         from pkgupdate.upstream.repository import Upstream
 
         key = parse_remote(repo).key
+        if key not in self._open and is_source(repo):
+            from pkgupdate.planning.source_adapters import version_list
+
+            self._open[key] = version_list(repo, self._options, self.open)
         if key not in self._open:
             options = self._options
             upstream = Upstream(
@@ -66,6 +70,8 @@ class Repositories:
         for root, ref in packages:
             with suppress(PkgUpdateError, OSError):
                 kptfile = kptfile_of(root)
+                if kptfile.stores_base:
+                    continue
                 follows = kptfile.require_upstream()
                 wanted = check_ref(follows.ref if ref is None else ref)
                 wants = (wanted, follows, kptfile.lock)

@@ -2,18 +2,44 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pkgupdate.errors import UsageError
 from pkgupdate.merge.policy import Policy
 
 if TYPE_CHECKING:
     from pkgupdate.functions.kpt_render import RenderSettings
     from pkgupdate.merge.decisions import Choices
+    from pkgupdate.package.tree import Tree
     from pkgupdate.schema.entries import SchemaEntry
     from pkgupdate.settings.config import Config
+    from pkgupdate.sources.source import Download
     from pkgupdate.upstream.refs import Resolved
+
+
+class SourceInput:
+    """What one run supplies to a source other than Git, and what it has downloaded so far.
+
+    paths: a generator's output. helm: render options that replace the recorded ones.
+    read_values: reads a recorded values file where there is no work tree.
+    """
+
+    def __init__(self, read_values: Callable[[str], bytes] | None = None) -> None:
+        self.paths: Sequence[str] = ()
+        self.helm: dict[str, Any] = {}
+        self.rotate = self.accept_digest = False
+        self.userinfo = ""
+        self.read_values = read_values
+        self.downloads: dict[tuple[Path | None, str], Download] = {}
+
+    def check(self, source_type: str) -> None:
+        """Refuse options that a package of this type would ignore."""
+        if self.paths and source_type != "generator":
+            raise UsageError("usage", "--from needs a package that was created with --from")
+        if self.helm and source_type != "helm":
+            raise UsageError("usage", "Helm options need a package that was created with --chart")
 
 
 class UpdateOptions(NamedTuple):
@@ -38,6 +64,7 @@ class UpdateOptions(NamedTuple):
     require_signed: only take commits with a signature that Git trusts.
     root: where the package is on disk, maybe inside of others that fill in values.
     resolved: what `ref` means for the root package, if that was settled earlier.
+    recorded: the package after this update, whose stored base replaces a download.
     """
 
     ref: str | None = None
@@ -66,6 +93,8 @@ class UpdateOptions(NamedTuple):
     note: Callable[[str], None] | None = None
     root: Path | None = None
     resolved: Resolved | None = None
+    source: SourceInput | None = None
+    recorded: Tree | None = None
 
     @classmethod
     def of(

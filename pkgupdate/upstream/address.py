@@ -32,6 +32,7 @@ _WEB_URL = regex(
     r"(?P<path>[^?#@]*)(?:@(?P<other>[^?#]+))?"
 )
 _GITHUB_RAW = regex(r"^https://raw\.githubusercontent\.com/([^/]+/[^/]+)/")
+_DIGEST = regex(r"sha256:[0-9a-f]{64}")
 _BAD_REF = regex(r"^-|\.\.|@\{|[\\:?\[]|//|/$|^/|\.lock$")
 
 
@@ -105,13 +106,13 @@ def normal_directory(directory: str) -> str:
 
 
 def check_ref(ref: str) -> str:
-    """Return `ref` if it can be a ref, a commit or a version constraint, or is empty.
+    """Return `ref` if it can be a ref, a commit, an OCI digest or a constraint, or is empty.
 
     Raises UpstreamError `bad-address`.
     """
     if ref:
         check_text(ref, ref)
-        if _BAD_REF.search(ref):
+        if _BAD_REF.search(ref) and not _DIGEST.fullmatch(ref):
             bad_address(ref, "it cannot be a branch, tag, commit or version constraint")
     return ref
 

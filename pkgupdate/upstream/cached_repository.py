@@ -24,7 +24,7 @@ from pkgupdate.upstream.failures import meaning, not_found, unexplained
 from pkgupdate.upstream.fetch import HISTORY, LARGE, Fetcher, FilterRefused
 from pkgupdate.upstream.gateway import Gateway, GitFailure
 from pkgupdate.upstream.objects import Absent, ObjectReader, TooLarge, TreeLister
-from pkgupdate.upstream.remote import parse_remote
+from pkgupdate.upstream.remote import bad_address, is_source, parse_remote
 
 _T = TypeVar("_T")
 
@@ -53,6 +53,8 @@ class CachedRepository:
         progress: Callable[[str], None] | None = None,
         note: Callable[[str], None] | None = None,
     ) -> None:
+        if is_source(repo):
+            bad_address(repo, "it is not a Git repository")
         self._remote = parse_remote(repo)
         self.repo = self._remote.public
         self._offline = offline

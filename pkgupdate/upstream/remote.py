@@ -95,6 +95,8 @@ def parse_remote(text: str) -> Remote:
     Raises UpstreamError `bad-address` for anything that is not an allowed address.
     """
     check_text(text, text)
+    if is_source(text):
+        return Remote("path", "source", "", "", redact(text))
     if _TRANSPORT.match(text):
         bad_address(text, "remote helper transports are not allowed")
     if match := _URL.match(text):
@@ -113,6 +115,11 @@ def parse_remote(text: str) -> Remote:
     except RuntimeError as error:  # `~name/…` of a user that there is not
         bad_address(text, str(error))
     return Remote("path", "file", "", "", str(path))
+
+
+def is_source(repo: str) -> bool:
+    """Return whether this is ``TYPE::SOURCE``, a source that must never be passed to Git."""
+    return repo.startswith(("generator::", "url::", "helm::", "oci::"))
 
 
 def scp_match(text: str) -> re.Match[str] | None:

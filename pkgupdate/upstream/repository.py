@@ -265,6 +265,9 @@ class Upstream(CachedRepository):
         """What is the same for a directory as long as nothing in it changes."""
         return self._lister.tree_id(self._full_id(commit), directory, self.repo)
 
+    def require_history(self) -> None:
+        """Raise `no-history` for a source without commits. A Git repository has them."""
+
     def is_file(self, commit: str, path: str) -> bool:
         """Return whether a path is a regular file in a cached commit."""
         item = self._recovering(lambda: self._lister.find(self._full_id(commit), path))

@@ -167,3 +167,11 @@ def parse_constraint(text: str, *, prereleases: bool = False) -> Constraint:
 def _counted(text: str) -> str:
     """Write `rc10` as `rc.10`, which comes after `rc.9`."""
     return _COUNTED.sub(r"\1.\2", text)
+
+
+def higher_version(one: str, other: str) -> str | None:
+    """Return the higher of two versions; None if they are equal or cannot be compared."""
+    first, second = parse_version(one), parse_version(other)
+    if not (first and second) or first.family != second.family or not compare(first, second):
+        return None
+    return one if compare(first, second) > 0 else other

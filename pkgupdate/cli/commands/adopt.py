@@ -13,6 +13,7 @@ import typer
 
 from pkgupdate.cli import console
 from pkgupdate.cli.options import load, update_settings
+from pkgupdate.cli.source_options import ChartOption, source_address, source_input
 from pkgupdate.inspect.differences import difference_data, difference_lines, extent, extent_text
 from pkgupdate.operations.adopt import Adoption, Candidate, adopt_package
 from pkgupdate.operations.next_steps import git_from_here
@@ -39,6 +40,7 @@ def adopt(
     original: Annotated[
         str | None, typer.Option(metavar="REF", help="Use this version as the base; do not search.")
     ] = None,
+    chart: ChartOption = None,
     dry_run: Annotated[
         bool, typer.Option("--dry-run", help="Show the base and write nothing.")
     ] = False,
@@ -50,9 +52,12 @@ def adopt(
 
     Your manifests are not changed. Upstream needs no Kptfile.
     """
-    options = update_settings(load(context, None), original=original)
+    given = source_input(context)
+    options = update_settings(load(context, None), original=original)._replace(source=given)
     console.task(f"searching for the base of {path}")
-    found = adopt_package(path, address, options, dry_run=dry_run)
+    found = adopt_package(
+        path, source_address(address, chart, given) or address, options, dry_run=dry_run
+    )
     if form is AdoptFormat.JSON:
         console.result(json.dumps(_data(found, dry_run), indent=2) + "\n")
     elif console.is_quiet():

@@ -19,6 +19,7 @@ from pkgupdate.cli.options import (
     targets_argument,
     update_settings,
 )
+from pkgupdate.cli.source_options import source_input
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.operations.target import Target, find_targets
 from pkgupdate.printable import printable
@@ -113,17 +114,19 @@ def diff(
     tool = diff_tool or (None if form or stat else os.environ.get(TOOL_VARIABLE))
     reached = update_settings(load(context, None))
     targets = find_targets(packages or (), everywhere=everywhere)
-    wanted = form or DiffFormat.TEXT
+    wanted, given = form or DiffFormat.TEXT, source_input(context)
 
     def compare(target: Target, repositories: Repositories) -> Compared:
         root, ref = target
         note_interruption(root)
-        kind = DiffType(diff_type or (Type.COMBINED if ref else Type.LOCAL))
+        kind = DiffType(
+            diff_type or (Type.COMBINED if ref or given.paths or given.helm else Type.LOCAL)
+        )
         if keep_local:
             kind = DiffType.THREE_WAY
         if ref and kind is DiffType.LOCAL:
             console.note(f"note: {ref} plays no part in a diff of type local")
-        settings = update_settings(load(context, root), ref)
+        settings = update_settings(load(context, root), ref)._replace(source=given)
         with open_versions(root, ref, kind, settings, repositories) as versions:
             if wanted is DiffFormat.HTML:
                 from pkgupdate.review.page import difference_page

@@ -9,8 +9,11 @@ import typer
 
 from pkgupdate.cli import console, output
 from pkgupdate.cli.options import Format, FormatOption, load, update_settings
+from pkgupdate.cli.source_options import ChartOption, source_address, source_input
+from pkgupdate.errors import UsageError
 from pkgupdate.operations.next_steps import after_get
-from pkgupdate.planning.get import get_package
+from pkgupdate.operations.target import split_at
+from pkgupdate.planning.get import get_package, get_snapshot
 from pkgupdate.report.report import report_plan
 from pkgupdate.upstream.address import parse_address
 
@@ -18,16 +21,38 @@ from pkgupdate.upstream.address import parse_address
 def get(
     context: typer.Context,
     address: Annotated[
-        str, typer.Argument(metavar="REPO.git/DIR@REF", help="Where the package is.")
-    ],
+        str | None,
+        typer.Argument(
+            metavar="REPO.git/DIR@REF", help="Where the package is: in Git, at a URL, or oci://…."
+        ),
+    ] = None,
     dest: Annotated[
         Path | None, typer.Argument(metavar="DEST", help="The new folder, or one to make it in.")
     ] = None,
+    chart: ChartOption = None,
     form: FormatOption = Format.TEXT,
 ) -> None:
-    """Fetch a package from its upstream into a new folder."""
-    source = parse_address(address)
-    settings = update_settings(load(context, None))
-    console.task(f"fetching {source.redacted()}")
-    plan = get_package(source, dest, settings)
+    """Fetch a package from its upstream into a new folder.
+
+    With --from or --chart, the only argument is the folder.
+    """
+    given = source_input(context)
+    if not (address or chart):
+        raise UsageError(
+            "usage",
+            f"Missing argument '{'DEST' if given.paths else 'REPO.git/DIR@REF'}'",
+            hint="see `pkgupdate get --help`",
+        )
+    label = None
+    if address and dest is None and (chart or given.paths):
+        folder, label = split_at(address) if given.paths else (address, None)
+        address, dest = None, Path(folder)
+    settings = update_settings(load(context, None))._replace(source=given)
+    if source := source_address(address, chart, given):
+        console.task(f"fetching {source.name}")
+        plan = get_snapshot(source._replace(version=label or source.version), dest, settings)
+    else:
+        in_git = parse_address(address or "")
+        console.task(f"fetching {in_git.redacted()}")
+        plan = get_package(in_git, dest, settings)
     output.print_report(report_plan("get", plan, next_steps=list(after_get(plan))), form)

@@ -1,0 +1,89 @@
+"""Options for sources other than Git."""
+
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from pkgupdate.errors import UsageError
+
+if TYPE_CHECKING:
+    from pkgupdate.planning.update_options import SourceInput
+    from pkgupdate.sources.addresses import SourceAddress
+
+_KEY = "pkgupdate.source"
+_HELM = {
+    "release": "releaseName",
+    "namespace": "namespace",
+    "values": "valuesFiles",
+    "kube_version": "kubeVersion",
+    "api_versions": "apiVersions",
+}
+
+ChartOption = Annotated[
+    str | None, typer.Option(metavar="ADDRESS@VERSION", help="Render this Helm chart.")
+]
+
+
+def _keep(context: typer.Context, param: typer.CallbackParam, value: Any) -> None:
+    if value:
+        context.meta.setdefault(_KEY, {})[param.name] = value
+
+
+def _option(name: str, help_text: str, metavar: str | None = None) -> Any:
+    return typer.Option(name, help=help_text, metavar=metavar, callback=_keep, expose_value=False)
+
+
+def source_options(
+    paths: Annotated[
+        list[str] | None,
+        _option("--from", "A generator's output: a file, a folder, or - for stdin.", "PATH"),
+    ] = None,
+    release: Annotated[str | None, _option("--release", "The Helm release name.", "NAME")] = None,
+    namespace: Annotated[str | None, _option("--namespace", "Its namespace.", "NAME")] = None,
+    values: Annotated[
+        list[str] | None, _option("--values", "A Helm values file. May be repeated.", "FILE")
+    ] = None,
+    kube_version: Annotated[
+        str | None, _option("--kube-version", "Render for this Kubernetes.", "VERSION")
+    ] = None,
+    api_versions: Annotated[
+        list[str] | None,
+        _option("--api-versions", "An API that the chart may assume. May be repeated.", "API"),
+    ] = None,
+    rotate: Annotated[
+        bool, _option("--rotate", "Replace generated passwords and certificates.")
+    ] = False,
+    accept_digest: Annotated[
+        bool, _option("--accept-digest", "Accept new content for the locked version.")
+    ] = False,
+) -> None:
+    """Generators, URLs, charts and OCI artifacts."""
+
+
+def source_input(context: typer.Context) -> "SourceInput":
+    """Collect the options of `source_options`."""
+    from pkgupdate.planning.update_options import SourceInput
+
+    flags, given = context.meta.get(_KEY, {}), SourceInput()
+    given.paths = flags.get("paths", ())
+    given.helm = {key: flags[name] for name, key in _HELM.items() if name in flags}
+    given.rotate, given.accept_digest = "rotate" in flags, "accept_digest" in flags
+    return given
+
+
+def source_address(
+    text: str | None, chart: str | None, given: "SourceInput"
+) -> "SourceAddress | None":
+    """Determine the source of a new package; return None if it is Git."""
+    from pkgupdate.sources.addresses import SourceAddress, parse_source
+
+    if sum(map(bool, (text, chart, given.paths))) > 1:
+        raise UsageError("usage", "give only one of an address, --from and --chart")
+    address = SourceAddress("generator") if given.paths else parse_source(text or "")
+    if chart:
+        from pkgupdate.sources.helm import parse_chart
+
+        address = parse_chart(chart)
+    given.check(address.type if address else "")
+    given.userinfo = address.userinfo if address else ""
+    return address

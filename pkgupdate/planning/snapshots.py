@@ -1,0 +1,204 @@
+"""Fetch and merge a package whose source is not Git, and whose base is stored with it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Final, NamedTuple
+
+from pkgupdate.document.encoding import decode
+from pkgupdate.errors import Location, PackageError, UpstreamError
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
+from pkgupdate.kptfile.rewrite import set_tracking
+from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, blob_id, state_in
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.source_adapters import fetch_source
+from pkgupdate.planning.trees import Workspace
+from pkgupdate.planning.update_options import SourceInput, UpdateOptions
+from pkgupdate.planning.views import upstream_view
+from pkgupdate.printable import printable
+from pkgupdate.sources.addresses import VERSION, SourceAddress
+from pkgupdate.sources.base_file import Base, read_base
+from pkgupdate.sources.masking import Masker, placeholders
+from pkgupdate.sources.source import Files, bad_content
+from pkgupdate.upstream.address import check_ref
+from pkgupdate.upstream.versions import LATEST, higher_version
+
+UNVERSIONED: Final = "unversioned"
+_LISTED: Final = 8
+
+
+class Snapshot(NamedTuple):
+    """The two upstream sides of a merge, and what to record afterwards."""
+
+    original: Tree
+    upstream: Tree
+    old: Base
+    new: Base
+    tracking: dict[str, str]
+    notes: list[str]
+
+
+def take_snapshot(
+    local: Tree,
+    kptfile: Kptfile,
+    ref: str | None,
+    options: UpdateOptions,
+    repositories: Repositories,
+) -> Snapshot:
+    """Read the stored base and fetch the version to merge."""
+    tracking, given = dict(kptfile.tracking), options.source or SourceInput()
+    follows = kptfile.require_upstream()
+    upstream = repositories.open(follows.repo)
+    if options.require_signed or options.original is not None:
+        upstream.require_history()
+    old = _old_base(local, kptfile, options)
+    masker = Masker(old.salt)
+    if options.recorded:
+        after = read_kptfile(options.recorded.read(KPTFILE))
+        new = read_base(options.recorded, after)
+        sides = [MemoryTree(masker.restore(b.files, options.recorded, local)) for b in (old, new)]
+        return Snapshot(sides[0], sides[1], old, new, after.tracking, [])
+    if kptfile.source_type == "generator" and not given.paths and ref in (None, old.version):
+        same = MemoryTree(masker.restore(old.files, local))
+        return Snapshot(
+            same, same, old, old, tracking, ["this package is generated; update it with --from"]
+        )
+    version = follows.ref
+    if ref:
+        check_ref(ref)
+        version = upstream.resolve(
+            ref, "/", fetched=kptfile.lock, prereleases=options.prereleases
+        ).ref
+    # Merging again with answers must see the same input and the same random values.
+    if (key := (options.root, version)) not in given.downloads:
+        given.downloads[key] = fetch_source(
+            tracking, version, options._replace(source=given), repositories.open
+        )
+    download = given.downloads[key]
+    if (old.source, old.version) == (follows.repo, version) and not given.accept_digest:
+        _check_digest(tracking.get("digest", ""), download.digest, version)
+    if download.is_file:
+        tracking.setdefault("file", next(iter(download.files)))
+    else:
+        tracking.pop("file", None)
+    files, notes = (
+        _files_of(upstream_view(MemoryTree(download.files), _layout(tracking))),
+        [*download.notes],
+    )
+    _check_has_resources(old.files, files)
+    if download.second and download.second != download.files and not given.rotate:
+        second = _files_of(upstream_view(MemoryTree(download.second), _layout(tracking)))
+        previous = masker.restore(old.files, local) if old.files else _files_of(local)
+        files = _keep_random_values(files, second, previous, notes)
+    new = Base(follows.repo, version, old.salt, masker.mask(files))
+    notes = [*notes, *_cautions(old, new, given)] if new != old else []
+    tracking |= {
+        "version": version,
+        "digest": download.digest,
+        "base": new.id,
+        "helm": download.helm,
+    }
+    return Snapshot(
+        MemoryTree(masker.restore(old.files, local)), MemoryTree(files), old, new, tracking, notes
+    )
+
+
+def record_snapshot(workspace: Workspace, snapshot: Snapshot) -> None:
+    """Plan the new base file and annotations, once the merge is in the workspace."""
+    for path, before, after in workspace.changes():
+        if after and placeholders({path: after}) - placeholders({path: before} if before else {}):
+            raise PackageError(
+                "secret-unavailable",
+                "the result needs a secret value that was changed or removed locally",
+                where=Location(path),
+                why="the stored base has only a digest of that value",
+                hint="generate new values with `update --rotate`; to revise a finished update, "
+                "undo it and run it again",
+            )
+    kptfile = read_kptfile(workspace.read(KPTFILE))
+    if snapshot.new != snapshot.old:
+        workspace.plan(BASE_FILE, FileState.whole(FileKind.FILE, snapshot.new.dump()))
+    workspace.rewrite(KPTFILE, set_tracking(kptfile, snapshot.tracking))
+
+
+def start_tracking(
+    workspace: Workspace, address: SourceAddress, layout: Mapping[str, str]
+) -> str | None:
+    """Write a new source into the Kptfile, and return the version or constraint to resolve."""
+    version = address.version
+    if not version and (address.type == "helm" or VERSION in address.source):
+        version = LATEST
+    # In a registry, `latest` is an ordinary tag.
+    start = LATEST if address.type == "oci" else UNVERSIONED
+    tracking = {**layout, "type": address.type, "source": address.source, "version": start}
+    workspace.rewrite(KPTFILE, set_tracking(read_kptfile(workspace.read(KPTFILE)), tracking))
+    return None if version in ("", start) else version
+
+
+def _old_base(local: Tree, kptfile: Kptfile, options: UpdateOptions) -> Base:
+    try:
+        return read_base(local, kptfile)
+    except PackageError as error:
+        if error.code != "base-damaged" or not options.accept_upstream:
+            raise
+    return Base("", "", blob_id(kptfile.document.text.encode()), {})
+
+
+def _layout(tracking: Mapping[str, str]) -> dict[str, str]:
+    return {"file": tracking["file"]} if "file" in tracking else {}
+
+
+def _files_of(tree: Tree) -> Files:
+    return {path: state for path in tree.entries if (state := state_in(tree, path))}
+
+
+def _check_digest(locked: str, found: str, version: str) -> None:
+    if locked and locked != found:
+        raise UpstreamError(
+            "digest-changed",
+            f"the content of version {printable(version)} has changed since it was locked",
+            why=f"locked: {printable(locked)}\nfound:  {found}",
+            hint="if you expect this, add --accept-digest",
+        )
+
+
+def _check_has_resources(old: Files, new: Files) -> None:
+    """Refuse an error message that happens to be YAML, such as `Error: no such file`."""
+    had, has = (
+        any("apiVersion" in (decode(s.content) or "") for s in files.values())
+        for files in (old, new)
+    )
+    if had and not has:
+        raise bad_content("the new version", "has no resources, so all would be deleted")
+
+
+def _keep_random_values(first: Files, second: Files, base: Files, notes: list[str]) -> Files:
+    from pkgupdate.sources.random_values import stabilize
+
+    def listed(names: list[str]) -> str:
+        names = list(dict.fromkeys(names))
+        more = len(names) - _LISTED
+        return ", ".join(names[:_LISTED]) + (f" and {more} more" if more > 0 else "")
+
+    files, kept, new = stabilize(first, second, base)
+    if kept:
+        notes.append(f"generated values were kept (--rotate replaces them): {listed(kept)}")
+    if any("checksum" in name for name in kept):
+        notes.append("a kept checksum does not restart Pods when their configuration changes")
+    if new:
+        caveat = "; if they depend on kept ones, as a certificate does on its CA, use --rotate"
+        notes.append(f"newly generated values: {listed(new)}{caveat if kept else ''}")
+    return files
+
+
+def _cautions(old: Base, new: Base, given: SourceInput) -> Iterator[str]:
+    if len(given.paths) == 1 and not given.rotate:
+        before, now = placeholders(old.files), placeholders(new.files)
+        if before - now and now - before:
+            yield (
+                "secret values changed. If the generator makes them at random, "
+                "pass two runs (--from A --from B) to keep the current ones"
+            )
+    if higher_version(new.version, old.version) == old.version:
+        yield f"this goes back from {printable(old.version)} to {printable(new.version)}"

@@ -1,0 +1,121 @@
+"""Choose and configure the adapter for a package's source. Each is imported on first use."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Mapping
+from functools import partial
+from pathlib import Path
+
+from pkgupdate.errors import Location, PackageError, UpstreamError, UsageError
+from pkgupdate.journal.state import find_repository
+from pkgupdate.limits import read_limited
+from pkgupdate.planning.update_options import SourceInput, UpdateOptions
+from pkgupdate.sources.addresses import SourceAddress
+from pkgupdate.sources.source import Download, Source
+from pkgupdate.sources.versions import VersionList
+from pkgupdate.upstream.remote import redacted
+from pkgupdate.upstream.repository import Upstream
+
+OpenRepository = Callable[[str], Upstream]
+
+
+def version_list(repo: str, options: UpdateOptions, open_git: OpenRepository) -> Upstream:
+    """Open ``TYPE::SOURCE`` for questions about its versions."""
+    address = SourceAddress(*repo.split("::", 1))
+    if address.type == "generator":
+        return VersionList(repo, list)
+    return VersionList(repo, lambda: _adapter(address, options, open_git).versions())
+
+
+def fetch_source(
+    tracking: Mapping[str, str], version: str, options: UpdateOptions, open_git: OpenRepository
+) -> Download:
+    """Fetch one version of the source that a Kptfile's annotations describe."""
+    given = options.source or SourceInput()
+    if tracking["type"] != "generator":
+        address = SourceAddress(tracking["type"], tracking.get("source", ""), "", given.userinfo)
+        return _adapter(address, options, open_git, tracking.get("helm", "")).fetch(version)
+    from pkgupdate.sources.content import read_input
+
+    if len(given.paths) not in (1, 2):
+        raise UsageError(
+            "usage",
+            "a generated package needs one or two --from options",
+            hint="generate | pkgupdate update PKG@LABEL --from -",
+        )
+    first, *others = map(read_input, given.paths)
+    return first._replace(second=others[0].files if others else None)
+
+
+def _adapter(
+    address: SourceAddress,
+    options: UpdateOptions,
+    open_git: OpenRepository,
+    helm: str | None = None,
+) -> Source:
+    """Create an adapter. helm: the recorded render options; None if nothing is rendered."""
+    if options.offline:
+        raise UpstreamError(
+            "offline-miss",
+            f"{redacted(address.source)} is not cached",
+            hint="run the command without --offline",
+        )
+    if address.type == "url":
+        from pkgupdate.sources.url import UrlSource
+
+        return UrlSource(
+            address, lambda repo: open_git(repo).refs().tags, options.timeout, options.progress
+        )
+    if address.type == "oci":
+        from pkgupdate.sources.oci import OciSource
+
+        return OciSource(address.source, options.timeout)
+    from pkgupdate.sources.helm import HelmSource, parse_options
+
+    if helm is None:
+        return HelmSource(address.source, options.timeout)
+    given, root = options.source or SourceInput(), options.root
+    render = {"releaseName": address.name, **parse_options(helm), **given.helm}
+    if named := given.helm.get("valuesFiles"):
+        assert root
+        values = [_read_values(Path(name)) for name in named]
+        render["valuesFiles"] = [os.path.relpath(Path(n).resolve(), root.resolve()) for n in named]
+    else:
+        read = given.read_values or partial(_recorded_values, root)
+        values = [read(str(name)) for name in render.get("valuesFiles", ())]
+    return HelmSource(address.source, options.timeout, render, values)
+
+
+def _recorded_values(root: Path | None, name: str) -> bytes:
+    """Read a values file that the Kptfile names. A cloned one must not reach other files."""
+    if root is None:
+        raise values_unreadable(name, "the package is not on disk")
+    path, repository = (root / name).resolve(), find_repository(root)
+    top = (
+        repository[0].resolve()
+        if repository
+        else Path(os.path.commonpath([Path.cwd(), root.resolve().parent]))
+    )
+    if not path.is_relative_to(top) or ".git" in path.relative_to(top).parts:
+        raise values_unreadable(name, "it is outside the repository")
+    return _read_values(path)
+
+
+def _read_values(path: Path) -> bytes:
+    try:
+        with path.open("rb") as file:
+            return read_limited(file, str(path))
+    except OSError as error:
+        raise values_unreadable(os.path.relpath(path), error) from error
+
+
+def values_unreadable(name: str, why: str | OSError) -> PackageError:
+    """Return the error for a Helm values file that cannot be used."""
+    return PackageError(
+        "unreadable",
+        "cannot read the Helm values",
+        where=Location(name),
+        why=why,
+        hint="name the file with --values FILE",
+    )

@@ -1,0 +1,1 @@
+"""Upstreams other than Git: generators, URLs, Helm charts and OCI artifacts."""

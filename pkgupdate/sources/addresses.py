@@ -1,0 +1,88 @@
+"""Recognize the addresses of sources other than Git."""
+
+from __future__ import annotations
+
+import re
+from typing import Final, NamedTuple
+
+from pkgupdate.errors import UpstreamError
+from pkgupdate.upstream.address import parse_address
+from pkgupdate.upstream.remote import bad_address
+from pkgupdate.upstream.versions import LATEST
+
+VERSION: Final = "{version}"
+_DOWNLOAD = re.compile(r"\.(?:ya?ml|json|zip|tgz|tar(?:\.\w+)?)(?:$|//|\?)")
+_GITHUB = re.compile(r"(https://github\.com/[^/]+/[^/]+)/(?:releases|archive)/")
+_RELEASE = re.compile(r"/releases/(?:latest/download|download/([^/]+))/")
+_OCI = re.compile(r"(oci://[\w.:\[\]-]+/[\w./-]+?)(?::([^@/:]+))?(?:@([^@/]+))?")
+_CREDENTIAL = re.compile(
+    r"[?&][\w-]*(?:token|key|sig|secret|pass|auth|credential|jwt)[\w-]*=", re.I
+)
+
+
+class SourceAddress(NamedTuple):
+    """A source as the Kptfile records it. userinfo: credentials for this run only."""
+
+    type: str
+    source: str = ""
+    version: str = ""
+    userinfo: str = ""
+
+    @property
+    def name(self) -> str:
+        """A default name for the package's folder."""
+        last = self.source.partition("?")[0].rstrip("/").rpartition("/")[2]
+        return last.replace(VERSION, "").partition(".")[0].strip("-_") or "package"
+
+
+def parse_source(text: str) -> SourceAddress | None:
+    """Parse an OCI reference or a download URL; return None for a Git address."""
+    if text.startswith("oci://"):
+        return parse_oci(text)
+    match = re.fullmatch(r"(https?://)(?:([^/]*)@)?([^/]+/[^#]*?)(?:@([^/@#]+))?(?:#.*)?", text)
+    if match is None:
+        return None
+    url, version = match[1] + match[3], match[4] or ""
+    if release_repository(url):
+        if VERSION not in url and (release := _RELEASE.search(url)):
+            version = version or release[1] or LATEST
+            asset = url[release.end() :].replace(release[1] or VERSION, VERSION)
+            url = f"{url[: release.start()]}/releases/download/{VERSION}/{asset}"
+    elif VERSION not in url and (not _DOWNLOAD.search(url) or _is_git(text)):
+        return None
+    if _CREDENTIAL.search(url):
+        bad_address(
+            url.partition("?")[0],
+            "its query holds a credential, which would be stored in the Kptfile",
+            "put the login in ~/.netrc, or download the file yourself and use --from",
+        )
+    return SourceAddress("url", url, version, match[2] or "")
+
+
+def parse_oci(text: str) -> SourceAddress:
+    """Parse ``oci://HOST/NAME[//FOLDER][:TAG][@VERSION]``; VERSION may be a digest."""
+    match = _OCI.fullmatch(text)
+    if match is None or text.startswith("oci://-"):
+        bad_address(text, "it is not oci://HOST/NAME:TAG", "for credentials, use `oras login`")
+    return SourceAddress("oci", match[1].rstrip("/"), match[3] or match[2] or "")
+
+
+def split_folder(source: str) -> tuple[str, str]:
+    """Split ``URL//FOLDER``."""
+    scheme, _, rest = source.partition("://")
+    path, mark, query = rest.partition("?")
+    location, _, folder = path.partition("//")
+    return f"{scheme}://{location}{mark}{query}", folder
+
+
+def release_repository(url: str) -> str:
+    """Return the repository of a GitHub release asset or archive; otherwise an empty string."""
+    match = _GITHUB.match(url)
+    return match[1] if match else ""
+
+
+def _is_git(text: str) -> bool:
+    try:
+        return ".git/" in text or bool(parse_address(text))
+    except UpstreamError:
+        return False

@@ -1,0 +1,102 @@
+"""The format of `.pkgupdate-base`: a header line with the format version, then JSON.
+
+The header keeps the file from parsing as a resource. Its id covers the data, not the text, so it
+survives line-ending conversion and whitespace fixers.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from typing import Final, NamedTuple
+
+from pkgupdate.document.document import BOM
+from pkgupdate.document.encoding import decode
+from pkgupdate.errors import Location, PackageError, newer_format
+from pkgupdate.kptfile import BASE_FILE
+from pkgupdate.kptfile.kptfile import Kptfile
+from pkgupdate.limits import check_size
+from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree
+from pkgupdate.package.upstream_paths import check_upstream_paths
+from pkgupdate.sources.masking import Masker
+from pkgupdate.sources.source import Files, digest_of
+
+_HEADER: Final = "%pkgupdate-base "
+_FORMAT: Final = "1"
+
+
+class Base(NamedTuple):
+    """The upstream files of the locked version, with secret values masked using `salt`."""
+
+    source: str
+    version: str
+    salt: str
+    files: Files
+
+    @property
+    def id(self) -> str:
+        """The hash that the Kptfile records."""
+        files = {path: [state.kind, digest_of(state.content)] for path, state in self.files.items()}
+        data = json.dumps([self.source, self.version, self.salt, files], sort_keys=True)
+        return hashlib.sha256(data.encode()).hexdigest()[:40]
+
+    def dump(self) -> bytes:
+        """Serialize deterministically, one line per line of each file."""
+        files = {
+            path: {
+                "kind": state.kind,
+                "lines": state.content.decode(errors="surrogateescape").split("\n"),
+            }
+            for path, state in sorted(self.files.items())
+        }
+        data = {"source": self.source, "version": self.version, "salt": self.salt, "files": files}
+        text = json.dumps(data, separators=(",\n", ": "))
+        content = f"{_HEADER}{_FORMAT}\n{text}\n".encode()
+        check_size(len(content), BASE_FILE)
+        return content
+
+
+def parse_base(text: str) -> Base:
+    """Parse a base file. Raises PackageError `base-damaged`, and the error for newer formats."""
+    header, _, body = text.removeprefix(BOM).partition("\n")
+    version = header.removeprefix(_HEADER).strip()
+    if version.isdigit() and version != _FORMAT:
+        raise newer_format("the stored base", BASE_FILE, version)
+    try:
+        data = json.loads(body)
+        files = {
+            path: FileState.whole(
+                FileKind(file["kind"]), "\n".join(file["lines"]).encode(errors="surrogateescape")
+            )
+            for path, file in data["files"].items()
+        }
+        return Base(str(data["source"]), str(data["version"]), str(data["salt"]), files)
+    except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as error:
+        raise _damaged("it is not in the expected format") from error
+
+
+def read_base(tree: Tree, kptfile: Kptfile) -> Base:
+    """Read a package's base and verify it against the Kptfile."""
+    if BASE_FILE not in tree.entries:
+        raise _damaged("the file is missing; it must be committed with the package")
+    base = parse_base(decode(tree.read(BASE_FILE)) or "")
+    if base.id != kptfile.tracking.get("base"):
+        raise _damaged("it does not match the annotation pkgupdate.dev/base")
+    check_upstream_paths(frozenset(base.files))
+    return base
+
+
+def base_tree(tree: Tree, kptfile: Kptfile) -> Tree:
+    """Return a package's base with the secret values that are unchanged locally."""
+    base = read_base(tree, kptfile)
+    return MemoryTree(Masker(base.salt).restore(base.files, tree))
+
+
+def _damaged(why: str) -> PackageError:
+    return PackageError(
+        "base-damaged",
+        "the stored merge base cannot be used",
+        where=Location(BASE_FILE),
+        why=why,
+        hint=f"restore {BASE_FILE} and the Kptfile from the same commit",
+    )

@@ -1,0 +1,146 @@
+"""Keep secret values out of the stored base.
+
+Each is replaced by a salted digest. Before a merge, a digest is replaced again by the upstream or
+local value that matches it. If neither does, both sides changed the value, and the digest
+correctly differs from both.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Iterator
+from functools import lru_cache
+from typing import Any, Final
+
+from pkgupdate.document import nodes
+from pkgupdate.document.encoding import decode
+from pkgupdate.document.stream import Part
+from pkgupdate.document.values import NULL
+from pkgupdate.errors import DocumentError
+from pkgupdate.kptfile import BASE_FILE
+from pkgupdate.package.tree import Tree, state_in
+from pkgupdate.printable import PASSWORDS
+from pkgupdate.secrets import HIDDEN, hidden
+from pkgupdate.sources.scalars import from_base64, parts_of, replaced, spelling, with_texts
+from pkgupdate.sources.source import Files
+
+PLACEHOLDER: Final = re.compile(r"pkgupdate-secret-[0-9a-f]{32}")
+_PRIVATE_KEY: Final = "PRIVATE KEY-----"
+_SENSITIVE = re.compile(rf"""kind["']?:\s*["']?Secret|secretGenerator|{_PRIVATE_KEY}""")
+_CRD: Final = "\nkind: CustomResourceDefinition"
+
+
+class Masker:
+    """Masks and restores the files of one package."""
+
+    def __init__(self, salt: str) -> None:
+        self.salt = salt
+        self._known: dict[str, str] = {}
+
+    def mask(self, files: Files) -> Files:
+        """Replace secret values by placeholders, and remember the values for `restore`."""
+        masked = dict(files)
+        for path, state in files.items():
+            parts = parts_of(state)
+            if path.endswith((".yaml", ".yml", ".json")):
+                texts = [self._mask_document(part) for part in parts]
+            else:
+                texts = [self._mask_text(part.text, path.endswith(".env")) for part in parts]
+            if texts != [part.text for part in parts]:
+                masked[path] = with_texts(state, texts)
+        return masked
+
+    def restore(self, files: Files, *trees: Tree) -> Files:
+        """Replace placeholders by remembered values, searching `trees` for the missing ones."""
+        texts = {path: decode(state.content) or "" for path, state in files.items()}
+        wanted = {path: set(PLACEHOLDER.findall(text)) for path, text in texts.items()}
+        needed = set().union(*wanted.values())
+        for tree in trees:
+            for path in sorted(tree.entries, key=lambda path: not wanted.get(path)):
+                if (
+                    needed - self._known.keys()
+                    and path != BASE_FILE
+                    and (state := state_in(tree, path))
+                ):
+                    self.mask({path: state})
+        return files | {
+            path: with_texts(
+                files[path], [PLACEHOLDER.sub(lambda m: self._known.get(m[0], m[0]), text)]
+            )
+            for path, text in texts.items()
+            if wanted[path]
+        }
+
+    def _mask_document(self, part: Part) -> str:
+        text = part.text
+        if _CRD in text or not (_SENSITIVE.search(text) or _names_password(text)):
+            return text
+        try:
+            document = part.document
+        except DocumentError:
+            return self._mask_text(text)
+        found = _secret_scalars(document.root, hidden(document.data))
+        return replaced(
+            document, {s: self._placeholder(s.text, spelling(document, s)) for s in found}
+        )
+
+    def _mask_text(self, text: str, is_secret: bool = False) -> str:
+        """Mask unparsed text entirely. A template of a Secret has no values yet."""
+        is_secret = (
+            is_secret
+            or _PRIVATE_KEY in text
+            or (bool(_SENSITIVE.search(text)) and "{{" not in text)
+        )
+        return self._placeholder(f"\0{text}", text) if is_secret else text
+
+    def _placeholder(self, value: str, source: str) -> str:
+        if PLACEHOLDER.fullmatch(source):
+            return source
+        placeholder = f"pkgupdate-secret-{_digest(value, self.salt)}"
+        self._known.setdefault(placeholder, source)
+        return placeholder
+
+
+def placeholders(files: Files) -> set[str]:
+    """Collect the placeholders in masked files."""
+    return {
+        found
+        for state in files.values()
+        for found in PLACEHOLDER.findall(decode(state.content) or "")
+    }
+
+
+def _names_password(text: str) -> bool:
+    return re.search(rf"{PASSWORDS}['\"]?(?::|,|\r?\n)", text.lower()) is not None
+
+
+def _secret_scalars(node: nodes.Node | None, shown: Any) -> Iterator[nodes.Scalar]:
+    """Yield the scalars that reports hide entirely. shown: the node's data as reports show it."""
+    node = node.target if isinstance(node, nodes.Alias) else node
+    if isinstance(node, nodes.Scalar):
+        if (
+            node.text
+            and node.data != NULL
+            and (
+                shown == HIDDEN
+                or _PRIVATE_KEY in node.text
+                or (shown != node.data and _SENSITIVE.search(node.text))
+            )
+        ):
+            yield node
+    elif isinstance(node, nodes.Mapping | nodes.Sequence):
+        children = list(shown.values()) if isinstance(shown, dict) else shown
+        if not isinstance(children, list) or len(children) != len(node.entries):
+            children = [None if shown in (None, node.data) else HIDDEN] * len(node.entries)
+        for entry, child in zip(node.entries, children, strict=True):
+            yield from _secret_scalars(entry.value, child)
+
+
+@lru_cache(1 << 12)
+def _digest(value: str, salt: str) -> str:
+    """Hash slowly against guessing; keys and certificates cannot be guessed, so hash them fast."""
+    data = value.encode(errors="surrogatepass")
+    if (from_base64(value) or value).startswith("-----BEGIN "):
+        return hashlib.sha256(salt.encode() + data).hexdigest()[:32]
+    return hashlib.scrypt(data, salt=salt.encode(), n=1 << 12, r=8, p=1, dklen=16).hex()

@@ -1,0 +1,78 @@
+"""An OCI artifact, fetched by `oras` with the existing registry login."""
+
+from __future__ import annotations
+
+import json
+from typing import Any, Final
+
+from pkgupdate.errors import UsageError
+from pkgupdate.limits import check_size
+from pkgupdate.package.tree import FileKind, FileState
+from pkgupdate.package.upstream_paths import check_upstream_paths
+from pkgupdate.sources.addresses import parse_oci, split_folder
+from pkgupdate.sources.content import read_archive, select
+from pkgupdate.sources.programs import run_program
+from pkgupdate.sources.source import Download, Files, bad_content, digest_of, is_loopback
+
+_FLUX: Final = "application/vnd.cncf.flux.content.v1.tar+gzip"
+_CHART: Final = "application/vnd.cncf.helm.chart.content.v1.tar+gzip"
+_TITLE: Final = "org.opencontainers.image.title"
+_UNPACK: Final = "io.deis.oras.content.unpack"
+
+
+class OciSource:
+    """An artifact that Flux or oras pushed."""
+
+    def __init__(self, source: str, timeout: float | None = None) -> None:
+        self._url, self._folder = split_folder(parse_oci(source).source)
+        self._timeout = timeout
+
+    def versions(self) -> list[str]:
+        """List the repository's tags."""
+        return self._oras("", "repo", "tags").decode(errors="replace").split()
+
+    def fetch(self, version: str) -> Download:
+        """Download all layers of a tag or digest."""
+        manifest = self._oras(
+            f"{'@' if ':' in version else ':'}{version}", "manifest", "fetch", "--output=-"
+        )
+        files: Files = {}
+        try:
+            layers = json.loads(manifest)["layers"]
+            check_size(sum(layer["size"] for layer in layers), self._url)
+            for layer in layers:
+                files |= self._read_layer(layer)
+                check_size(sum(len(state.content) for state in files.values()), self._url)
+        except (ValueError, KeyError, TypeError, AttributeError) as error:
+            raise bad_content(self._url, "is not a Flux or oras artifact") from error
+        check_upstream_paths(frozenset(files))
+        is_folder = all(_UNPACK in layer.get("annotations", {}) for layer in layers)
+        return Download(
+            select(files, self._folder, self._url, strip_top=is_folder), digest_of(manifest)
+        )
+
+    def _read_layer(self, layer: dict[str, Any]) -> Files:
+        annotations, media_type = layer.get("annotations", {}), layer["mediaType"]
+        if media_type == _CHART:
+            raise UsageError(
+                "usage",
+                f"{self._url} is a Helm chart",
+                hint="render it with: pkgupdate get --chart ADDRESS@VERSION",
+            )
+        is_archive = media_type == _FLUX or annotations.get(_UNPACK) == "true"
+        title = "" if is_archive else annotations[_TITLE]
+        content = self._oras(f"@{layer['digest']}", "blob", "fetch", "--output=-")
+        if is_archive or title.endswith((".tgz", ".tar.gz", ".tar")):
+            return read_archive(content, self._url)
+        return {title.removeprefix("./"): FileState.whole(FileKind.FILE, content)}
+
+    def _oras(self, suffix: str, *words: str) -> bytes:
+        plain = ["--plain-http"] if is_loopback(self._url) else []
+        return run_program(
+            "oras",
+            *words,
+            *plain,
+            "--",
+            self._url.removeprefix("oci://") + suffix,
+            timeout=self._timeout,
+        )

@@ -1,0 +1,65 @@
+"""Find and replace scalars in a document without touching the text around them."""
+
+from __future__ import annotations
+
+import base64
+import json
+from collections.abc import Iterable, Iterator, Mapping
+
+from pkgupdate.document import nodes
+from pkgupdate.document.document import BOM, Document
+from pkgupdate.document.encoding import decode, encode, encoding_of
+from pkgupdate.document.stream import Part, Stream
+from pkgupdate.package.tree import FileState
+
+Steps = tuple[str, ...]
+
+
+def parts_of(state: FileState) -> list[Part]:
+    """Split a file into documents; links and binary files have none."""
+    text = decode(state.content) if state.kind.is_file else None
+    return Stream(text).parts if text else []
+
+
+def with_texts(state: FileState, texts: Iterable[str]) -> FileState:
+    """Return a file with new documents, in its original encoding."""
+    return FileState.whole(state.kind, encode("".join(texts), encoding_of(state.content)))
+
+
+def scalars(node: nodes.Node | None, steps: Steps = ()) -> Iterator[tuple[Steps, nodes.Scalar]]:
+    """Yield each scalar value in order. A list item's step is its `name`, or else its index."""
+    if isinstance(node, nodes.Scalar):
+        yield steps, node
+    elif isinstance(node, nodes.Mapping | nodes.Sequence):
+        for index, entry in enumerate(node.entries):
+            name = entry.value.get("name") if isinstance(entry.value, nodes.Mapping) else None
+            label = entry.key or name
+            step = label.text if isinstance(label, nodes.Scalar) else str(index)
+            yield from scalars(entry.value, (*steps, step))
+
+
+def spelling(document: Document, scalar: nodes.Scalar) -> str:
+    """Return a scalar's source in a form that is valid at any indentation."""
+    source = document.text[scalar.start : scalar.end]
+    return (
+        json.dumps(scalar.text, ensure_ascii=False) if "\n" in source or scalar.anchor else source
+    )
+
+
+def replaced(document: Document, replacements: Mapping[nodes.Scalar, str]) -> str:
+    """Return the document's text with new source for some scalars."""
+    pieces, position = [BOM * document.bom], 0
+    for scalar in sorted(replacements, key=lambda scalar: scalar.start):
+        source = document.text[scalar.start : scalar.end]
+        anchor = f"&{scalar.anchor} " if scalar.anchor and source.startswith(("&", "!")) else ""
+        pieces += (document.text[position : scalar.start], anchor, replacements[scalar])
+        position = scalar.start + len(source.rstrip())
+    return "".join([*pieces, document.text[position:]])
+
+
+def from_base64(text: str) -> str:
+    """Decode base64-encoded text; return an empty string for anything else."""
+    try:
+        return base64.b64decode(text, validate=True).decode()
+    except ValueError:
+        return ""

@@ -1,0 +1,78 @@
+"""The interface that every source implements."""
+
+from __future__ import annotations
+
+import hashlib
+import ipaddress
+from contextlib import suppress
+from typing import NamedTuple, Protocol
+from urllib.parse import urlsplit
+
+from pkgupdate.errors import UpstreamError
+from pkgupdate.package.tree import FileState
+from pkgupdate.printable import printable
+from pkgupdate.upstream.remote import bad_address
+
+Files = dict[str, FileState]
+
+
+class Download(NamedTuple):
+    """One version of a source.
+
+    digest: identifies what was downloaded. is_file: the source is a single file, not a folder.
+    second: another run of the generator; values that differ from `files` are random.
+    helm: the render options to record.
+    """
+
+    files: Files
+    digest: str = ""
+    is_file: bool = False
+    second: Files | None = None
+    notes: tuple[str, ...] = ()
+    helm: str = ""
+
+
+class Source(Protocol):
+    """A place that supplies versions of a package."""
+
+    def versions(self) -> list[str]:
+        """List the available versions; empty if the source cannot list them."""
+
+    def fetch(self, version: str) -> Download:
+        """Download one version."""
+
+
+def digest_of(content: bytes) -> str:
+    """Return a digest in OCI notation."""
+    return f"sha256:{hashlib.sha256(content).hexdigest()}"
+
+
+def is_loopback(url: str) -> bool:
+    """Return whether a URL names this machine, the only place where plain HTTP is allowed."""
+    host = urlsplit(url).hostname or ""
+    try:
+        return ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"
+
+
+def check_transport(url: str) -> None:
+    """Require HTTPS, or HTTP on loopback. Raises UpstreamError `bad-address`."""
+    with suppress(ValueError):
+        parts = urlsplit(url)
+        is_safe = parts.scheme == "https" or (parts.scheme == "http" and is_loopback(url))
+        if is_safe and parts.hostname and parts.port != 0:
+            return
+    bad_address(
+        url.partition("?")[0], "it is not a valid HTTPS URL", "plain HTTP works only on loopback"
+    )
+
+
+def bad_content(name: str, problem: str, why: str = "") -> UpstreamError:
+    """Return the error for content that cannot be a package."""
+    return UpstreamError(
+        "source-invalid",
+        f"{printable(name)} {problem}",
+        why=why,
+        hint="check the address, or the output of the generator",
+    )

@@ -1,0 +1,37 @@
+"""An HTTP server on loopback."""
+
+from contextlib import contextmanager
+from functools import partial
+from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
+from threading import Thread
+
+
+class _Handler(SimpleHTTPRequestHandler):
+    def do_GET(self):
+        self.server.logins.append(self.headers.get("Authorization"))
+        if self.path not in self.server.answers:
+            super().do_GET()
+            return
+        status, headers, body = self.server.answers[self.path]
+        self.send_response(status)
+        for header in headers.items():
+            self.send_header(*header)
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_):
+        pass
+
+
+@contextmanager
+def web_server(folder):
+    """Serve a folder. `answers` maps a path to status, headers and body; `logins` records."""
+    folder.mkdir(exist_ok=True)
+    with ThreadingHTTPServer(("127.0.0.1", 0), partial(_Handler, directory=folder)) as server:
+        server.folder, server.answers, server.logins = folder, {}, []
+        server.url = f"http://127.0.0.1:{server.server_port}"
+        Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
+        try:
+            yield server
+        finally:
+            server.shutdown()
