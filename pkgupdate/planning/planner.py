@@ -177,7 +177,7 @@ class Planner:
             self.notes.append(
                 f"{place}this goes back from {old} to {new}, which lacks some of its changes"
             )
-        self._merge(plan, sides, left_out)
+        self.merge(plan, sides, left_out)
         self._lock(directory, self.kptfile(directory), following, resolved)
         return plan
 
@@ -199,11 +199,11 @@ class Planner:
         self.notes += snapshot.notes
         self.workspace.rewrite(KPTFILE, set_tracking(kptfile, snapshot.tracking))
         if new != old or strategy in RESETTING:
-            self._merge(plan, Sides(snapshot.original, snapshot.upstream, local), left_out)
+            self.merge(plan, Sides(snapshot.original, snapshot.upstream, local), left_out)
         record_snapshot(self.workspace, snapshot)
         return plan
 
-    def _merge(
+    def merge(
         self, plan: PackagePlan, sides: Sides[Tree], left_out: Callable[[Sides[Tree]], list[str]]
     ) -> None:
         """Merge the trees of one package into the workspace, and add the decisions to its plan."""

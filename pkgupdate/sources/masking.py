@@ -45,6 +45,8 @@ class Masker:
             parts = parts_of(state)
             if path.endswith((".yaml", ".yml", ".json")):
                 texts = [self._mask_document(part) for part in parts]
+            elif path.endswith(".md"):  # examples in documentation
+                continue
             else:
                 texts = [self._mask_text(part.text, path.endswith(".env")) for part in parts]
             if texts != [part.text for part in parts]:
@@ -112,22 +114,14 @@ def placeholders(files: Files) -> set[str]:
 
 
 def _names_password(text: str) -> bool:
-    return re.search(rf"{PASSWORDS}['\"]?(?::|,|\r?\n)", text.lower()) is not None
+    return re.search(rf"{PASSWORDS}['\"]?[:=,\r\n]|://[^/\s]+@", text.lower()) is not None
 
 
 def _secret_scalars(node: nodes.Node | None, shown: Any) -> Iterator[nodes.Scalar]:
-    """Yield the scalars that reports hide entirely. shown: the node's data as reports show it."""
+    """Yield the scalars that hold secrets. shown: the node's data as reports show it."""
     node = node.target if isinstance(node, nodes.Alias) else node
     if isinstance(node, nodes.Scalar):
-        if (
-            node.text
-            and node.data != NULL
-            and (
-                shown == HIDDEN
-                or _PRIVATE_KEY in node.text
-                or (shown != node.data and _SENSITIVE.search(node.text))
-            )
-        ):
+        if node.text and node.data != NULL and _is_secret(node, shown):
             yield node
     elif isinstance(node, nodes.Mapping | nodes.Sequence):
         children = list(shown.values()) if isinstance(shown, dict) else shown
@@ -135,6 +129,14 @@ def _secret_scalars(node: nodes.Node | None, shown: Any) -> Iterator[nodes.Scala
             children = [None if shown in (None, node.data) else HIDDEN] * len(node.entries)
         for entry, child in zip(node.entries, children, strict=True):
             yield from _secret_scalars(entry.value, child)
+
+
+def _is_secret(scalar: nodes.Scalar, shown: Any) -> bool:
+    """A config file with a password in it stays unmasked, or its lines could not be merged."""
+    if shown == HIDDEN or _PRIVATE_KEY in scalar.text:
+        return True
+    is_redacted = isinstance(shown, str) and shown != scalar.text
+    return is_redacted and ("\n" not in scalar.text or bool(_SENSITIVE.search(scalar.text)))
 
 
 @lru_cache(1 << 12)

@@ -37,6 +37,7 @@ metadata:
   namespace: {{ .Release.Namespace }}
 data:
   size: small
+  ca: {{ $ca.Cert | b64enc }}
   color: {{ required "color is required" .Values.color }}
   ca-{{ .Chart.Version }}: {{ $ca.Cert | b64enc }}
 """
@@ -110,6 +111,7 @@ def test_chart(fork, charts, host, kind):
     }
     assert settings["data"] == {
         "size": "large",
+        "ca": before["data"]["ca.crt"],
         "color": "red",
         "ca-1.1.0": before["data"]["ca.crt"],
     }

@@ -183,9 +183,10 @@ def test_secrets_merge_without_being_stored(generated, pipe, upstream, local, re
             {"apiVersion": "v1", "kind": "List", "items": [*yaml.safe_load_all(manifests())]}
         ),
         config_map(adminPassword="hunter2"),
+        config_map(url="postgres://app:hunter2@db/app"),
         tar({"a.yaml": config_map(a=1), "db.env": "A=hunter2\n"}),
     ],
-    ids=["block", "anchor", "tag", "crlf", "list", "password", "env"],
+    ids=["block", "anchor", "tag", "crlf", "list", "password", "url", "env"],
 )
 def test_masking_round_trips(fork, pipe, text):
     fork.ok("get", pipe(text), "p")
