@@ -22,7 +22,7 @@ from pkgupdate.merge.slots import freeze
 from pkgupdate.package.load.identity import identity_of
 from pkgupdate.schema import Schema, SchemaSet
 
-_EMBEDDED = (Rule.JSON, Rule.YAML)
+_EMBEDDED = (Rule.JSON, Rule.YAML, Rule.KEYS)
 
 
 def is_sound(text: str, texts: Sides[str], merged: TwoWays, path: str) -> bool:

@@ -126,6 +126,8 @@ class Rule(StrEnum):
     """The user chose the result."""
     NEWER_VERSION = "newer-version"
     """Both sides changed a version, and `prefer_newer` took the higher one."""
+    KEYS = "config-keys"
+    """Properties, env, INI or TOML were merged by key."""
 
 
 class Then(StrEnum):
@@ -229,6 +231,14 @@ class Decision(NamedTuple):
     def is_whole(self) -> bool:
         """Whether it concerns an entire file, resource or package."""
         return self.subject in WHOLES and not self.path
+
+    @property
+    def config_format(self) -> str:
+        """The format of the config file whose key this concerns; empty for other decisions."""
+        from pkgupdate.document.config_files import format_of
+
+        is_key = self.subject is Subject.VALUE and len(self.path) > len(self.text or ())
+        return format_of(self.text[-1] if self.text else self.file) if is_key else ""
 
     @property
     def is_about_lines(self) -> bool:

@@ -119,6 +119,7 @@ class Restriction(NamedTuple):
 
 
 UNRESTRICTED: Final = Restriction(Allowed.ALL)
+PROTECTED: Final = Restriction(Allowed.NOTHING, Rule.PROTECTED)
 ASKED: Final = Restriction(Allowed.ALL, is_asked=True)
 
 
@@ -149,6 +150,13 @@ def judge(outcome: Outcome, policy: Policy, case: Case, at: Restriction | None =
     if winner == "local" and (is_gone or is_of_setters):
         kind = Kind.WITHHELD
     return Verdict(case, kind, rule, winner)
+
+
+def judge_key(outcome: Outcome, policy: Policy, case: Case) -> Verdict:
+    """Judge a key of a config file. Protecting part of an inline table protects all of it."""
+    is_table = isinstance(case.values.local, dict | list)
+    is_protected = is_table and policy.protects_inside(case.place, case.path, case.values)
+    return judge(outcome, policy, case, PROTECTED if is_protected else None)
 
 
 def newer_side(outcome: Outcome, policy: Policy, case: Case) -> Winner | None:
@@ -207,7 +215,7 @@ def restriction_at(
     """Return how much protection and scope let upstream change at `path`."""
     where = (place.resource, place.file, path)
     if policy.protected and policy.is_protected(*where):
-        return Restriction(Allowed.NOTHING, Rule.PROTECTED)
+        return PROTECTED
     if policy.scope and not policy.in_scope(*where):
         if is_leaf or not policy.scope_below(*where):
             return Restriction(Allowed.NOTHING, Rule.SCOPE)

@@ -284,6 +284,14 @@ class Policy:
             t.names(resource, file) and may_cover_below(t.path, path) for t in self.protected
         )
 
+    def protects_inside(self, place: Place, path: Path, content: object) -> bool:
+        """Return whether a key in unparsed content may be protected: its name occurs there."""
+        return any(
+            not isinstance(t.path[-1], str) or t.path[-1] in str(content).replace("\\", "")
+            for t in self.protected
+            if t.path and t.names(place.resource, place.file) and may_cover_below(t.path, path)
+        )
+
     def in_scope(self, resource: str, file: str, path: Path) -> bool:
         """Return whether the entire value at the path is in scope."""
         return not self.scope or any(

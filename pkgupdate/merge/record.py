@@ -7,10 +7,12 @@ from functools import cached_property
 from itertools import takewhile
 from typing import TYPE_CHECKING, Final, TypeAlias
 
-from pkgupdate.document.values import MaybeValue, Value
+from pkgupdate.document.config_files import format_of
+from pkgupdate.document.values import MISSING, MaybeValue, Value
 from pkgupdate.document.write.edits import Edit
 from pkgupdate.merge.decisions import Choice, Decision, Kind, Place, Rule, Subject, Then
 from pkgupdate.merge.judge import (
+    PROTECTED,
     UNRESTRICTED,
     Allowed,
     Case,
@@ -86,6 +88,8 @@ class Record:
         """Return how much upstream may change. Policy rules are evaluated on `values`, if given."""
         if any(place[: len(path)] == path for place in self._shadowing):
             return Restriction(Allowed.NOTHING if is_leaf else Allowed.PART, Rule.SECRET)
+        if is_leaf and values and self.protects_key(path, values):
+            return PROTECTED
         found = UNRESTRICTED
         if self.is_restricted:
             found = restriction_at(self.policy, self.place, path, is_leaf=is_leaf)
@@ -99,6 +103,15 @@ class Record:
         if ruling is None or ruling.then is Then.UPSTREAM:
             return found
         return Restriction(Allowed.NOTHING, Rule.POLICY_RULE, ruling)
+
+    def protects_key(self, path: Path, values: Sides[MaybeValue]) -> bool:
+        """Return whether the local value is a config file that may have a protected key."""
+        is_file = self.policy.protected and path and format_of(path[-1])
+        return (
+            bool(is_file)
+            and values.local is not MISSING
+            and self.policy.protects_inside(self.place, path, values)
+        )
 
     def name_items(
         self,

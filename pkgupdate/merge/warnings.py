@@ -23,6 +23,7 @@ HINTS: Final = {
     "stale-copy": "Repeat the changes in the copy if it needs them.",
     "unmirrored-image": "Mirror the image and change the reference.",
     "unlisted-file": "List it in a kustomization, or delete it.",
+    "version-downgrade": "Keep the local value, or use --prefer-newer.",
     "render-pending": "Run `pkgupdate render` and review the result.",
 }
 """The name of every check, with its default remedy. Reports list warnings in this order."""

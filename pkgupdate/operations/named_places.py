@@ -9,6 +9,8 @@ from difflib import get_close_matches
 from pathlib import Path
 from typing import Final, NamedTuple
 
+from pkgupdate.document.config_files import format_of
+from pkgupdate.document.config_files.parse import parse_config
 from pkgupdate.document.values import NULL, Value, key_text
 from pkgupdate.errors import DocumentError, UsageError
 from pkgupdate.inspect.packages import packages_in, readable
@@ -100,6 +102,7 @@ class NamedPlaces:
             files, ignore = Source(tree, Stats()), Ignore(tree)
             entries = own.schema if own else ()
             self._schemas = PackageSchemas(Sides(files, files, files), (), ignore, entries)
+            self._text = files.text
             self._entries = [_Entry(path) for path in sorted(files.paths)]
             for path, *_ in self._entries.copy():
                 is_link = tree.entries[path].kind is FileKind.LINK
@@ -263,6 +266,8 @@ class NamedPlaces:
             root = _Place(about, data)
             if not isinstance(data, dict):
                 yield root
+                if format := format_of(file):
+                    yield from _config_keys(root, self._text(file) or "", format)
                 return
             state = [key_text(data.get(key, "")) for key in ("apiVersion", "kind")]
             functions = choose_key(Sides(data, data, data)) if is_kptfile(file) else None
@@ -294,7 +299,9 @@ def _below(place: _Place, schema: Schema, functions: KeyOf | None) -> Iterator[_
     """Yield a value and its descendants. functions: the merge key of pipeline functions."""
     yield place
     about, value, positions, fields = place
-    if isinstance(value, dict):
+    if isinstance(value, str) and about.path and (format := format_of(about.path[-1])):
+        yield from _config_keys(place, value, format)
+    elif isinstance(value, dict):
         for key, item in value.items():
             name = key_text(key)
             inner = about._replace(path=(*about.path, name))
@@ -321,6 +328,15 @@ def _below(place: _Place, schema: Schema, functions: KeyOf | None) -> Iterator[_
             told = segment if has_key else fields_of(item)
             place = _Place(inner, item, (*positions, number), (*fields, told))
             yield from _below(place, schema.items(), functions)
+
+
+def _config_keys(place: _Place, text: str, format: str) -> Iterator[_Place]:
+    """Yield the sections and keys of a properties, env, INI or TOML text."""
+    about, _, positions, fields = place
+    file = parse_config(text, format)
+    for key in file.named if file else ():
+        inner = about._replace(path=(*about.path, *key), text=about.path or None)
+        yield _Place(inner, NULL, (*positions, *key), (*fields, *key))
 
 
 def _outermost(targets: Collection[Target]) -> list[Target]:

@@ -13,6 +13,7 @@ from pathlib import Path
 from shlex import quote
 from typing import TYPE_CHECKING, Final, Literal
 
+from pkgupdate.document.config_files.parse import parse_config
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value
 from pkgupdate.errors import ApplyError, DocumentError, PackageError
@@ -154,6 +155,8 @@ class LastUpdate:
                 value = _whole_at(files, decision)
             elif decision.is_about_lines:
                 value = self._lines_at(files, decision)
+            elif decision.config_format:
+                value = _key_at(files, decision)
             else:
                 value = _value_at(files, decision)
             if value is None or value == decision.result:
@@ -250,6 +253,14 @@ def _text_around(files: Source, decision: Decision) -> MaybeValue | None:
     if decision.text:
         return _value_at(files, decision._replace(path=decision.text, text=None))
     return files.text(decision.new_path or decision.file)
+
+
+def _key_at(files: Source, decision: Decision) -> MaybeValue | None:
+    """Return the current value of a key in a config file; None if the file cannot be read."""
+    text = _text_around(files, decision)
+    file = parse_config(text, decision.config_format) if isinstance(text, str) else None
+    key = tuple(map(str, decision.path[len(decision.text or ()) :]))
+    return file.values.get(key, MISSING) if file else None
 
 
 def _whole_at(files: Source, decision: Decision) -> MaybeValue | None:

@@ -134,6 +134,7 @@ _REASONS: Final = {
     Rule.TYPE: "; only the type was changed on one side",
     Rule.IMAGE_PARTS: "; name, tag and digest merge on their own",
     Rule.TEXT: "; merged by lines",
+    Rule.KEYS: "; merged by key",
     Rule.JSON: "; merged as data",
     Rule.YAML: "; merged by its fields",
     Rule.COMMENT_LINES: "; merged by lines",
@@ -267,7 +268,7 @@ _ALONE: Final[dict[tuple[bool, ...], str]] = {
     (False, False, True): "only the local side has it",
 }
 """Of what one version alone has, as Git leaves a file that both sides renamed."""
-_COMBINED = (Rule.TEXT, Rule.JSON, Rule.YAML, Rule.IMAGE_PARTS)
+_COMBINED = (Rule.TEXT, Rule.JSON, Rule.YAML, Rule.KEYS, Rule.IMAGE_PARTS)
 _OUTCOMES = {
     Kind.APPLIED: _applied,
     Kind.KEPT: _kept,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import Final
 
 from pkgupdate.document.document import Document
@@ -25,7 +26,7 @@ def are_alike(one: Decision, other: Decision) -> bool:
 
 def to_protect(decision: Decision) -> Decision:
     """The decision that `protect` is an answer to: of a part of a text, that about all of it."""
-    if decision.text is None:
+    if decision.text is None or decision.config_format:
         return decision
     subject = Subject.VALUE if decision.text else Subject.FILE
     return decision._replace(subject=subject, path=decision.text, text=None)
@@ -100,6 +101,8 @@ def read_value(
     is_yaml = decision.resource and all(map(_is_yaml, sides)) if are_lines else False
     if (decision.is_about_lines or are_lines) and not is_yaml:  # of any text
         return FreeValue(written)
+    if decision.config_format not in ("", "toml"):  # these formats have only strings
+        return FreeValue(_config_value(written))
     try:
         document = Document(written, first_line=first_line)
         values = [_parsed(side) if are_lines else side for side in sides]
@@ -118,6 +121,14 @@ def read_value(
         return FreeValue(written)
     is_value_alone = not (known or document.all_comments or isinstance(document.data, dict | list))
     return FreeValue(document.data, "" if is_value_alone else written)
+
+
+def _config_value(written: str) -> str:
+    """Return the typed text, without the YAML quoting that a draft may have."""
+    with suppress(DocumentError):
+        if written.startswith(("'", '"', "|")) and isinstance(data := Document(written).data, str):
+            return data
+    return written.strip()
 
 
 def _takes_numbers(path: Path) -> bool:

@@ -8,6 +8,7 @@ from contextlib import suppress
 from functools import cache, lru_cache
 from typing import Final, NamedTuple
 
+from pkgupdate.document.config_files.parse import parse_config
 from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Entry, Scalar
 from pkgupdate.document.values import Typed
@@ -28,6 +29,7 @@ class _Version(NamedTuple):
 
     rows: Mapping[int, int]
     document: Document | None
+    text: str
 
 
 def rows_of(
@@ -81,7 +83,7 @@ def _version(
         document = Document(text) if is_yaml else None
     except DocumentError:
         return None
-    return _Version({row[name]: n for n, row in enumerate(table) if name in row}, document)
+    return _Version({row[name]: n for n, row in enumerate(table) if name in row}, document, text)
 
 
 def _stretches_in_result(decisions: Iterable[Decision]) -> dict[Path, range]:
@@ -110,6 +112,9 @@ def _rows_in(
     stretch: of a text, the lines in it. end: the number of all rows.
     """
     document = version.document
+    if decision.config_format and decision.text is None:
+        lines = _key_lines(version.text, decision.config_format).get(decision.path)
+        return _around(version, lines, end) if lines else None
     if document is None or (stretch is not None and decision.text is None):
         return None if stretch is None else _around(version, stretch, end)
     entry = entry_at(document.root, decision.text or decision.path)
@@ -143,11 +148,20 @@ def _line_in_text(decision: Decision, text: Entry) -> int:
     """The line of the YAML in a text at which the decision's place is; 0 if it is none in it."""
     below = decision.path[len(decision.text or ()) :]
     if below and isinstance(text.value, Scalar):
+        if decision.config_format:
+            lines = _key_lines(text.value.text, decision.config_format).get(below)
+            return lines.start + 1 if lines else 0
         with suppress(DocumentError):
             inner = _parsed(text.value.text)
             if place := entry_at(inner.root, below):
                 return inner.line_of((place.key or place.value).start)
     return 0
+
+
+@lru_cache(4)  # one for each version
+def _key_lines(text: str, format: str) -> dict[Path, range]:
+    file = parse_config(text, format)
+    return dict(file.lines_at().items()) if file else {}
 
 
 @lru_cache(1)

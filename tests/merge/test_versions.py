@@ -1,5 +1,7 @@
 """`prefer_newer` settles collisions between comparable versions of the same thing."""
 
+from pathlib import Path
+
 import pytest
 
 from pkgupdate import Policy, Target, merge_yaml
@@ -76,3 +78,14 @@ def test_protection_and_one_sided_changes_are_unaffected() -> None:
     protecting = Policy(prefer_newer=True, protected=[Target("*", "tag")])
     assert merge_yaml(one, three, two, policy=protecting).text == two
     assert merge_yaml(two, one, two, policy=NEWER).text == one
+
+
+def test_a_downgrade_gets_a_warning() -> None:
+    (case,) = (Path(__file__).parents[2] / "testdata/cases/rules").glob("M212-*")
+    original, lower, higher = (
+        (case / f"{side}.yaml").read_text() for side in ("original", "upstream", "local")
+    )
+    (warning,) = merge_yaml(original, lower, higher).warnings
+    assert (warning.check, warning.path) == ("version-downgrade", ("image", "tag"))
+    assert not merge_yaml(original, higher, lower).warnings
+    assert not merge_yaml(original, lower, higher, policy=NEWER).warnings

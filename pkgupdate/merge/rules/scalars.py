@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Final
 
+from pkgupdate.document.config_files import format_of
 from pkgupdate.document.nodes import Scalar
 from pkgupdate.document.values import (
     AS_WRITTEN,
@@ -26,6 +27,7 @@ from pkgupdate.merge.rules.images import (
     is_image_override,
     unmirrored,
 )
+from pkgupdate.merge.rules.setter_patterns import pattern_of
 from pkgupdate.merge.rules.setters import (
     SUBSTITUTED,
     edited_by_upstream,
@@ -73,6 +75,22 @@ def deleted_upstream(node: Node, proposal: Proposal) -> Proposal | None:
     return None
 
 
+def config_keys(node: Node, proposal: Proposal) -> Proposal | None:
+    """Merge a config file in a string by key, if both sides edited it or a key is protected."""
+    format = format_of(node.path[-1]) if node.path else ""
+    if not format or pattern_of(node.sides.local):
+        return None
+    is_guarded = proposal.rule is Rule.UPSTREAM_ONLY and node.record.protects_key(
+        node.path, node.values
+    )
+    if proposal.rule is not Rule.EDIT_EDIT and not is_guarded:
+        return None
+    from pkgupdate.merge.rules.config_values import combine_keys
+
+    combined = combine_keys(node, format)
+    return combined and _proposal_for(combined, node)
+
+
 def combine_edits(node: Node, proposal: Proposal) -> Proposal | None:
     """Combine both sides' edits of one value."""
     if proposal.rule is not Rule.EDIT_EDIT:
@@ -80,6 +98,10 @@ def combine_edits(node: Node, proposal: Proposal) -> Proposal | None:
     combined = _combine(node)
     if combined is None:
         return Proposal(_DERIVED) if _mechanical_edit_rule(node) is Rule.DERIVED else None
+    return _proposal_for(combined, node)
+
+
+def _proposal_for(combined: Combined, node: Node) -> Proposal:
     if combined.kind is Kind.APPLIED and combined.value == node.values.local:
         return Proposal(Outcome(Kind.KEPT, combined.rule, "local"), combined, combined.note)
     return Proposal(Outcome(combined.kind, combined.rule, "upstream"), combined, combined.note)
@@ -119,17 +141,32 @@ def _combine(node: Node) -> Combined | None:
             return combine_images(values, tag_winner)
         if combined := combine_qualified_images(values, tag_winner):
             return combined
+    return _combine_text(node, winner, may_prefer_newer=not (choice or case.is_secret))
+
+
+def _combine_text(node: Node, winner: OnConflict, *, may_prefer_newer: bool) -> Combined | None:
+    sides, values, path, record = node.sides, node.values, node.path, node.record
     policy = choices_within(record.policy, record.place, path)
     policy = Policy(winner, choices=policy.choices, kpt_compat=policy.kpt_compat)
-    if record.policy.prefer_newer and not (choice or case.is_secret):
+    if record.policy.prefer_newer and may_prefer_newer:
         policy = replace(policy, prefer_newer=True)
     merged = combine(values, policy, node.context.options.merge_data)
     if record.policy.refinements.merges_lines and (merged is None or merged.collides):
         merged = _combine_folded(sides) or merged
+    if merged and _breaks_config(node, merged):
+        return None
     if merged is None or not merged.parts:
         return merged
     parts = tuple(nested_under(part, path)._replace(text=path) for part in merged.parts)
     return merged._replace(parts=parts)
+
+
+def _breaks_config(node: Node, merged: Combined) -> bool:
+    if not node.path or not (format := format_of(node.path[-1])):
+        return False
+    from pkgupdate.merge.text.keys import breaks_format
+
+    return breaks_format(node.values.map(str), str(merged.value), format)
 
 
 def _retyped(sides: SlotSides) -> Value | None:

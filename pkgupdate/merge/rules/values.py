@@ -10,7 +10,7 @@ from pkgupdate.document.values import MISSING, NULL, Missing, with_nulls_of
 from pkgupdate.document.write.edits import Content, FromData, FromEntry
 from pkgupdate.merge.comments.by_node import lost_local_note, lost_upstream_note, no_room_note
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule
-from pkgupdate.merge.judge import Restriction, Verdict
+from pkgupdate.merge.judge import PROTECTED, Restriction, Verdict
 from pkgupdate.merge.rules import scalars
 from pkgupdate.merge.rules.context import Node, Proposal
 from pkgupdate.merge.rules.embedded import Combined
@@ -126,6 +126,7 @@ VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str 
     (scalars.new_setter_pattern, None),
     (scalars.deleted_locally, None),
     (scalars.deleted_upstream, None),
+    (scalars.config_keys, "merges_lines"),
     (scalars.combine_edits, None),
     (scalars.shared_words, "marks_words"),
     (_lost_setter, None),
@@ -158,6 +159,8 @@ def record_value(node: Node, proposal: Proposal, restriction: Restriction) -> bo
     case = record.case(node.path, sides.map(with_aliases))
     if record.policy.prefer_newer:  # a note means that the collision has a further cause
         case = case._replace(is_comparable=bool(combined or not note) and _has_same_owner(node))
+    if proposal.rule is not Rule.KEYS and record.protects_key(node.path, node.values):
+        restriction = PROTECTED
     verdict = record.judge(outcome, case, restriction)
     parts: tuple[Decision, ...] = ()
     if combined and _accepts(verdict, combined):

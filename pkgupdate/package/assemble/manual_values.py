@@ -59,7 +59,7 @@ def write_manual_values(
         notes = [decision.note]
         for place in decision.places:
             choice = choices.get(place.key)
-            if not isinstance(choice, FreeValue) or not choice.text:
+            if not isinstance(choice, FreeValue) or not choice.text or place.config_format:
                 continue
             path = moved.get((place.file, place.resource)) or place.file
             path = moved.get((place.file, ""), path)

@@ -61,6 +61,10 @@ def _merged(ctx: CheckContext) -> bool:
     return any(len({r.core for r in merged.unit if r}) == 3 for merged in ctx.merged)
 
 
+def _collided(ctx: CheckContext) -> bool:
+    return any(decision.kind is Kind.COLLISION for decision in ctx.decisions)
+
+
 def _unmatched(ctx: CheckContext) -> bool:
     return any(merged.unit.original and not all(merged.unit) for merged in ctx.merged)
 
@@ -92,6 +96,7 @@ CHECKS: Final = (
     Check("unlisted-file", "files.unlisted_files", _local_files, _UNLISTED),
     Check("render-pending", "functions.pending_setters", lambda ctx: ctx.changed, _SETTERS),
     Check("render-pending", "functions.pending_namespace", _changes("name"), _NAMESPACE),
+    Check("version-downgrade", "versions.downgrades", _collided),
 )
 
 

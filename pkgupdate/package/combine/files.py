@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from pkgupdate.document.encoding import decode, decoding_problem
+from pkgupdate.document.config_files import format_of
+from pkgupdate.document.encoding import decode, decoding_problem, lenient_text
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import DocumentError
@@ -54,6 +55,8 @@ class FileMerger:
         outcome = decide(original, upstream, local)
         if outcome is None or outcome.kind is Kind.KEPT:
             return FileMerge(file.path, before)
+        if before and format_of(paths.local) and (merge := self._keys(file, outcome)):
+            return merge
         if outcome.rule is Rule.EDIT_EDIT:
             assert before is not None
             return self._both_edited(file, before, outcome)
@@ -67,6 +70,28 @@ class FileMerger:
             return self.merge(paths)
         closed = Restriction(Allowed.NOTHING, Rule.PROTECTED)
         return self._take(file, judge(outcome, self._policy, file.case, closed), note)
+
+    def _keys(self, file: _File, outcome: Outcome) -> FileMerge | None:
+        """Merge a config file by key, if both sides edited it or a key may be protected."""
+        policy, is_edited = self._policy, outcome.rule is Rule.EDIT_EDIT
+        if not file.entries.upstream or not (is_edited or policy.protected):
+            return None
+        states = Sides(*(s.state(p) for s, p in zip(self._sources, file.paths, strict=True)))
+        texts = states.map(lambda state: lenient_text(state.content) if state else "")
+        is_guarded = policy.protects_inside(file.case.place, (), texts)
+        is_text = all(s.kind.is_file and content_of(s.content) is Content.TEXT for s in states if s)
+        if is_text and (is_guarded or is_edited) and policy.refinements.merges_lines:
+            from pkgupdate.package.combine.config_files import merge_config_file
+
+            if merged := merge_config_file(texts, file.case, policy):
+                kind, modes = self._mode(file)
+                state = FileState.whole(kind, merged.text.encode())
+                return FileMerge(file.path, state, [*modes, *merged.decisions])
+        if is_guarded and outcome.kind is not Kind.AGREED:
+            return self.withhold(
+                file.paths, "a key is protected, and the file was not merged by key"
+            )
+        return None
 
     def _is_as_fetched(self, file: _File) -> bool:
         """Return whether the local file differs only by kpt's fetch marks."""
@@ -201,9 +226,9 @@ class FileMerger:
         text = merge.text
         if not has_markers:
             text = merge.with_answers(verdict.winner for verdict in verdicts)
-        if file.note and not (has_markers and verdicts) and _breaks_yaml(texts, text):
+        if not (has_markers and verdicts) and (why := _why_broken(file, texts, text)):
             whole = judge(contested(Rule.NOT_YAML, "local"), policy, file.case)
-            decisions.append(whole.decision(note=f"{file.note}; its lines cannot be merged"))
+            decisions.append(whole.decision(note=f"{why}; its lines cannot be merged"))
             return upstream if whole.winner == "upstream" else local
         if verdicts:
             unmarked = merge_lines(*texts, on_conflict=OnConflict.LOCAL) if has_markers else merge
@@ -221,8 +246,13 @@ def _hunk_decisions(verdicts: list[Verdict], first_note: str, has_markers: bool)
     return [first._replace(note="; ".join(filter(None, (first_note, note)))), *rest]
 
 
-def _breaks_yaml(texts: Sides[str], merged: str) -> bool:
-    return all(map(_is_yaml, texts)) and not _is_yaml(merged)
+def _why_broken(file: _File, texts: Sides[str], merged: str) -> str:
+    """Return a note if a line merge made valid files invalid."""
+    if format := format_of(file.path):
+        from pkgupdate.merge.text.keys import breaks_format
+
+        return "the two sides' keys are incompatible" * breaks_format(texts, merged, format)
+    return file.note if file.note and all(map(_is_yaml, texts)) and not _is_yaml(merged) else ""
 
 
 class _File(NamedTuple):

@@ -1,0 +1,69 @@
+"""Split TOML into statements with tomlkit."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+import tomlkit
+from tomlkit.container import Container
+from tomlkit.exceptions import TOMLKitError
+from tomlkit.items import AoT, Table
+
+from pkgupdate.document.config_files.statements import Name, Statement
+from pkgupdate.document.values import Typed, Value, from_plain, to_plain
+from pkgupdate.lines import lines_of
+
+
+def read_toml(text: str) -> list[Statement]:
+    """Return the statements of a text. Raises ValueError."""
+    try:
+        return [*_statements(tomlkit.parse(text), (), "")]
+    except (TOMLKitError, RecursionError) as error:
+        raise ValueError("invalid TOML") from error
+
+
+def write_toml(value: Value) -> str:
+    """Format a value on one line. Raises ValueError if TOML cannot express it."""
+    array = tomlkit.array()
+    array.append(to_plain(value))
+    return array.as_string()[1:-1]
+
+
+def _statements(body: Container, parent: Name, dotted: str) -> Iterator[Statement]:
+    for key, item in body.body:
+        if key is None:
+            yield from map(Statement, lines_of(item.as_string()))
+            continue
+        path, trivia = (*parent, key.key), item.trivia
+        suffix = trivia.comment_ws + trivia.comment + trivia.trail
+        if isinstance(item, AoT):
+            lines = [s for table in item.body for s in _table(table, path)]
+            end = max(i for i, statement in enumerate(lines, 1) if statement.path)
+            raw = "".join(statement.text for statement in lines[:end])
+            yield Statement("", raw, "", path, _value(item.unwrap()), opens_section=True)
+            yield from lines[end:]
+        elif not isinstance(item, Table):
+            prefix = trivia.indent + dotted + key.as_string() + key.sep
+            yield Statement(prefix, item.as_string(), suffix, path, _value(item.unwrap()))
+        elif key.is_dotted():
+            yield from _statements(item.value, path, f"{dotted}{key.as_string()}.")
+        else:
+            yield from _table(item, path)
+
+
+def _table(table: Table, path: Name) -> Iterator[Statement]:
+    if not table.is_super_table():
+        trivia, name = table.trivia, table.display_name
+        header = f"[[{name}]]" if table.is_aot_element() else f"[{name}]"
+        suffix = trivia.comment_ws + trivia.comment + trivia.trail
+        yield Statement(trivia.indent + header, "", suffix, path, opens_section=True)
+    yield from _statements(table.value, path, "")
+
+
+def _value(data: Any) -> Value:
+    if isinstance(data, dict):
+        return {key: _value(item) for key, item in data.items()}
+    if isinstance(data, list):
+        return [*map(_value, data)]
+    return from_plain(data) if isinstance(data, str | int | float) else Typed("time", str(data))

@@ -1,0 +1,49 @@
+"""Merge a string by key if its own key is a config file name, as in a ConfigMap."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from pkgupdate.document.values import MISSING, MaybeValue
+from pkgupdate.merge.decisions import Kind, Rule
+from pkgupdate.merge.judge import Verdict, judge_key
+from pkgupdate.merge.policy import OnConflict
+from pkgupdate.merge.rules.context import Node
+from pkgupdate.merge.rules.embedded import Combined
+from pkgupdate.merge.rules.secrets import is_encrypted
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.text.keys import merge_keys
+from pkgupdate.merge.three_way import Outcome
+from pkgupdate.paths import Path
+
+
+def combine_keys(node: Node, format: str) -> Combined | None:
+    """Return the merged string with a part for each key; None if it cannot be merged by key."""
+    record, values = node.record, node.values
+    versions = ("" if values.original is MISSING else values.original, *values[1:])
+    texts = [text for text in versions if isinstance(text, str) and not is_encrypted(text)]
+    choice = record.choice(node.path)
+    if len(texts) < len(values) or choice == "protect":
+        return None
+    is_secret = record.case(node.path, values).is_secret
+    if not all(map(_has_assignment, texts)):
+        return None
+    policy = replace(record.policy, rules=(), scope=())  # both judge the entire string
+    if isinstance(choice, str):
+        policy = replace(policy, on_conflict=OnConflict(choice), prefer_newer=False)
+
+    def judge(outcome: Outcome, key: Path, values: Sides[MaybeValue]) -> Verdict:
+        return judge_key(outcome, policy, record.case((*node.path, *key), values))
+
+    merged = merge_keys(Sides(*texts), format, judge)
+    kinds = {decision.kind for decision in merged.decisions} if merged else set()
+    # Reports omit the parts of a Secret, so a withheld key has to withhold the entire string.
+    if merged is None or (is_secret and Kind.WITHHELD in kinds):
+        return None
+    parts = tuple(decision._replace(text=node.path) for decision in merged.decisions)
+    return Combined(merged.text, Rule.KEYS, Kind.COLLISION in kinds, "", parts)
+
+
+def _has_assignment(text: str) -> bool:
+    """Reject base64, paths and other single words, which would parse as keys without a value."""
+    return not text or any(sign in text.rstrip("=\r\n") for sign in "=: #[")

@@ -1,0 +1,131 @@
+"""Lay out a config file whose keys are decided: local order, plus upstream's comment changes."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Hashable, Iterator, Mapping
+
+from pkgupdate.document.alignment import align
+from pkgupdate.document.config_files.parse import ConfigFile
+from pkgupdate.document.config_files.statements import Name, Statement
+from pkgupdate.merge.sides import Sides
+
+
+def lay_out(files: Sides[ConfigFile], merged: Mapping[Name, Statement]) -> str:
+    """Return the text that has exactly the `merged` assignments and headers."""
+    parts: list[str] = []
+    for name in _section_order(files):
+        sides = Sides(*(file.sections.get(name, []) for file in files))
+        if name in merged and not sides.upstream:  # a retained section keeps all its comments
+            sides = sides._replace(original=[])
+        if name in files.local.sections:
+            parts += _section(sides, merged)
+        elif name in merged:
+            parts += _section(sides._replace(original=[]), merged)
+    return "".join(parts)
+
+
+def _section_order(files: Sides[ConfigFile]) -> Iterator[Name]:
+    """Put each new section after its upstream predecessor and any local additions there."""
+    _, upstream, local = (file.sections for file in files)
+    followers: dict[Name, list[Name]] = {}
+    pending: list[Name] = []
+    for name in upstream:
+        if name in local:
+            pending = followers[name] = []
+        else:
+            pending.append(name)
+    pending = []
+    for name in local:
+        if name in upstream:
+            yield from pending
+            pending = followers[name]
+        yield name
+    yield from pending
+
+
+def _section(sides: Sides[list[Statement]], merged: Mapping[Name, Statement]) -> Iterator[str]:
+    original, upstream, local = sides
+    in_upstream, in_local = _match(original, upstream), _match(original, local)
+    retained = {s.path for s in local if s.path in merged} - {s.path for s in upstream}
+    owners = _owners(original)
+    removed = {k for i, k in in_local.items() if i not in in_upstream and owners[i] not in retained}
+    insertions = _insertions(sides, in_upstream, in_local, merged)
+    for k in range(len(local) + 1):
+        own = [s for s in local[k : k + 1] if s.path or k not in removed]
+        for statement in (*insertions.get(k, ()), *own):
+            if not statement.path or statement.path in merged:
+                yield merged.get(statement.path, statement).text
+
+
+def _insertions(
+    sides: Sides[list[Statement]],
+    in_upstream: dict[int, int],
+    in_local: dict[int, int],
+    merged: Mapping[Name, Statement],
+) -> dict[int, list[Statement]]:
+    """Return upstream's new statements by the index of the local statement that they precede.
+
+    Keys follow their upstream predecessor. Comments stay above their successor.
+    """
+    original, upstream, local = sides
+    was = {j: i for i, j in in_upstream.items()}
+    shared = _unique_pairs(upstream, local) | {
+        j: in_local[i] for j, i in was.items() if i in in_local
+    }
+    known, owners = {*shared.values(), *in_local.values()}, _owners(upstream)
+    keys: dict[int, list[Statement]] = defaultdict(list)
+    comments: dict[int, list[Statement]] = {}
+    pending: list[Statement] = []
+    point = 0
+    for j, statement in enumerate(upstream):
+        if j in shared:
+            above = was.get(j, 0) - 1
+            is_rewrite = above in in_local and above not in in_upstream and not original[above].path
+            at = in_local[above] if is_rewrite else shared[j]
+            comments[at], pending = _without_double_blank(pending, local, at), []
+            point = _after_additions(local, shared[j] + 1, known)
+        elif statement.path in merged:
+            keys[point] += [*pending, statement]
+            pending = []
+        elif j not in was and (not owners[j] or owners[j] in merged):
+            pending.append(statement)
+    comments[len(local)] = _without_double_blank(pending, local, len(local))
+    return {at: keys[at] + comments.get(at, []) for at in {*keys, *comments}}
+
+
+def _without_double_blank(new: list[Statement], local: list[Statement], at: int) -> list[Statement]:
+    return [] if at and local[at - 1].is_blank and all(s.is_blank for s in new) else new
+
+
+def _after_additions(local: list[Statement], start: int, known: set[int]) -> int:
+    """Skip the keys that local added at `start`."""
+    for k in range(start, len(local)):
+        if k in known:
+            break
+        start = k + 1 if local[k].path else start
+    return start
+
+
+def _owners(statements: list[Statement]) -> list[Name]:
+    """Return, for each statement, the key or header that it is or is directly above."""
+    found, owner = [], Name()
+    for statement in reversed(statements):
+        owner = () if statement.is_blank else statement.path or owner
+        found.append(owner)
+    return found[::-1]
+
+
+def _tokens(statements: list[Statement]) -> list[Hashable]:
+    return [statement.path or statement.text.strip() for statement in statements]
+
+
+def _match(old: list[Statement], new: list[Statement]) -> dict[int, int]:
+    return dict(align(_tokens(old), _tokens(new))) | _unique_pairs(old, new)
+
+
+def _unique_pairs(old: list[Statement], new: list[Statement]) -> dict[int, int]:
+    """Match keys and unrepeated comments, wherever they moved."""
+    before, after = _tokens(old), _tokens(new)
+    counts, places = Counter(before + after), {token: j for j, token in enumerate(after) if token}
+    return {i: places[t] for i, t in enumerate(before) if t in places and counts[t] == 2}

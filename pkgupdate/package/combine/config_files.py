@@ -1,0 +1,39 @@
+"""Merge a properties, env, INI or TOML file by key."""
+
+from __future__ import annotations
+
+from pkgupdate.document.config_files import format_of
+from pkgupdate.document.values import MaybeValue
+from pkgupdate.merge.decisions import Kind, Rule
+from pkgupdate.merge.judge import Case, Verdict, judge, judge_key
+from pkgupdate.merge.policy import OnConflict, Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.text.diff3 import merge_lines
+from pkgupdate.merge.text.keys import KeyMerge, merge_keys
+from pkgupdate.merge.three_way import Outcome
+from pkgupdate.package.tree import fingerprint
+from pkgupdate.paths import Path
+
+
+def merge_config_file(texts: Sides[str], file: Case, policy: Policy) -> KeyMerge | None:
+    """Merge by key; return None if the file has to be merged by line or decided as a whole."""
+    whole = judge(Outcome(Kind.APPLIED, Rule.KEYS, "upstream"), policy, file)
+    if whole.rule is not Rule.KEYS:
+        return None
+    is_secret = "secret" in file.place.file.lower()
+
+    def judge_one(outcome: Outcome, key: Path, values: Sides[MaybeValue]) -> Verdict:
+        if outcome.kind is Kind.COLLISION:  # as in any text file; it may hold credentials
+            outcome = outcome._replace(winner="local")
+        return judge_key(outcome, policy, Case(file.place, key, values=values))
+
+    merged = merge_keys(texts, format_of(file.place.file), judge_one)
+    if merged is None:
+        return None
+    decisions = [decision._replace(is_secret=is_secret) for decision in merged.decisions]
+    wants_markers = policy.conflict_markers and policy.on_conflict is OnConflict.RULES
+    if wants_markers and any(d.is_unsettled for d in decisions) and merge_lines(*texts).collisions:
+        return None
+    if merged.text != texts.local and all(d.result == d.local for d in decisions):
+        decisions.append(whole.decision(result=fingerprint(merged.text), note="comments or layout"))
+    return KeyMerge(merged.text, decisions)
