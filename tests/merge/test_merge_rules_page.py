@@ -16,13 +16,16 @@ from pkgupdate.paths import parse_pattern
 from tests.merge.helpers import PLACE, merge, merge_kptfile, tell
 
 PAGE = (Path(__file__).parents[2] / "docs" / "merge-rules.md").read_text()
+MORE = (Path(__file__).parents[2] / "testdata/cases/rules/examples.md").read_text()
 FENCE = re.compile(r'```(?:yaml|text) title="(\w+)"\n(.*?)```', re.DOTALL)
 POLICY = re.compile(r"^Policy: `(\w+): (.+)`$", re.MULTILINE)
 
 
 def examples() -> list[Any]:
     found = []
-    for title, body in re.findall(r"^##+ (.+?)\n(.*?)(?=^## |^### |\Z)", PAGE, re.DOTALL | re.M):
+    for title, body in re.findall(
+        r"^##+ (.+?)\n(.*?)(?=^## |^### |\Z)", PAGE + MORE, re.DOTALL | re.M
+    ):
         blocks = FENCE.findall(body)
         for number in range(0, len(blocks), 5):
             example = dict(blocks[number : number + 5])

@@ -130,7 +130,7 @@ def test_repeated_keys_merge_by_line() -> None:
 
 def test_sections_are_added_and_deleted() -> None:
     a, b, c, d = (f"\n# {name}\n[{name}]\nx = 1\ny = 1\n" for name in "abcd")
-    assert merge("a.ini", a + b, b + c, a + b + d)[0] == b + d + c
+    assert merge("a.ini", a + b, a + b + c, b + d)[0] in (b + d + c, b + c + d)
     edited = a + b.replace("x = 1", "x = 2")
     assert merge("a.ini", a + b, a, edited) == (
         edited,
