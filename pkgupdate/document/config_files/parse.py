@@ -31,10 +31,10 @@ _ASSIGNMENT: Final = {
     ),
 }
 _COMMENT: Final = {
-    format: regex(rf"[ \t\f]*+(?:[{signs}].*)?\r?\n")
+    format: regex(rf"[ \t\f]*+(?:[{signs}][^\r\n]*)?\r?\n")
     for format, signs in (("properties", "#!"), ("env", "#"), ("ini", "#;"))
 }
-_HEADER: Final = regex(r"([ \t]*\[([^\]\n]+)\])([ \t]*(?:[#;].*)?\r?\n)")
+_HEADER: Final = regex(r"([ \t]*\[([^\]\n]+)\])([ \t]*(?:[#;][^\r\n]*)?\r?\n)")
 _ESCAPE: Final = regex(r"\\u([0-9a-cA-Ce-fE-F][0-9a-fA-F]{3})|\\([^utnrf])")
 _NOT_A_KEY: Final = regex(r"\{[{%]|<%|^<<<<<<<|\[\]$")
 """Template statements, conflict markers, and PHP's `key[]`, which repeats on purpose."""
@@ -116,6 +116,7 @@ def _read_lines(text: str, format: str) -> Iterator[Statement]:
             if format == "properties":
                 key = _ESCAPE.sub(lambda m: m[2] or chr(int(m[1], 16)), found["key"])
             value = raw.replace("\r\n", "\n")
+            value = value if format == "properties" else value.strip()  # Java keeps trailing spaces
             yield Statement(found["prefix"], raw, found["suffix"], (*section, key), value)
         else:
             return

@@ -13,6 +13,7 @@ import pytest
 import yaml
 
 from pkgupdate import Policy, Target, merge_package, merge_yaml
+from pkgupdate.merge.decisions import FreeValue
 
 HEAD = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n"
 
@@ -162,3 +163,18 @@ def test_base64_is_one_value(values: tuple[str, ...]) -> None:
 def test_a_protected_key_survives_deletion_of_its_string(rest: str) -> None:
     old, policy = "x: 1\ndata:\n  a.env: A=1\n", Policy(protected=[Target("*", 'data["a.env"].A')])
     assert "A=1" in merge_yaml(old, f"x: 1\n{rest}", old, policy=policy).text
+
+
+@pytest.mark.parametrize("name", ["a.env", "a.ini"])
+def test_trailing_spaces_are_not_an_edit(name: str) -> None:
+    assert merge(name, "a=1\n", "a=2\n", "a=1  \n") == ("a=2\n", {("a",): "applied"})
+
+
+def test_a_file_with_cr_line_endings_is_not_one_comment() -> None:
+    assert ("a",) not in merge("a.env", "# c\na=1\n", "# c\na=2\n", "# c\ra=1\r")[1]
+
+
+@pytest.mark.parametrize(("name", "written"), [("a.env", "x y"), ("a.toml", '"x y"')])
+def test_a_custom_value(name: str, written: str) -> None:
+    choices = {(name, "", "a", "value"): FreeValue("x y")}
+    assert merge(name, "a=1\n", "a=2\n", "a=3\n", choices=choices)[0] == f"a={written}\n"
