@@ -53,7 +53,7 @@ def ruling(
     """Return the first rule that matches, or that cannot be evaluated."""
     for rule in rules:
         if rule.asks_history and not has_history:
-            return Ruling(rule.name, Then.FAIL, "no history tells who set a value here")
+            return Ruling(rule.name, Then.FAIL, "there is no Git history to show who set the value")
         try:
             if rule.holds(asked):
                 return Ruling(rule.name, rule.then)

@@ -219,9 +219,9 @@ def _masked_note(decision: Decision) -> str:
     arrived = sum(part.kind is Kind.APPLIED for part in decision.parts)
     keys = dict.fromkeys(_safe_keys(part.path[len(decision.path) :]) for part in collided)
     at = f" at {', '.join(filter(None, keys))}" if any(keys) else ""
-    labels = {f"{len(collided)} collided{at}": collided, f"{arrived} arrived": arrived}
+    labels = {f"{len(collided)} collided{at}": collided, f"{arrived} applied": arrived}
     if any(labels.values()):
-        return f"in it, {', '.join(words for words, found in labels.items() if found)}"
+        return f"within the value, {', '.join(words for words, found in labels.items() if found)}"
     return "" if decision.rule in (Rule.JSON, Rule.YAML) else decision.note
 
 

@@ -263,7 +263,7 @@ class Walk:
             and names.upstream != names.original == names.local
             and names.local not in self._upstream_anchors
         ):
-            note = f"the anchor stays &{names.local}; upstream calls it &{names.upstream} now"
+            note = f"the anchor stays &{names.local}; upstream renamed it to &{names.upstream}"
             self.record.note(path, sides.map(with_aliases), Rule.UPSTREAM_ONLY, note)
 
     def _merge_fields(self, sides: SlotSides, path: Path, schema: Schema) -> None:
@@ -291,7 +291,7 @@ class Walk:
             insertion_point = fields.insertion_point(key) if key in upstream else None
             self.merge(fields.slots(key), (*path, name), schema.field(name), insertion_point)
         for key in fields.requoted:
-            note = "the key stays as it is here; upstream changed its quotes"
+            note = "upstream changed the quoting of this key; the local quoting is kept"
             self.record.note((*path, key_text(key)), fields.values(key), Rule.UPSTREAM_ONLY, note)
 
     def merge_items(

@@ -153,7 +153,7 @@ def case(number: int, *, collide: bool) -> tuple[str, str, str]:
     return text(original), text(upstream), text(local)
 
 
-def test_values_equal_those_of_kpt_where_no_unit_changed_on_both_sides(tmp_path: Path) -> None:
+def test_values_equal_those_of_kpt_without_collisions(tmp_path: Path) -> None:
     cases = [case(number, collide=False) for number in range(20)]
     for sides, expected in zip(cases, kpt_merge(tmp_path, cases), strict=True):
         merged = merge(*sides)
@@ -168,7 +168,7 @@ def test_compatible_mode_equals_kpt_where_both_sides_changed(tmp_path: Path) -> 
         assert without_traces(merged.data) == expected
 
 
-def test_compatible_mode_keeps_what_was_added_to_a_deleted_map(tmp_path: Path) -> None:
+def test_kpt_compat_keeps_additions_to_a_deleted_map(tmp_path: Path) -> None:
     cases = []
     for number in range(8):
         original, draw = deployment(number), random.Random(number)

@@ -90,7 +90,7 @@ def test_every_outcome_under_every_policy(subject: Subject) -> None:
             assert verdict.rule is found.rule
 
 
-def test_a_value_written_by_hand_stands() -> None:
+def test_a_custom_value_wins() -> None:
     policy = Policy(choices={(*PLACE[:2], "a", "value"): FreeValue("mine")}, protected=PROTECTED)
     outcome = decide("o", "u", "l")
     assert outcome is not None
@@ -110,7 +110,7 @@ def test_only_the_deletion_of_a_whole_takes_protected_parts_along(subject: Subje
 
 
 @pytest.mark.slow
-def test_nobody_else_makes_decisions() -> None:
+def test_only_the_judge_constructs_decisions() -> None:
     """Whatever is decided passes the judge, since no other module can say how it ended."""
     root = Path(pkgupdate.__file__).parent
     for file in root.rglob("*.py"):

@@ -143,7 +143,7 @@ def test_pipeline(name: str) -> None:
 @pytest.mark.parametrize(
     "upstream", ["", "pipeline: {}\n", "pipeline:\n", "pipeline:\n  mutators: []\n"]
 )
-def test_pipeline_deleted_upstream_leaves_what_was_changed_here(upstream: str) -> None:
+def test_edited_functions_survive_deletion_of_the_pipeline(upstream: str) -> None:
     original = functions("image: f:1, c: 1", "image: g:1", "image: h:1")
     head = original.partition("pipeline:")[0]
     local = functions("image: f:1, c: 2", "image: g:1", "image: mine:1", "image: h:1")
@@ -186,9 +186,7 @@ BACK = "mutators[+1]"
         (["image: f:1", "image: f:1, c: 3", "image: g:1"], [("f", "mutators[1]")]),
     ],
 )
-def test_a_function_that_was_deleted_here_is_not_back_without_a_word(
-    here: list[str], told: list[tuple[str, str]]
-) -> None:
+def test_a_restored_function_is_reported(here: list[str], told: list[tuple[str, str]]) -> None:
     original = functions("image: f:1", "image: f:1, c: 1", "image: g:1")
     upstream = functions("image: f:1, d: 1", "image: f:1, c: 1", "image: g:1")
     merged = merge_kptfile(original, upstream, functions(*here))
@@ -196,7 +194,7 @@ def test_a_function_that_was_deleted_here_is_not_back_without_a_word(
     assert [(d.function, format_path(d.path[1:])) for d in merged.collisions] == told
 
 
-def test_a_function_that_was_deleted_here_can_stay_so() -> None:
+def test_a_locally_deleted_function_can_stay_deleted() -> None:
     original = functions("image: f:1", "image: f:1, c: 1", "image: g:1")
     upstream = functions("image: f:2, d: 1", "image: f:2, c: 1", "image: g:1")
     sides = original, upstream, functions("image: f:1", "image: g:1")
@@ -324,7 +322,7 @@ def test_odd_shapes_are_values_like_any_other(text: str, other: str) -> None:
                 assert merged.text
 
 
-def test_functions_appended_here_stay_last() -> None:
+def test_locally_appended_functions_stay_last() -> None:
     a, b, ours = (f"image: {name}, configMap: {{k: v}}" for name in ("a", "b", "ours"))
     merged = merge_kptfile(functions(a, b), functions(b, a), functions(a, b, ours))
     assert merged.text == functions(b, a, ours)

@@ -103,7 +103,7 @@ def _without_new_ports(text: str) -> Any:
     return data
 
 
-def test_protected_wins_over_on_conflict_and_is_no_collision() -> None:
+def test_protection_overrides_on_conflict_without_a_collision() -> None:
     merged = merge(
         "a: 1\n", "a: 2\n", "a: 3\n", on_conflict=OnConflict.UPSTREAM, protected=target("a")
     )
@@ -179,7 +179,7 @@ def test_choices_are_taken_by_the_key_of_a_decision() -> None:
     ("choice", "chosen_json", "chosen_lines"),
     [("upstream", 2, "up"), ("local", 3, "here")],
 )
-def test_a_choice_within_a_string_is_only_about_what_collides(
+def test_a_choice_within_a_string_settles_only_the_collision(
     choice: Choice, chosen_json: int, chosen_lines: str
 ) -> None:
     json = """{{"a": {}, "b": {}, "c": {}}}"""

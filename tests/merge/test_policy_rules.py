@@ -61,7 +61,7 @@ def rule(then: str, *paths: str, holds: bool = True) -> PolicyRule:
         ),
     ],
 )
-def test_what_becomes_of_a_value(then: str, text: str, told: list[str]) -> None:
+def test_the_result_of_each_action(then: str, text: str, told: list[str]) -> None:
     merged = merge(BASE, UPSTREAM, LOCAL, rules=(rule(then, ""),))
     assert (merged.text, merged.told) == (text, told)
     ruled = [d.ruling for d in merged.decisions if d.rule == "policy-rule"]
@@ -89,7 +89,7 @@ def test_a_condition_without_an_answer_lets_the_merge_fail() -> None:
     assert merged.decisions[0].ruling == Ruling("r", Then.FAIL, "no such key")
 
 
-def test_what_a_condition_is_asked() -> None:
+def test_the_input_of_a_condition() -> None:
     found: list[Asked] = []
     ask = PolicyRule("r", lambda asked: bool(found.append(asked)), Then.SKIP)
     ann = Origin(Source.LOCAL, author="Ann")

@@ -130,7 +130,7 @@ def places(value: Value, schema: Schema, path: Path = ()) -> Iterator[tuple[Path
 @FAST
 @given(THREE, st.randoms(use_true_random=False))
 @pytest.mark.slow
-def test_what_is_protected_stays_where_it_is_called_so(three: Three, chance: Random) -> None:
+def test_a_protected_item_keeps_its_name(three: Three, chance: Random) -> None:
     local = parse(three[2])
     schema = schema_of(local)
     found = dict(places(local.data, schema))

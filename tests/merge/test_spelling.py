@@ -150,7 +150,7 @@ VALUES = [
     "before", ["", "1", "'x'", "{}", "[]", "|\n    some\n    text", "a\n    b"]
 )
 @pytest.mark.parametrize("is_last", [False, True])
-def test_a_new_value_is_spelled_as_upstream(before: str, is_last: bool) -> None:
+def test_a_new_value_keeps_upstreams_style(before: str, is_last: bool) -> None:
     def source(value: str, other: str) -> str:
         entries = [f"  k: {value}\n".replace(": \n", ":\n"), f"  z: {other}\n"]
         return "top:\n" + "".join(reversed(entries) if is_last else entries)
@@ -162,7 +162,7 @@ def test_a_new_value_is_spelled_as_upstream(before: str, is_last: bool) -> None:
 
 
 @pytest.mark.parametrize("value", [value for value in VALUES if not value.startswith("\n    ")])
-def test_a_new_entry_is_spelled_as_upstream_at_its_new_indent(value: str) -> None:
+def test_a_new_entry_keeps_upstreams_style_and_is_reindented(value: str) -> None:
     old = "top:\n  sub:\n    z: 1\n"
     entry = f"    k: {value}\n".replace(": \n", ":\n").replace("\n  ", "\n    ")
     local = "top:\n     sub:\n          z: 1\n"
@@ -172,12 +172,12 @@ def test_a_new_entry_is_spelled_as_upstream_at_its_new_indent(value: str) -> Non
     assert merged.text == local + entry.replace("    k", "          k").replace("\n ", below)
 
 
-def test_blanks_at_the_end_of_its_lines_arrive_too() -> None:
+def test_trailing_whitespace_is_applied() -> None:
     new = "l:\n- env: \n    - a: 1\n  m:  # r\n    b:   \n      c: 1\n"
     assert merge("a: 1\n", f"a: 1\n{new}", "a: 2\n").text == f"a: 2\n{new}"
 
 
-def test_a_scalar_in_a_list_over_several_lines_keeps_its_spelling() -> None:
+def test_a_scalar_in_a_multiline_list_keeps_its_style() -> None:
     text = "args: [\n  --port=80,\n  serve, # now\n]\n"
     upstream, local = text.replace("80", "8080"), text.replace("serve", "run")
     assert merge(text, upstream, local).text == upstream.replace("serve", "run")
@@ -199,7 +199,7 @@ IN_JSON = {
 
 
 @pytest.mark.parametrize("value", IN_JSON)
-def test_what_arrives_in_json_is_json(value: str) -> None:
+def test_additions_to_json_are_json(value: str) -> None:
     original = "a: 1\nj:\n  k: v\n"
     upstream = f"a: 1\nj:\n  k: {value}\n  n: {value}\n"
     merged = merge(original, upstream, 'a: 1\nj: {"k": "v", "here": "x"}\n')
@@ -273,7 +273,7 @@ def test_comments_in_a_flow_list(old: str, new: str) -> None:
         ("[ # old\n  a\n]", "# new\n  - a", "[ # new\n  a\n]"),
     ],
 )
-def test_a_comment_behind_an_opening_bracket(original: str, upstream: str, wanted: str) -> None:
+def test_a_comment_after_an_opening_bracket(original: str, upstream: str, wanted: str) -> None:
     """It is there once, on the first line, whatever the style."""
     merged = merge(f"k: {original}\nx: 1\n", f"k: {upstream}\nx: 1\n", f"k: {original}\nx: 2\n")
     assert merged.text == f"k: {wanted}\nx: 2\n"
@@ -282,7 +282,7 @@ def test_a_comment_behind_an_opening_bracket(original: str, upstream: str, wante
 def test_a_comment_without_a_line_is_reported() -> None:
     merged = merge("k: [a, b]\n", "k: [a, # on a\n  b,\n  c # on c\n]\n", "k: [a, x, b]\n")
     assert merged.text == "k: [a, x, b, c]\n"
-    assert [d.path[-1] for d in merged.decisions if "no line here" in d.note] == [
+    assert [d.path[-1] for d in merged.decisions if "does not fit" in d.note] == [
         0,
         Foreign("+", 2),
     ]

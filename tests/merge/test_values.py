@@ -362,7 +362,7 @@ def test_new_type_and_new_value(name: str) -> None:
 SPELLED = ("", "~", '""', "true", '"true"', "no", "1", '"1"', "1.10", '"1.10"', "22:22")
 
 
-def test_no_value_comes_up_that_no_side_has_but_by_quotes() -> None:
+def test_no_value_is_invented_except_by_quoting() -> None:
     @cache
     def read(text: str) -> str:
         return repr(yaml.safe_load(f"a: {text}"))

@@ -412,7 +412,7 @@ def test_a_setter_of_upstream_that_would_undo_an_edit_is_named() -> None:
     )
     merge = merge_trees(Sides(*sides), policy=Policy())
     report = " ".join(render_text(make_report("update", merge.decisions, merge.changes)).split())
-    assert "local wins (its new setter has another value)" in report
+    assert "local wins (a new setter would overwrite the edited value)" in report
     assert "x: upstream's comment # kpt-set: ${r} left out" in report
 
 
@@ -436,7 +436,7 @@ def test_comments_that_go_with_what_upstream_deleted_are_named() -> None:
     mine = {"a.yaml": text.replace("  z: y", "  z: y # ask Jo")}
     merge = merge_trees(Sides(tree(old), tree(new), tree(mine)), policy=Policy())
     report = render_text(make_report("update", merge.decisions, merge.changes))
-    assert "a local comment goes with it: # ask Jo" in " ".join(report.split())
+    assert "a local comment is removed with it: # ask Jo" in " ".join(report.split())
 
 
 def dashboards(number: int, panels: int, word: str, unit: str) -> MemoryTree:

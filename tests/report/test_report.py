@@ -618,7 +618,9 @@ def test_keys_that_collide_in_a_text_of_a_secret_are_named_and_no_values(text: s
         return {"a.yaml": yaml.safe_dump(secret).encode()}
 
     merge = merge_package(version(1), version(2), version(3))
-    assert any(decision.note == "in it, 1 collided at users" for decision in merge.decisions)
+    assert any(
+        decision.note == "within the value, 1 collided at users" for decision in merge.decisions
+    )
     report = make_report("merge", merge.decisions, merge.changes)
     for shown in (render_text(report, verbose=True), render_markdown(report), render_json(report)):
         assert "topsecret" not in shown

@@ -144,7 +144,7 @@ def _note_no_room(
     record: Record, lines: Sides[tuple[str, ...]], path: Path, subject: Subject
 ) -> None:
     case = record.case(path, lines.map(_value), subject)
-    note = "there is no line here on which upstream's comment could stand"
+    note = "upstream's comment does not fit the local layout"
     record.decisions.append(remark(case, Rule.COMMENT, note))
 
 
@@ -244,7 +244,7 @@ def no_room_note(content: FromEntry, document: Document | None, point: Insertion
     value = content.collection.entries[content.index].value
     entry = Slot(content.document, content.collection, content.index, value)
     lost = _listed(Counter(_comments_around(entry, is_deleted=True)))
-    return f"there is no line here for its comment: {lost}" if lost else ""
+    return f"its comment does not fit the local layout: {lost}" if lost else ""
 
 
 def lost_local_note(original: Slot | Missing, local: Slot, *, is_deleted: bool) -> str:
@@ -263,7 +263,7 @@ def lost_upstream_note(sides: SlotSides) -> str:
         for slot in (sides.upstream, sides.original)
     )
     new = now - before
-    return f"upstream's comments have no place here: {_listed(new)}" if new else ""
+    return f"upstream's comments were not applied: {_listed(new)}" if new else ""
 
 
 def removed_comments_note(comments: Counter[str]) -> str:
@@ -271,7 +271,7 @@ def removed_comments_note(comments: Counter[str]) -> str:
     count = comments.total()
     if not count:
         return ""
-    what = "a local comment goes" if count == 1 else f"{count} local comments go"
+    what = "a local comment is removed" if count == 1 else f"{count} local comments are removed"
     return f"{what} with it: {_listed(comments)}"
 
 

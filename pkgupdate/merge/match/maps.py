@@ -160,7 +160,7 @@ def repeated_key_error(documents: Sequence[Document], place: Place, path: Path) 
     document, (key, line) = repeats[-1]
     return DocumentError(
         "duplicate-key",
-        f"the key {key!r} stands twice in one map, which both sides changed",
+        f"the key {key!r} appears twice in a map that both sides changed",
         where=Location(place.file or document.name, line, place.resource, format_path(path)),
         hint="remove one of the two entries",
     )

@@ -125,9 +125,9 @@ def _expansion_notes(
         aliases = side.aliases.get(route, {})
         names = ", ".join(f"*{alias.name}" for alias in aliases.values())
         if is_local:
-            note = f"{names} is written out, as it stands for another value now"
+            note = f"{names} was expanded, because the anchored value changed"
         elif aliases.keys() - original.aliases.get(route, {}).keys():
-            note = f"upstream has {names} here, which stands for another value"
+            note = f"upstream has {names} here, but it resolves to a different value"
         else:
             continue
         yield remark(Case(place, side.paths[route]), Rule.UPSTREAM_ONLY, note)

@@ -85,7 +85,7 @@ def _combine_strings(texts: Sides[str], policy: Policy, merge_data: MergeData) -
         try:
             merged = _combine_yaml(texts, policy, merge_data)
         except WriteCheckError:
-            merged, note = None, "its documents could not be put together safely"
+            merged, note = None, "merged by line, because the merged YAML failed verification"
         if merged is not None:
             return merged
     bodies = [text.rstrip("\n") for text in texts]

@@ -61,7 +61,9 @@ def combine_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combin
     merged = name + "".join(version)
     if not fits and merged == "".join(winner):
         return None
-    return Combined(merged, Rule.IMAGE_PARTS, not fits, "" if fits else "collides in the tag")
+    return Combined(
+        merged, Rule.IMAGE_PARTS, not fits, "" if fits else "both sides changed the tag"
+    )
 
 
 def combine_qualified_images(values: Sides[MaybeValue], on_conflict: OnConflict) -> Combined | None:

@@ -37,7 +37,7 @@ def why_mounted(sides: SlotSides, in_use: Collection[Keyed]) -> str:
     new = Counter(mounts_in(other.document.data)) - Counter(mounts_in(original.document.data))
     if not names.isdisjoint(new):
         return "the other side added a mount of it"
-    return "" if names.isdisjoint(in_use) else "a container that stays mounts it"
+    return "" if names.isdisjoint(in_use) else "a retained container mounts it"
 
 
 def mounts_in(value: MaybeValue) -> Iterator[Keyed]:

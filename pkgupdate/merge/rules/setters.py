@@ -57,8 +57,8 @@ from pkgupdate.merge.slots import (
 )
 from pkgupdate.merge.three_way import decide
 
-SUBSTITUTED: Final = "filled in from the setters"
-_OVERRIDDEN: Final = "its setters have other values here"
+SUBSTITUTED: Final = "setters substituted"
+_OVERRIDDEN: Final = "its setters have different local values"
 
 _Mode: TypeAlias = Literal["merged", "incoming", "placeholder"]
 """Substitute all merged values, only those that differ from upstream's, or one placeholder."""

@@ -93,7 +93,7 @@ def merge_exclusive(
         outcome, note = proposal
         if any((*path, key_text(key)) in as_fetched for key in parts.local):
             outcome = Outcome(Kind.APPLIED, Rule.DERIVED, "upstream")
-            note = "the values of the setters go there, too"
+            note = "the local setter values move with it"
         values: Sides[MaybeValue] = parts.map(lambda part: part or MISSING)
         restriction = _restriction_at(record, values, path, schema)
         verdict = record.judge(outcome, record.case(path, values), restriction)

@@ -117,7 +117,9 @@ def _undone_by_setter(node: Node, proposal: Proposal) -> Proposal | None:
     result = combined.value if combined else getattr(node.values, outcome.winner)
     if not would_undo(node.sides, result, node.setters):
         return None
-    return Proposal(contested(Rule.EDIT_EDIT, "local"), note="its new setter has another value")
+    return Proposal(
+        contested(Rule.EDIT_EDIT, "local"), note="a new setter would overwrite the edited value"
+    )
 
 
 VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str | None], ...]] = (

@@ -110,7 +110,7 @@ UNSURE = {
 
 
 @pytest.mark.parametrize("name", UNSURE)
-def test_fields_tell_where_lines_do_not(name: str) -> None:
+def test_fields_decide_where_lines_are_ambiguous(name: str) -> None:
     """What stands above an entry stays there."""
     original, upstream, local = UNSURE[name]
     text = merge_yaml(original, upstream, local).text
@@ -119,7 +119,7 @@ def test_fields_tell_where_lines_do_not(name: str) -> None:
     assert f"{comment}\nb:" in text or "# l\nb:" in text
 
 
-def test_documents_that_nobody_changed_keep_their_bytes() -> None:
+def test_unchanged_documents_keep_their_bytes() -> None:
     """Here upstream's blank line is not taken, as nothing in the report would tell of it."""
     original, upstream, local, _ = CASES["commented-out item above a new one"]
     other = config_map("other")
@@ -407,13 +407,13 @@ OPEN = {
 
 
 @pytest.mark.parametrize("name", OPEN)
-def test_what_lines_leave_open_stands_as_fields_have_it(name: str) -> None:
+def test_gaps_in_the_line_merge_come_from_the_field_merge(name: str) -> None:
     """And the comments elsewhere stay between their lines."""
     original, upstream, local, expected = OPEN[name]
     assert merge_yaml(original, upstream, local).text == expected
 
 
-def test_what_is_replaced_was_proved_before(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_replaced_text_is_verified_first(monkeypatch: pytest.MonkeyPatch) -> None:
     """A fault in joining documents is seen, though the lines of the file merge without it."""
     render = Stream.render
     monkeypatch.setattr(
@@ -425,7 +425,7 @@ def test_what_is_replaced_was_proved_before(monkeypatch: pytest.MonkeyPatch) -> 
         merge_yaml(original, f"{upstream}u: 1\n", f"{original}l: 1\n")
 
 
-def test_an_edited_example_that_was_deleted_here_is_told() -> None:
+def test_an_edit_of_a_locally_deleted_example_is_reported() -> None:
     original = "r: 1\n# a banner\n# at: top\n\nt: 1\n"
     upstream = original.replace("top", "both").replace("t: 1", "t: 2")
     merged = merge_yaml(original, upstream, "r: 1\n\nt: 1\n")
@@ -434,7 +434,7 @@ def test_an_edited_example_that_was_deleted_here_is_told() -> None:
     assert told == [["# a banner", "# at: both"]]
 
 
-def test_no_comment_stands_twice_that_all_have_once() -> None:
+def test_an_unchanged_comment_is_never_duplicated() -> None:
     original = "r:\n  # measured in May\n  limits:\n    memory: 3Gi\n    cpu: 1\nx: [a, b]\n"
     upstream = "r: {}\n  # measured in May\nx: [a, c]\n"
     text = merge_yaml(original, upstream, original.replace("3Gi", "4Gi").replace("b]", "d]")).text
@@ -472,7 +472,7 @@ def test_no_comment_is_lost_that_all_have(name: str) -> None:
     assert expected in text
 
 
-def test_a_document_above_which_a_comment_stands() -> None:
+def test_a_document_with_a_head_comment() -> None:
     """The line that parts it from the last one is below the comment."""
     original = "k: 1\n...\n# x\n---\nb: 1\n# - off\nc: 1\nd: 1\n"
     upstream = original.replace("# - off\n", "# - off\n\nn: 1\n")
@@ -480,7 +480,7 @@ def test_a_document_above_which_a_comment_stands() -> None:
     assert merged.text == upstream.replace("d: 1", "d: 2")
 
 
-def test_what_was_decided_of_a_text_is_all_of_it() -> None:
+def test_a_decision_on_a_string_includes_its_comments() -> None:
     original = "x: |\n  # start\n  a: 1\n  b: 1\n  c: 1\ny: 1\n"
     upstream = original.replace("c: 1", "c: 2").replace("y: 1", "y: 2")
     local = original.replace("# start", "# ours").replace("a: 1", "a: 3")
@@ -488,7 +488,7 @@ def test_what_was_decided_of_a_text_is_all_of_it() -> None:
     assert merge_yaml(original, upstream, local, policy=policy).text == upstream
 
 
-def test_the_report_tells_what_became_of_the_comments() -> None:
+def test_comment_changes_are_reported() -> None:
     original, upstream, local, _ = CASES["commented-out item above a new one"]
     merged = merge_yaml(original, upstream, local)
     assert [d.subject for d in merged.decisions] == ["value", "value"]
@@ -514,7 +514,7 @@ def test_a_file_may_lose_all_its_entries() -> None:
     assert (merged.text or "").endswith("{}\n")
 
 
-def test_comments_beside_the_lines_around_a_document_arrive() -> None:
+def test_comments_on_document_markers_are_applied() -> None:
     original = "--- # one\na: 1\nb: 1\n... # end\n"
     upstream = original.replace("# one", "# first").replace("# end", "# the end")
     merged = merge_yaml(original, upstream, original.replace("b: 1", "b: 2"))
@@ -533,7 +533,7 @@ def test_each_comment_is_looked_for_and_not_all_lines_for_each(
     assert calls(looking(200)) < 2.3 * calls(looking(100))
 
 
-def test_the_report_tells_which_of_upstreams_comment_lines_arrived() -> None:
+def test_applied_comment_lines_are_reported() -> None:
     original = "a: 1\n\n# Limits\n# b: 2\n# c: 3\n\nd: 4\n"
     upstream = original.replace("Limits", "Limits (soft)").replace("c: 3", "c: 5")
     local = original.replace("# b", "b").replace("# c", "c")

@@ -103,7 +103,7 @@ def test_comments(name: str) -> None:
     assert all(d.rule in ("comment", "same-change") for d in about)
 
 
-def test_what_upstream_says_beside_a_value_goes_with_that_value() -> None:
+def test_a_line_comment_follows_its_value() -> None:
     _, upstream, local = sides = "a: 5 # Friday\n", "a: 8 # Christmas\n", "a: 6 # Friday\n"
     assert merge(*sides).text == upstream
     kept = merge(*sides, on_conflict="local")
@@ -193,7 +193,7 @@ def test_added_entry_brings_its_comments_without_a_decision_of_their_own() -> No
     assert merged.told == ["applied upstream-only b"]
 
 
-def test_a_section_comes_and_goes_with_its_title() -> None:
+def test_a_section_is_added_and_deleted_with_its_title() -> None:
     before, section, after = "a: 1\n\n", "# B\n\n# b\nb: 1\n\n", "# C\n\nc: 1\n"
     with_it, without = before + section + after, before + after
     local = without.replace("c: 1", "c: 2")
@@ -213,8 +213,11 @@ def test_protected_place_keeps_its_comments() -> None:
     ("local", "note"),
     [
         ("a: 1\nb: 1 # o\n", ""),
-        ("a: 1\n# mine\nb: 1 # o\n", "a local comment goes with it: # mine"),
-        ("a: 1\n# mine\nb: 1 # mine too\n", "2 local comments go with it: # mine, # mine too"),
+        ("a: 1\n# mine\nb: 1 # o\n", "a local comment is removed with it: # mine"),
+        (
+            "a: 1\n# mine\nb: 1 # mine too\n",
+            "2 local comments are removed with it: # mine, # mine too",
+        ),
     ],
 )
 def test_a_deletion_says_which_local_comments_it_takes_along(local: str, note: str) -> None:
@@ -242,7 +245,7 @@ def test_a_deleted_list_names_the_comment_on_its_last_line(deleted: str) -> None
     merged = merge(original, above + below, local)
     assert merged.text == above + below
     assert [decision.note for decision in merged.decisions] == [
-        "a local comment goes with it: # mine"
+        "a local comment is removed with it: # mine"
     ]
 
 
@@ -252,7 +255,7 @@ def test_a_deleted_map_names_the_comment_at_its_end(indent: str) -> None:
     merged = merge(original + below, below, f"{original}{indent}# mine\n{below}")
     assert merged.text == below
     assert [decision.note for decision in merged.decisions] == [
-        "a local comment goes with it: # mine"
+        "a local comment is removed with it: # mine"
     ]
 
 
@@ -266,7 +269,7 @@ def test_a_replaced_map_says_which_local_comments_it_takes_along() -> None:
     merged = merge("m:\n  a: 1\n", "m: none\n", "m:\n  # mine\n  a: 1\n")
     assert merged.text == "m: none\n"
     assert [decision.note for decision in merged.decisions] == [
-        "a local comment goes with it: # mine"
+        "a local comment is removed with it: # mine"
     ]
 
 
@@ -297,7 +300,7 @@ def test_a_line_added_beside_one_that_the_other_side_changed(
         assert merged.text == f"b: 1\n# {expected}\na: 1\n"
 
 
-def test_lines_of_a_block_that_collide_stay_and_are_told() -> None:
+def test_colliding_comment_lines_stay_and_are_reported() -> None:
     upstream = BLOCK.replace("one", "u").replace("three", "3")
     merged = merge(BLOCK, upstream, BLOCK.replace("one", "l"))
     assert merged.text == "b: 1\n# l\n# two\n# 3\na: 1\n"
@@ -327,7 +330,7 @@ def test_a_protected_block_stays() -> None:
         ("  a:\n    x: 1 # n\n", "  b:\n    x: 1{}\n"),
     ],
 )
-def test_an_entry_takes_over_the_comment_of_one_that_goes(gone: str, stays: str) -> None:
+def test_an_entry_inherits_the_comment_of_a_deleted_entry(gone: str, stays: str) -> None:
     comment = next(line for line in gone.splitlines(keepends=True) if "#" in line)
     comment = " # n" if "x: 1" in comment else comment
     original, upstream = f"l:\n{gone}{stays.format('')}", f"l:\n{stays.format(comment)}"
@@ -347,11 +350,11 @@ def test_a_comment_has_a_line_where_an_empty_map_grows_into_lines(
     original = local.replace("2", "1")
     found = merge(original, "m:\n  a:\n    # why\n    x: 1\n  b: 1\n", local)
     assert found.text == merged
-    assert any("no line here" in decision.note for decision in found.decisions) is not has_room
+    assert any("does not fit" in decision.note for decision in found.decisions) is not has_room
 
 
 @pytest.mark.parametrize("local", ["# ours\n# old\na: 1\n", "# old\n# ours\na: 1\n"])
-def test_a_comment_deleted_upstream_goes_from_beside_a_new_one(local: str) -> None:
+def test_upstream_deletes_a_comment_next_to_a_new_local_comment(local: str) -> None:
     texts = [f"k: 1\n{text}" for text in ("# old\na: 1\n", "a: 1\n", local)]
     assert merge(*texts).text == "k: 1\n# ours\na: 1\n"
     assert merge_yaml(*texts).text == "k: 1\n# ours\na: 1\n"

@@ -37,7 +37,7 @@ CHANGES = {
 
 
 @pytest.mark.parametrize("name", CHANGES)
-def test_what_upstream_changed_arrives(name: str) -> None:
+def test_upstreams_change_is_applied(name: str) -> None:
     upstream, local = BASE, BASE + "last: 1\n"
     for old, new in CHANGES[name]:
         assert old in upstream
@@ -88,7 +88,7 @@ def test_an_alias_follows_the_value_that_its_anchor_moved_to() -> None:
     assert not merged.collisions
 
 
-def test_a_list_of_aliases_is_the_same_one_whatever_they_stand_for() -> None:
+def test_a_list_of_aliases_matches_regardless_of_their_values() -> None:
     original = "n: &n a\nl: [*n]\n"
     merged = merge(original, original.replace("&n a", "&n other"), "n: &n a\nl: [b, *n]\n")
     assert merged.text == "n: &n other\nl: [b, *n]\n"
@@ -142,7 +142,7 @@ def test_a_shared_edit_collides_where_the_other_side_wrote_the_value_out_and_cha
     assert [decision.path for decision in merged.collisions] == [("b",)]
 
 
-def test_an_edit_of_a_shared_value_stays_wherever_that_still_stands() -> None:
+def test_an_edit_of_a_shared_value_survives_at_every_use() -> None:
     """Upstream gave the anchored place another value, and its anchor to one that had an alias."""
     original = "a: &x\n  v: 1\nb: *x\nc: 1\n"
     upstream = "a: 5\nb: &x\n  v: 1\nc: *x\n"
@@ -170,14 +170,14 @@ def test_an_anchor_that_moves_is_never_written_twice() -> None:
     assert merged.text == "a: &x 2\nc: *x\nd: 2\ne: 1\n"
 
 
-def test_an_alias_that_refers_to_another_place_of_the_same_value_follows_no_edit_there() -> None:
+def test_a_repointed_alias_does_not_follow_an_edit_of_an_equal_value() -> None:
     original = "a: &x 1\nb: *x\nc: *x\n"
     merged = merge(original, original.replace("b: *x", "b: 5"), "a: 1\nb: &x 1\nc: *x\n")
     assert yaml.safe_load(merged.text) == {"a": 1, "b": 5, "c": 1}
     assert not merged.collisions
 
 
-def test_a_new_alias_above_its_anchor_has_the_value_that_is_there_now() -> None:
+def test_a_new_alias_above_its_anchor_gets_the_merged_value() -> None:
     original = "a: 1\nb: &x {q: 1}\nc: *x\n"
     upstream = "b: &x {q: 1}\na: *x\nc: *x\n"
     merged = merge(original, upstream, original.replace("q: 1", "q: 5"))
@@ -190,7 +190,7 @@ def test_two_places_that_swap_value_and_alias_do_not_refer_to_each_other() -> No
     assert merged.text == "a: &x 22\nb: 1\nc: *x\n"
 
 
-def test_an_anchor_that_aliases_here_go_on_using_comes_with_no_new_entry() -> None:
+def test_a_new_entry_does_not_redefine_an_anchor_in_use() -> None:
     original = "a: &x\n  p: 1\nb: *x\nc: {p: 1}\n"
     upstream = "c: &y {p: 1}\nd: &x\n  <<: *y\n  p: 1\na: *x\nb: *x\n"
     merged = merge(original, upstream, original.replace("c: {p: 1}", "c: {p: 20}"))
@@ -210,7 +210,7 @@ def ingress(hosts: dict[str, str], port: str = "port: 80", own: str = "") -> str
 
 @pytest.mark.parametrize("edit", [("port: 81", ""), ("port: 80\nown: 1", "")])
 @pytest.mark.slow
-def test_an_alias_stands_for_the_item_that_has_its_anchor_now(edit: tuple[str, str]) -> None:
+def test_an_alias_follows_its_anchor_to_another_item(edit: tuple[str, str]) -> None:
     """Upstream adds, deletes and moves items, and names their anchors anew."""
     chance = random.Random(edit[0])
     for _ in range(200):
@@ -225,7 +225,7 @@ def test_an_alias_stands_for_the_item_that_has_its_anchor_now(edit: tuple[str, s
 
 @pytest.mark.parametrize("is_upstream", [True, False])
 @pytest.mark.slow
-def test_an_own_item_stays_beside_aliases_that_stand_for_others_now(is_upstream: bool) -> None:
+def test_a_local_item_survives_beside_repointed_aliases(is_upstream: bool) -> None:
     """Unless all others were replaced, which is a collision."""
     chance = random.Random(1)
     own = "      - own.io\n"
@@ -247,7 +247,7 @@ def test_an_own_item_stays_beside_aliases_that_stand_for_others_now(is_upstream:
     assert clean > 100
 
 
-def test_a_new_alias_follows_a_local_edit_of_what_tells_the_anchored_item() -> None:
+def test_a_new_alias_follows_a_locally_renamed_item() -> None:
     original = "hosts:\n- host: &host a.io\n"
     local = original.replace("a.io", "ours.io") + "- host: other.io\n"
     merged = merge(original, f"{original}tls: [*host]\n", local)

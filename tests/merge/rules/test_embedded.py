@@ -127,16 +127,14 @@ def test_documents_that_were_moved_or_deleted_and_edited_go_by_lines(
 
 @pytest.mark.parametrize("rest", ["", "---\nz: 1\n"])
 @pytest.mark.parametrize("texts", ["[d] [a] [a,b]", "[{x:1}] [{y:1}] [{z:1}]"])
-def test_what_both_sides_put_in_the_place_of_a_document_is_not_there_twice(
-    texts: str, rest: str
-) -> None:
+def test_a_document_replaced_by_both_sides_is_not_duplicated(texts: str, rest: str) -> None:
     original, upstream, local = (f"{text}\n{rest}" for text in texts.split())
     merged, text = merge_held(original, upstream, local)
     assert text == upstream
     assert merged.collisions
 
 
-def test_a_selector_in_braces_is_no_map() -> None:
+def test_a_selector_in_braces_is_not_a_map() -> None:
     sides = ('{job="a", x="1"}', '{job="b", x="1"}', '{job="a", x="2"}')
     assert merge_held(*sides)[1] == sides[1]
 
@@ -162,7 +160,7 @@ def test_one_value_under_kpt_compat() -> None:
     assert merge(*sides, kpt_compat=True).told == ["collision edit-edit text"]
 
 
-def test_a_text_whose_documents_are_joined_wrongly_goes_by_its_lines(
+def test_wrongly_joined_documents_fall_back_to_a_line_merge(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """The line end that is lost reads well, but as another value."""
@@ -174,4 +172,4 @@ def test_a_text_whose_documents_are_joined_wrongly_goes_by_its_lines(
     assert text == upstream.replace("c: 1", "c: 3")
     (decision,) = merged.decisions
     assert decision.rule is Rule.TEXT
-    assert "could not be put together" in decision.note
+    assert "failed verification" in decision.note

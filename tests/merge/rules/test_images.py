@@ -88,9 +88,7 @@ ELSEWHERE = {
 
 @pytest.mark.parametrize("tag", [1, 2])
 @pytest.mark.parametrize("name", ELSEWHERE)
-def test_an_image_that_upstream_put_elsewhere_and_that_comes_from_a_mirror(
-    name: str, tag: int
-) -> None:
+def test_upstream_relocates_a_mirrored_image(name: str, tag: int) -> None:
     """No tag is for a name that may not have it: another owner's `web` is another program."""
     original, upstream, local, expected = ELSEWHERE[name]
     merged = merge(f"image: {original}:1\n", f"image: {upstream}:{tag}\n", f"image: {local}:1\n")
@@ -124,7 +122,7 @@ DELETED = {
 
 
 @pytest.mark.parametrize("name", DELETED)
-def test_deleted_upstream_and_only_from_a_mirror_here(name: str) -> None:
+def test_deleted_upstream_and_only_mirrored_locally(name: str) -> None:
     original, local, is_deleted = DELETED[name]
     merged = merge(f"{original}\nz: 1\n", "z: 1\n", f"{local}\nz: 1\n")
     assert merged.text == ("z: 1\n" if is_deleted else f"{local}\nz: 1\n")
@@ -149,9 +147,7 @@ def test_an_image_that_upstream_put_elsewhere_is_not_deleted(name: str) -> None:
 
 
 @pytest.mark.parametrize(("new", "is_deleted"), [("busybox", True), ("shop", False)])
-def test_an_image_that_others_use_does_not_tell_where_the_rest_went(
-    new: str, is_deleted: bool
-) -> None:
+def test_a_shared_image_is_not_evidence_of_a_move(new: str, is_deleted: bool) -> None:
     """`busybox` prepares the volumes of many."""
     original = "a:\n- image: k/shop:1\n- image: k/busybox:1\nb:\n  image: k/busybox:1\n"
     upstream = f"b:\n  image: k/busybox:1\nc:\n  image: k/{new}:1\n"
@@ -170,7 +166,7 @@ def test_nor_is_one_in_a_resource_of_another_kind() -> None:
     assert told.note == "docker.io/k/x is upstream's image; the local package used m.corp:5000/x"
 
 
-def test_a_choice_is_about_what_collides() -> None:
+def test_a_choice_settles_only_the_collision() -> None:
     sides = [f"image: {text}\n" for text in ("shop:1", "shop:2", "m/shop:3")]
     choices = {("file.yaml", "resource", "image", "value"): "local"}
     assert merge(*sides, choices=choices).text == "image: m/shop:3\n"
@@ -179,7 +175,7 @@ def test_a_choice_is_about_what_collides() -> None:
 
 
 @pytest.mark.parametrize("tags", [("1", "2", "1"), ("1", "2", "3")])
-def test_where_the_names_collide_the_tag_comes_from_the_same_side(tags: tuple[str, ...]) -> None:
+def test_colliding_names_take_the_tag_from_the_same_side(tags: tuple[str, ...]) -> None:
     names = ("docker.io/acme/api", "docker.io/acme-inc/api", "mirror.corp.example/api")
     sides = [f"image: {name}:{tag}\n" for name, tag in zip(names, tags, strict=True)]
     _, upstream, local = sides
@@ -445,7 +441,7 @@ def test_a_mirror_in_a_field_that_upstream_gave_another_name() -> None:
     assert [(d.rule, d.result) for d in merged.collisions] == [("delete-edit", "m/x")]
 
 
-def test_tag_and_digest_of_a_kustomization_are_one_unit() -> None:
+def test_tag_and_digest_of_a_kustomization_come_from_one_side() -> None:
     def images(version: str) -> str:
         return f"images:\n- name: shop\n  {version}\n"
 
@@ -468,7 +464,7 @@ PINNED = {
 }
 
 
-def test_the_new_tag_of_a_kustomization_may_be_pinned_here() -> None:
+def test_the_new_tag_of_a_kustomization_may_be_pinned_locally() -> None:
     head = "images:\n- name: shop\n  newTag: "
     ours = f"{head}v2\n  digest: sha256:a\n"
     merged = merge(f"{head}v1\n", f"{head}v2\n", ours)

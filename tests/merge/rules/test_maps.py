@@ -28,7 +28,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_added_keys_stand(name: str) -> None:
+def test_added_keys_survive(name: str) -> None:
     *sides, expected = CASES[name]
     merged = merge(*sides)
     assert merged.text == expected
@@ -53,7 +53,7 @@ def test_taken_away_and_emptied_mean_the_same() -> None:
         assert not merged.collisions
 
 
-def test_what_was_empty_and_is_gone_mean_the_same() -> None:
+def test_empty_and_absent_are_equivalent() -> None:
     for sides in ((NONE, ONE), (ONE, NONE)):
         merged = merge(NONE + "labels:\n", *sides)
         assert merged.text == ONE
@@ -81,7 +81,7 @@ def test_an_edited_key_collides_on_its_own() -> None:
         (("{y: 1}", "", "{}"), []),
     ],
 )
-def test_what_is_gone_in_the_values_of_a_chart_is_read_no_more(
+def test_a_deleted_helm_value_is_not_an_empty_map(
     versions: tuple[str, ...], collisions: list[str]
 ) -> None:
     release = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nspec:\n  values:\n    "
@@ -105,14 +105,14 @@ def test_items_with_keys_that_upstream_adds_to_a_list_that_is_gone(nothing: str)
     assert not merged.collisions
 
 
-def test_they_arrive_as_the_setters_fill_them_in() -> None:
+def test_additions_have_setters_substituted() -> None:
     sides = f"{POD}    env:\n{LOG}", f"{POD}    env:\n{LOG}{MODE}", POD
     merged = merge(*sides, setters=SETTERS)
     assert merged.text == f"{POD}    env:\n{MODE.replace('plain', 'fast')}"
     assert merged.decisions[-1].result == {"name": "MODE", "value": "fast"}
 
 
-def test_items_with_keys_that_were_added_here_to_a_list_that_is_gone() -> None:
+def test_local_additions_to_a_deleted_keyed_list() -> None:
     merged = merge(f"{POD}    env:\n{LOG}", POD, f"{POD}    env:\n{LOG}{MODE}")
     assert merged.text == f"{POD}    env:\n{MODE}"
     assert not merged.collisions
@@ -125,14 +125,14 @@ def test_a_list_that_is_gone_collides_where_nothing_was_added() -> None:
     ]
 
 
-def test_a_protected_part_of_an_item_does_not_come() -> None:
+def test_a_protected_part_of_an_item_is_withheld() -> None:
     pattern = "spec.containers[name=web].env[name=MODE].value"
     policy = Policy(protected=(Target("*", parse_pattern(pattern)),))
     merged = merge(f"{POD}    env:\n{LOG}", f"{POD}    env:\n{LOG}{MODE}", POD, policy)
     assert merged.text == POD
 
 
-def test_a_readiness_gate_arrives_where_the_others_were_deleted() -> None:
+def test_a_readiness_gate_is_added_after_the_others_were_deleted() -> None:
     def kptfile(*gates: str) -> str:
         items = "".join(f"  - conditionType: {gate}\n" for gate in gates)
         head = "kind: Kptfile\ninfo:\n  site: shop\n"
@@ -179,7 +179,7 @@ def test_a_selector_of_everything_gets_no_single_condition(name: str) -> None:
     assert merge(before, before, empty).text == merge(before, empty, before).text == empty
 
 
-def test_protected_keys_do_not_come() -> None:
+def test_protected_keys_are_withheld() -> None:
     policy = Policy(protected=(Target("*", parse_pattern("labels")),))
     merged = merge(ONE, TWO, NONE, policy)
     assert merged.text == NONE

@@ -75,12 +75,12 @@ def filled(field: str, setters: dict[str, str]) -> str:
 
 
 @pytest.mark.parametrize(("field", "setters", "expected"), RESULTS)
-def test_fills_what_the_function_fills(field: str, setters: dict[str, str], expected: str) -> None:
+def test_substitutes_like_apply_setters(field: str, setters: dict[str, str], expected: str) -> None:
     assert yaml.safe_load(filled(field, setters)) == yaml.safe_load(expected)
 
 
 @pytest.mark.parametrize(("field", "setters", "expected"), RESULTS)
-def test_what_the_function_filled_in_is_no_edit(
+def test_a_substituted_value_is_not_an_edit(
     field: str, setters: dict[str, str], expected: str
 ) -> None:
     """So that it goes where upstream deletes it."""
@@ -91,7 +91,7 @@ def test_what_the_function_filled_in_is_no_edit(
 
 
 @pytest.mark.parametrize(("field", "setters"), NOT_ITS)
-def test_leaves_what_the_function_leaves(field: str, setters: dict[str, str]) -> None:
+def test_skips_the_same_values_as_apply_setters(field: str, setters: dict[str, str]) -> None:
     assert filled(field, setters) == field
 
 

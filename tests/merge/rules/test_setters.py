@@ -36,7 +36,7 @@ def changed(text: str, value: str) -> str:
 
 
 @pytest.mark.parametrize("name", FILLED)
-def test_filled_in_again(name: str) -> None:
+def test_setters_are_substituted_again(name: str) -> None:
     before, after = FILLED[name]
     sides = changed(before, "[o]"), changed(before, "[u]"), f"a: {before}\n"
     merged = merge(*sides, setters=[Setters(BEFORE, AFTER)])
@@ -144,7 +144,7 @@ def test_a_number_gets_the_quotes_that_it_has_upstream(ours: str, expected: obje
     assert yaml.safe_load(merged.text) == {"a": expected}
 
 
-def test_another_setter_where_nobody_gave_the_old_one_a_value() -> None:
+def test_replacing_a_setter_without_a_local_value() -> None:
     sides = (f"a: project # kpt-set: ${{{name}}}\n" for name in ("old", "new", "old"))
     before = {"old": "platform"}
     merged = merge(*sides, setters=[Setters(before, {"new": "project"}, original=before)])
@@ -162,7 +162,7 @@ def test_new_pattern_from_upstream() -> None:
     assert merged.text == "a: shop-1.8 # kpt-set: ${app}-${tag}\n"
 
 
-def test_another_setter_for_a_list_that_nobody_edited() -> None:
+def test_a_new_setter_for_an_unedited_list() -> None:
     old, new = "a: # kpt-set: ${no}\n  - x\n", "a: # kpt-set: ${envs}\n  - c\n"
     runs = [Setters({"no": "[x]", "envs": "[dev]"}, {"no": "[x]", "envs": "[dev]"})]
     assert merge(old, new, old, setters=runs).data == {"a": ["dev"]}
@@ -181,7 +181,7 @@ def test_new_pattern_where_one_side_changed_the_value(
 
 
 @pytest.mark.parametrize("mark", ["", " # kpt-set: ${none}"])
-def test_new_pattern_for_a_value_that_nobody_changed(mark: str) -> None:
+def test_new_pattern_for_an_unchanged_value(mark: str) -> None:
     """What filled it in is not known here, if anything did."""
     sides = f"a: o{mark}\n", "a: o # kpt-set: ${app}\n", f"a: o{mark}\n"
     merged = merge(*sides, setters=[Setters(BEFORE, AFTER)])
@@ -253,7 +253,7 @@ def test_a_new_setter_for_a_part_that_has_its_value_already() -> None:
 
 
 @pytest.mark.parametrize("choice", ["local", "upstream", FreeValue("9")])
-def test_what_a_person_chose_is_not_undone_by_a_new_setter(choice: str | FreeValue) -> None:
+def test_a_new_setter_does_not_undo_a_choice(choice: str | FreeValue) -> None:
     sides = "a: x\n", "a: x # kpt-set: ${s}\n", "a: y\n"
     choices = {("file.yaml", "resource", "a", "value"): choice}
     merged = merge(*sides, setters=[Setters({}, {"s": "x"}, {"s": "x"})], choices=choices)
@@ -273,7 +273,7 @@ def test_a_setter_of_our_own_around_a_part_that_upstream_sets() -> None:
     assert merged.text == "a: m/w:2 # kpt-set: m/w:${tag}\n"
 
 
-def test_a_person_may_choose() -> None:
+def test_the_user_may_choose() -> None:
     sides = [f"a: {value} # kpt-set: ${{app}}\n" for value in ("o", "u", "web")]
     setters = [Setters(BEFORE, AFTER)]
     choices = {("file.yaml", "resource", "a", "value"): "local"}
@@ -329,7 +329,7 @@ DELETED = {
 
 
 @pytest.mark.parametrize("name", DELETED)
-def test_deleted_upstream_and_only_filled_in_here(name: str) -> None:
+def test_deleted_upstream_and_only_substituted_locally(name: str) -> None:
     original, local, is_deleted = DELETED[name]
     merged = merge(
         original + "z: 1\n", "z: 1\n", local + "z: 1\n", setters=[Setters(BEFORE, AFTER)]
@@ -349,9 +349,7 @@ DELETED_HERE = {
 
 @pytest.mark.parametrize("name", DELETED_HERE)
 @pytest.mark.parametrize("edit", ["", "2.0"])
-def test_what_was_deleted_here_is_not_edited_by_a_new_value_of_a_setter(
-    name: str, edit: str
-) -> None:
+def test_a_new_setter_value_does_not_collide_with_a_local_deletion(name: str, edit: str) -> None:
     text, rest = DELETED_HERE[name]
     old, new = (f"z: 1\n{text.format(tag)}" for tag in ("1.7", edit or "1.8"))
     ours = f"z: 1\n{rest or 'y: 1'}"
@@ -361,7 +359,7 @@ def test_what_was_deleted_here_is_not_edited_by_a_new_value_of_a_setter(
     assert [d.rule for d in merged.collisions] == (["edit-delete"] if edit else [])
 
 
-def test_what_upstream_adds_to_a_map_that_was_deleted_here_arrives_without_the_rest() -> None:
+def test_a_locally_deleted_map_gets_only_upstreams_additions() -> None:
     head = "apiVersion: example.org/v1\nkind: Shop\n"
     old = "labels:\n  tag: '1.7' # kpt-set: ${tag}\n"
     new = "labels:\n  tag: '1.8' # kpt-set: ${tag}\n  team: a\n"

@@ -54,7 +54,7 @@ def test_lines(name: str) -> None:
     assert (merged.text, len(merged.collisions)) == (lines(expected), conflicts)
 
 
-def test_a_hunk_tells_its_texts_and_line() -> None:
+def test_a_hunk_has_its_texts_and_line() -> None:
     (hunk,) = merge_lines(lines("abc"), lines("xbu"), lines("abl")).collisions
     assert (hunk.line, hunk.original, hunk.upstream, hunk.local) == (3, "c\n", "u\n", "l\n")
 
@@ -70,7 +70,7 @@ def test_hunks_that_meet_in_the_merged_text_are_one() -> None:
     ("changed", "expected"),
     [("abcd", "bc"), ("Xabcd", "bc"), ("abXcd", "bXc"), ("ad", ""), ("aXcd", "Xc"), ("aXX", None)],
 )
-def test_what_became_of_some_lines(changed: str, expected: str | None) -> None:
+def test_tracking_lines_through_an_edit(changed: str, expected: str | None) -> None:
     found = lines_now(lines("abcd"), lines(changed), 2, 2)
     assert found == (None if expected is None else lines(expected))
 
@@ -159,7 +159,7 @@ SETTING_LINES = {
 }
 
 
-def test_a_new_line_beside_an_edited_one_is_no_collision() -> None:
+def test_a_new_line_beside_an_edited_line_does_not_collide() -> None:
     merged = merge_lines("a=1\nb=1\n", "a=1\nn=0\nb=1\n", "a=1\nb=3\n")
     assert merged == ("a=1\nn=0\nb=3\n", ())
     merged = merge_lines("a=1\nb=1\n", "a=1\nn=0\nb=1\n", "a=3\nb=1\n")
@@ -196,7 +196,7 @@ VALUES = st.lists(st.sampled_from("123"), min_size=6, max_size=6)
 
 @settings(max_examples=300, deadline=None, database=None)
 @given(st.tuples(VALUES, VALUES, VALUES))
-def test_lines_that_begin_alike_collide_one_by_one(sides: tuple[list[str], ...]) -> None:
+def test_lines_with_the_same_prefix_collide_individually(sides: tuple[list[str], ...]) -> None:
     """Whatever else the sides changed around them."""
     texts = ["".join(f"key{i}={x}\n" for i, x in enumerate(side)) for side in sides]
     merged = merge_lines(*texts)
@@ -243,7 +243,7 @@ def test_twice_the_text_is_twice_the_work(calls: Callable[[Callable[[], object]]
 
 
 @pytest.mark.parametrize("style", ["", ">-\n  ", "|\n  ", "|+\n  "])
-def test_words_of_one_line_are_told_in_every_style(style: str) -> None:
+def test_differing_words_are_reported_in_every_style(style: str) -> None:
     texts = (f"run: {style}java -Xmx{size} -Dfoo={foo}\n" for size, foo in ("11", "12", "21"))
     assert merge(*texts).told == ["collision words run"]
 
@@ -313,13 +313,13 @@ def test_an_edit_stays_in_its_passage_if_one_like_it_is_added_above(above: str) 
     assert merged == (changed + server("b") + server("a", 8080), ())
 
 
-def test_an_edit_of_a_deleted_passage_goes_to_no_other_one() -> None:
+def test_an_edit_of_a_deleted_block_does_not_reach_another_block() -> None:
     first, second = ("server {\n  listen 80;\n  server_name " + name + ";\n}\n" for name in "ab")
     merged = merge_lines(first + second, second, first.replace("80", "81") + second)
     assert merged.collisions
 
 
-def test_an_edit_collides_where_nothing_tells_its_passage_from_a_new_one() -> None:
+def test_an_edit_collides_if_its_block_is_ambiguous() -> None:
     original = "{\n  b 1\n  c 1\n}\n"
     upstream = "{\n  b 2\n  c 1\n}\n{\n  b 3\n  c 1\n}\n"
     assert merge_lines(original, upstream, original.replace("c 1", "c 9")).collisions

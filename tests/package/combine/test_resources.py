@@ -96,8 +96,8 @@ def test_marks_of_fetching_are_no_edit() -> None:
     ("above", "note"),
     [
         ("# L\n", ""),
-        ("# L\n# mine\n", "a local comment goes with it: # mine"),
-        ("# L\n\n# mine\n\n", "a local comment goes with it: # mine"),
+        ("# L\n# mine\n", "a local comment is removed with it: # mine"),
+        ("# L\n\n# mine\n\n", "a local comment is removed with it: # mine"),
     ],
 )
 def test_comments_above_a_deleted_file_are_named(above: str, note: str) -> None:
@@ -111,12 +111,12 @@ def test_comments_go_with_a_deleted_resource_and_are_named() -> None:
     mine = A.replace("A: a", "A: a # mine").replace("\ndata:", "\n# B\ndata:")
     [decision] = merge({"a.yaml": A}, {}, {"a.yaml": mine}).decisions
     assert decision.kind is Kind.APPLIED
-    assert decision.note == "2 local comments go with it: # B, # mine"
+    assert decision.note == "2 local comments are removed with it: # B, # mine"
     secret = mine.replace("ConfigMap", "Secret")
     [decision] = merge(
         {"a.yaml": A.replace("ConfigMap", "Secret")}, {}, {"a.yaml": secret}
     ).decisions
-    assert decision.note == "2 local comments go with it"
+    assert decision.note == "2 local comments are removed with it"
 
 
 def test_layout_is_no_edit() -> None:

@@ -74,7 +74,7 @@ def test_comments_that_go_with_a_package_are_named(path: str) -> None:
     result = merge(BEFORE, ROOT, local)
     assert texts(local, result) == ROOT
     [decision] = result.decisions
-    assert decision.note == "a local comment goes with it: # ours"
+    assert decision.note == "a local comment is removed with it: # ours"
 
 
 def test_collision_of_two_packages_names_both() -> None:
