@@ -369,7 +369,9 @@ def test_every_change_of_upstream_can_be_named(shop: Report, form: Callable[...,
         told = [line for line in new.split("\n") if line not in old.split("\n")]
         for line in told:
             word = line.partition("#")[0].split()[-1].rpartition(":")[2].strip("\"']")
-            assert word in text, line
+            key, _, value = word.partition("=")  # a properties key is reported like a field
+            is_key = value and any(key in row and value in row for row in text.split("\n"))
+            assert word in text or is_key, line
 
 
 @pytest.mark.parametrize("width", [40, 60, 80, 100, 200])
