@@ -10,15 +10,18 @@ from typing import TYPE_CHECKING, Any
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile.kptfile import address_of
+from pkgupdate.merge.decisions import Kind
 from pkgupdate.report.as_json import error_data
 from pkgupdate.report.report import NAMES
 
 if TYPE_CHECKING:
     from pkgupdate.fleet.inventory import Member
     from pkgupdate.fleet.survey import Fork
-    from pkgupdate.merge.decisions import Kind
     from pkgupdate.review.page import PackagePage
     from pkgupdate.upstream.refs import Resolved
+
+_COUNT_KEYS = NAMES | {Kind.APPLIED: "arrived"}
+"""The keys of `counts` in a FleetReport, which must stay stable."""
 
 
 class State(StrEnum):
@@ -117,7 +120,7 @@ def outcome_data(outcome: Outcome) -> dict[str, Any]:
         "from": outcome.from_ref,
         "to": outcome.to_ref,
         "files": outcome.files,
-        "counts": {name: outcome.counts.get(kind, 0) for kind, name in NAMES.items()},
+        "counts": {name: outcome.counts.get(kind, 0) for kind, name in _COUNT_KEYS.items()},
         "base": outcome.base,
         "branch": outcome.branch,
         "answer": outcome.answer,

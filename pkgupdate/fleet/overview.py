@@ -25,7 +25,7 @@ _HEAD: Final = (
     *(NAMES[kind].upper() for kind in _COUNTED),
     "WHO",
 )
-_ARRIVES: Final = regex(r"(?:Would arrive|Arrived) \(")
+_ARRIVES: Final = regex(r"(?:Would apply|Applied) \(")
 _ROW: Final = regex(r"\n  (?! )")
 """What begins what is told of a resource."""
 _Known: TypeAlias = "dict[tuple[str, ...], tuple[str, set[str]]]"
@@ -151,7 +151,7 @@ def _without_known(told: str, name: str, known: _Known) -> str:
         if not _ARRIVES.match(block):
             continue
         head, *rows = _ROW.split(block)
-        names = tuple(row.partition("\n")[0].partition("  ")[0] for row in rows)
+        names = tuple(row.partition("\n")[0].partition("  ")[0].partition(" (")[0] for row in rows)
         texts = [" ".join(row.split()) for row in rows]
         first, theirs = known.setdefault(names, (name, {*texts}))
         others = [row for row, text in zip(rows, texts, strict=True) if text not in theirs]

@@ -10,11 +10,10 @@ import json
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from itertools import pairwise
 from typing import Final, NamedTuple
 
 from pkgupdate.document.geometry import SpliceError
-from pkgupdate.document.values import MaybeValue, Missing, Typed
+from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.document.write.render import flow_text
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.lines import bare_lines
@@ -24,10 +23,8 @@ from pkgupdate.printable import printable, redact
 from pkgupdate.report.display import (
     WHOLE,
     changed_lines,
-    count,
     line_changes,
     one_line,
-    replaced_words,
 )
 from pkgupdate.report.message import (
     COMMENTS,
@@ -53,7 +50,6 @@ _ALERTS: Final = ("groups", "rules")
 """The outer one of these lists only sorts the items of the inner one."""
 ENTRIES: Final = {"labels": "label", "annotations": "annotation"}
 DEFINITION: Final = "CustomResourceDefinition"
-_DESCRIBING: Final = (ENTRIES["annotations"], "description", "summary")
 VERSIONED: Final = (
     "image",
     "tag",
@@ -64,45 +60,20 @@ VERSIONED: Final = (
     "targetRevision",
 )
 """Fields that say which version of something runs."""
-_PORTS: Final = ("ports", "port", "containerPort", "hostPort", "nodePort", "targetPort")
-RUNNING: Final = ("args", "command", "env", *_PORTS)
-"""Fields that say how something runs, and where it is reached."""
 
 
 class Change(NamedTuple):
-    """One change: its sign, what changed, and the values of one line, empty where there is none.
+    """One change: its sign, the field, and the old and new value on one line (or empty).
 
-    field: what changed, without saying which one of several. item: which one that was.
-    is_text: is it about a text of several lines? lines: what became of each, if it is of several.
-    is_bulk: does it describe, warn or measure, and not run? is_unset: is it new, and empty or off?
-    number: so many decisions are in it; more than one are counted in `what`.
-    names: of the items that it tells together. edit: the words that were replaced in the old value,
-    if they are the same at each place. room: so many characters may it have, even where each change
-    has only one line.
+    what: empty if a whole resource or file is added or removed.
+    lines: the changed lines of a multi-line string.
     """
 
     sign: str
     what: str
     old: str = ""
     new: str = ""
-    field: str = ""
-    item: str = ""
-    is_text: bool = False
-    is_bulk: bool = False
-    is_unset: bool = False
     lines: tuple[Change, ...] = ()
-    number: int = 1
-    names: tuple[str, ...] = ()
-    edit: tuple[str, str] = ("", "")
-    room: int = 0
-
-    @property
-    def without_lines(self) -> Change:
-        """The same, with the lines of a text only counted."""
-        if not self.is_text:
-            return self
-        number = count(len(self.lines), "line") if self.lines else ""
-        return self._replace(sign=CHANGED, old="", new=number, lines=())
 
 
 class Names:
@@ -237,57 +208,12 @@ def _words(path: Path, name: str, item_names: Sequence[str]) -> list[str]:
     return words or [str(name)]
 
 
-_RULES: Final = {"alert": "alerts", "record": "recorded metrics"}
-"""What people call the rules for Prometheus, by the field that has their name."""
-_COMMENT: Final = Change(CHANGED, "comment changed", field="comment", is_bulk=True)
-_LAYOUT: Final = Change(CHANGED, LAYOUT, field=LAYOUT, is_bulk=True)
-TRIFLES: Final = (_COMMENT.field, _LAYOUT.field)
-"""Fields of what changes no data."""
-_DESCRIBED: Final = Change(CHANGED, "field described anew", is_bulk=True)
-COUNTED: Final = {_COMMENT: "comments changed", _DESCRIBED: "fields described anew"}
-"""Changes that few want to read, and their plural."""
 _SCHEMA: Final = "openAPIV3Schema"
-_FEW: Final = 3
-"""So many changed lines of a text are shown if there is little room."""
-_SEVERAL: Final = 8
-"""So many are, if there is more."""
+_MAX_TEXT_LINES: Final = 8
+"""If more lines of a multi-line string changed, they are counted instead of shown."""
 
 
-def change_of(item: Item, *, is_short: bool = False) -> Change:
-    """What the decision changed here, in a few words; of a text each line, if those are few."""
-    decision = item.decision
-    change = _told(item, _FEW if is_short else _SEVERAL)
-    if change in COUNTED or change is _LAYOUT:
-        return change
-    is_text = bool(as_texts(decision.local, decision.result))
-    field = field_name(decision.path)
-    name = _item_name(decision) or change.what.removesuffix(f".{field}")
-    name = "" if name == change.what else name
-    if decision.path and isinstance(decision.path[-1], int | Foreign):
-        value = decision.local if isinstance(decision.result, Missing) else decision.result
-        keys = value if isinstance(value, dict) else ()
-        field = next((name for key, name in _RULES.items() if key in keys), field)
-    has_edit = change.sign == CHANGED and not decision.is_whole
-    edit = replaced_words(decision.local, decision.result) if has_edit else ("", "")
-    is_bulk = field in _DESCRIBING or _is_rule(decision)
-    return change._replace(
-        field=field,
-        item=name,
-        is_text=is_text,
-        is_bulk=is_bulk,
-        is_unset=change.sign == ADDED and _is_unset(decision.result),
-        edit=edit,
-    )
-
-
-def _is_unset(value: MaybeValue) -> bool:
-    """Is it null, false, or an empty text, map or list?"""
-    if isinstance(value, Typed):
-        return value.value is None or value.value is False
-    return not value
-
-
-def _is_rule(decision: Decision) -> bool:
+def is_prometheus_rule(decision: Decision) -> bool:
     """Is it about rules for Prometheus, which warn and measure?"""
     return resource_of(decision)[2][:2] == ("spec", _ALERTS[0])
 
@@ -307,37 +233,26 @@ def field_name(path: Path) -> str:
     return printable(redact(field))
 
 
-def _item_name(decision: Decision) -> str:
-    """The innermost item or entry with a name on the way to the place; a text that is an item."""
-    names, found = iter(decision.names), ""
-    value = decision.local if isinstance(decision.result, Missing) else decision.result
-    if decision.path and isinstance(decision.path[-1], int | Foreign) and isinstance(value, str):
-        return one_line(value, WHOLE)
-    for before, segment in pairwise(("", *decision.path)):
-        if isinstance(segment, int | Foreign):
-            found = next(names, "") or found
-        elif isinstance(segment, Keyed):
-            found = "/".join(value for _, value in segment.pairs)
-        elif before in ENTRIES:
-            found = found or segment
-    return printable(redact(found))
-
-
-def _told(item: Item, most_lines: int) -> Change:
+def change_of(item: Item) -> Change:
+    """Describe how a decision changes the local value."""
     decision = item.decision
     old, new = decision.local, decision.result
     sign = sign_of(old, new)
     if decision.subject in COMMENTS:
-        return _COMMENT
+        return Change(CHANGED, "comment changed")
     if decision.is_whole and decision.note == LAYOUT:
-        return _LAYOUT
+        return Change(CHANGED, LAYOUT)
     if decision.is_whole:
         moved = decision.new_path and decision.new_path != decision.file
         what = f"now in {decision.new_path}" if moved else decision.note or "changed"
         return Change(CHANGED, printable(what))
     if _SCHEMA in decision.path:
         field, rest = _in_schema(decision.path)
-        return _DESCRIBED if rest or not field else Change(sign, field)
+        return (
+            Change(CHANGED, "field definition changed")
+            if rest or not field
+            else Change(sign, field)
+        )
     place = short_place(decision)
     what = place or "content"
     if decision.subject is Subject.ORDER:
@@ -349,7 +264,7 @@ def _told(item: Item, most_lines: int) -> Change:
     if sign == DELETED:
         return Change(sign, what, "" if isinstance(old, dict | list) else one_line(old, WHOLE))
     if texts := as_texts(old, new):
-        lines = tuple(text_changes(what, *texts, most_lines))
+        lines = tuple(text_changes(what, *texts))
         return lines[0] if len(lines) == 1 else Change(CHANGED, what, lines=lines)
     before, after = one_line(old, WHOLE), one_line(new, WHOLE)
     return Change(sign, what, before if before != after else "", after)
@@ -394,12 +309,12 @@ def as_texts(old: MaybeValue, new: MaybeValue) -> tuple[str, str] | None:
     return (before, after) if "\n" in before and "\n" in after and before != after else None
 
 
-def text_changes(what: str, old: str, new: str, most: int = _SEVERAL) -> Iterator[Change]:
+def text_changes(what: str, old: str, new: str) -> Iterator[Change]:
     """What became of a text of several lines: each line, or how many if they are many."""
     before, after = (Counter(bare_lines(side)) for side in (old, new))
-    is_many = max((after - before).total(), (before - after).total()) > most
+    is_many = max((after - before).total(), (before - after).total()) > _MAX_TEXT_LINES
     changes = [] if is_many else changed_lines(old, new)
-    if len(changes) > most or not changes:
+    if len(changes) > _MAX_TEXT_LINES or not changes:
         yield Change(CHANGED, what, "", line_changes(old, new))
         return
     for line, now in changes:

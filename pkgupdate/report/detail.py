@@ -19,7 +19,7 @@ from pkgupdate.package.load.sources import below
 from pkgupdate.package.tree import FileState
 from pkgupdate.regex import regex
 from pkgupdate.report.display import count, line_changes
-from pkgupdate.report.message import DOCUMENT, LAYOUT
+from pkgupdate.report.message import DOCUMENT, FIELDS_REMOVED, LAYOUT
 from pkgupdate.report.schema_fields import new_fields, schema_fields
 
 if TYPE_CHECKING:
@@ -246,7 +246,7 @@ def _schema_changes(change: FileChange, resource: str, known: dict[tuple[str, st
     if texts not in known:
         before, after = map(schema_fields, texts)
         gone, new = new_fields(after, before), new_fields(before, after)
-        parts = [f"{count(len(gone), 'field')} gone: {_names(gone)}"] if gone else []
+        parts = [f"{count(len(gone), 'field')}{FIELDS_REMOVED}{_names(gone)}"] if gone else []
         parts += [f"{count(len(new), 'new field')}: {_names(new)}"] if new else []
         parts.append(line_changes(*texts))
         known[texts] = "; ".join(parts)

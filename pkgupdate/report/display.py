@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import json
-from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable, Sequence, Set
+from collections import Counter
+from collections.abc import Callable, Sequence, Set
 from contextlib import suppress
 from itertools import combinations, groupby, takewhile, zip_longest
-from string import ascii_letters, digits
 from unicodedata import combining, is_normalized
 
 from pkgupdate.document.alignment import align
@@ -38,19 +37,9 @@ _PLAIN = regex(
 _KEY = regex(r"(?:- )?[\w./-]+(?:: |=)")
 """How a line of settings begins: its key is said once, and not cut away."""
 _IMAGE = regex(r"[\w.:-]+(?:/[\w.-]+)+:[\w.-]+\Z")
-_TOKEN = regex(r"\w+(?:\.\w+)*|\s+|[^\w\s]")
-"""A word, and a version with its dots, white space, or a sign."""
 _WHOLE = regex(r"(?<![\w.-])v?\d+(?:(?:\.\d+)+[\w.+-]*|\b)")
 """Versions and other numbers, which would be other ones if they were cut."""
-_OPENING, _CLOSING = "([{", ")]}"
-_IN_WORD = regex(r"[\w=~!\"'/:-]")
-_LINES = regex(r"\+\d+ -\d+ lines")
-_NUMBER = regex(r" \(\d+\)\Z")
-_LETTERS = ascii_letters + digits
-_SHARED = 8
-"""With so many characters in common, names are told without them."""
-_EDITED = 100
-"""Lines of a text of which the words that changed are looked for."""
+_LINE_COUNT = regex(r"\+\d+ -\d+ lines")
 WIDTH = 72
 _MOST_BESIDE = 4
 """Words that are shown on each side of one that differs."""
@@ -290,96 +279,9 @@ def changed_lines(old: str, new: str) -> list[tuple[str | None, str | None]]:
     return changes
 
 
-def replaced_words(old: MaybeValue, new: MaybeValue) -> tuple[str, str]:
-    """The words of a text that others replaced; nothing if they are not the same in each line.
-
-    Nor if one of the texts is empty: that is a value of its own (the core group of an API, say).
-    """
-    if not (isinstance(old, str) and isinstance(new, str) and old and new):
-        return "", ""
-    if old.count("\n") > _EDITED:
-        return "", ""
-    edits = {_replaced(x or "", y or "") for x, y in changed_lines(old, new)}
-    edit = edits.pop() if len(edits) == 1 else ("", "")
-    return edit if len("".join(edit)) <= WIDTH else ("", "")
-
-
-def _replaced(old: str, new: str) -> tuple[str, str]:
-    """What stands between the words with which both lines begin, and those with which they end.
-
-    A word of which only a part was replaced is there as a whole, and so are brackets.
-    """
-    before, after = _TOKEN.findall(old), _TOKEN.findall(new)
-    start = common_start([before, after])
-    end = common_start([before[start:][::-1], after[start:][::-1]])
-    if len(before) > start + end and len(after) > start + end:
-        while start and _IN_WORD.match(before[start - 1]):
-            start -= 1
-        while end and _IN_WORD.match(before[-end]):
-            end -= 1
-    else:  # what came or went may begin earlier with the same result
-        longer = max(before, after, key=len)
-        stop = len(longer) - end
-        moves = takewhile(lambda by: longer[start - by] == longer[stop - by], range(1, start + 1))
-        by = next((n for n in (0, *moves) if _is_closed(longer[start - n : stop - n])), 0)
-        start, end = start - by, end + by
-    gone, came = ("".join(side[start : len(side) - end]) for side in (before, after))
-    if gone and came and gone.split() == came.split():  # white space is seen in quotes only
-        return printable(_quoted(gone)), printable(_quoted(came))
-    return printable(gone.strip()), printable(came.strip())
-
-
-def _is_closed(words: Iterable[str]) -> bool:
-    """Are all brackets closed, and opened, within these words?"""
-    depth = 0
-    for word in words:
-        depth += (word in _OPENING) - (word in _CLOSING)
-        if depth < 0:
-            return False
-    return not depth
-
-
-def listed(names: Sequence[str]) -> str:
-    """Names in few characters: ``board-{a, b, c}``, and ``2 × Slow`` for `Slow (1)`, `Slow (2)`.
-
-    Folders, too, are told once.
-    """
-    start, rests = told_once(names)
-    if start:
-        return f"{start}{{{', '.join(rests)}}}"
-    return ", ".join(in_braces(folder, rests) for folder, rests in by_folder(rests).items())
-
-
-def by_folder(names: Iterable[str]) -> dict[str, list[str]]:
-    """What stands behind the last slash of each name, by what stands before it."""
-    folders: dict[str, list[str]] = defaultdict(list)
-    for name in names:
-        folder, slash, rest = name.rpartition("/")
-        folders[folder + slash].append(rest)
-    return folders
-
-
-def in_braces(start: str, rests: Sequence[str]) -> str:
-    """What begins alike, in few characters: ``a/{b, c}``."""
-    told = ", ".join(rests)
-    return f"{start}{{{told}}}" if start and len(rests) > 1 else start + told
-
-
-def told_once(names: Sequence[str]) -> tuple[str, list[str]]:
-    """What all names begin with, if that is long, and the rest of each.
-
-    Of names that are only told apart by numbers, there is one, and how many they are.
-    """
-    numbers = Counter(_NUMBER.sub("", name) for name in names)
-    start = next(iter(numbers), "")[: common_start([*numbers])].rstrip(_LETTERS)
-    start = start if len(numbers) >= 3 and len(start) >= _SHARED else ""
-    rests = ((name[len(start) :], number) for name, number in numbers.items())
-    return start, [f"{number} × {rest}" if number > 1 else rest for rest, number in rests]
-
-
-def only_counts_lines(text: str) -> bool:
-    """Does it tell of a change only how many lines it had, as `line_changes` does?"""
-    return _LINES.fullmatch(text) is not None
+def is_line_count(text: str) -> bool:
+    """Return whether the text begins with a count from `line_changes`."""
+    return _LINE_COUNT.match(text) is not None
 
 
 def line_changes(old: str, new: str) -> str:

@@ -1,176 +1,117 @@
-"""Changes that are alike told once: of several resources, or at many places of one."""
+"""Group resources that have the same change, collision or note."""
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Final, TypeAlias
+from collections import Counter, defaultdict
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from typing import Final, NamedTuple, TypeVar
 
-from pkgupdate.report.brief import ADDED, CHANGED, DELETED, ENTRIES, TRIFLES, Change
-from pkgupdate.report.display import count, told_once
-from pkgupdate.report.folding import ALSO, Row, by_their_kinds
-from pkgupdate.report.message import LAYOUT
+from pkgupdate.merge.decisions import Kind, Then
+from pkgupdate.printable import printable
+from pkgupdate.report.brief import Change, Names, remarks, sentence, short_place
+from pkgupdate.report.collided import beside_values, compared, has_values
+from pkgupdate.report.display import common_start, count
+from pkgupdate.report.message import origin_text
+from pkgupdate.report.report import Item, Report
 
-Changes: TypeAlias = "Mapping[str, Sequence[Change]]"
-"""What each resource or file went through, by its name."""
-
-COMMON: Final = 3
-"""So many resources with the same change are told in one line."""
-_NO_EDIT: Final = ("", "")
-
-
-def in_common(rows: Changes, *, any_value: bool = False) -> tuple[list[Row], Changes]:
-    """Changes that several resources went through alike, and what is left.
-
-    Of a label or an annotation the values may be different ones, such as checksums; with
-    `any_value` those of all fields but permissions, which are not told then.
-    """
-    alike: dict[tuple[object, ...], dict[tuple[str, Change], None]] = defaultdict(dict)
-    for name, told in rows.items():
-        for change in told:
-            permission = change.new if change.new.startswith("{verbs: ") else ""
-            place = change.sign, change.what, change.number, permission
-            is_place = any_value or change.field in ENTRIES.values()
-            alike[place if is_place else tuple(change)][name, change] = None
-    by_names: dict[tuple[str, ...], list[Change]] = defaultdict(list)
-    done: set[tuple[str, Change]] = set()
-    for places in alike.values():
-        names = tuple(dict.fromkeys(name for name, _ in places))
-        if len(names) >= COMMON and len(names) == len(places):
-            changes = list(dict.fromkeys(change for _, change in places))
-            by_names[names].append(_together(changes, any_value=any_value))
-            done.update(places)
-    return [Row(names, tuple(told)) for names, told in by_names.items()], without(rows, done)
+_T = TypeVar("_T")
+_MIN_GROUP: Final = 3
+_MAX_SENTENCES: Final = 30
 
 
-def only_field(rows: Changes) -> tuple[list[Row], Changes]:
-    """Resources of a kind of which one field changed, the same of all, in one row; and the rest."""
-    alike: dict[tuple[str, str, str], dict[str, Change]] = defaultdict(dict)
-    for name, told in rows.items():
-        kind, _, short = name.partition(" ")
-        if len(told) == 1 and short and kind != "CRD":
-            alike[kind, told[0].sign, told[0].field][short] = told[0]
-    found: list[Row] = []
-    done: set[tuple[str, Change]] = set()
-    for (kind, sign, field), places in alike.items():
-        if len(places) >= COMMON and field:
-            number = sum(change.number for change in places.values())
-            is_bulk = all(change.is_bulk for change in places.values())
-            names = tuple(places)
-            told_together = Change(sign, field, number=number, names=names, is_bulk=is_bulk)
-            members = {f"{kind} {short}": change for short, change in places.items()}
-            about = f"{len(places)} × {kind}"
-            found.append(Row(tuple(members), (told_together,), about=about))
-            done.update(members.items())
-    return found, without(rows, done)
+class Row(NamedTuple):
+    """Changes or sentences that apply to each of the named resources or files."""
+
+    names: tuple[str, ...]
+    lines: tuple[Change | str, ...]
+
+    @property
+    def whole_sign(self) -> str:
+        """``+`` or ``-`` if the row only adds or removes its resource, otherwise empty."""
+        first, *rest = self.lines
+        return "" if rest or isinstance(first, str) or first.what else first.sign
 
 
-def trifles(rows: Changes) -> tuple[list[Row], Changes]:
-    """Comments and layout that changed, in one row for all resources; and the rest."""
-    places = {
-        (name, change) for name, told in rows.items() for change in told if change.field in TRIFLES
-    }
-    changes = []
-    for field in TRIFLES:
-        found = {name: c.number for name, told in rows.items() for c in told if c.field == field}
-        if number := sum(found.values()):
-            what = field if field == LAYOUT else count(number, field)
-            names = by_their_kinds(tuple(found))
-            told = Change(CHANGED, what, field=field, item=what, number=number, names=names)
-            changes.append(told._replace(is_bulk=True))
-    row = Row((), tuple(changes), about=ALSO, stays=True)
-    return [row] if changes else [], without(rows, places)
+class Section(NamedTuple):
+    """A titled table. `total` counts its decisions, including the `omitted` ones."""
+
+    title: str
+    rows: Sequence[Row]
+    total: int
+    omitted: int = 0
+    only_counts: bool = False
+
+    @property
+    def heading(self) -> str:
+        """The title with the total."""
+        return f"{self.title} ({self.total})"
 
 
-def without(rows: Changes, done: set[tuple[str, Change]]) -> Changes:
-    """The changes of each resource that are not done, and no resource without any."""
-    left = {name: [c for c in told if (name, c) not in done] for name, told in rows.items()}
-    return {name: told for name, told in left.items() if told}
+def groups_of(members: Iterable[_T], key: Callable[[_T], Hashable]) -> Iterator[list[_T]]:
+    """Yield groups of three or more members with equal keys, and the rest singly, in order."""
+    keyed = [(key(member), member) for member in members]
+    by_key: dict[Hashable, list[_T]] = defaultdict(list)
+    for value, member in keyed:
+        by_key[value].append(member)
+    for value, member in keyed:
+        if value in by_key:
+            yield by_key.pop(value) if len(by_key[value]) >= _MIN_GROUP else [member]
 
 
-def _together(alike: Sequence[Change], *, any_value: bool) -> Change:
-    """One change for several of the same place."""
-    if len(alike) == 1:
-        return alike[0]
-    if any_value and len({change.edit for change in alike}) == 1 and alike[0].edit != _NO_EDIT:
-        return as_edit(alike[0], alike[0].edit)._replace(item="")
-    pairs = dict.fromkeys(" → ".join(filter(None, change[2:4])) for change in alike)
-    values = ", ".join(filter(None, pairs))
-    what = alike[0].what if any_value else f"{alike[0].what}: {values}"
-    return alike[0]._replace(what=what, old="", new="", item="", lines=())
+def group_title(names: Sequence[str]) -> str:
+    """Return ``Deployment web``, ``3 × Deployment`` or ``3 resources``."""
+    if len(names) == 1:
+        return names[0]
+    words = [name.split(" ") for name in names]
+    if prefix := " ".join(words[0][: common_start(words)]):
+        return f"{len(names)} × {prefix}"
+    return count(len(names), "resource" if any(len(name) > 1 for name in words) else "file")
 
 
-def same_edits(told: Sequence[Change]) -> list[Change]:
-    """The changes of one resource, those as one in which the same words were replaced."""
-    alike: dict[object, list[Change]] = defaultdict(list)
-    for position, change in enumerate(told):
-        is_edit = change.edit != _NO_EDIT and not change.names
-        alike[(_place_in_item(change), change.edit) if is_edit else position].append(change)
-    found = []
-    for changes in alike.values():
-        is_one = len(changes) >= COMMON
-        found += [as_edit(_joined(changes), changes[0].edit)] if is_one else changes
-    return found
+def member_names(names: Sequence[str]) -> list[str]:
+    """Return the names without the prefix that `group_title` shows."""
+    words = [name.split(" ") for name in names]
+    start = common_start(words)
+    rests = (" ".join(name[start:]) for name in words)
+    return [rest[1:-1] if rest.startswith("(") else rest for rest in rests]
 
 
-def by_field(told: Sequence[Change]) -> list[Change]:
-    """One change for all of the same field, which names the items; what came or went is first."""
-    alike: dict[object, list[Change]] = defaultdict(list)
-    for position, change in enumerate(told):
-        is_joined = bool(change.names)
-        alike[position if is_joined else (change.sign, _place_in_item(change))].append(change)
-    found = [
-        _joined(changes) if len(changes) > 1 else as_edit(changes[0], changes[0].edit)
-        for changes in alike.values()
-    ]
-    return sorted(_named_alike(found), key=lambda change: change.sign == CHANGED)
+def group_collisions(items: Iterable[Item]) -> list[list[Item]]:
+    """Group collisions that have the same field, values and outcome."""
+
+    def key(item: Item) -> str:
+        decision = item.decision
+        values = compared(item) if has_values(decision) else ()
+        about = short_place(decision), beside_values(item), origin_text(decision.origin)
+        return repr((about, values))
+
+    return list(groups_of(items, key))
 
 
-def _joined(alike: Sequence[Change]) -> Change:
-    """One change for several of the same place in their items."""
-    place = _place_in_item(alike[0])
-    names = tuple(dict.fromkeys(filter(None, (change.item for change in alike))))
-    number = sum(change.number for change in alike)
-    is_bulk = all(change.is_bulk for change in alike)
-    what = f"{number} × {place}"
-    told = Change(alike[0].sign, what, field=place, number=number, names=names, is_bulk=is_bulk)
-    return told._replace(is_unset=all(change.is_unset for change in alike))
+def sentence_sections(report: Report, names: Names) -> Iterator[Section]:
+    """Yield the sections for withheld changes and for notes, unless they are empty."""
+    if withheld := report.of_kind(Kind.WITHHELD):
+        yield _sentences("Not taken from upstream", withheld, names)
+    if notes := list(remarks(report)):
+        yield _sentences("Notes", notes, names)
 
 
-def _named_alike(told: Iterable[Change]) -> Iterator[Change]:
-    """What came or went under the same names as one: volumes, say, and where they are mounted."""
-    alike: dict[object, list[Change]] = defaultdict(list)
-    for position, change in enumerate(told):
-        is_whole = change.sign != CHANGED and change.names
-        names = sorted(told_once(change.names)[1])
-        alike[(change.sign, *names) if is_whole else position].append(change)
-    for changes in alike.values():
-        if len(changes) == 1:
-            yield changes[0]
-            continue
-        number = sum(change.number for change in changes)
-        what = f"{number} × {', '.join(change.field for change in changes)}"
-        shortest = min((change.names for change in changes), key=lambda names: len("".join(names)))
-        yield changes[0]._replace(what=what, number=number, names=shortest)
-
-
-def _place_in_item(change: Change) -> str:
-    """Where it is in its item; of whole items the list, as several of them are called."""
-    _, item, place = change.what.rpartition(change.item) if change.item else ("", "", "")
-    return (place.strip(" .") if item else "") or change.field or change.what
-
-
-def as_edit(change: Change, edit: tuple[str, str]) -> Change:
-    """The change of a text with the words that were replaced instead of its lines."""
-    if edit == _NO_EDIT:
-        return change.without_lines
-    old, new = edit
-    if not old or not new:
-        old, new = f"{DELETED} {old}" if old else "", f"{ADDED} {new}" if new else ""
-    return change._replace(old=old, new=new, lines=())
-
-
-def times(change: Change) -> Change:
-    """The change with its number, if it is told for several."""
-    number = change.number
-    return change._replace(what=f"{number} × {change.what}") if number > 1 else change
+def _sentences(title: str, items: Sequence[Item], names: Names) -> Section:
+    """Describe each item in a sentence. Changes that a policy rule skips are only counted."""
+    by_name: dict[str, list[str]] = defaultdict(list)
+    skipped: Counter[str] = Counter()
+    for item in items:
+        ruling = item.decision.ruling
+        if ruling and ruling.then is Then.SKIP:
+            skipped[printable(ruling.name)] += 1
+        else:
+            by_name[names.of(item.decision)].append(sentence(item))
+    rows, room, omitted = [], _MAX_SENTENCES, 0
+    for group in groups_of(by_name, lambda name: tuple(by_name[name])):
+        sentences = by_name[group[0]]
+        if shown := tuple(sentences[:room]):
+            rows.append(Row(tuple(group), shown))
+        room -= len(shown)
+        omitted += (len(sentences) - len(shown)) * len(group)
+    rows += (Row((count(n, "change"),), (f"skipped by {rule}",)) for rule, n in skipped.items())
+    return Section(title, rows, len(items), omitted)

@@ -6,15 +6,15 @@ import html
 from bisect import bisect_right
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from itertools import accumulate, chain
+from itertools import accumulate
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
-from pkgupdate.report.arrived import alike, arrived, collided_alike, told_apart
-from pkgupdate.report.brief import CHANGED, Change, Names, remarks, short_place
+from pkgupdate.report.applied import MAX_LINES, applied_sections, applied_title
+from pkgupdate.report.brief import ADDED, CHANGED, Change, Names, short_place
 from pkgupdate.report.collided import (
     LONG_VALUES,
     beside_values,
@@ -25,8 +25,15 @@ from pkgupdate.report.collided import (
     value_lines,
     values_elsewhere,
 )
-from pkgupdate.report.display import around, count, cut, listed, some
-from pkgupdate.report.folding import PAGE, Row
+from pkgupdate.report.display import around, count, some
+from pkgupdate.report.grouping import (
+    Row,
+    Section,
+    group_collisions,
+    group_title,
+    member_names,
+    sentence_sections,
+)
 from pkgupdate.report.report import (
     Item,
     PackageLine,
@@ -83,15 +90,13 @@ def details(report: Report, most: int = _LONGEST) -> str:
         for block in (
             _collisions(report, names, most),
             _warnings(report),
-            _sentences("Not taken from upstream", report.of_kind(Kind.WITHHELD), names),
-            _sentences("Notes", list(remarks(report)), names),
+            *(_section(section, "###") for section in sentence_sections(report, names)),
             _changelog(report),
             _files(report),
         )
     )
     room = max(most - len(collisions + warnings) - sum(map(len, others)), _LONGEST)
-    arrived = "\n".join(_arrived(report, room))
-    return "\n\n".join(filter(None, (collisions, warnings, arrived, *others)))
+    return "\n\n".join(filter(None, (collisions, warnings, _applied(report, room), *others)))
 
 
 def _warnings(report: Report) -> Iterator[str]:
@@ -127,9 +132,9 @@ def _collisions(report: Report, names: Names, most: int) -> Iterator[str]:
     items = report.of_kind(Kind.COLLISION)
     if not items:
         return
-    yield f"### ⚠ {count(len(items), 'collision')}: both sides changed these; what stands is bold"
+    yield f"### ⚠ {count(len(items), 'collision')}: both sides changed these; the result is bold"
     yield ""
-    groups = collided_alike(items)
+    groups = group_collisions(items)
     for room in (LONG_VALUES, _SHORT_VALUES):
         cells = [_collision(group, names, room) for group in groups]
         head, rule, *rows = table(("where", "original", "upstream", "local"), cells)
@@ -171,10 +176,10 @@ def _collision(alike: Sequence[Item], names: Names, room: int) -> tuple[str, ...
     item = alike[0]
     decision = item.decision
     members = tuple(names.of(each.decision) for each in alike)
-    where = f"**{escape(Row(members, ()).title)}**"
+    where = f"**{escape(group_title(members))}**"
     where += f" {code(short_place(decision))}" if decision.path else ""
     if len(members) > 1:
-        where += f"<br>{escape(', '.join(told_apart(members)))}"
+        where += f"<br>{escape(', '.join(member_names(members)))}"
     elif printable(decision.file) not in members:
         where += f"<br>{escape(decision.file)}"
     if words := beside_values(item):
@@ -193,58 +198,46 @@ def _collision(alike: Sequence[Item], names: Names, room: int) -> tuple[str, ...
     return where, *cells.values()
 
 
-def _arrived(report: Report, room: int) -> Iterator[str]:
-    """room: for so many characters."""
-    rows = arrived(report, lambda rows: sum(map(len, chain(*map(_row, rows)))) * PAGE // room)
-    if rows:
-        number = sum(row.number for row in rows)
-        yield f"### {'What would arrive' if report.dry_run else 'What arrived'} ({number})"
-        yield ""
-        yield from table(("where", "what"), map(_row, rows))
+def _applied(report: Report, room: int) -> str:
+    """Render the applied changes, listing fewer of them until they fit in `room` characters."""
+    limit = MAX_LINES
+    while sections := applied_sections(report, limit):
+        tables = ("\n".join(_section(section, "####")) for section in sections)
+        text = "\n\n".join([f"### {applied_title(report)}", *tables])
+        if len(text) <= room or limit <= 2:
+            return text
+        limit //= 2
+    return ""
+
+
+def _section(section: Section, level: str) -> Iterator[str]:
+    if section.title:
+        yield f"{level} {section.heading}\n"
+    yield from table(("where", "what"), map(_row, section.rows))
+    if section.omitted:
+        yield f"\n… and {section.omitted} more"
 
 
 def _row(row: Row) -> tuple[str, str]:
-    lines = [_change(change, is_dense=row.is_dense) for change in row.changes]
-    return _title_of(row), "<br>".join([*lines, *_more_of(row)])
+    where = f"**{escape(group_title(row.names))}**"
+    if len(row.names) > 1:
+        where += f"<br>{escape(some(member_names(row.names), most=_FIRST))}"
+    lines = (escape(line) if isinstance(line, str) else _change(line) for line in row.lines)
+    return where, "<br>".join(lines)
 
 
-def _more_of(row: Row) -> list[str]:
-    return [f"… and {row.more} more"] if row.more else []
-
-
-def _title_of(row: Row) -> str:
-    is_listed = len(row.names) > 1 and not row.about
-    names = f"<br>{escape(some(told_apart(row.names), most=_FIRST))}" if is_listed else ""
-    return f"**{escape(row.title)}**{names}"
-
-
-def _change(change: Change, *, is_dense: bool) -> str:
-    what = escape(cut(change.what, 0, _ROOM) if is_dense else change.what)
+def _change(change: Change) -> str:
+    what = escape(change.what) or ("added" if change.sign == ADDED else "removed")
     lines = [_values(line) for line in change.lines or (change,)]
     if change.lines:
         signs = (escape(line.sign) if line.sign != CHANGED else "" for line in change.lines)
         lines = [f"{sign} {line}".strip() for sign, line in zip(signs, lines, strict=True)]
-    told = f"{escape(change.sign)} {what} {'<br>&emsp;'.join(lines)}".rstrip()
-    if not change.names:
-        return told
-    names = listed(change.names) if is_dense else ", ".join(change.names)
-    return f"{told}: {escape(cut(names, 0, max(_ROOM, change.room)) if is_dense else names)}"
+    return f"{escape(change.sign)} {what} {'<br>&emsp;'.join(lines)}".rstrip()
 
 
 def _values(change: Change) -> str:
     values = around(change.old, change.new, _ROOM)
     return " → ".join(code(value) for value in values if value)
-
-
-def _sentences(title: str, items: Sequence[Item], names: Names) -> Iterator[str]:
-    rows = [
-        (_title_of(row), "<br>".join([*map(escape, said), *_more_of(row)]))
-        for row, said in alike(items, names)
-    ]
-    if rows:
-        yield f"### {title} ({len(items)})"
-        yield ""
-        yield from table(("where", "what"), rows)
 
 
 def _changelog(report: Report) -> Iterator[str]:

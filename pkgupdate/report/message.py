@@ -38,6 +38,8 @@ PLAIN: Final = {f"changed on both sides; {side} wins" for side in ("upstream", "
 """Outcomes that need no words where the values are shown, the winner marked."""
 DOCUMENT: Final = "a document of the file"
 """What a document without a name is called that came or went."""
+FIELDS_REMOVED: Final = " removed: "
+"""Introduces the fields that a CRD lost, in the note of its decision."""
 LAYOUT: Final = "layout"
 """What changed where no data and no comment did."""
 COMMENTS = (Subject.COMMENT_HEAD, Subject.COMMENT_LINE, Subject.COMMENT_FOOT)

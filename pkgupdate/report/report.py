@@ -34,7 +34,7 @@ Changelog: TypeAlias = "Mapping[str, Sequence[Commit]]"
 
 _COMMIT: Final = 7
 NAMES: Final = {
-    Kind.APPLIED: "arrived",
+    Kind.APPLIED: "applied",
     Kind.KEPT: "kept",
     Kind.AGREED: "agreed",
     Kind.COLLISION: "collided",
@@ -187,13 +187,13 @@ def summary(report: Report) -> str:
 
 
 def step_text(step: StepLine) -> str:
-    """What upstream says of a step, and what it did here: ``Add a service: 1 arrived``."""
+    """What upstream says of a step, and what it did here: ``Add a service: 1 applied``."""
     parts = [f"{step.counts[kind]} {name}" for kind, name in NAMES.items() if step.counts[kind]]
     return printable(step.subject) + (f": {', '.join(parts)}" if parts else "")
 
 
 def counted(files: int, counts: Mapping[Kind, int], *, dry_run: bool, warnings: int = 0) -> str:
-    """``3 files changed: 4 arrived, 1 collided.``"""
+    """``3 files changed: 4 applied, 1 collided.``"""
     names = NAMES | {Kind.KEPT: "of yours kept"}
     parts = [f"{counts[kind]} {name}" for kind, name in names.items() if counts.get(kind)]
     parts += [count(warnings, "warning")] if warnings else []

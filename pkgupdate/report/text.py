@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
-from typing import Final, TypeAlias
+from typing import Final
 
 from rich.cells import cell_len
 from rich.text import Text
@@ -13,16 +13,14 @@ from pkgupdate.document.values import MISSING
 from pkgupdate.lines import bare_lines
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.printable import printable
-from pkgupdate.report.arrived import alike, arrived, collided_alike, told_apart
+from pkgupdate.report.applied import MAX_LINES, applied_sections, applied_title
 from pkgupdate.report.brief import (
     ADDED,
     CHANGED,
     DELETED,
-    VERSIONED,
     Change,
     Names,
     change_of,
-    remarks,
     sentence,
     short_place,
 )
@@ -36,15 +34,19 @@ from pkgupdate.report.collided import (
     urgency,
     value_lines,
 )
-from pkgupdate.report.display import WHOLE, around, as_yaml, columns, common_start, cut, listed
+from pkgupdate.report.display import WHOLE, around, as_yaml, columns, common_start
 from pkgupdate.report.fitting import WIDTH, Page
-from pkgupdate.report.folding import Row
+from pkgupdate.report.grouping import (
+    Row,
+    Section,
+    group_collisions,
+    group_title,
+    member_names,
+    sentence_sections,
+)
 from pkgupdate.report.message import origin_text
 from pkgupdate.report.report import NAMES, Item, Report, letter, package_line, step_text, summary
 from pkgupdate.report.warnings import grouped
-
-Line: TypeAlias = "Change | Text | tuple[str, ...]"
-"""What stands beside a name: a change, other words, or names of resources."""
 
 _STYLES: Final = {
     ADDED: "green",
@@ -59,22 +61,16 @@ _STYLES: Final = {
 }
 BY_VERBOSE: Final = "-v lists them"
 _BELOW: Final = "see below"
-VALUES: Final = "original | upstream | local, > marks what stands"
+VALUES: Final = "original | upstream | local, > marks the value used"
 """What explains values that are beside each other."""
 _COMMIT: Final = 7
 _LABEL: Final = 14
-_SHORTEST: Final = 12
-"""Names that have less room are left out."""
 _LEAST: Final = 24
 """A value that is cut goes on in the next line, or is left out, rather than to be shorter."""
-_ITEM: Final = 200
-"""A new map or list of so many characters goes on in the next lines, as those of permissions do."""
 _INDENT: Final = 6
 """What the next line of a change may lose."""
 _MANY: Final = 30
 """With so many lines beside it, what arrived has a page of its own."""
-_BESIDE: Final = 40
-"""With so many columns left, what is short anyway stands beside a long name."""
 _NARROW: Final = 72
 """Below this width, changes stand below the name of their resource, else beside it."""
 
@@ -115,17 +111,11 @@ def body(
     verbose: show each collision. elsewhere: who tells what has no room.
     """
     names = Names(report.items)
-    collisions = list(_collisions(report, names, page, verbose=verbose))
-    withheld = report.of_kind(Kind.WITHHELD)
-    others = [
-        list(_sentences("Not taken from upstream", withheld, names, page, elsewhere)),
-        list(_sentences("Notes", list(remarks(report)), names, page, elsewhere)),
-    ]
-    taken = sum(len(block) + 1 for block in (collisions, *others) if block)
-    yield collisions
+    yield _collisions(report, names, page, verbose=verbose)
     yield _warnings(report, page)
-    yield _arrived(report, page, None if verbose else taken if taken < _MANY else 0, elsewhere)
-    yield from others
+    yield _applied(report, page, elsewhere, None if verbose else MAX_LINES)
+    for section in sentence_sections(report, names):
+        yield [Text(section.heading, "bold"), *_table(section, page, elsewhere)]
 
 
 def _warnings(report: Report, page: Page) -> Iterator[Text]:
@@ -162,11 +152,11 @@ def _collisions(report: Report, names: Names, page: Page, *, verbose: bool) -> I
         return
     title = f"Collisions ({len(groups)}): both sides changed these; "
     if not verbose:
-        groups = collided_alike(item for group in groups for item in group)
+        groups = group_collisions(item for group in groups for item in group)
     is_short = verbose or len(groups) < _MANY
     blocks = [list(collision_block(group, page, names)) for group in groups] if is_short else []
     if is_short and (verbose or sum(map(len, blocks)) < _MANY):
-        yield from _wrapped([f"{title}> marks what stands"], "bold", page)
+        yield from _wrapped([f"{title}> marks the value used"], "bold", page)
         yield from chain(*blocks)
         return
     yield from _wrapped([f"{title}{VALUES}"], "bold", page)
@@ -206,7 +196,7 @@ def _where(alike: Sequence[Item], page: Page, names: Names) -> Text:
     """The place of a collision, or of several that are alike."""
     decision = alike[0].decision
     members = tuple(names.of(each.decision) for each in alike) if len(alike) > 1 else ()
-    name = Row(members, ()).title if members else names.of(decision)
+    name = group_title(members) if members else names.of(decision)
     where = Text.assemble("  ", (name, "bold"))
     if decision.path:
         where.append(f" {short_place(decision)}")
@@ -278,7 +268,7 @@ def decision_lines(item: Item, names: Names, page: Page, *, is_dense: bool) -> I
         yield from row or collision_block([item], page, names)
         return
     is_change = decision.kind is Kind.APPLIED and decision.rule is not Rule.CHOICE
-    told = change_of(item) if is_change and not decision.is_whole else Text(sentence(item))
+    told = change_of(item) if is_change and not decision.is_whole else sentence(item)
     text = Text.assemble("  ", (names.of(decision), "bold"), "  ")
     first, *others = _texts(told, page.width - cell_len(text.plain))
     yield from page.wrap(text + first, 4)
@@ -295,133 +285,62 @@ def _carets(line: Text) -> str:
     return "".join(s * cell_len(c) for s, c in zip(signs, line.plain, strict=True)).rstrip()
 
 
-def _arrived(report: Report, page: Page, taken: int | None, elsewhere: str) -> Iterator[Text]:
-    """taken: so many lines of the page are for something else; None: it has no end."""
-
-    def table(rows: Sequence[Row]) -> Iterator[Text]:
-        told = ((row.title, list(_lines(row, elsewhere)), row.is_dense) for row in rows)
-        return _table(list(told), page)
-
-    def length(rows: Sequence[Row]) -> int:
-        return 0 if taken is None else taken + sum(1 for _ in table(rows))
-
-    rows = arrived(report, length)
-    if rows:
-        number = sum(row.number for row in rows)
-        title = f"{'Would arrive' if report.dry_run else 'Arrived'} ({number})"
-        is_short = any(row.is_dense for row in rows)
-        yield Text(f"{title}, in short: {elsewhere}" if is_short else title, "bold")
-    yield from table(rows)
+def _applied(report: Report, page: Page, elsewhere: str, limit: int | None) -> Iterator[Text]:
+    if sections := applied_sections(report, limit):
+        yield Text(applied_title(report), "bold")
+    for section in sections:
+        margin = "  " if section.title else ""
+        if section.title:
+            hint = f": {elsewhere}" if section.only_counts else ""
+            yield from page.wrap(Text.assemble(margin, (section.heading, "bold cyan"), hint), 4)
+        lines = _table(section, Page(page.width - len(margin)), elsewhere)
+        yield from (Text(margin) + line for line in lines)
 
 
-def _lines(row: Row, elsewhere: str) -> Iterator[Line]:
-    yield from row.changes
-    if row.more:
-        yield Text(f"… and {row.more} more: {elsewhere}", "dim")
-    if len(row.names) > 1 and not row.about:
-        yield row.names
-
-
-def _sentences(
-    title: str, items: Sequence[Item], names: Names, page: Page, elsewhere: str
-) -> Iterator[Text]:
-    if items:
-        yield Text(f"{title} ({len(items)})", "bold")
-    rows = [
-        (row.title, [*map(Text, sentences), *_lines(row, elsewhere)], False)
-        for row, sentences in alike(items, names)
-    ]
-    yield from _table(rows, page)
-
-
-def _table(rows: Sequence[tuple[str, list[Line], bool]], page: Page) -> Iterator[Text]:
-    """Names on the left and what belongs to them on the right, or below each other if narrow.
-
-    Rows also say if they are dense: each change has one line then, or shares it.
-    """
-    longest = max((cell_len(name) for name, _, _ in rows), default=0)
-    column = 0 if page.width < _NARROW else min(longest, page.width * 3 // 10) + 4
-    for name, lines, is_dense in rows:
-        head = Text.assemble((f"  {name}", "bold"))
-        start = indent = max(column, cell_len(name) + 4)
-        if is_dense:
-            indent = 4
-            is_beside = page.width - start >= _BESIDE
-            parts = _packed(lines, page.width - start if is_beside else 0, page.width - indent)
-        elif start == column:
-            parts = _unpacked(lines, page.width - start)
-        else:
-            parts = _unpacked(lines, page.width - 4)
-            if len(parts) > 1 or start + cell_len(parts[0].plain) > page.width:
-                parts, indent = [Text(), *parts], 4
-        if not parts[0]:
-            yield from page.wrap(head, 4)
-            head, start, parts = Text(), indent, parts[1:]
-        for part in parts:
-            head.pad_right(start - cell_len(head.plain))
-            yield head + part
-            head, start = Text(), indent
-
-
-def _unpacked(lines: Iterable[Line], room: int) -> list[Text]:
-    """Each in a line of its own, or in several if it is long."""
-    page = Page(room)
-    return [part for line in lines for text in _texts(line, room) for part in page.wrap(text, 2)]
-
-
-def _packed(lines: Iterable[Line], first: int, room: int) -> list[Text]:
-    """Each in the first line that has room for it; names of resources behind the others.
-
-    first: columns of the first line, which stays empty without any. room: those of the others.
-    """
-    page, parts, ends = Page(room), [Text()], [0]
-    for line in lines:
-        is_names = not isinstance(line, Change | Text)
-        is_first = len(parts) == 1 and not parts[0] and first > 0
-        left = {end: _left(parts[end], room if end else first) for end in ends}
-        most = left[ends[-1]] if is_names or is_first else room
-        text, *_ = _texts(line, most, is_dense=True)
-        size = cell_len(text.plain)
-        fitting = [end for end in (ends[-1:] if is_names else ends) if size <= left[end]]
-        if fitting:
-            place = fitting[0]
-            parts[place] = Text("  ").join(filter(None, [parts[place], text]))
+def _table(section: Section, page: Page, elsewhere: str) -> Iterator[Text]:
+    """Lay out names on the left and their changes on the right, or below if they do not fit."""
+    widest = 0 if page.width < _NARROW else page.width * 2 // 5
+    sizes = (cell_len(group_title(row.names)) for row in section.rows if not row.whole_sign)
+    column = max((size for size in sizes if size <= widest), default=0) + 4
+    for row in section.rows:
+        title = group_title(row.names)
+        if sign := row.whole_sign:
+            yield from page.wrap(
+                Text.assemble("  ", (sign, _STYLES[sign]), " ", (title, "bold")), 4
+            )
             continue
-        if is_first and size > room:
-            start, *parts = page.wrap(Text(" " * (room - first)) + text, 4)
-            parts = [start[room - first :], *parts]
-            ends = [len(parts) - 1]
-        else:
-            parts += page.wrap(text, 4)
-            ends.append(len(parts) - 1)
-    return parts
+        head = Text.assemble((f"  {title}", "bold"))
+        lines = list(_row_lines(row, Page(page.width - column)))
+        start = max(column, cell_len(title) + 4)
+        if start > column and (lines[1:] or start + cell_len(lines[0].plain) > page.width):
+            yield from page.wrap(head, 4)
+            head, start = Text(), column
+        for line in lines:
+            head.pad_right(start - cell_len(head.plain))
+            yield head + line
+            head = Text()
+    if section.omitted:
+        yield from page.wrap(Text(f"  … and {section.omitted} more: {elsewhere}", "dim"), 4)
 
 
-def _left(line: Text, room: int) -> int:
-    """The columns that are left for something more in a line."""
-    return room - cell_len(line.plain) - 2 if line else room
+def _row_lines(row: Row, page: Page) -> Iterator[Text]:
+    for line in row.lines:
+        for text in _texts(line, page.width):
+            yield from page.wrap(text, 2)
+    if len(row.names) > 1:
+        yield from page.wrap(Text("  ") + _listed(row.names, page.width - 2), 2)
 
 
-def _texts(line: Line, room: int, *, is_dense: bool = False) -> Iterator[Text]:
-    """What is to be said: ``~ image  1.15 → 1.17``, the part that differs in bold.
-
-    Of a text of which several lines changed, each of them, those after the first one indented.
-    is_dense: only what one line, or the `room` of the change, has room for, of the values last.
-    """
-    if not isinstance(line, Change):
-        yield line if isinstance(line, Text) else _listed(line, room)
+def _texts(line: Change | str, room: int) -> Iterator[Text]:
+    """Format ``~ image 1.15 → 1.17``; a multi-line string yields each changed line."""
+    if isinstance(line, str):
+        yield Text(line)
         return
-    most = max(room - 2, line.room) if is_dense else WHOLE
-    head = Text.assemble(_sign(line), " ", cut(line.what, 0, most))
+    head = Text.assemble(_sign(line), " ", line.what)
     for part in line.lines or (line,):
         if part is not line and part.sign != CHANGED:
             head = Text.assemble(head, " ", _sign(part))
-        text = _with_values(head, part, room, is_dense=is_dense)
-        if line.names:
-            names = f": {listed(line.names) if is_dense else ', '.join(line.names)}"
-            left = max(room - cell_len(text.plain), line.room) if is_dense else WHOLE
-            text.append(cut(names, 0, left) if left >= _SHORTEST else "")
-        yield text
+        yield _with_values(head, part, room)
         head = Text(" ")
 
 
@@ -429,19 +348,12 @@ def _sign(change: Change) -> tuple[str, str]:
     return change.sign, _STYLES.get(change.sign, "yellow")
 
 
-def _with_values(text: Text, change: Change, room: int, *, is_dense: bool) -> Text:
+def _with_values(text: Text, change: Change, room: int) -> Text:
     old, new = change.old, change.new
     left = room - cell_len(text.plain) - (4 if old and new else 1)
-    is_part = change.item and new[:1] in ("{", "[") and len(new) > left
-    is_long = left < min(_LEAST, len(old + new))
-    if is_dense and change.field in VERSIONED and len(old + new) > left:
-        # they go on in the next line
-        is_dense, left = False, room
-    elif is_dense and (is_part or is_long):
-        return text
-    is_whole = not is_dense and not old and new[:1] in ("{", "[") and len(new) <= _ITEM
+    is_whole = not old and new.startswith("{verbs: ")  # never cut an RBAC rule
     values = ("", new) if is_whole else around(old, new, left)
-    if not is_dense and any("…" in v and len(v) < _LEAST for v in values):
+    if any("…" in v and len(v) < _LEAST for v in values):
         are_words = " " in old + new  # else they go on in the next line as a whole
         values = around(old, new, room - _INDENT + (left if are_words else -len(" → ")))
     old, new = values
@@ -465,7 +377,7 @@ def _append(text: Text, value: str, other: str, color: str) -> None:
 
 def _listed(names: Sequence[str], room: int) -> Text:
     """As many of the names as one line holds, without what all begin with, and how many more."""
-    first, *others = told_apart(names)
+    first, *others = member_names(names)
     text = f"in {first}"
     for number, name in enumerate(others, 1):
         more = f", {name}"

@@ -156,7 +156,7 @@ def test_many_collisions_have_their_values_beside_each_other() -> None:
     sides = (1, 2, 3)
     flip({f"{n}.yaml": tuple(CONFIG.format(n, side, 1) for side in sides) for n in "abcdefg"}, talk)
     legend, *listed = talk.shown
-    assert legend == "      original | upstream | local, > marks what stands"
+    assert legend == "      original | upstream | local, > marks the value used"
     assert listed[:2] == [
         "   1  ConfigMap a data.a  1 | > 2 | 3",
         "   2  ConfigMap b data.a  1 | > 2 | 3",
@@ -504,7 +504,7 @@ def test_what_moved_is_not_decided_anew_with_the_collisions(
     git(repo, "tag", "v3")
     assert "now in redis.yaml" in run("update", "shop@v3").out
     outcome = run("choose", "shop", "--on-conflict", "local")
-    assert "collided" in outcome.out and "Arrived" not in outcome.out
+    assert "collided" in outcome.out and "Applied" not in outcome.out
 
 
 def test_nobody_is_asked_about_an_empty_plan(
@@ -524,7 +524,7 @@ def test_an_option_decides_anew_within_a_text(run: Run, shop: Path) -> None:
     assert "page.size=24" in config.read_text()
     for options in (("--protect", "ConfigMap/web-config:data"), ("--on-conflict", "local")):
         outcome = run("choose", "shop", *options)
-        assert outcome.code == 0 and "Arrived" not in outcome.out
+        assert outcome.code == 0 and "Applied" not in outcome.out
         assert "page.size=7" in config.read_text()
         assert "reviews.enabled=true" in config.read_text()
 

@@ -58,7 +58,7 @@ def test_undo_takes_a_folder_as_update_does(fork: Path, run: Run) -> None:
     assert run("update", "apps/one@v2", "apps/two@v2").code == 0
     outcome = run("undo", "apps", "-q")
     assert outcome.code == 0
-    assert re.findall("(?m)^apps/(.*): took .* back", outcome.out) == ["one", "two"]
+    assert re.findall("(?m)^apps/(.*): restored ", outcome.out) == ["one", "two"]
     assert git(fork, "status", "--porcelain") == ""
     assert "error[kptfile-missing]" in run("undo", "apps").err
 
@@ -179,7 +179,7 @@ def test_a_stored_plan_is_committed_as_an_update_is(fork: Path, run: Run, tmp_pa
     outcome = run("apply", file, "--commit")
     assert "committed as " in outcome.out and "next: git show -- apps/two\n" in outcome.out
     message = git(fork, "log", "-1", "--format=%B")
-    assert re.match(r"Update \S+ from v1 to v2\n", message) and "Arrived (" in message
+    assert re.match(r"Update \S+ from v1 to v2\n", message) and "Applied (" in message
     git(fork, "reset", "-q", "--hard", "HEAD^")
     assert run("update", "apps/two@v2", "--commit").code == 0
     assert git(fork, "log", "-1", "--format=%B") == message

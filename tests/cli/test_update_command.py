@@ -29,7 +29,7 @@ def test_update_says_what_arrived_was_kept_and_collided(run: Run, shop: Path) ->
     assert f'  > upstream  384Mi\n    local     1Gi ({ours}, "ours")\n' in outcome.out
     assert "correct-horse" not in outcome.out
     assert "Not taken from upstream (1)\n  HorizontalPodAutoscaler web " in outcome.out
-    assert re.search(r"^  PodDisruptionBudget +\+ web$", outcome.out, re.MULTILINE)
+    assert re.search(r"^  \+ PodDisruptionBudget web$", outcome.out, re.MULTILINE)
     assert "next: git add -- shop && git diff --cached -- shop\n" in outcome.out
     text = (shop / "web.yaml").read_text()
     assert "--log-level=warn # the log is paid by the line" in text
@@ -150,17 +150,17 @@ def test_asking(run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 def test_undo_and_recover(run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     assert run("update", "shop@v2").code == 0
     git(shop, "checkout", "-q", ".")
-    assert run("undo", "shop").out == "shop: took 1 file back\n  pdb.yaml\n"
+    assert run("undo", "shop", "-v").out == "shop: restored 1 file\n  pdb.yaml\n"
     assert run("update", "shop@v2").code == 0
-    assert re.fullmatch(r"shop: took \d files back\n", run("undo", "shop", "-q").out)
+    assert re.fullmatch(r"shop: restored \d files\n", run("undo", "shop").out)
     assert run("update", "shop@v2").code == 0
     (shop / "pdb.yaml").unlink()
     git(shop, "checkout", "-q", ".")
-    assert run("undo", "shop").out == "shop: is as before the update already\n"
+    assert run("undo", "shop").out == "shop: already restored\n"
     monkeypatch.chdir(shop.parents[1])  # out of the repository
     outcome = run("update", "yours/shop@v2")
     assert "next: git -C yours add -- shop && git -C yours diff --cached -- shop" in outcome.out
-    assert "yours/shop: took 6 files back" in run("undo", "yours/shop").out
+    assert "yours/shop: restored 6 files" in run("undo", "yours/shop").out
     assert changed(shop) == []
     assert run("recover", "yours/shop").out == "yours/shop: nothing to recover\n"
 
@@ -172,7 +172,7 @@ def test_a_package_has_its_name_from_within(
     assert run("update", "shop@v2").code == 0
     (shop / folder).mkdir(exist_ok=True)
     monkeypatch.chdir(shop / folder)
-    assert run("undo").out.startswith("shop: took ")
+    assert run("undo").out.startswith("shop: restored ")
     assert run("recover").out == "shop: nothing to recover\n"
 
 
@@ -293,7 +293,7 @@ def test_a_stored_plan_is_shown_as_it_was_made(run: Run, shop: Path, tmp_path: P
         assert run("apply", plan, "--dry-run", "--format", form).out == shown.out
     assert "0644" in run("plan", "show", plan, "-v").out
     assert changed(shop) == []
-    assert "\nArrived (" in run("apply", plan).out
+    assert "\nApplied (" in run("apply", plan).out
 
 
 def test_a_protection_counts_before_it_is_committed(run: Run, shop: Path) -> None:

@@ -129,7 +129,7 @@ def test_each_commit_of_upstream_becomes_one_here(yours: Path, run: Run, catalog
     commit = git(catalog, "rev-parse", "v2").strip()
     assert re.search(rf"\n\nUpstream-Commit: {commit}\nUpstream-Ref: v2\n", last)
     assert "\nUpstream-Author: Ann <ann@example.org>\n" in last
-    assert "2 files changed: 1 arrived, 1 of yours kept." in last
+    assert "2 files changed: 1 applied, 1 of yours kept." in last
     assert last.strip().endswith("2025-01-01T20:00:00+00:00")
     walked = package(yours)
     git(yours, "reset", "-q", "--hard", before.strip())

@@ -1,4 +1,4 @@
-"""What arrived, in a few words, on one page."""
+"""Short descriptions of changes and collisions."""
 
 import json
 import re
@@ -17,9 +17,9 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
 from pkgupdate.paths import format_path, parse_pattern
-from pkgupdate.report.arrived import arrived
+from pkgupdate.report.applied import applied_sections
 from pkgupdate.report.brief import short_name, short_place
-from pkgupdate.report.display import around, replaced_words
+from pkgupdate.report.display import around
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Item, PackageLine, Report, make_report, over_steps
 from pkgupdate.report.text import render_text
@@ -86,10 +86,10 @@ def test_items_without_keys_have_the_names_that_people_give_them() -> None:
     report = make_report("merge", merged.decisions, merged.changes)
     lines = re.findall(r"  ([-+~] .*)", render_text(report))
     assert lines == [
+        '+ rules ShopSlow {expr: "latency > 1"}',
         "~ rules ShopDown for 5m → 10m",
         "~ rules BudgetBurns (2) expr burn > 6 → burn > 7",
         "~ rules shop:orders:rate5m expr rate(orders[5m]) → rate(orders[10m])",
-        '+ rules ShopSlow {expr: "latency > 1"}',
     ]
     paths = [format_path(item.decision.path) for item in report.items]
     assert paths[0] == "spec.groups[name=shop].rules[0].for"
@@ -183,7 +183,7 @@ def test_a_new_line_of_a_text_is_no_edit_of_the_one_below_it() -> None:
     change = decision("data.x", "page=20\nttl=60\n", "currency=EUR\npage=24\nttl=120\n")
     text = render_text(make_report("update", [change], []))
     assert text.split("\n")[:4] == [
-        "Arrived (1)",
+        "Applied (1)",
         "  Deployment web  ~ data.x + currency=EUR",
         "                    page=20 → page=24",
         "                    ttl=60 → ttl=120",
@@ -192,101 +192,16 @@ def test_a_new_line_of_a_text_is_no_edit_of_the_one_below_it() -> None:
     assert "~ data.x + `currency=EUR`<br>&emsp;`page=20` → `page=24`<br>&emsp;`ttl" in markdown
 
 
-def test_what_several_resources_have_in_common_is_told_once() -> None:
-    names = [f"apps/Deployment/{name}" for name in "abcd"]
-    found = [decision("spec.x", 1, 2, name) for name in names]
-    found += [
-        decision('metadata.labels["v"]', str(i), "9", name) for i, name in enumerate(names[1:])
-    ]
-    rows = arrived(make_report("update", found, []), len)
-    assert [(row.title, len(row.changes)) for row in rows] == [
-        ("4 × Deployment", 1),
-        ("3 × Deployment", 1),
-    ]
-    assert '"0" → "9", "1" → "9", "2" → "9"' in rows[1].changes[0].what
-
-
-def test_a_version_that_an_image_and_labels_name_is_told_once() -> None:
-    found = [
-        decision('metadata.labels["app.kubernetes.io/version"]', "1.4.0", "1.5.0", f"v1/A/{name}")
-        for name in "abc"
-    ]
-    found += [
-        decision(f"{POD}containers[name=web].image", "e.org/shop:v1.4.0", "e.org/shop:v1.5.0"),
-        decision(f"{POD}containers[name=x].image", "e.org/x:1.4.0", "e.org/x:2.0.0"),
-    ]
-    assert render_text(make_report("update", found, [])).split("\n")[1:3] == [
-        "  shop            ~ 4 × 1.4.0 → 1.5.0 in 4 resources: image, label",
-        "  Deployment web  ~ x image e.org/x:1.4.0 → 2.0.0",
-    ]
-
-
-def test_of_very_many_changes_those_of_one_field_are_counted() -> None:
-    """Each resource still has its line, and all its changes are counted in it."""
-    found = [
-        decision(f"spec.list{n}[{i}].{field}", str(i), f"{i}{n}", f"v1/Rule/r{n}")
-        for n in range(30)
-        for field, number in (("expr", n + 2), ("only", 1))
-        for i in range(number)
-    ]
-    text = render_text(make_report("update", found, []), width=100)
-    assert len(text.split("\n")) <= 60
-    for n in range(1, 30):
-        assert re.search(rf"  Rule r{n} +~ {n + 2} × expr", text)
-
-
-@pytest.mark.parametrize(("number", "least"), [(60, 60), (400, 80)])
-def test_new_versions_are_told_as_long_as_the_page_has_room(number: int, least: int) -> None:
-    digests = "a" * 64, "b" * 64
-    values = "spec.values.controllers.main.containers.app.image.tag"
-    found = [
-        decision(
-            values, *(f"{n}.{i}@sha256:{d}" for i, d in enumerate(digests)), f"v1/Release/r{n}"
-        )
-        for n in range(number)
-    ]
-    text = render_text(make_report("update", found, []))
-    shown = sum(bool(re.search(rf"~ r{n} {n}\.0 → {n}\.1(  |\n)", text)) for n in range(number))
-    assert shown >= least and len(text.split("\n")) <= 60
-    assert (f"… and {number - shown} more" in text) == (shown < number)
-
-
-@pytest.mark.parametrize("width", [80, 100])
-def test_what_was_there_is_told_before_new_values_that_are_empty_or_off(width: int) -> None:
-    """However many of these there are, and even where all changes share a line."""
-    empty: list[object] = [[], {}, "", False]
-    found = [decision(f"spec.new{n}", MISSING, empty[n % 4], "v1/Web/a") for n in range(40)]
-    found += [decision("spec.policy", False, True, "v1/Web/a")]
-    found += [decision("spec.interval", "180s", "120s", "v1/Web/a")]
-    others = [decision(f"spec.f{n}.a", 1, MISSING, f"v1/Kind{n}/o{n}") for n in range(44)]
-    text = render_text(make_report("update", [*found, *others], []), width=width)
-    assert "policy false → true" in text
-    assert "interval 180s → 120s" in text
-
-
-def test_new_versions_have_names_that_tell_them_apart() -> None:
-    found = [
-        decision(f"{POD}containers[name={name}].image", f"e.org/{name}:1", f"e.org/{name}:{n}")
-        for n, name in enumerate(("log", "proxy"), 2)
-    ]
-    found += [
-        decision("spec.image", "a.org/x:1", "b.org/x:1", "v1/Other/moved"),
-        decision("spec.image", f"x@sha256:{'a' * 64}", f"x@sha256:{'b' * 64}", "v1/Other/same"),
-    ]
-    found += [decision(f"spec.f{n}", n, -n, f"v1/Other/o{n}") for n in range(1, 60)]
-    text = " ".join(render_text(make_report("update", found, [])).split())
-    assert "4 new versions ~ log 1 → 2 ~ proxy 1 → 3" in text
-    assert "~ moved x a.org/…:1 → b.org/…:1 ~ same x aaaaaaa → bbbbbbb" in text
-
-
 def test_names_are_longer_where_they_would_mean_several_resources() -> None:
     spaces = [decision("spec.x", 1, n, f"apps/Deployment/{n}/web") for n in ("a", "b")]
-    assert [row.title for row in arrived(make_report("update", spaces, []), len)] == [
+    assert [
+        row.names[0] for row in applied_sections(make_report("update", spaces, []))[0].rows
+    ] == [
         "Deployment a/web",
         "Deployment b/web",
     ]
     files = [decision("spec.x", 1, n)._replace(file=n) for n in ("a.yaml", "b.yaml")]
-    assert [row.title for row in arrived(make_report("update", files, []), len)] == [
+    assert [row.names[0] for row in applied_sections(make_report("update", files, []))[0].rows] == [
         "Deployment web (a.yaml)",
         "Deployment web (b.yaml)",
     ]
@@ -391,7 +306,7 @@ def test_colour_changes_nothing_but_colour(shop: Report) -> None:
 def test_the_complete_report_sends_nobody_to_itself() -> None:
     found = [decision(f"spec.f{n}.g{m}", 1, 2, f"v1/A/a{n}") for n in range(70) for m in range(12)]
     text = render_text(make_report("update", found, []), verbose=True)
-    assert text.startswith("Arrived (840)\n") and text.count(" f1.g1 1 → 2") == 1
+    assert text.startswith("Applied (840)\n") and text.count(" f1.g1 1 → 2") == 1
     assert "-v lists them" not in text
 
 
@@ -400,7 +315,7 @@ def test_comments_are_counted() -> None:
         decision(f"spec.x{i}", ["# a"], ["# b"], subject=Subject.COMMENT_HEAD) for i in range(3)
     ]
     text = render_text(make_report("update", [decision("spec.a", 1, 2), *comments], []))
-    assert "~ a 1 → 2\n" in text and "~ 3 comments changed\n" in text
+    assert "~ a 1 → 2\n" in text and "~ 3 × comment changed\n" in text
 
 
 def test_a_setter_of_upstream_that_would_undo_an_edit_is_named() -> None:
@@ -550,7 +465,7 @@ def test_every_collision_has_its_three_values_however_many_there_are() -> None:
     text = render_text(collided(300))
     assert text.startswith(
         "Collisions (300): both sides changed these; original | upstream | local, "
-        "> marks what stands\n  Deployment w1 b  0 | > 1 | -1\n  Deployment w2 a  0 | > 2 | -2\n"
+        "> marks the value used\n  Deployment w1 b  0 | > 1 | -1\n  Deployment w2 a  0 | > 2 | -2\n"
     )
     assert all(f"  0 | > {n} | -{n}\n" in text for n in range(1, 301))
     assert render_text(collided(300), verbose=True).count("    local  ") == 300
@@ -699,9 +614,9 @@ spec:
     [
         (
             "",  # as it was fetched
-            ["~ 1 field gone: old; 1 new field: new; +2 -2 lines"],
+            ["~ 1 field removed: old; 1 new field: new; +2 -2 lines"],
         ),
-        (", labels: {a: b}", ["- field old", "+ field new", "~ 1 field described anew"]),
+        (", labels: {a: b}", ["- field old", "+ field new", "~ field definition changed"]),
     ],
 )
 def test_of_a_schema_the_fields_are_named(own: str, lines: list[str]) -> None:
@@ -714,77 +629,6 @@ def test_of_a_schema_the_fields_are_named(own: str, lines: list[str]) -> None:
     text = render_text(make_report("merge", merged.decisions, merged.changes))
     assert "  CRD shops  " in text
     assert sorted(re.findall(r"  ([-+~] .*)", text)) == sorted(lines)
-
-
-def test_schemas_share_lines_where_the_page_is_full() -> None:
-    crd = "apiextensions.k8s.io/CustomResourceDefinition/s{}.example.com"
-    schema = "spec.versions[0].schema.openAPIV3Schema.properties"
-    fields = [decision(f"{schema}.f{i}", MISSING, {}, crd.format(i)) for i in range(9)]
-    others = [decision(f"spec.x{i}", 1, 2, f"apps/Deployment/shop/d{i}") for i in range(45)]
-    whole = decision("", 1, 2, crd.format("x"))._replace(
-        subject=Subject.RESOURCE, note="1 field gone: a; 2 new fields: b, c; +9 -2 lines"
-    )
-    text = render_text(make_report("update", [*fields, whole, *others], []))
-    assert len(text.split("\n")) <= 60
-    assert "  10 CRDs " in text and all(f"+ s{i}: field f{i}" in text for i in range(9))
-    assert "- sx: 1 field gone: a, 2 new fields " in text
-    assert "  CRD s8 " in render_text(make_report("update", [*fields, *others[:5]], []))
-
-
-@pytest.mark.parametrize("number", [20, 60, 500])
-@pytest.mark.slow
-def test_schemas_and_what_went_have_lines_on_the_fullest_page(number: int) -> None:
-    crds = [
-        decision("", 1, 2, f"apiextensions.k8s.io/CustomResourceDefinition/s{i}.e.org")._replace(
-            subject=Subject.RESOURCE, note=f"{'1 field gone: proxy; ' * (i == 5)}+9 -2 lines"
-        )
-        for i in range(10)
-    ]
-    others = [
-        decision(f"spec.x{i}{j}", 1, 2, f"e.org/Kind{i % 30}/d{i}")
-        for i in range(number)
-        for j in range(5)
-    ]
-    gone = decision("spec.gone", 1, MISSING, "e.org/Kind3/d3")
-    text = render_text(make_report("update", [*others, gone, *crds], []))
-    assert len(text.split("\n")) <= 60
-    assert "  9 × CRD " in text and re.search("  (CRD s5 +~|- s5:) 1 field gone: proxy", text)
-    assert re.search("  - (1: )?gone", text), text
-    assert text.startswith(f"Arrived ({5 * number + 11}), in short: -v lists them\n")
-
-
-def test_what_moved_and_changed_a_lot_still_fits_a_page() -> None:
-    """Where that is not enough, moves share a line, and the longest rows shrink to one."""
-    names = [f"apps/Deployment/d{n}" for n in range(40)]
-    moves = [
-        decision("", 1, 1, name)._replace(
-            subject=Subject.RESOURCE, file=f"{name[-3:]}.yaml", new_path=f"new-{name[-3:]}.yaml"
-        )
-        for name in names
-    ]
-    edits = [
-        decision(f"spec.f{n}{field}", "a" * 30, f"{field}" * 30, name)
-        for n, name in enumerate(names)
-        for field in range(n % 4 + 1)
-    ]
-    text = render_text(make_report("update", [*moves, *edits], []))
-    assert len(text.split("\n")) <= 60
-    assert "40 × Deployment" in text and "now in another file" in text
-    assert all(f"Deployment d{n} " in text for n in range(40))
-    assert "4 changes: f390, f391, f392, f393" in text
-
-
-def test_long_names_share_their_lines_where_the_page_is_full() -> None:
-    found = [
-        decision(f"spec.{word}{n}", n, -n, f"a.org/PrometheusRule/a-name-that-is-long-{n}")
-        for n in range(1, 50)
-        for word in ("groups", "others", "things")
-    ]
-    lines = render_text(make_report("update", found, [])).split("\n")
-    assert len(lines) < 60
-    told = [line.partition(" ~ ")[2] for line in lines]
-    assert "groups2 2 → -2  ~ others2 2 → -2  ~ things2 2 → -2" in told
-    assert "3 changes: groups30, others30, things30" in told
 
 
 def test_long_values_that_collide_are_cut_where_they_differ() -> None:
@@ -887,8 +731,8 @@ def test_what_goes_is_named_with_its_namespace() -> None:
         whole("v1/Secret/two/tok", MISSING, {}),
     ]
     text = render_text(make_report("update", [*gone, *others], []))
-    assert "- 2: shop/cfg, two/cfg\n" in text
-    assert "- two/web\n" in text and "+ tok\n" in text
+    assert "  - ConfigMap shop/cfg\n  - ConfigMap two/cfg\n" in text
+    assert "- Deployment two/web\n" in text and "+ Secret tok\n" in text
 
 
 @pytest.mark.parametrize(
@@ -902,9 +746,3 @@ def test_what_goes_is_named_with_its_namespace() -> None:
 def test_white_space_that_changed_is_seen(old: str, new: str, told: str) -> None:
     change = decision("data.text", old, new, "v1/ConfigMap/c")
     assert f" {told}\n" in render_text(make_report("update", [change], []))
-
-
-def test_white_space_is_seen_among_words_that_were_replaced() -> None:
-    told = replaced_words("Cluster  has all", "Cluster has all")
-    assert told == ('"Cluster  has"', '"Cluster has"')
-    assert replaced_words("(  has all", "( has all") == ('"  has"', '" has"')

@@ -14,7 +14,7 @@ from rich.cells import cell_len
 from pkgupdate.api import merge_package
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import OnConflict, Policy
-from pkgupdate.report.arrived import arrived
+from pkgupdate.report.applied import applied_sections
 from pkgupdate.report.as_json import render_json
 from pkgupdate.report.detail import in_detail
 from pkgupdate.report.markdown import render_markdown
@@ -25,9 +25,6 @@ sys.path.insert(0, str(Path(__file__).parents[2] / "tools"))
 from comparison_package import OF_UPSTREAM, edit_locally, upstream_package
 
 Files = dict[str, str]
-
-_ENTRY = re.compile(r"(?:(?<=  )|(?<=\A))([-+~]) (.*?)(?=  [-+~] |  … and |$)")
-_SEVERAL = re.compile(r"(\d+)(?: × |: | changes|(?: comments? changed| fields? described anew)$)")
 
 
 def reported(old: Files, new: Files, local: Files, policy: Policy | None = None) -> Report:
@@ -93,24 +90,17 @@ def section(text: str, title: str) -> tuple[int, list[str]]:
 
 
 def counted(lines: list[str]) -> int:
-    """What somebody counts in the list of what arrived: entries, and the numbers in them."""
-    number, times, column = 0, 1, 0
+    """Add up the changes as a reader would, from the rows alone."""
+    total, resources = 0, 1
     for line in lines:
-        if line[2] != " ":
-            several = re.match(r"  (\d+) (?:×|resources|files)", line)
-            times = int(several[1]) if several else 1
-            first = re.search(r"  [-+~…] ", line[3:])
-            column = first.start() + 5 if first else 4
-        elif not re.match(r"[-+~…] ", line[column:]):
-            if not re.match(r"    [-+~…] ", line):
-                continue  # a name, or what goes on from the line above
-            column = 4
-        entries = line[column:]
-        for _, told in _ENTRY.findall(entries):
-            several = _SEVERAL.match(told)
-            number += times * (int(several[1]) if several else 1)
-        number += sum(map(int, re.findall(r"… and (\d+) more:", entries)))
-    return number
+        if re.match(r"    \S", line):
+            group = re.match(r"    (\d+) (?:×|resources|files)", line)
+            resources = int(group[1]) if group else 1
+        if stated := re.search(r"  (?:… and )?(\d+) (?:more|changes?):", line):
+            total += int(stated[1])
+        elif change := re.search(r"  [-+~] (?:(\d+) ×)?", line):
+            total += resources * int(change[1] or 1)
+    return total
 
 
 @pytest.fixture(scope="module")
@@ -125,7 +115,7 @@ def test_who_counts_gets_the_number_of_the_section(
     shop: Report, huge: Report, huge_text: Callable[[int], str], width: int
 ) -> None:
     for report, text in ((shop, render_text(shop, width=width)), (huge, huge_text(width))):
-        number, lines = section(text, "Arrived")
+        number, lines = section(text, "Applied")
         assert counted(lines) == number == report.counts[Kind.APPLIED]
 
 
@@ -141,7 +131,7 @@ def test_all_forms_have_the_same_counts(name: str, request: pytest.FixtureReques
     listed = Counter(decision["kind"] for decision in data["decisions"])
     assert {kind: n for kind, n in data["summary"].items() if n} == listed
     for title, heading, kind, word in (
-        ("Arrived", "What arrived", "applied", "arrived"),
+        ("Applied", "Applied", "applied", "applied"),
         ("Not taken from upstream", "Not taken from upstream", "withheld", "withheld"),
     ):
         if listed[kind]:
@@ -149,19 +139,17 @@ def test_all_forms_have_the_same_counts(name: str, request: pytest.FixtureReques
             assert f" {listed[kind]} {word}" in text.splitlines()[-1]
 
 
-@pytest.mark.parametrize("room", [0.1, 1, 3, 10])
-@pytest.mark.slow
-def test_rows_add_up_however_short_they_are(huge: Report, room: float) -> None:
-    rows = arrived(huge, lambda rows: int(sum(2 + len(row.changes) for row in rows) / room))
-    assert sum(row.number for row in rows) == huge.counts[Kind.APPLIED]
+@pytest.mark.parametrize("limit", [None, 2, 30, 200])
+def test_sections_add_up_with_any_limit(huge: Report, limit: int | None) -> None:
+    assert sum(part.total for part in applied_sections(huge, limit)) == huge.counts[Kind.APPLIED]
 
 
 @pytest.mark.parametrize("width", [60, 80, 100, 200])
-def test_the_report_of_a_huge_update_has_one_page(
+def test_the_report_of_a_huge_update_is_bounded_and_fits_the_width(
     huge: Report, huge_text: Callable[[int], str], width: int
 ) -> None:
     lines = huge_text(width).splitlines()
-    assert len(huge.changes) > 350 and len(lines) <= 60
+    assert len(huge.changes) > 350 and len(lines) < len(huge.items) // 4
     assert max(map(cell_len, lines)) <= width
 
 
@@ -204,7 +192,7 @@ def test_what_setters_keep_out_is_not_said_to_have_arrived(rendered: int) -> Non
     report = reported(*sides, policy=Policy(on_conflict=OnConflict.LOCAL))
     (change,) = report.changes
     assert change.after and change.after.content.decode() == DEPLOYMENT.format("true", rendered)
-    there, kept_out = told_in(render_text(report), "Arrived", "Not taken from upstream")
+    there, kept_out = told_in(render_text(report), "Applied", "Not taken from upstream")
     assert "paused" in there and "replicas" not in there
     assert f"replicas: upstream's 5 withheld, local {rendered} kept" in kept_out
 

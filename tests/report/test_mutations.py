@@ -62,7 +62,7 @@ def test_owner_policy_and_outcome_of_each_path() -> None:
         "local 1 → 3",
     ]
     assert found["data.d"] == ["upstream", "protected", "withheld", "upstream 1 → 2"]
-    assert text.endswith("1 file changed: 1 arrived, 1 of yours kept, 1 collided, 1 withheld.\n")
+    assert text.endswith("1 file changed: 1 applied, 1 of yours kept, 1 collided, 1 withheld.\n")
 
 
 def test_scope_and_choice_show_as_policy() -> None:

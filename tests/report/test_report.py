@@ -288,7 +288,7 @@ def test_text_shows_collisions_as_blocks_with_the_winner_marked() -> None:
     text = render_text(report(COLLISION, APPLIED, packages=[PACKAGE], next_steps=["git diff"]))
     assert "Update shop v1 → v2 (aaaaaaa → bbbbbbb, resource-merge)" in text
     assert "  Deployment web replicas  web.yaml\n" in text
-    assert "Arrived (1)\n  Deployment web  ~ image nginx:1.25 → nginx:1.27\n" in text
+    assert "Applied (1)\n  Deployment web  ~ image nginx:1.25 → nginx:1.27\n" in text
     assert "    original  3\n  > upstream  4\n    local     5\n" in text
     assert text.endswith("next: git diff\n")
 
@@ -324,7 +324,7 @@ def test_markdown_puts_collisions_first_and_counts_what_was_kept() -> None:
         Kind.KEPT, Rule.LOCAL_ONLY, "spec.paused", **values(MISSING, MISSING, True, True)
     )
     text = render_markdown(report(APPLIED, COLLISION, kept, packages=[PACKAGE]))
-    assert text.index("1 of yours kept") < text.index("1 collision") < text.index("What arrived")
+    assert text.index("1 of yours kept") < text.index("1 collision") < text.index("Applied")
     assert "| `3` | **`4`** | `5` |" in text
     assert "paused" not in text
 
@@ -559,8 +559,8 @@ def test_a_move_and_a_rename_have_lines_of_their_own() -> None:
         Kind.APPLIED, Rule.UPSTREAM_ONLY, "metadata.name", **values("web", "app", "web", "app")
     )
     text = render_text(report(APPLIED, rename, move._replace(result="new/web.yaml")))
-    assert "  Deployment web  ~ metadata.name web → app\n" in text
-    assert "  Deployment web  ~ now in new/web.yaml\n" in text
+    assert "  ~ metadata.name web → app\n" in text
+    assert "  ~ now in new/\n" in text
     assert "  Deployment web  ~ image nginx:1.25 → nginx:1.27\n" in text
 
 
@@ -575,25 +575,25 @@ def service(name: str, port: int) -> bytes:
         pytest.param(
             {"a.yaml": service("a", 1)},
             {"b.yaml": service("a", 2)},
-            ["Service a  ~ now in b.yaml", "Service a  ~ ports 1/TCP port 1 → 2"],
+            ["Service a  ~ now in b.yaml", "           ~ ports 1/TCP port 1 → 2"],
             id="moved-and-changed",
         ),
         pytest.param(
             {f"old/{name}.yaml": service(name, 1) for name in "abc"},
             {f"new/{name}.yaml": service(name, 1) for name in "abc"},
-            ["3 × Service  ~ now in new/: a, b, c"],
+            ["3 × Service  ~ now in new/\n                 in a, b, c"],
             id="a-folder",
         ),
         pytest.param(
             {f"{name}.txt": name.encode() for name in "abc"},
             {f"docs/{name}.txt": name.encode() for name in "abc"},
-            ["3 files  ~ now in docs/: a.txt, b.txt, c.txt"],
+            ["3 files  ~ now in docs/\n             in a.txt, b.txt, c.txt"],
             id="texts",
         ),
         pytest.param(
             {"a.yaml": service("a", 1)},
             {"a.yaml": service("a", 1) + b"---\n" + service("b", 1)},
-            ["Service  + b"],
+            ["+ Service b"],
             id="beside-another-one",
         ),
     ],
@@ -604,7 +604,7 @@ def test_what_moves_is_not_told_as_gone_and_new(
     merge = merge_package(before, after, before)
     text = render_text(make_report("merge", merge.decisions, merge.changes))
     number = len(merge.decisions)
-    assert text.split("\n\n")[0] == "\n  ".join([f"Arrived ({number})", *lines])
+    assert text.split("\n\n")[0] == "\n  ".join([f"Applied ({number})", *lines])
 
 
 @pytest.mark.parametrize(

@@ -61,10 +61,8 @@ def undo(
     from pkgupdate.report.display import count
 
     def show(package: Path, paths: Sequence[str]) -> None:
-        done = (
-            f"took {count(len(paths), 'file')} back" if paths else "is as before the update already"
-        )
-        names = "" if console.is_quiet() else "".join(f"  {printable(path)}\n" for path in paths)
+        done = f"restored {count(len(paths), 'file')}" if paths else "already restored"
+        names = "".join(f"  {printable(path)}\n" for path in paths if console.is_verbose())
         console.result(f"{_name(package)}: {done}\n{names}")
 
     named = packages or [package_around(Path())]

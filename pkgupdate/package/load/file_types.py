@@ -84,6 +84,13 @@ class Reason(NamedTuple):
         line = f" (line {error.where.line})" if error.where.line else ""
         return cls(f"{error.what}{line}" + (f": {error.why}" if error.why else ""), as_text)
 
+    @classmethod
+    def of_part(cls, error: DocumentError, part: Part) -> Self:
+        """Describe a parse error, as a template if it is on or just after a template action."""
+        line = error.where.line - part.first_line
+        near = "".join(part.text.split("\n")[max(line - 1, 0) : line + 1])
+        return cls("it is a template") if "{{" in near or "{%" in near else cls.of(error)
+
 
 def why_template(parts: Iterable[Part]) -> Reason | None:
     """Return why a file's documents are a template, or None if they are YAML.
@@ -95,7 +102,7 @@ def why_template(parts: Iterable[Part]) -> Reason | None:
             try:
                 _ = part.document
             except DocumentError as error:
-                return None if error.code == "too-large" else Reason.of(error)
+                return None if error.code == "too-large" else Reason.of_part(error, part)
     return None
 
 

@@ -212,7 +212,7 @@ def test_templates_merge_by_lines() -> None:
     assert texts(local, result) == {"t.yaml": expected}
     [decision] = result.decisions
     assert (decision.kind, decision.rule) == (Kind.APPLIED, Rule.TEXT)
-    assert "not valid YAML" in decision.note
+    assert decision.note == "it is a template"
 
 
 def test_repeated_keys_are_named_with_their_line() -> None:

@@ -1,0 +1,255 @@
+"""Summarize the applied changes in order of importance.
+
+Each change is classified by topic, and identical changes to several resources share a line. A long
+report counts routine changes by resource instead of listing them. Every decision is listed or
+counted exactly once, so the sections add up to the total.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from enum import StrEnum
+from itertools import chain
+from typing import Final, NamedTuple, TypeAlias
+
+from pkgupdate import profiles
+from pkgupdate.merge.decisions import Decision, Kind, Subject
+from pkgupdate.printable import printable
+from pkgupdate.report.brief import (
+    ADDED,
+    CHANGED,
+    DEFINITION,
+    DELETED,
+    VERSIONED,
+    Change,
+    Names,
+    change_of,
+    field_name,
+    is_prometheus_rule,
+    kind_and_name,
+    listed_resource,
+    resource_of,
+    sign_of,
+)
+from pkgupdate.report.display import count, is_line_count
+from pkgupdate.report.grouping import Row, Section, group_title, groups_of
+from pkgupdate.report.message import COMMENTS, DOCUMENT, FIELDS_REMOVED
+from pkgupdate.report.report import Item, Report
+
+MAX_LINES: Final = 200
+"""The most changes listed for removals, versions or permissions."""
+_LONG: Final = 40
+"""A report with more lines counts routine changes. Also the limit for the remaining topics."""
+_SHORT: Final = 15
+"""A report with up to this many lines has no topic headings."""
+_MAX_PER_RESOURCE: Final = 10
+"""The most "other changes" that a long report lists for one resource."""
+_MAX_FIELDS: Final = 3
+
+
+class Topic(StrEnum):
+    """The sections of the summary, most important first."""
+
+    REMOVED = "Removed"
+    ADDED = "Added"
+    VERSIONS = "Versions"
+    PERMISSIONS = "Permissions"
+    MOVED = "Renamed or moved"
+    OTHER = "Other changes"
+    ROUTINE = "Routine changes"
+
+
+class _Entry(NamedTuple):
+    topic: Topic
+    name: str
+    change: Change
+    decision: Decision
+
+
+_Line: TypeAlias = "list[_Entry]"
+"""The entries that share one line of the report."""
+
+
+def applied_title(report: Report) -> str:
+    """Return the heading above the applied changes."""
+    return f"{'Would apply' if report.dry_run else 'Applied'} ({report.counts[Kind.APPLIED]})"
+
+
+def applied_sections(report: Report, limit: int | None = MAX_LINES) -> list[Section]:
+    """Arrange the applied changes in sections; a short report has one, without a title.
+
+    limit: the most lines in any section. None lists every change.
+    """
+    names = Names(report.items)
+    by_topic: dict[Topic, list[_Entry]] = {topic: [] for topic in Topic}
+    for item in report.of_kind(Kind.APPLIED):
+        entry = _entry(item, names)
+        by_topic[entry.topic].append(entry)
+    for topic in (Topic.REMOVED, Topic.ADDED):
+        by_topic[topic].sort(key=lambda entry: entry.name)
+    lines = {topic: list(_lines(entries)) for topic, entries in by_topic.items()}
+    length = sum(map(len, lines.values()))
+    if length <= _SHORT:
+        sections = [_section("", list(chain(*lines.values())))]
+    elif limit is None or length <= min(limit, _LONG):
+        sections = [_section(topic, lines[topic]) for topic in Topic]
+    else:
+        lower = min(limit, _LONG)
+        lines[Topic.OTHER], rest = _most_important(by_topic[Topic.OTHER], lower)
+        del lines[Topic.ROUTINE]
+        sections = [
+            _section(topic, found, lower if topic in (Topic.ADDED, Topic.MOVED) else limit)
+            for topic, found in lines.items()
+        ]
+        rest += by_topic[Topic.ROUTINE]
+        sections.append(_counts("Remaining changes", rest, lower // 2))
+    return [section for section in sections if section.total]
+
+
+def _entry(item: Item, names: Names) -> _Entry:
+    decision = item.decision
+    name, sign = names.of(decision), sign_of(decision.local, decision.result)
+    listed = listed_resource(decision.path) if len(decision.path) == 2 else ""
+    is_whole = decision.is_whole or (listed and decision.subject is Subject.VALUE)
+    if is_whole and sign != CHANGED:
+        topic = Topic.ADDED if sign == ADDED else Topic.REMOVED
+        kind, namespace, last = kind_and_name(listed or decision.resource)
+        if listed or (sign == DELETED and name == f"{kind} {last}"):
+            name = f"{kind} {namespace}/{last}" if namespace else f"{kind} {last}"
+        what = DOCUMENT if decision.note == DOCUMENT else ""
+        return _Entry(topic, name, Change(sign, what), decision)
+    if _is_move(decision):
+        return _Entry(Topic.MOVED, name, _directory_move(decision) or change_of(item), decision)
+    change = change_of(item)
+    topic = Topic.ROUTINE if is_line_count(change.new) else _topic(decision, sign)
+    return _Entry(topic, name, change, decision)
+
+
+def _topic(decision: Decision, sign: str) -> Topic:
+    """Classify a change inside a resource or file."""
+    kind = kind_and_name(resource_of(decision)[1])[0]
+    if decision.subject in COMMENTS or _has("routine", decision):
+        return Topic.ROUTINE
+    if kind == DEFINITION:  # schemas change constantly, but a removed field can break resources
+        return Topic.OTHER if sign == DELETED or FIELDS_REMOVED in decision.note else Topic.ROUTINE
+    if field_name(decision.path) in VERSIONED:
+        return Topic.VERSIONS
+    if kind in profiles.names("reports", "permission") or _has("permission", decision):
+        return Topic.PERMISSIONS
+    return Topic.ROUTINE if sign == CHANGED and is_prometheus_rule(decision) else Topic.OTHER
+
+
+def _has(table: str, decision: Decision) -> bool:
+    """Return whether the decision's path contains a field from a profile table."""
+    return any(segment in profiles.names("reports", table) for segment in decision.path)
+
+
+def _is_move(decision: Decision) -> bool:
+    if decision.is_whole:
+        return decision.new_path not in ("", decision.file)
+    is_identity = resource_of(decision)[2] in (("metadata", "name"), ("metadata", "namespace"))
+    return is_identity and decision.subject is Subject.VALUE
+
+
+def _directory_move(decision: Decision) -> Change | None:
+    """Describe a move that keeps the file name by its directory, so that such moves group."""
+    directory, _, name = decision.new_path.rpartition("/")
+    if decision.is_whole and name == decision.file.rpartition("/")[2]:
+        return Change(CHANGED, f"now in {printable(directory or '.')}/")
+    return None
+
+
+def _lines(entries: Iterable[_Entry]) -> Iterator[_Line]:
+    """Group repeats within a resource, then identical changes across resources."""
+    repeats: dict[tuple[str, Change], _Line] = defaultdict(list)
+    for entry in entries:
+        repeats[entry.name, entry.change].append(entry)
+
+    def key(line: _Line) -> tuple[object, ...]:
+        topic, name, change, _ = line[0]
+        # Equal line counts do not make two changes identical.
+        is_named = topic in (Topic.ADDED, Topic.REMOVED) or (
+            topic is Topic.OTHER and is_line_count(change.what)
+        )
+        return change, len(line), name if is_named else ""
+
+    return (list(chain(*group)) for group in groups_of(repeats.values(), key))
+
+
+def _most_important(entries: Iterable[_Entry], limit: int) -> tuple[list[_Line], list[_Entry]]:
+    """Select up to `limit` lines, and return them with the entries that were left out."""
+    lines = _lines(
+        entry._replace(change=entry.change._replace(old="", new=""))
+        if entry.change.sign != CHANGED and _has("selector", entry.decision)
+        else entry
+        for entry in entries
+    )
+    shown: list[_Line] = []
+    rest: list[_Entry] = []
+    used: Counter[tuple[str, ...]] = Counter()
+    for line in sorted(lines, key=_rank):
+        used[names := _names(line)] += 1
+        if len(shown) < limit and used[names] <= _MAX_PER_RESOURCE:
+            shown.append(line)
+        else:
+            rest += line
+    return shown, rest
+
+
+def _rank(line: _Line) -> tuple[int, ...]:
+    """Sort runtime settings and removed CRD fields first, and multi-line text last."""
+    _, _, change, decision = line[0]
+    return (
+        not (_has("runtime", decision) or DEFINITION in decision.resource),
+        decision.is_whole or (isinstance(decision.result, str) and "\n" in decision.result),
+        len(line) == 1,
+        (DELETED, CHANGED, ADDED).index(change.sign),
+    )
+
+
+def _names(entries: Iterable[_Entry]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(entry.name for entry in entries))
+
+
+def _section(title: str, lines: Sequence[_Line], limit: int | None = None) -> Section:
+    by_names: dict[tuple[str, ...], list[Change]] = defaultdict(list)
+    for line in lines[:limit]:
+        names, change = _names(line), line[0].change
+        if (repeats := len(line) // len(names)) > 1:
+            change = change._replace(what=f"{repeats} × {change.what or 'document'}")
+        by_names[names].append(change)
+    rows = [Row(names, tuple(changes)) for names, changes in by_names.items()]
+    total = sum(map(len, lines))
+    return Section(title, rows, total, total - sum(map(len, lines[:limit])))
+
+
+def _counts(title: str, entries: Sequence[_Entry], limit: int) -> Section:
+    """Count changes by resource. Resources in which the same fields changed share a row."""
+    fields: dict[str, Counter[str]] = defaultdict(Counter)
+    for entry in entries:
+        fields[entry.name][_category(entry.decision)] += 1
+    counted: list[tuple[int, Row]] = []
+    for names in groups_of(fields, lambda name: frozenset(fields[name])):
+        total = sum(fields[name].total() for name in names)
+        common = [field for field, _ in fields[names[0]].most_common()]
+        listed = ", ".join(common[:_MAX_FIELDS]) + (", …" if common[_MAX_FIELDS:] else "")
+        counted.append(
+            (total, Row((group_title(names),), (f"{count(total, 'change')}: {listed}",)))
+        )
+    counted.sort(key=lambda pair: -pair[0])
+    omitted = sum(total for total, _ in counted[limit:])
+    return Section(
+        title, [row for _, row in counted[:limit]], len(entries), omitted, only_counts=True
+    )
+
+
+def _category(decision: Decision) -> str:
+    """Name the part of a resource that a counted change affects."""
+    if decision.subject in COMMENTS:
+        return "comments"
+    if DEFINITION in decision.resource and decision.path[:1] != ("metadata",):
+        return "schema"
+    broad = profiles.names("reports", "routine") + profiles.names("reports", "selector")
+    found = next((name for name in broad if name in decision.path), "")
+    return found or field_name(decision.path) or "content"
