@@ -1,1 +1,1 @@
-"""Upstream's history, step by step: walking it, and finding the commit that breaks a package."""
+"""Operations on commit history: walk, bisect and replay."""

@@ -1,7 +1,7 @@
-"""Finding the commit of upstream whose changes break a package as it is here.
+"""Find the upstream commit that breaks the local package.
 
-Each version that is tried is merged into a copy of the local package, in which the command runs.
-The package itself, its repository and its lock are never touched.
+Each candidate is merged into a temporary copy, where the test command runs. The package is never
+modified.
 """
 
 from __future__ import annotations
@@ -27,12 +27,12 @@ if TYPE_CHECKING:
     from pkgupdate.upstream.commits import Commit
 
 _SKIP: Final = 125
-_MOST: Final = 127
-"""A greater exit code is no answer, but a fault of the command (as for `git bisect run`)."""
+_MAX_EXIT_CODE: Final = 127
+"""As in `git bisect run`, a higher exit code aborts the search."""
 
 
 class Verdict(StrEnum):
-    """What the command said of a version."""
+    """The test result for one version."""
 
     GOOD = "good"
     BAD = "bad"
@@ -40,7 +40,7 @@ class Verdict(StrEnum):
 
 
 class Trial(NamedTuple):
-    """A version that was tried. number: its place on the way, 0 for the good one."""
+    """A tested version. number: its step number, or 0 for the good version."""
 
     number: int
     ref: str
@@ -50,11 +50,7 @@ class Trial(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Bisection:
-    """What came out.
-
-    trials: in the order in which they were made. culprits: one commit, or several where versions
-    that had to be skipped leave it open.
-    """
+    """The trials in order, and the first bad commit; several if skips leave it ambiguous."""
 
     trials: Sequence[Trial]
     culprits: Sequence[Commit]
@@ -62,42 +58,42 @@ class Bisection:
 
 @dataclass(slots=True)
 class _Search:
-    """The search on one way. verdicts: by the number of steps taken."""
+    """A binary search over a route."""
 
     root: Path
-    way: Route
+    history: Route
     options: UpdateOptions
     repositories: Repositories
     command: Sequence[str]
-    tell: Callable[[Trial], None]
+    on_trial: Callable[[Trial], None]
     trials: list[Trial] = field(default_factory=list)
 
     def run(self, good: str, bad: str) -> Bisection:
-        """Halve the way until one step is left, or none that can be tried."""
-        count = len(self.way.steps)
+        """Bisect until one step remains, or only skipped ones."""
+        count = len(self.history.steps)
         for number, ref, wanted in ((0, good, Verdict.GOOD), (count, bad, Verdict.BAD)):
             if (found := self._try(number, ref)) is not wanted:
                 raise PackageError(
                     "bisect-ends",
-                    f"the command finds {ref} {found}, not {wanted}",
+                    f"expected {ref} to be {wanted}, but the command's result is {found}",
                     why="the search needs a version at which it succeeds, and a later one at which "
-                    "it fails, each merged into the package as it is here",
-                    hint=f"name another ref with --{wanted}, or see what the command says",
+                    "it fails, each merged into the local package",
+                    hint=f"pass a different ref to --{wanted}, or check the command's output",
                 )
         low, high = 0, count
-        open_ones = set(range(1, count))
-        while untried := sorted(n for n in open_ones if low < n < high):
+        candidates = set(range(1, count))
+        while untried := sorted(n for n in candidates if low < n < high):
             number = untried[len(untried) // 2]
-            open_ones.discard(number)
+            candidates.discard(number)
             verdict = self._try(number)
             if verdict is Verdict.GOOD:
                 low = number
             elif verdict is Verdict.BAD:
                 high = number
-        return Bisection(self.trials, [step.commit for step in self.way.steps[low:high]])
+        return Bisection(self.trials, [step.commit for step in self.history.steps[low:high]])
 
     def _try(self, number: int, ref: str = "") -> Verdict:
-        step = self.way.steps[number - 1] if number else None
+        step = self.history.steps[number - 1] if number else None
         options = self.options._replace(ref=step.commit.commit if step else ref)
         plan = plan_update(self.root, options, self.repositories)
         with tempfile.TemporaryDirectory(prefix="pkgupdate-") as folder:
@@ -108,7 +104,7 @@ class _Search:
         name = ref or (step.ref if step else "")
         trial = Trial(number, name, step.commit if step else None, verdict)
         self.trials.append(trial)
-        self.tell(trial)
+        self.on_trial(trial)
         return verdict
 
 
@@ -119,20 +115,17 @@ def bisect_package(
     command: Sequence[str],
     options: UpdateOptions,
     repositories: Repositories,
-    tell: Callable[[Trial], None] = lambda trial: None,
+    on_trial: Callable[[Trial], None] = lambda trial: None,
 ) -> Bisection:
-    """Find the commit between two refs of upstream whose changes make the command fail.
+    """Find the first upstream commit after `good` (default: the lock) that fails the command.
 
-    command: exits with 0 for a good package, 125 for one that cannot be judged, up to 127 for a bad
-    one. tell: hears of each version that was tried.
-
-    Raises PackageError `bisect-ends`, PkgUpdateError `command-failed`, UsageError `usage`, and what
-    `route` and `plan_update` raise.
+    The command exits with 0 for good, 125 to skip, and any other code up to 127 for bad. Raises
+    `bisect-ends`, `command-failed`, `usage`, and the errors of `route` and `plan_update`.
     """
     kptfile = kptfile_of(root)
     good = good or kptfile.require_lock().commit
-    way = route(kptfile, good, bad, Pace.CHANGES, repositories, options)
-    return _Search(root, way, options, repositories, command, tell).run(good, bad)
+    history = route(kptfile, good, bad, Pace.CHANGES, repositories, options)
+    return _Search(root, history, options, repositories, command, on_trial).run(good, bad)
 
 
 def _run(command: Sequence[str], folder: Path) -> int:
@@ -143,13 +136,13 @@ def _run(command: Sequence[str], folder: Path) -> int:
             "usage",
             f"cannot start {command[0]!r}",
             why=error.strerror or "",
-            hint="write the command after --, with a path that does not depend on the folder",
+            hint="write the command after --, with an absolute path or a name on PATH",
         ) from error
-    if not 0 <= done.returncode <= _MOST:
+    if not 0 <= done.returncode <= _MAX_EXIT_CODE:
         raise PkgUpdateError(
             "command-failed",
-            f"the command ended with {done.returncode}, which is no answer",
-            why="0 says good, 125 cannot be judged, 1 to 127 bad",
-            hint="mend the command",
+            f"the command exited with the unexpected code {done.returncode}",
+            why="0 means good, 125 skip, and any other code up to 127 bad",
+            hint="fix the command",
         )
     return done.returncode

@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True)
 class Replay:
-    """What replaying does to a package; `changes` as a whole, `decisions` of all commits."""
+    """The net file changes of a replay, and the decisions of all its commits."""
 
     changes: list[FileChange] = field(default_factory=list)
     decisions: list[Decision] = field(default_factory=list)
@@ -153,10 +153,7 @@ def _is_update(pick: _Pick) -> bool:
 
 
 def _commits(git: Git, name: str) -> Iterator[tuple[str, str, str]]:
-    """The commit of this name, or those of a range, the oldest first, of merged branches the merge.
-
-    Of each its id, that of its first parent (empty for the first commit), and its subject.
-    """
+    """Yield the ID, first parent and subject of a commit or first-parent range, oldest first."""
     which = ("--no-walk=unsorted", "--first-parent", "--reverse", "--format=%H%x00%P%x00%s")
     found = git.run("log", *which, "--end-of-options", name, "--")
     if found.status:
@@ -164,7 +161,7 @@ def _commits(git: Git, name: str) -> Iterator[tuple[str, str, str]]:
             "commit-unknown",
             f"there is no commit {printable(name)} in this repository",
             why=found.reason,
-            hint="run this inside of the repository that has the commit",
+            hint="run this inside the repository that has the commit",
         )
     for line in found.text.split("\n") if found.text else ():
         commit, parents, subject = line.split("\0", 2)
@@ -172,8 +169,7 @@ def _commits(git: Git, name: str) -> Iterator[tuple[str, str, str]]:
 
 
 def _changed_packages(before: GitTree, after: GitTree) -> Iterable[str]:
-    """The folders of the packages that differ, each file counted for the nearest one around it
-    that follows an upstream."""
+    """Return the innermost package with an upstream for each changed file."""
     paths = before.entries.keys() | after.entries.keys()
     changed = {path for path in paths if before.entries.get(path) != after.entries.get(path)}
     packages = {"" for path in after.entries if path == KPTFILE} | kptfile_dirs(after.entries)
@@ -187,7 +183,7 @@ def _changed_packages(before: GitTree, after: GitTree) -> Iterable[str]:
 
 
 def _upstream(tree: GitTree, directory: str) -> UpstreamSection | None:
-    """What the package in a directory follows."""
+    """Return the upstream of the package in a directory."""
     kptfile = kptfile_in(tree, directory)
     return kptfile.upstream if kptfile else None
 

@@ -1,7 +1,6 @@
-"""Walking upstream's history: one commit for each step, stopping where somebody has to decide.
+"""Walk upstream's history with one local commit per step, stopping at undecided collisions.
 
-After each step the lock is at that step's commit and the package is whole, so that a walk that
-breaks off is a shorter one that has ended.
+Each step moves the lock, so an interrupted walk leaves a consistent package at an earlier version.
 """
 
 from __future__ import annotations
@@ -54,14 +53,14 @@ if TYPE_CHECKING:
 
 
 class StepOutcome(StrEnum):
-    """What became of a step."""
+    """The result of a step."""
 
     MERGED = "merged"
     NO_EFFECT = "no effect"
     COLLIDED = "collided"
     """The walk stops before it."""
     RENDERED = "rendered"
-    """It was merged, and functions of the pipeline ran."""
+    """The step was merged and functions ran; none was skipped."""
     RENDER_FAILED = "render failed"
     """A function failed; the walk stops before the step."""
     SKIPPED = "skipped"
@@ -73,14 +72,14 @@ _WITHOUT_CHANGES: Final = (StepOutcome.NO_EFFECT, *_STOPS)
 
 @dataclass(slots=True)
 class Walk:
-    """A walk of the package at `root`; call `run` under the package's lock.
+    """A walk of the package at `root`. Call `run` while holding the package lock.
 
-    decide: given what merges a step, says what is to be done with it. most: make no more commits
-    than this. skips: leave upstream's first change out. dry_run: write nothing.
+    decide: plans a step with the given function, and accepts or refuses it.
+    most: the maximum number of commits. skips: skip the first step.
     """
 
     root: Path
-    way: Route
+    route: Route
     options: UpdateOptions
     repositories: Repositories
     decide: Callable[[Callable[[Policy], Plan]], UpdateResult]
@@ -91,21 +90,18 @@ class Walk:
     reports: list[Report] = field(default_factory=list)
     steps: list[StepLine] = field(default_factory=list)
     tree: Tree | None = None
-    """The package as the steps of a dry run left it; before the first, None is that on disk."""
+    """The in-memory package of a dry run. None means the files on disk."""
     merged: list[tuple[UpstreamStep, Plan]] = field(default_factory=list)
     """The steps of a dry run that would be commits."""
 
     @property
     def is_changed(self) -> bool:
-        """Was anything written?"""
+        """Whether any step was committed."""
         return any(step.made for step in self.steps)
 
     def run(self) -> bool:
-        """Take the steps; is the package at the target now?
-
-        Raises what `plan_update`, `apply_plan` and `commit_updates` raise; what was done stays.
-        """
-        steps = self.way.steps
+        """Merge the steps, and return whether the target was reached. Errors keep earlier steps."""
+        steps = self.route.steps
         made = 0
         if not (self.state.staged or self.dry_run):
             begin_walk(self.root)
@@ -113,23 +109,23 @@ class Walk:
             staged, edited = git.need("write-tree").text, _changed_since(git, "HEAD", self.root)
             self.state = self.state._replace(staged=staged, edited=sorted(edited))
         for number, step in enumerate(steps):
-            self._remember(left=len(steps) - number, at=step)
+            self._save_state(left=len(steps) - number, at=step)
             if made == self.most:
                 return False
             skipped = self.skips and not number
             base = step.commit.commit if skipped else step.base or self.state.base
-            options = self.way.options_for(step, self.options, base)
+            options = self.route.options_for(step, self.options, base)
             try:
                 result = self.decide(partial(self._plan, options))
             except PkgUpdateError as error:
                 if error.code in FAILURES:
-                    self._take(step, StepOutcome.RENDER_FAILED, Plan(self.root))
+                    self._record(step, StepOutcome.RENDER_FAILED, Plan(self.root))
                 raise
             plan = result.plan
             if result.error:
-                self._take(step, StepOutcome.COLLIDED, plan)
+                self._record(step, StepOutcome.COLLIDED, plan)
                 self.state = self.state._replace(has_collided=True)
-                self._remember(left=len(steps) - number, at=step)
+                self._save_state(left=len(steps) - number, at=step)
                 return False
             has_effect = _has_effect(plan.changes)
             outcome = StepOutcome.MERGED if has_effect else StepOutcome.NO_EFFECT
@@ -141,7 +137,7 @@ class Walk:
                 self._commit(step, outcome, result)
                 made += 1
             else:
-                self._take(step, outcome, plan)
+                self._record(step, outcome, plan)
                 self.state = self.state._replace(base=step.commit.commit)
         if not self.dry_run:
             keep_walk(self.root, None)
@@ -161,16 +157,16 @@ class Walk:
         if self.dry_run:
             self.tree = changed_tree(self.tree or DiskTree(self.root), plan.changes)
             self.merged.append((step, plan))
-            self._take(step, outcome, plan)
+            self._record(step, outcome, plan)
             self.state = self.state._replace(base="")
             return
         write(result, is_step=True)
         message = step_message(report_plan("update", plan), step.commit, step.ref)
         commit = commit_updates({plan.root: plan.changes}, message, date=step.commit.date)
-        self._take(step, outcome, plan, commit)
+        self._record(step, outcome, plan, commit)
         self.state = self.state._replace(base="", head=commit, made=(*self.state.made, commit))
 
-    def _take(self, step: UpstreamStep, outcome: StepOutcome, plan: Plan, made: str = "") -> None:
+    def _record(self, step: UpstreamStep, outcome: StepOutcome, plan: Plan, made: str = "") -> None:
         is_written = not self.dry_run and outcome not in _STOPS
         if plan.packages:
             report = report_plan("update", plan, dry_run=not is_written)
@@ -183,14 +179,14 @@ class Walk:
             StepLine(outcome, commit, subject, author, date, step.ref, made, files, report.counts)
         )
 
-    def _remember(self, *, left: int, at: UpstreamStep) -> None:
+    def _save_state(self, *, left: int, at: UpstreamStep) -> None:
         commit = at.commit
         self.state = self.state._replace(left=left, at=commit.commit, subject=commit.subject)
         if not self.dry_run:
             keep_walk(self.root, self.state)
 
     def report(self, notes: Sequence[str], next_steps: Iterable[str]) -> Report:
-        """One report of all steps that were taken."""
+        """Combine the reports of all steps."""
         first, last = self.reports[0], self.reports[-1]
         done = [
             report
@@ -209,10 +205,10 @@ class Walk:
                 item
                 for report, step in zip(self.reports, self.steps, strict=True)
                 for item in report.items
-                # Of a step that was not taken nothing else is true.
+                # A refused step changed nothing, so only its collisions are reported.
                 if step.outcome != StepOutcome.COLLIDED or item.decision.kind is Kind.COLLISION
             ),
-            changes=tuple(_joined(change for report in done for change in report.changes)),
+            changes=tuple(_net_changes(change for report in done for change in report.changes)),
             notes=(*dict.fromkeys(n for report in self.reports for n in report.notes), *notes),
             warnings=tuple(dict.fromkeys(w for report in self.reports for w in report.warnings)),
             next_steps=tuple(next_steps),
@@ -223,29 +219,25 @@ class Walk:
 
 
 def new_walk(root: Path, target: str | None, flags: dict[str, object]) -> StoppedWalk:
-    """A walk that begins. Raises PackageError `not-a-repository`, `git-failed`."""
+    """Create the state of a new walk. Raises PackageError `not-a-repository`, `git-failed`."""
     head = Git(top_level(root)).need("rev-parse", "HEAD").text
     return StoppedWalk(target, flags, head, head)
 
 
 def require_stopped(root: Path) -> StoppedWalk:
-    """The walk that stopped. Raises ApplyError `no-walk`."""
+    """Return the stopped walk. Raises ApplyError `no-walk`."""
     walk = stopped_walk(root)
     if walk is None:
         raise ApplyError(
             "no-walk",
-            f"no walk of {root} has stopped",
-            hint=f"begin one with: pkgupdate update {quote(str(root))} --walk",
+            f"{root} has no walk in progress",
+            hint=f"start one with: pkgupdate update {quote(str(root))} --walk",
         )
     return walk
 
 
-def mend_walk(root: Path) -> StoppedWalk:
-    """The walk that stopped, between two steps: one may have been killed in the middle of a step.
-
-    What was written and not committed is taken back. Raises what `require_stopped` and
-    `undo_update` raise.
-    """
+def recover_walk(root: Path) -> StoppedWalk:
+    """Return the stopped walk, after reverting a step that was written but never committed."""
     walk = require_stopped(root)
     git = Git(top_level(root))
     lock = kptfile_of(root).lock
@@ -257,7 +249,7 @@ def mend_walk(root: Path) -> StoppedWalk:
 
 
 def _with_last_commit(git: Git, walk: StoppedWalk) -> StoppedWalk:
-    """The walk with the step that was committed just before it was killed, if there is one."""
+    """Add a step that was committed just before the process was killed."""
     head, parents, message = git.need("log", "-1", "--format=%H%n%P%n%B").text.split("\n", 2)
     if parents != walk.head or head in walk.made or not is_step_of(message, walk.at):
         return walk
@@ -265,11 +257,12 @@ def _with_last_commit(git: Git, walk: StoppedWalk) -> StoppedWalk:
     return walk._replace(head=head, made=made, left=walk.left - 1, base="", at="")
 
 
-class WentBack(NamedTuple):
-    """What going back to before a walk did.
+class AbortResult(NamedTuple):
+    """The result of aborting a walk.
 
-    steps: so many of its commits were taken back. others: those of other changes that went with
-    them, and their subjects. stays: no commit went, as some of them change more than the package.
+    steps: the number of step commits removed.
+    others: the ID and subject of other commits removed with them.
+    stays: all commits were kept, because some change files outside the package.
     """
 
     steps: int
@@ -277,12 +270,11 @@ class WentBack(NamedTuple):
     stays: bool
 
 
-def abort_walk(root: Path) -> WentBack:
-    """Go back to before the stopped walk, as `git rebase --abort` does: files, index and commits.
+def abort_walk(root: Path) -> AbortResult:
+    """Restore the files, index and branch from before the walk, like `git rebase --abort`.
 
-    What else was changed in the package since goes, too. It can be had back by its commits; edits
-    that were not committed become one first. Raises ApplyError `no-walk`, `walk-passed` (the branch
-    is another one), and what `undo` raises.
+    Other edits to the package are removed too; uncommitted ones are first saved in a commit. Raises
+    ApplyError `no-walk`, `walk-passed` on a different branch, and the errors of `undo`.
     """
     git = Git(top_level(root))
     check_index(git)
@@ -291,19 +283,19 @@ def abort_walk(root: Path) -> WentBack:
     if git.run("merge-base", "--is-ancestor", start, head).status:
         raise ApplyError(
             "walk-passed",
-            "the present branch is not the one that the walk is on",
-            why=f"it does not hold {start[:7]}, where the walk began",
-            hint="go back to that branch first; git reflog tells which it was",
+            "the walk was started on a different branch",
+            why=f"the current branch does not contain {start[:7]}, where the walk began",
+            hint="switch to that branch first; git reflog shows its name",
         )
     place = place_in_repository(root)
     elsewhere = f":(top,exclude,literal){place}"
     stays = place != "" and bool(
         git.need("log", "--full-history", "--format=%h", f"{start}..{head}", "--", elsewhere).text
     )
-    walked = {path_in(place, change.path) for change in _walked(root)}
-    going = walked | _changed_since(git, start, root) - set(walk.edited)
+    walked = {path_in(place, change.path) for change in _reverting_changes(root)}
+    reverted = walked | _changed_since(git, start, root) - set(walk.edited)
     last = head
-    if edits := going & _changed_since(git, head, root):
+    if edits := reverted & _changed_since(git, head, root):
         last = _commit_aside(git, head, edits, f"Edit {place or 'files'} during a walk")
         git.need("update-ref", "-m", "pkgupdate: edits during a walk", "HEAD", last, head)
     if walked:
@@ -319,11 +311,11 @@ def abort_walk(root: Path) -> WentBack:
     keep_walk(root, None)
     commits = [(commit, subject) for commit, _, subject in (line.partition(" ") for line in gone)]
     foreign = [commit for commit in commits if commit[0] not in walk.made]
-    return WentBack(len(commits) - len(foreign), foreign, stays)
+    return AbortResult(len(commits) - len(foreign), foreign, stays)
 
 
-def _walked(root: Path) -> list[FileChange]:
-    """What takes the steps of the walk back; nothing if another command wrote the package since."""
+def _reverting_changes(root: Path) -> list[FileChange]:
+    """Return the changes that revert the walk; none if another command has written since."""
     try:
         return last_changes(root, whole_walk=True)
     except ApplyError as error:
@@ -333,14 +325,14 @@ def _walked(root: Path) -> list[FileChange]:
 
 
 def _changed_since(git: Git, commit: str, root: Path) -> set[str]:
-    """The files of the package that differ from a commit, by their paths in the repository."""
+    """Return the repository paths of the package's files that differ from a commit."""
     diff = ("-c", "diff.autoRefreshIndex=true", "--literal-pathspecs", "diff", "--no-ext-diff")
     only = ("--no-renames", "--name-only", "-z", commit, "--", str(root.resolve()))
     return set(git.need(*diff, *only).names)
 
 
 def _commit_aside(git: Git, head: str, paths: Iterable[str], message: str) -> str:
-    """A commit of these files as they are now, on no branch; its id. The index stays as it is."""
+    """Save files in a dangling commit without touching the index, and return its ID."""
     with TemporaryDirectory(prefix="pkgupdate-") as folder:
         aside = Git(git.directory, env={"GIT_INDEX_FILE": str(Path(folder, "index"))})
         aside.need("read-tree", head)
@@ -349,47 +341,47 @@ def _commit_aside(git: Git, head: str, paths: Iterable[str], message: str) -> st
     return git.need("commit-tree", "-p", head, "-m", message, tree).text
 
 
-def unlike_one_jump(
+def differences_from_squash(
     root: Path, walk: StoppedWalk, options: UpdateOptions, repositories: Repositories
 ) -> Iterator[str]:
-    """Where a package that was walked differs from what one step to the same version gives.
+    """Yield the locations where the walk's result differs from a squashed update.
 
-    That is so where a value changed there and back, and was changed here as well. What people
-    committed where the walk had stopped is left out.
+    This happens if upstream changed and then reverted a locally edited value, or if a function was
+    replayed. Edits committed while the walk was stopped are ignored.
     """
     now = DiskTree(root)
     options = options._replace(root=root)
-    before = changed_tree(now, _walked(root))
-    jump = changed_tree(before, plan_tree(before, options, repositories=repositories).changes)
+    before = changed_tree(now, _reverting_changes(root))
+    squashed = changed_tree(before, plan_tree(before, options, repositories=repositories).changes)
     edited = set(_edited_between(root, walk))
-    return (place for place in unlike(jump, now) if place not in edited)
+    return (place for place in differing_locations(squashed, now) if place not in edited)
 
 
 def _edited_between(root: Path, walk: StoppedWalk) -> Iterator[str]:
-    """Where commits that are no steps changed the package, as `unlike` names it."""
+    """Yield the locations that the user's own commits changed during the walk."""
     git, place = Git(top_level(root)), place_in_repository(root)
     since = ("log", "--first-parent", "--format=%H", f"{walk.start}..{walk.head}")
     for commit in git.need(*since, "--", str(root.resolve())).text.split():
         if commit not in walk.made:
             sides = (commit_tree(git, name).below(place) for name in (f"{commit}^", commit))
-            yield from unlike(*sides)
+            yield from differing_locations(*sides)
 
 
-def unlike(jump: Tree, walked: Tree) -> Iterator[str]:
-    """Where two versions of a package differ, for people: places of values, and of files."""
-    before, after = jump.entries, walked.entries
+def differing_locations(squashed: Tree, walked: Tree) -> Iterator[str]:
+    """Describe the fields and files in which two versions of a package differ."""
+    before, after = squashed.entries, walked.entries
     files = {path for path in before.keys() | after.keys() if before.get(path) != after.get(path)}
-    sides = Sides(jump, walked, jump)
+    sides = Sides(squashed, walked, squashed)
     for decision in merge_trees(sides, policy=Policy(in_detail=True), writes=False).decisions:
         if decision.kind is not Kind.KEPT:
             files -= {decision.file, decision.new_path}
             place = " ".join(filter(None, (decision.resource, path_text(decision.path))))
             yield printable(f"{place} in {decision.file}" if place else decision.file)
-    yield from map(printable, sorted(files))  # which differ in no value, but in quotes, say
+    yield from map(printable, sorted(files))  # only their formatting differs
 
 
 def _has_effect(changes: Iterable[FileChange]) -> bool:
-    """Does more change than what Kptfiles say of where they come from?"""
+    """Return whether anything changes besides the upstream and lock of Kptfiles."""
     return any(
         not is_kptfile(change.path)
         or change.before is None
@@ -406,8 +398,8 @@ def _shared(kptfile: bytes) -> object:
         return kptfile
 
 
-def _joined(changes: Iterable[FileChange]) -> Iterator[FileChange]:
-    """What becomes of each file in the end."""
+def _net_changes(changes: Iterable[FileChange]) -> Iterator[FileChange]:
+    """Combine successive changes into one per file."""
     found: dict[str, FileChange] = {}
     for change in changes:
         known = found.get(change.path)

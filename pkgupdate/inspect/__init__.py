@@ -1,1 +1,1 @@
-"""Looking at packages without changing them: differences, state, upstream's log, resources."""
+"""Inspect packages: diff, status, log, blame and tree. Also creates new packages."""

@@ -1,4 +1,4 @@
-"""Who set each value of a package, and since when: as text, JSON and Markdown."""
+"""Report the origin of each value in a package as text, JSON or Markdown."""
 
 from __future__ import annotations
 
@@ -31,23 +31,23 @@ KIND: Final = "PackageBlame"
 
 
 class Blamed(NamedTuple):
-    """One value. line: with nothing secret in it. upstream: who set it there, if somebody asked."""
+    """One value with secrets masked. upstream: the upstream commit that set it, with `--deep`."""
 
     line: Line
     upstream: Origin | None = None
 
     @property
     def origin(self) -> Origin:
-        """Who set it here."""
+        """The origin in the local history."""
         return self.line.origin
 
 
 @dataclass(frozen=True, slots=True)
 class Blame:
-    """The values that were asked for, in the order of the files.
+    """The requested values, in file order.
 
-    oldest: where the history of a shallow clone ends, else empty. unknown: versions of upstream
-    that cannot be had any more, so that what came with them counts as local.
+    oldest: the boundary commit of a shallow clone, or empty.
+    unknown: upstream versions that can no longer be fetched; their values count as local.
     """
 
     package: LocalPackage
@@ -57,16 +57,16 @@ class Blame:
 
     @property
     def is_complete(self) -> bool:
-        """Will the same history always tell the same?"""
+        """Whether all history was available, so that the result can be cached."""
         return not self.oldest and not self.unknown
 
 
 def blame_package(
     root: Path, options: UpdateOptions, target: Target | None = None, *, deep: bool = False
 ) -> Blame:
-    """Find out who set the values of the package at `root`.
+    """Determine the origin of each value in a package.
 
-    target: only these. deep: ask upstream's history, too, for what came from there.
+    target: limits the values. deep: also trace upstream values through upstream's history.
 
     Raises PackageError (`kptfile-missing`, `not-a-repository`, `history-unreadable`,
     `nothing-there`, …) and, with `deep`, UpstreamError.
@@ -77,17 +77,17 @@ def blame_package(
             resource = Target(f"{target.resource}:{format_path(target.path)}")
             target = resource if any(origins.local.lines(resource.names)) else target
         found = [
-            Blamed(_shown(line), origins.in_upstream(line) if deep else None)
+            Blamed(_masked(line), origins.in_upstream(line) if deep else None)
             for line in (origins.local.lines(target.names) if target else origins.local.lines())
             if target is None or covers(target.path, line.path)
         ]
         if target and not found:
-            raise _nothing_there(root, target, origins.local.lines())
+            raise _no_match(root, target, origins.local.lines())
         return Blame(package, found, origins.local.oldest, tuple(origins.local.unknown))
 
 
 def render_blame(blame: Blame, *, style: Style = plain) -> str:
-    """The values by resource, each with its source and commit; then what these commits are."""
+    """Format the values by resource with their source and commit, then list the commits."""
     heads = [(source_text(value.origin), *_ids(value)) for value in blame.values]
     widths = [max(map(len, column)) for column in zip(*heads, strict=True) if any(column)]
     lines: list[str] = []
@@ -108,7 +108,7 @@ def render_blame(blame: Blame, *, style: Style = plain) -> str:
 
 
 def render_blame_markdown(blame: Blame) -> str:
-    """A table for a pull request."""
+    """Format the values as a Markdown table."""
     head = ("where", "value", "source", "commit", "author", "since", "subject")
     rows = (
         (
@@ -129,7 +129,7 @@ def render_blame_markdown(blame: Blame) -> str:
 
 
 def render_blame_json(blame: Blame) -> str:
-    """All that is known, for machines; texts of commits are as they were written."""
+    """Format the values as JSON, with commit subjects unescaped."""
     data = {
         "apiVersion": API_VERSION,
         "kind": KIND,
@@ -157,7 +157,7 @@ def _data(value: Blamed) -> dict[str, Any]:
     }
 
 
-def _nothing_there(root: Path, target: Target, lines: Iterable[Line]) -> PackageError:
+def _no_match(root: Path, target: Target, lines: Iterable[Line]) -> PackageError:
     lines = list(lines)
     paths = [path_text(line.path) for line in lines if target.names(line.resource, line.file)]
     wanted, names = (
@@ -165,17 +165,17 @@ def _nothing_there(root: Path, target: Target, lines: Iterable[Line]) -> Package
         if paths
         else (target.resource, [line.resource or line.file for line in lines])
     )
-    path = f" and has {format_path(target.path)}" if target.path else ""
+    path = f" with the field {format_path(target.path)}" if target.path else ""
     return PackageError(
         "nothing-there",
-        f"nothing in {root} is called {printable(target.resource)}{path}",
+        f"{root} has no resource or file {printable(target.resource)}{path}",
         hint=printable(near_match(wanted, tuple(dict.fromkeys(names))))
-        or f"`pkgupdate tree {quote(str(root))}` lists the resources; * stands for any text",
+        or f"`pkgupdate tree {quote(str(root))}` lists the resources; * is a wildcard",
     )
 
 
-def _shown(line: Line) -> Line:
-    """The value with nothing secret in it."""
+def _masked(line: Line) -> Line:
+    """Mask a secret value."""
     place = (("data",), places_of_kind("Secret")) if line.is_secret else (line.path[-2:],)
     value = hidden(line.value, *place)
     return line if value is line.value else line._replace(value=value)

@@ -1,4 +1,4 @@
-"""Who changed which files of a package: the short form of `blame`, as text."""
+"""The summary form of `blame`: locally changed files and their commits."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from pkgupdate.inspect.packages import LocalPackage, open_package, readable
-from pkgupdate.planning.checkout import IGNORED, Checkout
+from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.origins import locked_trees
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
@@ -18,14 +18,14 @@ from pkgupdate.provenance.changed_files import ChangedFiles, find_changed_files
 from pkgupdate.report.display import Style, count, plain
 
 ID_LENGTH: Final = 7
-"""So much of a commit's id is shown."""
-_MOST: Final = 3
-"""So many commits are named beside a file."""
+"""The length of an abbreviated commit ID."""
+_MAX_COMMITS: Final = 3
+"""The number of commits shown per file."""
 
 
 @dataclass(frozen=True, slots=True)
 class FileBlame:
-    """What was changed in a package here. uncommitted: files that differ from the last commit."""
+    """A package's local changes. uncommitted: changed files that differ from the last commit."""
 
     package: LocalPackage
     changed: ChangedFiles
@@ -33,28 +33,28 @@ class FileBlame:
 
 
 def blame_files(root: Path, options: UpdateOptions) -> FileBlame:
-    """Find out who changed which files of the package at `root`.
+    """Find a package's locally changed files and the commits that changed them.
 
     Raises PackageError (`kptfile-missing`, `not-a-repository`, `history-unreadable`, …).
     """
     package = open_package(root)
     with readable(root), Repositories(options) as repositories:
-        changed = find_changed_files(root, partial(locked_trees, root, repositories))
-    states = Checkout(root).states.items()
-    return FileBlame(package, changed, [path for path, state in states if state != IGNORED])
+        uncommitted = Checkout(root).uncommitted
+        changed = find_changed_files(root, partial(locked_trees, root, repositories), uncommitted)
+    return FileBlame(package, changed, [f.path for f in changed.files if f.path in uncommitted])
 
 
 def render_file_blame(blame: FileBlame, *, style: Style = plain) -> str:
-    """Each file that was changed here, with its last commits; then what these commits are."""
+    """List each locally changed file with its latest commits, then the commits' details."""
     changed, rows = blame.changed, {path: ("uncommitted", "", path) for path in blame.uncommitted}
     names = {name: short_id(name, is_oldest=name == changed.oldest) for name in changed.commits}
     for path, change, by in changed.files:
-        ids = [names[commit] for commit in by[:_MOST]]
-        ids += [f"+{len(by) - _MOST}"] if len(by) > _MOST else []
+        ids = [names[commit] for commit in by[:_MAX_COMMITS]]
+        ids += [f"+{len(by) - _MAX_COMMITS}"] if len(by) > _MAX_COMMITS else []
         rows[path] = ("uncommitted" if path in rows else change, " ".join(ids), path)
     lock = blame.package.kptfile.lock
     since = f" since {printable(lock.ref or lock.commit[:ID_LENGTH])}" if lock else ""
-    what = f"{count(len(rows), 'file') if rows else 'nothing'} changed here{since}"
+    what = f"{count(len(rows), 'file') if rows else 'nothing'} changed locally{since}"
     lines = [style(f"{printable(blame.package.name)}: {what}", "title")]
     widths = [max(map(len, column)) for column in zip(*rows.values(), strict=True)]
     for *cells, path in sorted(rows.values(), key=lambda row: row[2]):
@@ -71,7 +71,7 @@ def render_file_blame(blame: FileBlame, *, style: Style = plain) -> str:
 
 
 class Committed(NamedTuple):
-    """What is said of a commit. name: its short id. time: ISO 8601."""
+    """A commit for display. name: its abbreviated ID. time: ISO 8601."""
 
     name: str
     time: str
@@ -80,14 +80,14 @@ class Committed(NamedTuple):
 
 
 def short_id(commit: str, *, is_oldest: bool) -> str:
-    """The id of a commit, with the sign of `git blame` where the history ends."""
+    """Abbreviate a commit ID. Like `git blame`, mark a shallow boundary with ^."""
     return "^" * is_oldest + commit[:ID_LENGTH]
 
 
 def commit_lines(title: str, commits: Iterable[Committed], style: Style) -> Iterator[str]:
-    """A line for each commit, the newest first."""
-    all_of_them = {each.name: each for each in commits}.values()
-    found = sorted(all_of_them, key=lambda each: each.time, reverse=True)
+    """Yield one line per commit, newest first."""
+    unique = {each.name: each for each in commits}.values()
+    found = sorted(unique, key=lambda each: each.time, reverse=True)
     if found:
         width = max(len(printable(each.author)) for each in found)
         yield from ("", style(title, "title"))
@@ -97,14 +97,14 @@ def commit_lines(title: str, commits: Iterable[Committed], style: Style) -> Iter
 
 
 def history_notes(oldest: str, unknown: Iterable[str]) -> Iterator[str]:
-    """What the history cannot tell: where that of a shallow clone ends, which versions are gone."""
+    """Yield notes about a shallow clone and about unavailable upstream versions."""
     if oldest:
         yield (
-            f"the history of this clone ends at {oldest[:ID_LENGTH]}; what is marked with ^ "
+            f"the history of this clone ends at {oldest[:ID_LENGTH]}; changes marked with ^ "
             "may be older (git fetch --unshallow)"
         )
     for version in unknown:
         yield (
-            f"upstream's {printable(version)} cannot be had any more; "
-            "what came with it is told as local"
+            f"upstream's {printable(version)} can no longer be fetched; "
+            "its values are reported as local"
         )

@@ -1,4 +1,4 @@
-"""Making a folder a package, as `kpt pkg init` does."""
+"""Initialize a package, as `kpt pkg init` does."""
 
 from __future__ import annotations
 
@@ -18,24 +18,23 @@ _README = """\
 
 ## Use
 
-Fetch the package, change what you like, and take later versions in:
+Fetch the package, edit it, and merge later versions:
 
 ```
 pkgupdate get REPO.git/DIRECTORY@VERSION {name}
 pkgupdate update {name}@NEW_VERSION
 ```
 
-See what is in it: `pkgupdate tree {name}`
+List its resources: `pkgupdate tree {name}`
 """
 
 
 def create_package(
     root: Path, *, description: str, keywords: Sequence[str] = (), site: str = ""
 ) -> dict[str, bool]:
-    """Write the files of a new package that are not there yet.
+    """Create the folder (but not its parent) and any missing package files.
 
-    The folder is made if it is missing (its parent is not). Returns for each file whether it was
-    written; nothing is ever overwritten. Raises PackageError `init-failed`.
+    Returns whether each file was written; none is overwritten. Raises PackageError `init-failed`.
     """
     name = root.resolve().name
     info = {"site": site, "description": description, "keywords": list(keywords)}
@@ -54,7 +53,7 @@ def create_package(
 
 
 def _files(name: str, description: str, info: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-    """Name and content of each file; the data are those that kpt writes."""
+    """Yield the name and content of each file, with the same data that kpt writes."""
     kptfile = {
         "apiVersion": "kpt.dev/v1",
         "kind": "Kptfile",
@@ -76,7 +75,7 @@ def _yaml(data: Mapping[str, Any]) -> str:
     import yaml
 
     class Dumper(yaml.SafeDumper):
-        """Writes shared parts out, and double quotes, as kpt does."""
+        """Expands aliases and prefers double quotes, as kpt does."""
 
         def ignore_aliases(self, data: Any) -> bool:
             return True

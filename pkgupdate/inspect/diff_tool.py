@@ -1,4 +1,4 @@
-"""Handing versions of a package to a program that compares directories, as `kpt pkg diff` does."""
+"""Compare versions of a package with an external tool, as `kpt pkg diff` does."""
 
 from __future__ import annotations
 
@@ -27,15 +27,17 @@ _ORDER: Mapping[DiffType, tuple[Side, ...]] = {
 
 
 def run_diff_tool(versions: Versions, kind: DiffType, tool: str, options: str) -> bool:
-    """Let a tool show the difference; says whether there is one, as far as the tool tells.
+    """Run the tool on temporary copies, and return whether it reports a difference.
 
-    The versions lie in temporary directories while it runs, links as links. Raises UsageError
-    `diff-tool-missing`, `usage`; PackageError `diff-tool-failed`.
+    Symlinks are preserved. Raises UsageError `diff-tool-missing` or `usage`, and PackageError
+    `diff-tool-failed`.
     """
     program = shutil.which(tool)
     if program is None:
         raise UsageError(
-            "diff-tool-missing", f"there is no program '{tool}'", hint="give another --diff-tool"
+            "diff-tool-missing",
+            f"cannot find the program '{tool}'",
+            hint="check --diff-tool and PATH",
         )
     try:
         arguments = shlex.split(options)
@@ -53,7 +55,7 @@ def run_diff_tool(versions: Versions, kind: DiffType, tool: str, options: str) -
         raise PackageError(
             "diff-tool-failed",
             f"{tool} ended with exit code {status}",
-            hint=f"it may not be able to show the type {kind.value}; try another --diff-tool",
+            hint=f"it may not support the diff type {kind.value}; try another --diff-tool",
         )
     return status == 1
 

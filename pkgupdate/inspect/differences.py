@@ -1,4 +1,4 @@
-"""What differs between versions of a package, as text, Markdown and data."""
+"""Format the differences between versions of a package as text, Markdown or JSON."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ _COLORS = {"added": "A", "deleted": "D", "changed": "M", "moved": "M"}
 
 
 def dropped(sides: Sides[Tree]) -> list[Difference]:
-    """Upstream's changes that `--keep-local` would drop."""
+    """Return the upstream changes that `--keep-local` would drop."""
     merge = merge_trees(sides, policy=Policy(rules=(KEEP_LOCAL,)))
     return [
         Difference(decision._replace(edits=()), decision.original, decision.upstream)
@@ -58,14 +58,16 @@ def dropped(sides: Sides[Tree]) -> list[Difference]:
 
 
 def with_origins(root: Path, found: Sequence[Difference]) -> list[Difference]:
-    """The local changes of the package at `root`, with who made each, where history tells."""
-    tell = found and try_provenance(root, {difference.place.file for difference in found})
-    return [_with_origin(difference, tell) if tell else difference for difference in found]
+    """Attach the responsible commit to each local change, if the history is available."""
+    provenance = found and try_provenance(root, {difference.place.file for difference in found})
+    return [
+        _with_origin(difference, provenance) if provenance else difference for difference in found
+    ]
 
 
 def _with_origin(difference: Difference, provenance: Provenance) -> Difference:
     place, after = difference.place, difference.after
-    # What only the local list has is named by its place there.
+    # A local-only list item is identified by its local index.
     path = tuple(s.position if isinstance(s, Foreign) else s for s in place.path)
     is_value = place.subject is Subject.VALUE
     value = after if is_value and not isinstance(after, Missing) else None
@@ -74,7 +76,7 @@ def _with_origin(difference: Difference, provenance: Provenance) -> Difference:
 
 
 def file_changes(before: Tree, after: Tree) -> Iterator[FileChange]:
-    """The files that differ, byte by byte, in order of their paths."""
+    """Yield the files whose bytes differ, sorted by path."""
     for path in sorted({*before.entries, *after.entries}):
         old, new = (_state(tree, path) for tree in (before, after))
         if old != new:
@@ -82,7 +84,7 @@ def file_changes(before: Tree, after: Tree) -> Iterator[FileChange]:
 
 
 class Extent(NamedTuple):
-    """How much differs: resources, files that are none, and paths in all of them."""
+    """The number of differing resources, non-KRM files, and fields in both."""
 
     resources: int
     files: int
@@ -90,7 +92,7 @@ class Extent(NamedTuple):
 
 
 def extent(found: Iterable[Difference]) -> Extent:
-    """Count the places."""
+    """Count the differences."""
     keys = {d.key for d in found}
     places = {(file, resource) for file, resource, _, _ in keys}
     resources = sum(1 for _, resource in places if resource)
@@ -110,7 +112,7 @@ Found = Mapping["tuple[Side, Side]", Sequence[Difference]]
 
 
 def render_text(versions: Versions, kind: DiffType, found: Found, *, style: Style = plain) -> str:
-    """One line for each place that differs, below the file and resource that it is in."""
+    """Format one line per difference, grouped by file and resource."""
     lines = [style(title_of(versions, kind), "title"), ""]
     if len(found) == 1:
         (pair,) = found
@@ -144,7 +146,7 @@ def render_stat(versions: Versions, kind: DiffType, found: Found, *, style: Styl
 
 
 def render_markdown(versions: Versions, kind: DiffType, found: Found) -> str:
-    """For a pull request: what changed on both sides first, then a table for each comparison."""
+    """Format the changes made on both sides, then one table per comparison."""
     blocks = [[f"## {escape(title_of(versions, kind))}"], [_summary(found)]]
     if len(found) > 1:
         upstream, local = found.values()
@@ -162,12 +164,14 @@ def render_markdown(versions: Versions, kind: DiffType, found: Found) -> str:
 
 
 def _cells(difference: Difference) -> tuple[str, str, str]:
-    told = "<br>".join(escape(what.removeprefix(":").strip()) for what in _outcomes(difference))
-    return escape(_SIGNS[difference.change]), code(place(difference.place)), told
+    description = "<br>".join(
+        escape(what.removeprefix(":").strip()) for what in _outcomes(difference)
+    )
+    return escape(_SIGNS[difference.change]), code(place(difference.place)), description
 
 
 def render_json(versions: Versions, kind: DiffType, found: Found) -> str:
-    """The same for machines."""
+    """Format the differences as JSON."""
     follows = versions.package.kptfile.require_upstream()
     target = versions.target
     data = {
@@ -190,14 +194,14 @@ def render_json(versions: Versions, kind: DiffType, found: Found) -> str:
 
 
 def difference_data(difference: Difference) -> dict[str, Any]:
-    """One difference as plain data, nothing secret in it."""
+    """Convert a difference to plain data with secrets masked."""
     shown, before, after = _redacted(difference)
     sides = {"before": before, "after": after}
     return {**_place_data(shown), "change": difference.change, **_values_data(sides)}
 
 
 def difference_lines(found: Sequence[Difference], style: Style = plain) -> Iterator[str]:
-    """The lines of all differences, those of one resource below its name."""
+    """Yield the lines of all differences, grouped by resource."""
     for (file, resource), group in groupby(found, lambda d: (d.place.file, d.place.resource)):
         members = list(group)
         head = " ".join(printable(part) for part in (file, resource) if part)
@@ -224,7 +228,7 @@ def _lines(difference: Difference, where: str, style: Style) -> Iterator[str]:
 
 
 def _outcomes(difference: Difference) -> Iterator[str]:
-    """What became of the place; of a text, of each of its lines if those are few."""
+    """Describe a change; for a multi-line string with few changes, describe each line."""
     redacted, before, after = _redacted(difference)
     change = difference.change
     if change == "moved":
@@ -259,7 +263,7 @@ def _three_way(found: Found, style: Style) -> Iterator[str]:
         yield style(f"changed on both sides ({len(common)})", "collision")
     for ours in common:
         yield f"  {place(ours.place)}"
-        if ours.place.is_whole:  # the values only stand for the versions
+        if ours.place.is_whole:  # the values are only hashes
             continue
         shown, before, after = _redacted(ours)
         values = without_common_lines([before, _redacted(theirs[ours.key])[2], after])
@@ -273,16 +277,16 @@ def _three_way(found: Found, style: Style) -> Iterator[str]:
 
 
 def title_of(versions: Versions, kind: DiffType) -> str:
-    """What is compared with what."""
+    """Describe which versions are compared."""
     name, target = printable(versions.package.name), versions.target
     fetched = f"{versions.ref or 'commit'} ({versions.commit[:_COMMIT]})"
-    there = f"{target.ref} ({target.commit[:_COMMIT]})" if target else ""
+    compared = f"{target.ref} ({target.commit[:_COMMIT]})" if target else ""
     return printable(
         {
             "local": f"{name}: local changes since {fetched}",
-            "remote": f"{name}: upstream's changes from {fetched} to {there}",
-            "combined": f"{name}: what is other here than in upstream {there} (upstream → local)",
-            "3way": f"{name}: upstream {there} and local against {fetched}",
+            "remote": f"{name}: upstream's changes from {fetched} to {compared}",
+            "combined": f"{name}: local differences from upstream {compared} (upstream → local)",
+            "3way": f"{name}: upstream {compared} and local against {fetched}",
         }[kind.value]
     )
 
@@ -299,7 +303,7 @@ def _summary(found: Found) -> str:
 
 
 def extent_text(size: Extent) -> str:
-    """``3 differences in 2 resources and 1 file``."""
+    """Format as ``3 differences in 2 resources and 1 file``."""
     if not size.paths:
         return "no differences"
     counts = ((size.resources, "resource"), (size.files, "file"))
@@ -349,12 +353,12 @@ def _values_data(sides: Mapping[str, MaybeValue]) -> dict[str, Any]:
 
 
 def _redacted(difference: Difference) -> tuple[Decision, MaybeValue, MaybeValue]:
-    """The place and the two values with nothing secret in them."""
+    """Return the location and both values with secrets masked."""
     place = difference.place._replace(original=difference.before, upstream=difference.after)
     shown = redact_decision(place)
     return shown, shown.original, shown.upstream
 
 
 def _inside(decision: Decision) -> str:
-    """The place inside its resource: path and subject, or pipeline function."""
+    """Describe a location within its resource."""
     return place(decision._replace(file="", resource="")) or "(whole)"

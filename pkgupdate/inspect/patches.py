@@ -1,4 +1,4 @@
-"""The differences between two versions of a package as patches, resource by resource."""
+"""Express the differences between two versions of a package as one patch per resource."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from pkgupdate.printable import printable
 from pkgupdate.schema import SchemaSet
 from pkgupdate.secrets import Places, hidden, secret_places
 
-_WORDS = {
+_LABELS = {
     "strategic": "strategic merge patch",
     "merge": "JSON merge patch",
     "json": "JSON patch",
@@ -44,11 +44,11 @@ Pair: TypeAlias = tuple[Resource | None, Resource | None]
 
 @dataclass(frozen=True, slots=True)
 class ResourcePatch:
-    """What turns one resource into its other version.
+    """The patch for one resource.
 
-    type: of the patch; `add` is a whole new resource with `$patch: replace`, `delete` a strategic
-    patch that removes one. target: names the resource, and its file, where the patch does not.
-    secrets: where Secrets lie in the resource.
+    type: `add` uses `$patch: replace`, and `delete` uses `$patch: delete`.
+    target: the resource and file, if the patch does not identify them.
+    secrets: the paths of secret values.
     """
 
     file: str
@@ -61,20 +61,14 @@ class ResourcePatch:
 
 @dataclass(frozen=True, slots=True)
 class PackagePatches:
-    """What turns one version of a package into another.
-
-    others: files that differ too, and hold no resources, so that there is no patch for them.
-    """
+    """The patches for a package. others: changed files that contain no resources."""
 
     patches: list[ResourcePatch]
     others: list[str]
 
 
 def package_patches(before: Tree, after: Tree) -> PackagePatches:
-    """Patches for the resources that differ, Kptfiles included.
-
-    What fetching a package writes into it is left out, as in `differences`.
-    """
+    """Create patches for changed resources and Kptfiles, ignoring metadata that a fetch adds."""
     ignore = Ignore(before, after)
     changed = sorted(
         path
@@ -94,7 +88,7 @@ def package_patches(before: Tree, after: Tree) -> PackagePatches:
 
 
 def _kptfiles(old: list[Resource], new: list[Resource]) -> Iterator[Pair]:
-    """Kptfiles belong together by their place, whatever their packages are called."""
+    """Match Kptfiles by path, regardless of the package names."""
     befores, afters = ({r.path: r for r in side if _is_kptfile(r)} for side in (old, new))
     for path in sorted({*befores, *afters}):
         yield befores.get(path), afters.get(path)
@@ -123,8 +117,8 @@ def _patch(
     secrets = secret_places(_data(resource) for resource in (before, after) if resource)
     place = (known.path, str(known.identity))
     if after is None:
-        gone = {**identity_fields(_data(known)), PATCH: DELETE}
-        return ResourcePatch(*place, "delete", gone, target, secrets)
+        deletion = {**identity_fields(_data(known)), PATCH: DELETE}
+        return ResourcePatch(*place, "delete", deletion, target, secrets)
     if before is None:
         return ResourcePatch(*place, "add", {PATCH: REPLACE, **_data(known)}, target, secrets)
     patch = local_patches(_data(before), _data(after), schemas)
@@ -137,7 +131,7 @@ def _patch(
 
 
 def _ambiguous(tree: Tree, ignore: Ignore) -> set[Identity]:
-    """The identities that several resources of a package have."""
+    """Return the identities that occur more than once."""
     paths = [path for path in tree.entries if not ignore.covers(path)]
     counts = Counter(r.identity for path in paths for r in _resources(tree, path) if r.identity)
     return {identity for identity, count in counts.items() if count > 1}
@@ -157,7 +151,7 @@ def _resources(tree: Tree, path: str) -> Iterator[Resource]:
 
 
 def _data(resource: Resource) -> dict[str, Any]:
-    """The resource as plain data, without what fetching writes into it."""
+    """Return the resource as plain data, without the metadata that a fetch adds."""
     try:
         value = without_fetch_marks(resource.part.document.data)
     except DocumentError:
@@ -171,12 +165,9 @@ def _data(resource: Resource) -> dict[str, Any]:
 
 
 def render_patches(patches: Iterable[ResourcePatch], *, show_secrets: bool = False) -> str:
-    """One document for each patch, below a comment that says what it is for.
-
-    `pkgupdate patch apply` reads it, if nothing in it had to be hidden.
-    """
+    """Format one commented document per patch. `patch apply` rejects masked values."""
     return "".join(
-        f"---\n# {printable(patch.file)} {printable(patch.resource)}: {_WORDS[patch.type]}\n"
+        f"---\n# {printable(patch.file)} {printable(patch.resource)}: {_LABELS[patch.type]}\n"
         + to_yaml([_document(patch, patch.patch if show_secrets else _redacted(patch))])
         for patch in patches
     )
@@ -187,7 +178,7 @@ def _document(patch: ResourcePatch, content: Any) -> Any:
 
 
 def _redacted(patch: ResourcePatch) -> Any:
-    """The patch with nothing secret in it."""
+    """Return the patch with secrets masked."""
     if patch.type != "json":
         return hidden(patch.patch, (), patch.secrets)
     return [

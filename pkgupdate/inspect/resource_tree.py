@@ -26,7 +26,7 @@ KIND: Final = "ResourceTree"
 
 @dataclass(frozen=True, slots=True)
 class Leaf:
-    """A resource of a file. `error`: why the file has none that could be read."""
+    """A resource in a file, or the error that prevented reading it."""
 
     file: str
     identity: Identity | None
@@ -35,10 +35,7 @@ class Leaf:
 
 @dataclass(slots=True)
 class Branch:
-    """A directory with resources.
-
-    path: relative to the branch above; of the top, the folder. is_package: it has a Kptfile.
-    """
+    """A directory with resources. path: relative to its parent branch; the root has its name."""
 
     path: str
     is_package: bool
@@ -47,26 +44,26 @@ class Branch:
 
 
 def resource_tree(root: Path) -> Branch:
-    """The tree of a folder, a package or not.
+    """Build the tree of any folder.
 
-    Left out: files that `.krmignore` names, files without resources, directories without such
-    files, and (kpt follows them) links. Raises PackageError `package-missing`, `unreadable`.
+    Omits files in `.krmignore`, files and directories without resources, and symlinks (which kpt
+    follows). Raises PackageError `package-missing` or `unreadable`.
     """
     if not root.is_dir():
         raise PackageError("package-missing", f"there is no folder {root}")
     with readable(root):
-        return _arranged(root.resolve().name, DiskTree(root))
+        return _build_tree(root.resolve().name, DiskTree(root))
 
 
 def places(branch: Branch, above: str = "") -> Iterator[tuple[str, str]]:
-    """The path and the resource (empty if it cannot be read) of every leaf, below the top."""
+    """Yield the file path and resource name of each leaf. The name is empty if unreadable."""
     for leaf in branch.leaves:
         yield above + leaf.file, str(leaf.identity or "")
     for below in branch.branches:
         yield from places(below, f"{above}{below.path}/")
 
 
-def _arranged(name: str, tree: DiskTree) -> Branch:
+def _build_tree(name: str, tree: DiskTree) -> Branch:
     by_directory = _by_directory(tree)
     top = Branch(name, KPTFILE in tree.entries, by_directory.pop("", []))
     known = {"": top}
@@ -96,9 +93,9 @@ def _by_directory(tree: DiskTree) -> dict[str, list[Leaf]]:
 
 
 def _leaves(file: str, content: bytes) -> Iterator[Leaf]:
-    """The resources of a file by namespace, name and kind, as kpt sorts them."""
+    """Yield a file's resources in kpt's order: by namespace, name and kind."""
     text = decode(content)
-    del content  # the text of a large file takes as much again
+    del content  # avoid holding a large file in memory twice
     if text is None:
         return
     found = []
@@ -119,23 +116,23 @@ def _leaves(file: str, content: bytes) -> Iterator[Leaf]:
 
 
 def render_tree(tree: Branch, *, style: Style = plain) -> str:
-    """The tree drawn with lines."""
-    return "\n".join([_name(tree, style), *_below(tree, "", style)]) + "\n"
+    """Draw the tree as text."""
+    return "\n".join([_name(tree, style), *_child_lines(tree, "", style)]) + "\n"
 
 
 def render_tree_json(tree: Branch) -> str:
-    """The tree for machines."""
+    """Format the tree as JSON."""
     return json.dumps({"apiVersion": API_VERSION, "kind": KIND, **_data(tree)}, indent=2) + "\n"
 
 
-def _below(branch: Branch, prefix: str, style: Style) -> Iterator[str]:
+def _child_lines(branch: Branch, prefix: str, style: Style) -> Iterator[str]:
     members: list[Leaf | Branch] = [*branch.leaves, *branch.branches]
     for member in members:
         is_last = member is members[-1]
         corner, line = ("└── ", "    ") if is_last else ("├── ", "│   ")
         if isinstance(member, Branch):
             yield prefix + corner + _name(member, style)
-            yield from _below(member, prefix + line, style)
+            yield from _child_lines(member, prefix + line, style)
         else:
             yield prefix + corner + _leaf(member, style)
 

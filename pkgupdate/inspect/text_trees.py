@@ -1,8 +1,8 @@
-"""Versions of a package made ready for comparing texts.
+"""Prepare versions of a package for a line diff.
 
-A fetch writes into the package: name, `upstream` and `upstreamLock` of the Kptfile, merge comments,
-and (by kpt) annotations. None of that is a change that someone made, so the versions of upstream
-get it, too. The local one stays as it is: what is shown of it can be found, and patched, there.
+A fetch adds metadata: the Kptfile's name, `upstream` and `upstreamLock`, merge comments, and kpt's
+annotations. Copying it into the upstream versions hides it from the diff. The local version stays
+unchanged, so that the diff applies to it.
 """
 
 from __future__ import annotations
@@ -33,20 +33,20 @@ if TYPE_CHECKING:
 
 
 def text_trees(trees: Mapping[Side, Tree]) -> dict[Side, Tree]:
-    """The trees, with the local marks of a fetch in all files that differ.
-
-    A file that cannot be read as YAML stays as it is.
-    """
+    """Return the trees with the local fetch metadata. Invalid YAML is left unchanged."""
     local = trees["local"]
-    return {side: tree if tree is local else _marked(tree, local) for side, tree in trees.items()}
+    return {
+        side: tree if tree is local else _with_fetch_metadata(tree, local)
+        for side, tree in trees.items()
+    }
 
 
-def _marked(tree: Tree, local: Tree) -> Tree:
-    """A version of upstream with what a fetch has written into the local one."""
+def _with_fetch_metadata(tree: Tree, local: Tree) -> Tree:
+    """Copy the local fetch metadata into an upstream version."""
     files: dict[str, FileState | bytes] = {}
     for path, entry in tree.entries.items():
-        here = local.entries.get(path)
-        if entry == here or not entry.kind.is_file:
+        local_entry = local.entries.get(path)
+        if entry == local_entry or not entry.kind.is_file:
             continue
         if path == KPTFILE:
             kptfile, own = kptfile_in(tree), kptfile_in(local)
@@ -54,8 +54,8 @@ def _marked(tree: Tree, local: Tree) -> Tree:
                 continue
             content = with_fields_of(kptfile.document, own.document, OWN_FIELDS).encode()
         elif route_of(path) is Route.RESOURCES:
-            is_link = here is not None and here.kind is FileKind.LINK
-            marked = b"" if here is None or is_link else local.read(path)
+            is_link = local_entry is not None and local_entry.kind is FileKind.LINK
+            marked = b"" if local_entry is None or is_link else local.read(path)
             content = with_marks_of(marked, tree.read(path))
         else:
             continue
@@ -64,18 +64,17 @@ def _marked(tree: Tree, local: Tree) -> Tree:
 
 
 def with_marks_of(marked: bytes, content: bytes) -> bytes:
-    """The content with the lines by which a fetch has changed the marked one, and no other marks.
+    """Replace the fetch metadata in `content` with that of `marked`.
 
-    A place is found by the lines around it, and only lines that are the same there are replaced.
-    How lines end does not count.
+    Lines are located by context, ignoring line endings, and are replaced only if they match.
     """
     marked = os.fsencode(with_line_ends_of(os.fsdecode(content), os.fsdecode(marked)))
-    bare, content = _without_marks(marked), _without_marks(content)
+    bare, content = _strip_metadata(marked), _strip_metadata(content)
     if bare == marked:
         return content
     original, local, lines = (lines_of(os.fsdecode(text)) for text in (bare, marked, content))
-    places = dict(align(original, lines))
-    places[len(original)] = len(lines)
+    aligned = dict(align(original, lines))
+    aligned[len(original)] = len(lines)
     edits: list[tuple[int, int, list[str]]] = []
     i = j = 0
     for a, b in [*align(original, local), (len(original), len(local))]:
@@ -83,22 +82,22 @@ def with_marks_of(marked: bytes, content: bytes) -> bytes:
             edits.append((i, a, local[j:b]))
         i, j = a + 1, b + 1
     for start, end, new in reversed(edits):
-        below = places.get(start - 1, -2) + 1 if start == end else -1
-        at = places.get(start, below)
+        below = aligned.get(start - 1, -2) + 1 if start == end else -1
+        at = aligned.get(start, below)
         if at >= 0 and lines[at : at + end - start] == original[start:end]:
             lines[at : at + end - start] = new
     return os.fsencode("".join(lines))
 
 
-def _without_marks(content: bytes) -> bytes:
+def _strip_metadata(content: bytes) -> bytes:
     text = decode(content)
     if text is None or not is_marked(text):
         return content
     stream = Stream(text)
-    return stream.render({i: _part_without_marks(p) for i, p in enumerate(stream.parts)}).encode()
+    return stream.render({i: _strip_document(p) for i, p in enumerate(stream.parts)}).encode()
 
 
-def _part_without_marks(part: Part) -> str:
+def _strip_document(part: Part) -> str:
     text = drop_merge_comment(part.text)
     if not any(annotation in text for annotation in FETCH_ANNOTATIONS):
         return text

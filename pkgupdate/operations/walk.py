@@ -12,14 +12,14 @@ from typing import NamedTuple
 from pkgupdate.errors import ApplyError, PkgUpdateError, UsageError
 from pkgupdate.git.commit import check_commit
 from pkgupdate.history.stepwise import (
+    AbortResult,
     StepOutcome,
     Walk,
-    WentBack,
     abort_walk,
-    mend_walk,
+    differences_from_squash,
     new_walk,
+    recover_walk,
     require_stopped,
-    unlike_one_jump,
 )
 from pkgupdate.history.upstream_steps import Pace, route
 from pkgupdate.journal.stopped_walk import StoppedWalk, stopped_walk
@@ -59,12 +59,12 @@ def abort(targets: Targets) -> Iterator[str]:
         yield "\n".join(_abort_summary(root, back)) + "\n"
 
 
-def _abort_summary(root: Path, back: WentBack) -> Iterator[str]:
+def _abort_summary(root: Path, back: AbortResult) -> Iterator[str]:
     if back.stays:
-        yield f"{root}: its files are as before the walk; the commits stay, as there are others"
+        yield f"{root}: files restored; the commits stay because some change other files"
         yield f"next: git commit -- {quote(str(root))}"
     else:
-        yield f"{root}: back to before the walk; took {count(back.steps, 'commit')} back"
+        yield f"{root}: walk aborted; removed {count(back.steps, 'commit')}"
     for commit, subject in back.others:
         yield f"  and {commit[:7]} {printable(subject)}   # git cherry-pick {commit[:7]}"
 
@@ -75,9 +75,9 @@ def _refuse_another(root: Path) -> None:
         again = f"pkgupdate update {quote(str(root))}"
         raise ApplyError(
             "walk-unfinished",
-            f"a walk of {root} has stopped and not ended",
+            f"a walk of {root} is already in progress",
             why=f"{count(len(walk.made), 'commit')} made, {count(walk.left, 'step')} to go",
-            hint=f"go on: {again} --continue\ngo back to before it: {again} --abort",
+            hint=f"resume it: {again} --continue\nabort it: {again} --abort",
         )
 
 
@@ -98,8 +98,8 @@ def _starting_point(ui: Frontend, target: Target, *, resume: bool) -> tuple[_Set
     if ref is not None:
         raise UsageError(
             "usage",
-            "a walk goes on to where it was to go",
-            hint=f"leave @{printable(ref)} out, or begin another one with --walk",
+            "a resumed walk keeps its original target",
+            hint=f"omit @{printable(ref)}, or use --abort and start a new walk",
         )
     later = {**{k: value for k, value in ui.flags.items() if k != "on_conflict"}, **state.flags}
     settings = _Settings(ui.config(root, {**state.flags, **ui.flags}), ui.config(root, later))
@@ -126,7 +126,7 @@ def walk_package(
         raise UsageError(
             "usage",
             "a walk could commit conflict markers",
-            hint="leave one of --walk and --conflict-markers out",
+            hint="use either --walk or --conflict-markers",
         )
     error: PkgUpdateError | None = None
     notes: list[str] = []
@@ -138,43 +138,43 @@ def walk_package(
         if not dry_run:
             check_commit(root)
         if state.staged and not dry_run:
-            state = mend_walk(root)._replace(flags=state.flags)
+            state = recover_walk(root)._replace(flags=state.flags)
         elif not dry_run:
             _refuse_another(root)
         if skips and not state.at:
             raise UsageError(
                 "usage",
-                "the walk was killed, and waits before no step that could be left out",
+                "the walk was interrupted between steps, so there is no step to skip",
                 hint=f"pkgupdate update {quote(str(root))} --continue",
             )
         check_clean(Checkout(root), allow_dirty=options.allow_dirty)
-        ui.task(f"asking for upstream's commits of {root}")
+        ui.task(f"fetching the upstream history of {root}")
         pace = Pace.CHANGES if config["walk"] == "false" else Pace(config["walk"])
         kptfile = kptfile_of(root)
         # With merged branches, the lock alone does not determine the remaining steps.
         since = (state.since if pace is Pace.ALL else "") or state.base or None
         options = options._replace(resolved=Resolved(*state.resolved) if state.resolved else None)
-        way = route(kptfile, since, state.target, pace, opened, options)
-        options = options._replace(resolved=way.target)
+        history = route(kptfile, since, state.target, pace, opened, options)
+        options = options._replace(resolved=history.target)
         if state.since:
-            way = way.after(state.base or kptfile.require_lock().commit)
-        state = state._replace(since=state.since or way.start, resolved=way.target)
-        walk = Walk(root, way, options, opened, _decider(ui, settings, root), state)
+            history = history.after(state.base or kptfile.require_lock().commit)
+        state = state._replace(since=state.since or history.start, resolved=history.target)
+        walk = Walk(root, history, options, opened, _decider(ui, settings, root), state)
         walk.most, walk.skips, walk.dry_run = most, skips, dry_run
         try:
-            is_there = walk.run()
-            if is_there and walk.is_changed and not dry_run:
+            is_finished = walk.run()
+            if is_finished and walk.is_changed and not dry_run:
                 notes += (
-                    f"{place} is not as one step to the same version would leave it"
-                    for place in unlike_one_jump(root, walk.state, options, opened)
+                    f"{place} differs from the result of a squashed update"
+                    for place in differences_from_squash(root, walk.state, options, opened)
                 )
         except PkgUpdateError as failure:
             if not walk.reports:
                 raise
-            is_there, error = False, failure
+            is_finished, error = False, failure
     if walk.steps[-1].outcome == StepOutcome.COLLIDED:
         error = _stopped(root, walk)
-    report = walk.report(notes, () if dry_run else _next_steps(root, walk, is_there=is_there))
+    report = walk.report(notes, () if dry_run else _next_steps(root, walk, is_finished=is_finished))
     return PackageReport(str(root), report, error, config.policy())
 
 
@@ -192,17 +192,17 @@ def _stopped(root: Path, walk: Walk) -> PkgUpdateError:
         f"{count(len(found), 'collision')}",
         why=f"in {', '.join(dict.fromkeys(printable(item.decision.file) for item in found))}",
         hint=f"decide: {again} --continue --on-conflict upstream, local or ask\n"
-        f"leave this step out: {again} --skip\n"
-        f"go back to before the walk: {again} --abort",
+        f"skip this step: {again} --skip\n"
+        f"abort the walk: {again} --abort",
     )
 
 
-def _next_steps(root: Path, walk: Walk, *, is_there: bool) -> Iterator[str]:
+def _next_steps(root: Path, walk: Walk, *, is_finished: bool) -> Iterator[str]:
     made, name = sum(bool(step.made) for step in walk.steps), quote(str(root))
     if made:
         yield f"git log --patch -{made} -- {name}"
-        yield f"pkgupdate undo --walk {name}   # takes the walk back; without --walk, its last step"
-    if not is_there and walk.steps[-1].outcome != StepOutcome.COLLIDED:
+        yield f"pkgupdate undo --walk {name}   # reverts all steps; without --walk, the last"
+    if not is_finished and walk.steps[-1].outcome != StepOutcome.COLLIDED:
         yield f"pkgupdate update {name} --continue"
 
 

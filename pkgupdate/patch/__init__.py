@@ -1,12 +1,11 @@
-"""Patches between resources, and whether a live object differs from the desired one.
+"""Create and apply patches, and compare live objects with desired ones.
 
-Everything here works on plain data (dict, list, str, int, float, bool, None) and changes none of
-its arguments; a result may share parts with them. See docs/patches.md.
+Functions take plain data (dict, list, str, int, float, bool, None) and never modify their
+arguments, but a result may share parts with them. See docs/patches.md.
 
-- `strategic`: strategic merge patches as Kubernetes makes and applies them
-- `json_merge`: JSON merge patches (RFC 7386); `json_patch`: JSON patches (RFC 6902)
-- `maker`: `PatchMaker`, what would have to change in a live object; `match`: where it differs
-- `local`: what a local package changed, as patches; `apply`: patches on files, losslessly
+- `strategic`, `json_merge`, `json_patch`: the three patch types of Kubernetes
+- `maker`: the patch for one live object; `drift`: the differences for a package
+- `local`: local changes as patches; `patched_files`: apply patches, keeping formatting
 """
 
 from pkgupdate.errors import PatchConflict, PatchError

@@ -1,7 +1,4 @@
-"""Do two patches of one object want different things at the same place?
-
-Both functions give the first such place, and never a value: patches may hold secrets.
-"""
+"""Find the first path at which two patches conflict. Values are omitted: they may be secret."""
 
 from __future__ import annotations
 
@@ -18,7 +15,7 @@ _SKIPPED = (directives.PATCH, directives.RETAIN_KEYS)
 
 
 def merge_conflict(left: Data, right: Data, path: Path = ()) -> Path | None:
-    """For JSON merge patches: maps are compared key by key, lists item by item."""
+    """Compare two JSON merge patches: maps by key, lists by position."""
     if isinstance(left, dict) and isinstance(right, dict):
         return _first(
             merge_conflict(value, right[key], (*path, key))
@@ -31,7 +28,7 @@ def merge_conflict(left: Data, right: Data, path: Path = ()) -> Path | None:
 
 
 def strategic_conflict(left: Map, right: Map, schema: Schema, path: Path = ()) -> Path | None:
-    """For strategic merge patches: a `$patch` on one side only is a conflict of the whole map."""
+    """Compare two strategic merge patches. A `$patch` on one side conflicts with the entire map."""
     if not same(left.get(directives.PATCH), right.get(directives.PATCH)):
         return path
     return _first(

@@ -1,9 +1,9 @@
-"""The words of a strategic merge patch that are instructions, not data.
+"""The directives of a strategic merge patch.
 
 $patch: delete | replace                in a map, or in an item of a list of maps
 $retainKeys: [a, b]                     clear every other key of this map
-$deleteFromPrimitiveList/finalizers     values to take out of the list beside it
-$setElementOrder/containers             the order in which the items shall stand
+$deleteFromPrimitiveList/finalizers     values to remove from the sibling list
+$setElementOrder/containers             the order of the merged list
 """
 
 from __future__ import annotations
@@ -24,15 +24,12 @@ SET_ORDER: Final = "$setElementOrder"
 
 
 def list_name(key: str, directive: str, path: Path) -> str:
-    """The field that ``directive/field`` is about.
-
-    Raises PatchError (`patch-format`) for a key that only begins like the directive.
-    """
+    """Return the field of a ``directive/field`` key. Raises PatchError `patch-format`."""
     word, slash, name = key.partition("/")
     if word != directive or not slash:
         raise patch_error(
             "patch-format",
-            f"{key!r} is no directive of a strategic merge patch",
+            f"{key!r} is not a strategic merge patch directive",
             path,
             hint=f"write {directive}/FIELD",
         )
@@ -40,17 +37,17 @@ def list_name(key: str, directive: str, path: Path) -> str:
 
 
 def order_of(name: str) -> str:
-    """The key of the order directive for the list `name`."""
+    """Return the key of a list's order directive."""
     return f"{SET_ORDER}/{name}"
 
 
 def deletions_from(name: str) -> str:
-    """The key of the deletion directive for the list of scalars `name`."""
+    """Return the key of a scalar list's deletion directive."""
     return f"{DELETE_FROM_LIST}/{name}"
 
 
 def without_nulls(value: Data) -> Data:
-    """The value without the null fields of its maps; null items of lists stay."""
+    """Remove null fields recursively. Null list items are kept."""
     if isinstance(value, dict):
         return {key: without_nulls(item) for key, item in value.items() if item is not None}
     if isinstance(value, list):
@@ -59,9 +56,9 @@ def without_nulls(value: Data) -> Data:
 
 
 def without_marked(value: Data) -> Data:
-    """The value without the maps that hold `$patch`; MISSING if it is one itself.
+    """Remove maps that contain `$patch`; return MISSING if the value itself does.
 
-    Kubernetes does this where a patch meets nothing that it could be merged with.
+    Kubernetes does this when the original has no value to merge the patch into.
     """
     if isinstance(value, dict):
         if PATCH in value:

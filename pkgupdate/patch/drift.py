@@ -1,4 +1,4 @@
-"""Are live objects what a package wants them to be, and where not?"""
+"""Detect drift between a package's resources and their live objects."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ SERVER_OPTIONS: tuple[Option, ...] = (
     ignore_claim_templates(),
     ignore_server_changes(),
 )
-"""What makes a desired object comparable with what the API server returns."""
+"""Options that ignore the API server's own changes to an object."""
 
 
 class State(StrEnum):
-    """How a live object stands to the desired one."""
+    """The result of comparing a live object with the desired one."""
 
     IN_SYNC = "in-sync"
     DIFFERS = "differs"
@@ -34,10 +34,10 @@ class State(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Match:
-    """One desired resource and what was found out about its live object.
+    """The comparison of one desired resource with its live object.
 
-    changes: where the live object would change. patch: what would be sent; empty where no patch
-        can say it (two ports of one number). secrets: where Secrets lie in the resource.
+    changes: the fields that differ. patch: the patch to send; empty if none can express the change,
+        as with two ports of the same number. secrets: the paths of secret values.
     """
 
     identity: Identity
@@ -50,11 +50,9 @@ class Match:
 def match(
     desired: Iterable[Map], live: Iterable[Map], maker: PatchMaker, *options: Option
 ) -> list[Match]:
-    """Compare every desired resource with its live object, in the order of the desired ones.
+    """Compare each desired resource with the live object of the same identity, in order.
 
-    Objects pair by group, kind, namespace and name, as `ByIdentity` finds them.
-    options: further ones, besides `SERVER_OPTIONS`.
-    Raises PatchError as `PatchMaker.calculate`.
+    `options` apply in addition to `SERVER_OPTIONS`. Raises the errors of `PatchMaker.calculate`.
     """
     objects = ByIdentity((resource_identity(resource), resource) for resource in live)
     return [

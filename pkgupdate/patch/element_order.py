@@ -1,8 +1,7 @@
-"""The order of a merged list: the directive before the patch's list before the live list.
+"""Order a merged list: by `$setElementOrder`, then by the patch, then by the live list.
 
-The merged items are parted into those that the patch mentions and those that only the live list
-has; each part is sorted by its own order, and the two are interleaved by their places in the live
-list. Kubernetes looks every item up by a scan; here places are looked up in dictionaries.
+Items are split into those that the patch mentions and those only in the live list. Each group is
+sorted, and the two are interleaved by live position. Dictionaries replace Kubernetes' linear scans.
 """
 
 from __future__ import annotations
@@ -21,7 +20,7 @@ Places: TypeAlias = Mapping[Token, int]
 
 
 def key_of(merge_key: str, path: Path) -> KeyOf:
-    """What tells the items of a list apart: the value at `merge_key`, without one the item itself.
+    """Return a function that identifies an item by its merge key, or by its value without one.
 
     The function raises PatchError: `patch-merge-key` for an item without the key.
     """
@@ -41,7 +40,7 @@ def key_of(merge_key: str, path: Path) -> KeyOf:
 
 
 def item_type(path: Path, *lists: Sequence[Data]) -> type:
-    """The one type that all items of the lists share.
+    """Return the type that all items share.
 
     Raises PatchError: `patch-list-of-lists`, `patch-mixed-list`, `patch-empty-list` (no items).
     """
@@ -62,7 +61,7 @@ def item_type(path: Path, *lists: Sequence[Data]) -> type:
 
 
 def places(items: Iterable[Data], key: KeyOf) -> dict[Token, int]:
-    """The first place of every key."""
+    """Map each key to its first index."""
     found: dict[Token, int] = {}
     for place, item in enumerate(items):
         found.setdefault(key(item), place)
@@ -70,17 +69,17 @@ def places(items: Iterable[Data], key: KeyOf) -> dict[Token, int]:
 
 
 def arrange(merged: Sequence[Data], mentioned: Places, live: Places, key: KeyOf) -> list[Data]:
-    """The merged items in their order.
+    """Order the merged items.
 
-    mentioned: the places of the directive, or of the patch's list. live: those of the live list.
+    mentioned: the indexes in the directive or the patch. live: the indexes in the live list.
     """
-    ours = [item for item in merged if key(item) in mentioned]
+    patched = [item for item in merged if key(item) in mentioned]
     live_only = [item for item in merged if key(item) not in mentioned]
-    return _interleave(_sort(live_only, live, key), _sort(ours, mentioned, key), live, key)
+    return _interleave(_sort(live_only, live, key), _sort(patched, mentioned, key), live, key)
 
 
 def check_order(patch: Sequence[Data], directive: Sequence[Data], key: KeyOf, path: Path) -> None:
-    """Is the patch's list a part of its directive, in the same order? (Deletions do not count.)
+    """Require the patch's items, except deletions, to be a subsequence of the directive.
 
     Raises PatchError (`patch-order`) that shows the keys of both.
     """
@@ -90,7 +89,7 @@ def check_order(patch: Sequence[Data], directive: Sequence[Data], key: KeyOf, pa
     order = [key(item) for item in directive]
     found = at = 0
     while found < len(wanted) and at < len(order):
-        if not _is_marked(wanted[found]):
+        if not _has_directive(wanted[found]):
             at += 1
             found += key(wanted[found]) == order[at - 1]
         else:
@@ -100,61 +99,60 @@ def check_order(patch: Sequence[Data], directive: Sequence[Data], key: KeyOf, pa
             "patch-order",
             "the order of the patch's list does not agree with its $setElementOrder",
             path,
-            why=f"patch list: {_show([key(i) for i in wanted if not _is_marked(i)])}\n"
+            why=f"patch list: {_show([key(i) for i in wanted if not _has_directive(i)])}\n"
             f"$setElementOrder: {_show(order)}",
             hint="name every item of the list in the directive, in the same order",
         )
 
 
 def sort_by(items: Sequence[Data], order: Places, key: KeyOf) -> list[Data]:
-    """The items sorted by their places in `order`, which names all of them."""
+    """Sort items by `order`, which must include all of them."""
     return sorted(items, key=lambda item: order[key(item)])
 
 
 def _sort(items: Sequence[Data], order: Places, key: KeyOf) -> list[Data]:
-    """Items to be deleted come last, as they are."""
+    """Sort items, leaving deletions at the end in their original order."""
     to_delete = [item for item in items if _is_deletion(item)]
     if to_delete:
         items = [item for item in items if not _is_deletion(item)]
     if all(key(item) in order for item in items):
         return [*sort_by(items, order, key), *to_delete]
-    return [*_sort_with_strangers(items, order, key), *to_delete]
+    return [*_sort_with_unlisted(items, order, key), *to_delete]
 
 
-def _sort_with_strangers(items: Sequence[Data], order: Places, key: KeyOf) -> list[Data]:
-    """Sort where `order` does not name every item, which an empty directive can bring about.
+def _sort_with_unlisted(items: Sequence[Data], order: Places, key: KeyOf) -> list[Data]:
+    """Sort when `order` omits items, as an empty directive does.
 
-    Kubernetes calls an unnamed item less than every other, and every other less than it, in an
-    insertion sort. So an unnamed item goes to the very front, and a named one right behind the
-    named one that precedes it, before the unnamed ones there.
+    Kubernetes' insertion sort treats an unlisted item as both less and greater than any other. An
+    unlisted item therefore moves to the front, and a listed one directly follows its listed
+    predecessor.
     """
     named: list[Data] = []
     at_places: list[int] = []
-    behind: list[list[Data]] = [[]]
+    following: list[list[Data]] = [[]]
     for item in items:
         place = order.get(key(item))
         if place is None:
-            behind[0].append(item)
+            following[0].append(item)
             continue
         at = bisect_right(at_places, place)
         at_places.insert(at, place)
         named.insert(at, item)
-        behind.insert(at, [])
-    out = behind[0][::-1]
-    for item, strangers in zip(named, behind[1:], strict=True):
-        out += [item, *reversed(strangers)]
+        following.insert(at, [])
+    out = following[0][::-1]
+    for item, unlisted in zip(named, following[1:], strict=True):
+        out += [item, *reversed(unlisted)]
     return out
 
 
 def _interleave(
-    live_only: Sequence[Data], ours: Sequence[Data], live: Places, key: KeyOf
+    live_only: Sequence[Data], patched: Sequence[Data], live: Places, key: KeyOf
 ) -> list[Data]:
-    """Both lists keep their order; a live item goes before the first of ours that follows it in
-    the live list."""
+    """Merge sorted lists. A live-only item precedes the first patched item that followed it."""
     out: list[Data] = []
     waiting = [(live.get(key(item)), item) for item in live_only]
     at = 0
-    for item in ours:
+    for item in patched:
         place = live.get(key(item))
         while place is not None and at < len(waiting):
             before = waiting[at][0]
@@ -166,7 +164,7 @@ def _interleave(
     return out + [item for _, item in waiting[at:]]
 
 
-def _is_marked(item: Data) -> bool:
+def _has_directive(item: Data) -> bool:
     return isinstance(item, dict) and PATCH in item
 
 

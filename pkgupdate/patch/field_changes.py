@@ -1,4 +1,4 @@
-"""Where two objects differ, field by field, in paths of the project's grammar."""
+"""List the fields in which two objects differ."""
 
 from __future__ import annotations
 
@@ -14,10 +14,7 @@ from pkgupdate.schema import Schema
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """One place at which two objects differ; MISSING where one has nothing there.
-
-    order: the items of a list are the same, but stand in another order.
-    """
+    """One differing field; an absent value is MISSING. order: only the item order differs."""
 
     path: Path
     before: Data = field(repr=False)
@@ -26,10 +23,10 @@ class Change:
 
 
 def changes(before: Data, after: Data, schema: Schema, path: Path = ()) -> Iterator[Change]:
-    """The places at which `after` differs, as deep as the two can be compared.
+    """Yield the deepest paths at which the objects differ.
 
-    Items of lists pair by their keys where the schema has some, else by position if the lists are
-    equally long; other lists differ as a whole.
+    List items are matched by merge key, or by position in lists of equal length. Other lists are
+    atomic.
     """
     if isinstance(before, dict) and isinstance(after, dict):
         for key in dict.fromkeys((*before, *after)):
@@ -43,10 +40,10 @@ def changes(before: Data, after: Data, schema: Schema, path: Path = ()) -> Itera
 
 
 def unstated(desired: Data, live: Data, schema: Schema, path: Path = ()) -> Iterator[Change]:
-    """The places at which `live` does not say what `desired` states; what only it has is no matter.
+    """Yield the desired values that `live` lacks, ignoring live-only fields.
 
-    It finds what a strategic merge patch cannot say: two ports of one number, say, are one item to
-    such a patch, as its merge key is the number alone.
+    This finds changes that a strategic merge patch cannot express, such as one of two ports that
+    share a number and hence a merge key.
     """
     if isinstance(desired, dict) and isinstance(live, dict):
         if schema.type_name in NEVER_FILLED and live.keys() - desired.keys():
@@ -86,7 +83,7 @@ def _list_changes(
 
 
 def _by_key(items: list[Data], schema: Schema) -> dict[Keyed, Data] | None:
-    """The items by their keys; None if the list has none, or one twice."""
+    """Index items by merge key; None if keys are missing or repeated."""
     rule = schema.list_rule
     if rule is None or rule.kind != "map" or not all(isinstance(item, dict) for item in items):
         return None

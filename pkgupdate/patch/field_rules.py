@@ -1,4 +1,4 @@
-"""How strategic merge patches treat a field: looked up in the schema, with Kubernetes' errors."""
+"""Look up a field's patch strategy in the schema, raising the errors that Kubernetes does."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ class Field(NamedTuple):
     """A field whose value is a map or a list.
 
     schema: of the map, or of the items of the list.
-    merge: a list whose items are merged, not replaced as a whole.
-    replace: a map that is replaced as a whole.
-    merge_key: tells the items of a merged list of maps apart; empty for lists of scalars.
+    merge: a list whose items are merged, not replaced.
+    replace: a map that is replaced atomically.
+    merge_key: identifies the items of a merged list of maps; empty for lists of scalars.
     retain_keys: patches for these maps carry `$retainKeys`.
     """
 
@@ -28,22 +28,20 @@ class Field(NamedTuple):
 
 
 def map_field(schema: Schema, key: str, path: Path) -> Field:
-    """The field `key` that holds a map.
+    """Return the strategy of a map field. Without a schema, maps merge and lists are replaced.
 
-    Raises PatchError (`patch-unknown-field`) where the type has no such field, and so says nothing
-    about how to merge it. Where no type is known at all, maps merge and lists are replaced.
+    Raises PatchError `patch-unknown-field` if the type has no such field.
     """
     _check(schema, key, path)
     return _field(schema.field(key), items=False)
 
 
 def list_field(schema: Schema, key: str, path: Path) -> Field:
-    """The field `key` that holds a list. Raises PatchError as `map_field` does, and where the type
-    wants no list (`patch-type`)."""
+    """Return a list field's strategy. Raises PatchError `patch-unknown-field`, `patch-type`."""
     _check(schema, key, path)
     found = schema.field(key)
     if found.is_known and found.shape != "list":
-        raise patch_error("patch-type", f"{key!r} is no list in {schema.type_name}", path)
+        raise patch_error("patch-type", f"{key!r} is not a list in {schema.type_name}", path)
     return _field(found, items=True)
 
 
@@ -73,7 +71,7 @@ def _check(schema: Schema, key: str, path: Path) -> None:
     if schema.shape not in ("struct", "any"):
         raise patch_error(
             "patch-type",
-            f"cannot merge inside {key!r}: Kubernetes keeps single values here",
+            f"cannot merge inside {key!r}: Kubernetes treats this value as atomic",
             path,
             why=f"merging an object in json but data type is not struct, instead is: "
             f"{schema.shape} (Kubernetes)",

@@ -1,7 +1,6 @@
-"""What a comparison shall leave out or see as equal: options of `PatchMaker.calculate`.
+"""Options that make `PatchMaker.calculate` ignore some differences.
 
-An option gets the operands and gives new ones. It has to treat all sides alike, or it hides real
-changes.
+An option transforms the operands. It must treat all sides equally, or it hides real changes.
 """
 
 from __future__ import annotations
@@ -30,7 +29,7 @@ class Operands:
     schema: Schema
 
     def each(self, change: Callable[[Map], Map]) -> Operands:
-        """The operands with every side changed in the same way."""
+        """Apply the same transformation to every side."""
         return replace(
             self,
             current=change(self.current),
@@ -43,20 +42,19 @@ Option: TypeAlias = Callable[[Operands], Operands]
 
 
 def ignore_field(name: str) -> Option:
-    """Leave out the top-level field `name`."""
+    """Ignore a top-level field."""
     return lambda operands: operands.each(
         lambda side: {key: value for key, value in side.items() if key != name}
     )
 
 
 def ignore_status() -> Option:
-    """Leave out `status`."""
+    """Ignore `status`."""
     return ignore_field("status")
 
 
 def ignore_path(path: str | Pattern) -> Option:
-    """Leave out what a path or pattern covers, as in `spec.replicas` or
-    `spec.**.containers[name=web].image`.
+    """Ignore a path or pattern, such as `spec.**.containers[name=web].image`.
 
     Raises UsageError (`path-syntax`).
     """
@@ -70,7 +68,7 @@ def ignore_path(path: str | Pattern) -> Option:
 
 
 def ignore_claim_templates() -> Option:
-    """Leave out what the server adds to a StatefulSet's `volumeClaimTemplates`: type and status."""
+    """Ignore the type and status that the server adds to `volumeClaimTemplates`."""
     return lambda operands: operands.each(_plain_claim_templates)
 
 
@@ -84,7 +82,7 @@ def _plain_claim_templates(side: Map) -> Map:
 
 
 def without(data: Data, pattern: Pattern) -> Data:
-    """The data without what the pattern covers; MISSING if that is all of it."""
+    """Remove the values that match a pattern; return MISSING if it matches the root."""
     if not pattern:
         return MISSING
     if pattern[0] is ANY_DEPTH:
@@ -94,21 +92,21 @@ def without(data: Data, pattern: Pattern) -> Data:
         rest = pattern[1:]
     if isinstance(data, dict):
         pairs = (
-            (key, without(value, rest) if _names(pattern[0], key, value) else value)
+            (key, without(value, rest) if _segment_matches(pattern[0], key, value) else value)
             for key, value in data.items()
         )
         return {key: value for key, value in pairs if value is not MISSING}
     if isinstance(data, list):
         items = (
-            without(item, rest) if _names(pattern[0], i, item) else item
+            without(item, rest) if _segment_matches(pattern[0], i, item) else item
             for i, item in enumerate(data)
         )
         return [item for item in items if item is not MISSING]
     return data
 
 
-def _names(segment: Segment | Wildcard, key: str | int, value: Data) -> bool:
-    """Does the segment of a pattern stand for this field or item?"""
+def _segment_matches(segment: Segment | Wildcard, key: str | int, value: Data) -> bool:
+    """Return whether a pattern segment matches a field or list item."""
     if isinstance(segment, Wildcard):
         return True
     if isinstance(segment, Keyed):

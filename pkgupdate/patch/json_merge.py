@@ -1,6 +1,6 @@
 """JSON merge patches (RFC 7386): maps merge, null deletes, everything else is replaced.
 
-Lists are taken as they are, nulls in their items included. (Kubernetes drops null fields of maps
+Lists are copied verbatim, including nulls in their items. (Kubernetes drops null fields of maps
 in lists.) A patch cannot set a field to null.
 """
 
@@ -13,7 +13,7 @@ from pkgupdate.paths import format_path
 
 
 def apply(original: Data, patch: Data) -> Data:
-    """`original` with the patch put on it."""
+    """Return `original` with the patch applied."""
     if not isinstance(patch, dict):
         return patch
     result = dict(original) if isinstance(original, dict) else {}
@@ -26,7 +26,7 @@ def apply(original: Data, patch: Data) -> Data:
 
 
 def create(original: Map, modified: Map, *, as_written: bool = False) -> Map:
-    """The patch that makes `modified` out of `original`; empty if they are equal.
+    """Create the patch from `original` to `modified`; empty if they are equal.
 
     as_written: as in `json_values.same`.
     """
@@ -42,9 +42,9 @@ def create(original: Map, modified: Map, *, as_written: bool = False) -> Map:
 
 
 def create_three_way(original: Map, modified: Map, current: Map) -> Map:
-    """The patch for `current` that carries out what changed from `original` to `modified`.
+    """Create a patch that applies the changes from `original` to `modified` to `current`.
 
-    Raises PatchConflict (`patch-conflict`) where a deletion and a change meet at one place.
+    Raises PatchConflict `patch-conflict` if a field would be both deleted and changed.
     """
     changes = _changes(create(current, modified))
     deletions = _deletions(create(original, modified))
@@ -52,7 +52,7 @@ def create_three_way(original: Map, modified: Map, current: Map) -> Map:
     if conflict is not None:
         raise PatchConflict(
             "patch-conflict",
-            "the desired object deletes and changes the same place",
+            "the desired object deletes and changes the same field",
             why=f"at {format_path(conflict)}",
             hint="compare the last applied object with the live one",
         )
@@ -60,7 +60,7 @@ def create_three_way(original: Map, modified: Map, current: Map) -> Map:
 
 
 def _changes(patch: Map) -> Map:
-    """The patch without what it deletes; an empty map that was set stays."""
+    """Return the patch without its deletions. An explicit empty map is kept."""
     kept: Map = {}
     for key, value in patch.items():
         if isinstance(value, dict) and value:
@@ -72,7 +72,7 @@ def _changes(patch: Map) -> Map:
 
 
 def _deletions(patch: Map) -> Map:
-    """Nothing but what the patch deletes."""
+    """Return only the patch's deletions."""
     kept: Map = {}
     for key, value in patch.items():
         if value is None:
@@ -83,7 +83,7 @@ def _deletions(patch: Map) -> Map:
 
 
 def _join(left: Map, right: Map) -> Map:
-    """One patch of two that do not collide; nulls stay."""
+    """Combine two patches that do not conflict, keeping nulls."""
     joined = dict(left)
     for key, value in right.items():
         before = joined.get(key)

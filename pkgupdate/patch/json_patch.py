@@ -10,20 +10,16 @@ from pkgupdate.patch.json_values import Data, to_json
 
 
 def create(original: Data, modified: Data) -> list[dict[str, Any]]:
-    """The operations that make `modified` out of `original`; empty if they are equal.
-
-    Numbers are equal if they are written alike, too.
-    """
+    """Create the operations that turn `original` into `modified`. 1.1 and 1.10 differ."""
     import jsonpatch
 
     return list(jsonpatch.JsonPatch.from_diff(original, modified, dumps=to_json).patch)
 
 
 def apply(original: Data, operations: Data) -> Data:
-    """`original` after the operations, all of them or none.
+    """Apply the operations atomically.
 
-    Raises PatchError: `patch-format` (no list of operations), `json-patch-failed` (an operation
-    has no place to act on, or a test does not hold).
+    Raises PatchError `patch-format`, or `json-patch-failed` for a missing path or a failed test.
     """
     import jsonpatch
 
@@ -34,22 +30,22 @@ def apply(original: Data, operations: Data) -> Data:
         except (jsonpatch.InvalidJsonPatch, TypeError) as error:
             raise PatchError(
                 "patch-format",
-                "this is no JSON patch",
+                "not a valid JSON patch",
                 why=f"operation {number} is not valid",
                 hint="see RFC 6902",
             ) from error
         except (jsonpatch.JsonPatchException, jsonpatch.JsonPointerException) as error:
-            # The library's own text shows the values around the place, which may be secret.
+            # The library's message quotes nearby values, which may be secret.
             raise PatchError(
                 "json-patch-failed",
-                "an operation of the JSON patch cannot be carried out",
+                "a JSON patch operation failed",
                 why=f"operation {number}: {operation['op']} {operation['path']}",
-                hint="nothing there to act on, or another value than the test wants",
+                hint="check that the path exists and that a test has the expected value",
             ) from error
     return result
 
 
 def pointer_path(pointer: str) -> tuple[str, ...]:
-    """The keys that a JSON pointer (RFC 6901) goes through; positions in lists are text, too."""
+    """Split a JSON pointer (RFC 6901) into keys. List indexes remain strings."""
     steps = pointer.split("/")[1:]
     return tuple(step.replace("~1", "/").replace("~0", "~") for step in steps)

@@ -1,4 +1,4 @@
-"""Plain data compared as JSON has it: `1`, `1.0`, `true` and `"1"` are four different values."""
+"""Compare plain data by JSON type: `1`, `1.0`, `true` and `"1"` are four different values."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ Map: TypeAlias = "dict[str, Data]"
 
 
 def same(left: Data, right: Data, *, as_written: bool = False) -> bool:
-    """Are the two equal in type and value, all the way down?
+    """Compare types and values recursively.
 
-    as_written: do numbers have to be written alike, too? 1.1 and 1.10 may be versions.
+    as_written: also compare number formatting, since 1.1 and 1.10 may be versions.
     """
     if type(left) is not type(right) and kind_of(left) is not kind_of(right):
         return False
@@ -40,30 +40,30 @@ def same(left: Data, right: Data, *, as_written: bool = False) -> bool:
 
 
 def to_json(data: Data) -> str:
-    """The data as JSON over several lines; numbers as they are written, where JSON can do so."""
+    """Format data as indented JSON, keeping number formatting where JSON allows it."""
     value = as_json(from_plain(data))
     return "\n".join(spread_lines(value, json_style=True, indent=2))
 
 
 def kind_of(value: Data) -> type:
-    """The type that a value has in JSON, however a number is written."""
+    """Return a value's JSON type, ignoring number formatting."""
     return next((kind for kind in (bool, int, float) if isinstance(value, kind)), type(value))
 
 
 def patch_error(code: str, what: str, path: Path, *, why: str = "", hint: str = "") -> PatchError:
-    """The error `code` at a place in the patch."""
+    """Build an error for a path in the patch."""
     return PatchError(code, what, where=Location(path=format_path(path)), why=why, hint=hint)
 
 
 def token(value: Data, path: Path) -> tuple[type, Data]:
-    """What stands for a scalar in sets and dictionaries.
+    """Return a hashable key that includes the scalar's type.
 
     Raises PatchError (`patch-not-scalar`) for a map or list.
     """
     if isinstance(value, dict | list):
         raise patch_error(
             "patch-not-scalar",
-            "a map or list stands where items are told apart by a single value",
+            "expected a scalar to identify the list item, but found a map or list",
             path,
             hint="only lists of scalars, and lists of maps with a merge key, can be merged",
         )
@@ -71,7 +71,7 @@ def token(value: Data, path: Path) -> tuple[type, Data]:
 
 
 def text(value: Data) -> str:
-    """The scalar as text, the way Kubernetes compares and sorts merge keys."""
+    """Convert a scalar to the string by which Kubernetes compares and sorts merge keys."""
     if isinstance(value, bool):
         return "true" if value else "false"
     if isinstance(value, float) and value.is_integer() and abs(value) < 1e21:

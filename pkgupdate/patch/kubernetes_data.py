@@ -1,4 +1,4 @@
-"""Resources of YAML and JSON texts as plain data, the way Kubernetes reads them."""
+"""Read YAML and JSON resources into plain data, as Kubernetes does."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ _TRUE = frozenset(("y", "Y", "yes", "Yes", "YES", "on", "On", "ON"))
 
 
 def kubernetes_data(value: Value) -> Any:
-    """The value as plain data, as Kubernetes reads it.
+    """Convert a value to plain data.
 
-    Keys are strings; `yes`, `on`, `no`, `off` are booleans; merge keys (`<<`) are carried out.
-    Numbers that are written in an unusual way, as 1.10, know that.
+    Keys become strings, `yes`, `on`, `no` and `off` become booleans, and `<<` is expanded. Numbers
+    such as 1.10 remember their formatting.
     """
     if isinstance(value, Typed) and value.tag in ("int", "float") and value.text:
         return written_number(value)
@@ -41,17 +41,14 @@ def kubernetes_data(value: Value) -> Any:
 
 
 def resource_data(value: Value, path: str) -> Any:
-    """The value as plain data, as the reader of the file takes it.
-
-    In a Kptfile `yes` and `no` are strings: kpt reads YAML 1.2 there, and wants strings.
-    """
+    """Convert a value to plain data. kpt reads a Kptfile as YAML 1.2, where `yes` is a string."""
     if route_of(path) is Route.KPTFILE:
         return to_plain(value)
     return kubernetes_data(value)
 
 
 def inherited_data(value: dict[Value, Value]) -> Map:
-    """What a map takes over from others by its merge key; of several the first wins."""
+    """Return the fields that a map inherits through `<<`. The first source wins."""
     given = value.get(MERGE_KEY)
     sources = given if isinstance(given, list) else [given]
     inherited: Map = {}
@@ -62,14 +59,14 @@ def inherited_data(value: dict[Value, Value]) -> Map:
 
 
 def plain_key(key: Value) -> str:
-    """The key as a string."""
+    """Convert a key to a string."""
     return key if isinstance(key, str) else next(iter(to_plain({key: ""})))
 
 
 def resources_of(text: str, *, name: str = "") -> Iterator[Map]:
-    """The resources of a file, in order; those of a `List` one by one.
+    """Yield a file's resources, expanding each `List`.
 
-    Documents without apiVersion and kind are passed over. Raises DocumentError (`yaml-syntax`).
+    Documents without apiVersion and kind are skipped. Raises DocumentError `yaml-syntax`.
     """
     for part in Stream(text, name=name).parts:
         if not part.is_empty:
@@ -77,7 +74,7 @@ def resources_of(text: str, *, name: str = "") -> Iterator[Map]:
 
 
 def expanded(data: Any) -> Iterator[Map]:
-    """The resource itself, or the items of a list of resources; nothing if it is neither."""
+    """Yield a resource, or the items of a `List`."""
     if not isinstance(data, dict) or not isinstance(data.get("kind"), str):
         return
     items = data.get("items")
@@ -89,7 +86,7 @@ def expanded(data: Any) -> Iterator[Map]:
 
 
 def resource_identity(resource: Map) -> Identity | None:
-    """The identity of a resource given as plain data."""
+    """Return the identity of a resource given as plain data."""
     fields = {key: resource.get(key) for key in ("apiVersion", "kind")}
     metadata = resource.get("metadata")
     named = metadata if isinstance(metadata, dict) else {}
@@ -98,7 +95,7 @@ def resource_identity(resource: Map) -> Identity | None:
 
 
 def is_local_config(resource: Map) -> bool:
-    """Is the resource only for tools, and never applied to a cluster?"""
+    """Return whether the resource is only for tools and never applied to a cluster."""
     metadata = resource.get("metadata")
     annotations = metadata.get("annotations") if isinstance(metadata, dict) else None
     value = annotations.get(_LOCAL_CONFIG) if isinstance(annotations, dict) else None
@@ -106,17 +103,17 @@ def is_local_config(resource: Map) -> bool:
 
 
 def _with_type(item: Any, of: Map) -> Any:
-    """Items of a typed list (`DeploymentList`) need not state their type."""
+    """Add the type that items of a typed list, such as a DeploymentList, may omit."""
     if not isinstance(item, dict) or "kind" in item or of["kind"] == "List":
         return item
     return {"apiVersion": of.get("apiVersion"), "kind": of["kind"].removesuffix("List"), **item}
 
 
 class ByIdentity(Generic[Item]):
-    """Things by the identity of the resource that they belong to."""
+    """An index by resource identity."""
 
     def __init__(self, items: Iterable[tuple[Identity | None, Item]]) -> None:
-        """Of two with the same identity the last one is found; those without any never are."""
+        """Index the items that have an identity. The last duplicate wins."""
         self._all: dict[Identity, dict[str, Item]] = {}
         for identity, item in items:
             if identity is not None:
@@ -124,10 +121,9 @@ class ByIdentity(Generic[Item]):
                 self._all.setdefault(anywhere, {})[identity.namespace] = item
 
     def find(self, wanted: Identity) -> Item | None:
-        """The one of this group, kind, namespace and name.
+        """Look up an item by group, kind, namespace and name.
 
-        Without a namespace: the one that has none either, else the only one of that kind and name,
-        else that in the namespace `default`.
+        Without a namespace, prefer an item that has none, then a unique match, then `default`.
         """
         found = self._all.get(wanted.renamed("", wanted.name), {})
         if wanted.namespace or "" in found:

@@ -1,7 +1,7 @@
-"""The annotation in which a live object remembers what was last applied to it.
+"""Read and write the last-applied annotation of a live object.
 
-Written as base64 of a zip archive with one JSON file; read as that or as plain JSON, so that
-`kubectl apply`'s own annotation can be read as well.
+It is written as a base64-encoded zip archive with one JSON file. Plain JSON, which `kubectl apply`
+writes, is also read.
 """
 
 from __future__ import annotations
@@ -21,9 +21,9 @@ from pkgupdate.paths import format_path
 DEFAULT_KEY: Final = "pkgupdate.dev/last-applied"
 KUBECTL_KEY: Final = "kubectl.kubernetes.io/last-applied-configuration"
 MAX_ANNOTATIONS: Final = 256 * 1024
-"""Bytes that all annotations of an object, keys and values, may have together in Kubernetes."""
+"""Kubernetes' limit in bytes on all annotation keys and values of an object."""
 MAX_OBJECT: Final = 16 * 1024 * 1024
-"""Bytes of an unpacked last-applied object; more is refused, not unpacked."""
+"""The limit in bytes on a decompressed last-applied object."""
 
 _MEMBER = "original"
 _EPOCH = (1980, 1, 1, 0, 0, 0)
@@ -41,7 +41,7 @@ class Annotator:
         self._keys = tuple(dict.fromkeys((key, *fallbacks)))
 
     def original(self, live: Map) -> Map | None:
-        """What was last applied to the object, None if it does not say.
+        """Return the last-applied object, or None without the annotation.
 
         Raises PatchError (`annotation-unreadable`).
         """
@@ -52,7 +52,7 @@ class Annotator:
         return None
 
     def annotated(self, desired: Map) -> Map:
-        """The object with the annotation set to what it states.
+        """Return the object with its own content stored in the annotation.
 
         Raises PatchError (`annotation-too-large`) if its annotations get larger than Kubernetes
         allows.
@@ -73,7 +73,7 @@ class Annotator:
         return {**plain, "metadata": {**fields, "annotations": annotations}}
 
     def plain(self, resource: Map) -> Map:
-        """The object without these annotations; empty annotations go with them."""
+        """Remove the last-applied annotations, and `annotations` if it becomes empty."""
         metadata = resource.get("metadata")
         if not isinstance(metadata, dict) or not isinstance(metadata.get("annotations"), dict):
             return resource
@@ -89,7 +89,7 @@ def _annotations(resource: Map) -> dict[str, Data]:
 
 
 def _encode(resource: Map) -> str:
-    """The same object always gives the same text."""
+    """Encode an object deterministically."""
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w") as archive:
         member = zipfile.ZipInfo(_MEMBER, _EPOCH)
@@ -109,7 +109,7 @@ def _decode(value: str, key: str) -> Map:
 
 
 def _unpack(value: str) -> str:
-    """The JSON text; a value that is no base64 is taken as it is."""
+    """Extract the JSON text. A value that is not base64 is returned unchanged."""
     try:
         packed = base64.b64decode(value, validate=True)
     except (binascii.Error, ValueError):

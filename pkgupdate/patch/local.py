@@ -1,4 +1,4 @@
-"""What a local package changed, as patches for the resources as they were fetched."""
+"""Express a package's local changes as patches against the fetched resources."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ from pkgupdate.schema import Schema, SchemaSet
 
 @dataclass(frozen=True, slots=True)
 class LocalPatch:
-    """type: of the patch. document: the patch as it stands in a file of patches.
+    """One document of a patch file.
 
-    Strategic and JSON merge patches name their resource themselves, by apiVersion, kind and
-    metadata; a JSON patch stands under `patch`, beside a `target` with these.
+    Strategic and JSON merge patches identify their resource by apiVersion, kind and metadata. A
+    JSON patch is nested under `patch`, next to a `target` with those fields.
     """
 
     type: Literal["strategic", "merge", "json"]
@@ -29,11 +29,11 @@ class LocalPatch:
 
 
 def local_patches(original: Map, local: Map, schemas: SchemaSet) -> LocalPatch | None:
-    """The patch that makes `local` out of `original`, the resource as it was fetched.
+    """Create the patch from a fetched resource to the local one; None if they are equal.
 
-    None if the two are equal. Kubernetes' own kinds get a strategic merge patch, others a JSON
-    merge patch. Where that cannot carry the change (a field set to null, say), it is a whole
-    resource with `$patch: replace`, or a JSON patch; that is also the patch for a renamed resource.
+    Built-in kinds get a strategic merge patch and others a JSON merge patch. If that cannot express
+    the change, such as a null value, `$patch: replace` or a JSON patch is used. A renamed resource
+    always gets a JSON patch.
     """
     api_version, kind = str(local.get("apiVersion")), str(local.get("kind"))
     is_builtin = schemas.is_builtin(api_version, kind)
@@ -53,10 +53,9 @@ def local_patches(original: Map, local: Map, schemas: SchemaSet) -> LocalPatch |
 def package_patches(
     original: Iterable[Map], local: Iterable[Map], schemas: SchemaSet
 ) -> list[LocalPatch]:
-    """The patches that make the resources of `local` out of those of `original`.
+    """Create the patches from `original` to `local`, in the order of `local`.
 
-    In the order of `local`; an added resource is a whole one with `$patch: replace`, a deleted one
-    has `$patch: delete` and comes last.
+    Added resources use `$patch: replace`. Deleted ones use `$patch: delete` and come last.
     """
     fetched = list(original)
     sources = ByIdentity((resource_identity(resource), i) for i, resource in enumerate(fetched))
@@ -79,15 +78,15 @@ def package_patches(
 
 
 def render_patches(patches: Iterable[LocalPatch]) -> str:
-    """A file of patches, as `pkgupdate patch apply` reads it."""
+    """Format a patch file for `pkgupdate patch apply`."""
     return to_yaml(patch.document for patch in patches)
 
 
 def to_yaml(documents: Iterable[Data]) -> str:
-    """Plain data as a stream of YAML documents.
+    """Format plain data as a YAML stream.
 
-    One with something in it that a terminal or a CI runner would act on is written as JSON, which
-    has an escape for every character.
+    A document with terminal escapes or CI commands is written as JSON, which can escape any
+    character.
     """
     from pkgupdate.document.write.render import block_lines, flow_text
     from pkgupdate.printable import harmless
@@ -102,7 +101,7 @@ def to_yaml(documents: Iterable[Data]) -> str:
 
 
 def identity_fields(resource: Map) -> dict[str, Any]:
-    """apiVersion and kind, and the metadata that name the resource."""
+    """Return the apiVersion, kind and metadata that identify a resource."""
     metadata = resource.get("metadata")
     fields = metadata if isinstance(metadata, dict) else {}
     keys = ("name", "generateName", "namespace")

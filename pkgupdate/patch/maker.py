@@ -1,4 +1,4 @@
-"""What would have to change in a live object to become the desired one."""
+"""Compute the patch that brings a live object to its desired state."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from pkgupdate.secrets import hidden, secret_places
 
 @dataclass(frozen=True, slots=True, repr=False)
 class PatchResult:
-    """The outcome of a comparison. Its `repr` hides what a Secret holds; the fields do not.
+    """The outcome of a comparison. Its `repr` hides Secret values; the fields do not.
 
-    patch: what to do to the live object; a strategic merge patch if `is_strategic`, else a JSON
+    patch: the change to the live object; a strategic merge patch if `is_strategic`, else a JSON
         merge patch.
     current, modified: the live and the desired object as they were compared: options applied,
-        nulls and empty strings gone.
-    original: what was last applied, None if the live object does not say.
+        nulls and empty strings removed.
+    original: the last-applied object, or None without the annotation.
     result: the live object with the patch applied.
     """
 
@@ -40,11 +40,11 @@ class PatchResult:
 
     @property
     def is_empty(self) -> bool:
-        """Is there nothing to change?"""
+        """Whether the live object is already in the desired state."""
         return not self.patch
 
     def changes(self) -> Iterator[Change]:
-        """Where the patch changes the live object."""
+        """Yield the fields that the patch changes."""
         return changes(self.current, self.result, self.schema)
 
     def __repr__(self) -> str:
@@ -56,10 +56,9 @@ class PatchResult:
 class PatchMaker:
     """Compares live objects with desired ones.
 
-    schemas: what is known about kinds. Kubernetes' own are compared by strategic merge patches, all
-        others by JSON merge patches, as the API server takes them.
-    annotator: where the live object keeps what was last applied.
-    preconditions: what every patch has to meet.
+    schemas: the known kinds. Built-in kinds use strategic merge patches, others JSON merge patches.
+    annotator: reads the last-applied annotation.
+    preconditions: checks that every patch must pass.
     """
 
     def __init__(
@@ -73,12 +72,10 @@ class PatchMaker:
         self._preconditions = tuple(preconditions)
 
     def calculate(self, current: Map, modified: Map, *options: Option) -> PatchResult:
-        """The patch that makes the live object `current` say what `modified` states.
+        """Compute the patch from the live object `current` to the desired object `modified`.
 
-        Fields that only the live object has stay, except those that were last applied and are
-        stated no more; without a last-applied annotation no deletion can be known.
-
-        Raises PatchError: `annotation-unreadable`, `patch-precondition`, and the codes of
+        Live-only fields are kept unless they were last applied, so deletions need the annotation.
+        Raises PatchError `annotation-unreadable`, `patch-precondition`, and the errors of
         `strategic.create_three_way`.
         """
         original = self._annotator.original(current)
@@ -115,10 +112,9 @@ def _cleaned(operands: Operands) -> Operands:
 
 
 def _strategic(operands: Operands) -> tuple[Map, Map]:
-    """The patch and its result.
+    """Return the minimal patch and its result.
 
-    The first patch states the order of lists even where it changes nothing; so it is applied, and
-    what counts is the difference that this makes.
+    A three-way patch repeats list order even if nothing changes, so apply it and diff the result.
     """
     current, schema = operands.current, operands.schema
     patch = strategic.create_three_way(operands.original, operands.modified, current, schema)
@@ -136,21 +132,23 @@ def _json_merge(operands: Operands) -> tuple[Map, Map]:
 
 
 def clean(data: Data, other: Data, schema: Schema) -> Data:
-    """The data without nulls, empty strings and unset ports; `0`, `false` and `{}` stay.
+    """Remove nulls, empty strings and unset ports; keep `0`, `false` and `{}`.
 
-    An empty string stays where `other` has a value: there it says that the value shall go. It also
-    stays in maps of free keys (labels, a ConfigMap's data), in which it is a value like any other.
+    An empty string is kept if it clears a value in `other`, and under user-defined keys such as
+    labels.
     """
     if isinstance(data, dict):
-        beside = other if isinstance(other, dict) else {}
+        counterpart = other if isinstance(other, dict) else {}
         pairs = (
-            (key, _clean_field(key, value, beside.get(key), schema)) for key, value in data.items()
+            (key, _clean_field(key, value, counterpart.get(key), schema))
+            for key, value in data.items()
         )
         return {key: value for key, value in pairs if value is not MISSING}
     if isinstance(data, list):
         items = other if isinstance(other, list) and len(other) == len(data) else [None] * len(data)
         return [
-            clean(item, beside, schema.items()) for item, beside in zip(data, items, strict=True)
+            clean(item, counterpart, schema.items())
+            for item, counterpart in zip(data, items, strict=True)
         ]
     return data
 

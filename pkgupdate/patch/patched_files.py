@@ -1,4 +1,4 @@
-"""Put a file of patches on files of resources, every byte kept that no patch is about."""
+"""Apply a patch file to manifests, preserving the bytes of everything else."""
 
 from __future__ import annotations
 
@@ -34,11 +34,7 @@ PatchType: TypeAlias = Literal["strategic", "merge", "json"]
 
 @dataclass(frozen=True, slots=True)
 class FilePatch:
-    """One patch of a file.
-
-    target: the resource that it names, None if it names none. path: the file of the package that
-    holds the resource; empty if that is for the target alone to tell.
-    """
+    """One patch, with the resource and file that it targets, if it specifies them."""
 
     patch: Data = field(repr=False)
     target: Identity | None
@@ -46,7 +42,7 @@ class FilePatch:
 
 
 @dataclass(slots=True)
-class _Place:
+class _Resource:
     """A resource in a file; `data` is None once it is deleted."""
 
     file: str
@@ -56,12 +52,12 @@ class _Place:
 
 
 def read_patches(text: str, *, name: str = "") -> list[FilePatch]:
-    """The patches of a file: YAML or JSON, one per document.
+    """Parse a YAML or JSON file with one patch per document.
 
-    A map is a strategic or JSON merge patch and may name its resource by apiVersion, kind and
-    metadata. Any patch may stand under `patch`, beside a `target` that names its resource, and its
-    file by `path`. A list is a JSON patch.
-    Raises DocumentError (`yaml-syntax`), PatchError (`patch-format`, `patch-hidden`).
+    A map is a strategic or JSON merge patch, and a list is a JSON patch. Either may be nested under
+    `patch`, next to a `target` with the resource's identity and `path`.
+
+    Raises DocumentError `yaml-syntax`, PatchError `patch-format` or `patch-hidden`.
     """
     patches = []
     for part in Stream(text, name=name).parts:
@@ -72,7 +68,7 @@ def read_patches(text: str, *, name: str = "") -> list[FilePatch]:
 
 
 def _is_redacted(data: Data) -> bool:
-    """Was something hidden when the patch was printed?"""
+    """Return whether the patch contains a masked value."""
     if isinstance(data, dict | list):
         return any(map(_is_redacted, data.values() if isinstance(data, dict) else data))
     return isinstance(data, str) and HIDDEN in data
@@ -86,15 +82,13 @@ def _read_patch(data: Data, name: str) -> FilePatch:
         target = target if isinstance(target, dict) else {}
         path = str(target.get("path") or "")
     if not isinstance(data, dict | list):
-        raise PatchError("patch-format", "a patch is a map or a list", why=f"in {name}")
+        raise PatchError("patch-format", "a patch must be a map or a list", why=f"in {name}")
     if path and (fault := path_fault(path)):
-        raise PatchError(
-            "patch-format", f"the patch is for no file of a package: {path!a}", why=fault
-        )
+        raise PatchError("patch-format", f"the patch targets an invalid path: {path!a}", why=fault)
     if _is_redacted(data):
         raise PatchError(
             "patch-hidden",
-            "the patch has `(hidden)` in place of what it should set",
+            "the patch contains the placeholder `(hidden)` instead of a value",
             where=Location(name, resource=str(resource_identity(target) or "")),
             hint="make it with `pkgupdate diff --format patches --show-secrets`",
         )
@@ -109,16 +103,16 @@ def apply_patches(
     *,
     patch_type: PatchType | None = None,
 ) -> dict[str, str | None]:
-    """The new texts of the files that change; None for one that loses its last resource.
+    """Return the new text of each changed file, or None if it loses its last resource.
 
     patch_type: of the patches that are maps; by default strategic for Kubernetes' own kinds and
         merge for others. `$patch: delete` at the top of a patch deletes the resource, and
         `$patch: replace` adds it if there is none.
-    Raises PatchError: `patch-target`, and the codes of the single kinds of patches, with file and
+    Raises PatchError: `patch-target`, and the codes of each patch type, with file and
     resource; DocumentError: `edit-failed`.
     """
     streams = {path: Stream(text, name=path) for path, text in files.items()}
-    places = [place for path, stream in streams.items() for place in _places(path, stream)]
+    places = [place for path, stream in streams.items() for place in _resources(path, stream)]
     find = _Finder(places)
     added: list[tuple[str, Map]] = []
     for patch in patches:
@@ -135,47 +129,47 @@ def apply_patches(
     return changed | _with_additions(files, changed, added)
 
 
-def _places(path: str, stream: Stream) -> Iterator[_Place]:
+def _resources(path: str, stream: Stream) -> Iterator[_Resource]:
     for i, part in enumerate(stream.parts):
         if not part.is_empty and identity_of(part.document.data) is not None:
-            yield _Place(path, i, resource_data(part.document.data, path))
+            yield _Resource(path, i, resource_data(part.document.data, path))
 
 
 class _Finder:
-    """Finds the resource that a patch is for."""
+    """Finds the target of a patch."""
 
-    def __init__(self, places: list[_Place]) -> None:
-        self._places = places
+    def __init__(self, places: list[_Resource]) -> None:
+        self._resources = places
         identities = [(resource_identity(place.data or {}), place) for place in places]
         self._index = ByIdentity(identities)
-        self._files: dict[str, list[tuple[Identity | None, _Place]]] = defaultdict(list)
+        self._files: dict[str, list[tuple[Identity | None, _Resource]]] = defaultdict(list)
         for identity, place in identities:
             self._files[place.file].append((identity, place))
 
-    def __call__(self, patch: FilePatch) -> _Place | None:
-        """None if the patch names a resource that is not there. Raises PatchError."""
+    def __call__(self, patch: FilePatch) -> _Resource | None:
+        """Return the target, or None if it does not exist. Raises PatchError."""
         if patch.path:
             return self._in_file(patch.path, patch.target)
         if patch.target is not None:
             found = self._index.find(patch.target)
             return found if found is not None and found.data is not None else None
-        if len(self._places) != 1:
-            raise _no_target(f"it names no resource, and there are {len(self._places)}")
-        return self._places[0]
+        if len(self._resources) != 1:
+            raise _no_target(f"it names no resource, and there are {len(self._resources)}")
+        return self._resources[0]
 
-    def _in_file(self, path: str, target: Identity | None) -> _Place | None:
-        """What the target leaves out (a name, say) may be anything there."""
+    def _in_file(self, path: str, target: Identity | None) -> _Resource | None:
+        """Find the target in one file. An omitted name or namespace matches any."""
         found = [
             place
             for identity, place in self._files.get(path, ())
-            if place.data is not None and (target is None or _fits(target, identity))
+            if place.data is not None and (target is None or _matches(target, identity))
         ]
         if len(found) > 1:
-            raise _no_target(f"{path} holds {len(found)} resources that fit")
+            raise _no_target(f"{path} holds {len(found)} matching resources")
         return found[0] if found else None
 
 
-def _fits(target: Identity, identity: Identity | None) -> bool:
+def _matches(target: Identity, identity: Identity | None) -> bool:
     return (
         identity is not None
         and (target.group, target.kind) == (identity.group, identity.kind)
@@ -185,7 +179,7 @@ def _fits(target: Identity, identity: Identity | None) -> bool:
 
 
 def _patched(
-    place: _Place, patch: FilePatch, schemas: SchemaSet, patch_type: PatchType | None
+    place: _Resource, patch: FilePatch, schemas: SchemaSet, patch_type: PatchType | None
 ) -> Map | None:
     data = place.data
     if data is None or _directive(patch) == DELETE:
@@ -204,7 +198,7 @@ def _patched(
         else:
             raise PatchError(
                 "patch-kind",
-                f"{kind} is no type of Kubernetes itself, and takes no strategic merge patch",
+                f"{kind} is not a built-in kind and does not support strategic merge patches",
                 hint="use --type merge",
             )
     except PatchError as error:
@@ -212,27 +206,27 @@ def _patched(
         error.where = error.where._replace(file=place.file, resource=resource)
         raise
     if not isinstance(result, dict):
-        raise _no_target("it would leave no resource")
+        raise _no_target("the result would not be a resource")
     return result
 
 
 def _rendered(
-    streams: Mapping[str, Stream], places: list[_Place], schemas: SchemaSet
+    streams: Mapping[str, Stream], places: list[_Resource], schemas: SchemaSet
 ) -> dict[str, str | None]:
     texts: dict[str, str | None] = {}
     for path, stream in streams.items():
-        mine = [place for place in places if place.file == path]
+        in_file = [place for place in places if place.file == path]
         replacements: dict[int, str | None] = {}
-        for place in mine:
+        for place in in_file:
             if place.is_changed:
                 replacements[place.part] = _new_text(stream, place, schemas)
         if replacements:
-            gone = all(place.data is None for place in mine)
+            gone = all(place.data is None for place in in_file)
             texts[path] = None if gone else _joined(stream, replacements, [])
     return texts
 
 
-def _new_text(stream: Stream, place: _Place, schemas: SchemaSet) -> str | None:
+def _new_text(stream: Stream, place: _Resource, schemas: SchemaSet) -> str | None:
     if place.data is None:
         return None
     schema = schemas.for_resource(str(place.data.get("apiVersion")), str(place.data.get("kind")))
@@ -242,13 +236,11 @@ def _new_text(stream: Stream, place: _Place, schemas: SchemaSet) -> str | None:
 def _with_additions(
     files: Mapping[str, str], changed: Mapping[str, str | None], added: list[tuple[str, Map]]
 ) -> dict[str, str | None]:
-    """Added resources: in the file that the patch names; else at the end of the only file, or in
-    files of their own.
-    """
+    """Write each added resource to the patch's `path`, the only file, or a new file."""
     texts: dict[str, str | None] = {}
-    is_alone = len(files) == 1 and KPTFILE not in files
+    is_single_file = len(files) == 1 and KPTFILE not in files
     for path, resource in added:
-        name = path or (next(iter(files)) if is_alone else _file_name(resource, files))
+        name = path or (next(iter(files)) if is_single_file else _file_name(resource, files))
         present = texts.get(name, changed.get(name, files.get(name)))
         stream = Stream(present or "", name=name)
         text = f"{to_json(resource)}\n" if route_of(name) is Route.JSON else to_yaml([resource])
@@ -260,7 +252,7 @@ def _with_additions(
 def _joined(
     stream: Stream, replacements: Mapping[int, str | None], additions: list[tuple[int, str]]
 ) -> str:
-    """The text of the file after these changes. Raises WriteCheckError `write-check`."""
+    """Render and verify the changed file. Raises WriteCheckError `write-check`."""
     text = stream.render(replacements, additions)
     documents = [part.text for part in stream.parts]
     check_text(stream.name, text, documents_after(documents, replacements, additions))
@@ -271,7 +263,7 @@ def _file_name(resource: Map, taken: Mapping[str, str]) -> str:
     identity = resource_identity(resource)
     if KPTFILE in taken and resource.get("kind") == KIND:
         if present := policy_among(taken):
-            raise _no_target(f"the policy in {present} has another name")
+            raise _no_target(f"the policy in {present} has a different name")
         return POLICY_FILE
     words = (identity.kind, identity.namespace, identity.name) if identity else ()
     name = "-".join(word.replace("/", "-") for word in words if word).lower()
@@ -285,7 +277,7 @@ def _directive(patch: FilePatch) -> Data:
 def _no_target(why: str) -> PatchError:
     return PatchError(
         "patch-target",
-        "the patch fits no resource",
+        "cannot find the patch's target",
         why=why,
         hint="name the resource in the patch: apiVersion, kind, metadata.name",
     )

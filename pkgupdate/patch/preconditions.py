@@ -1,4 +1,4 @@
-"""Conditions that a new patch has to meet, so that it cannot touch what must never change."""
+"""Preconditions that keep a patch from changing immutable fields."""
 
 from __future__ import annotations
 
@@ -9,16 +9,16 @@ from pkgupdate.errors import PatchError
 from pkgupdate.patch.json_values import Map
 
 Precondition: TypeAlias = Callable[[Map], bool]
-"""Gets the patch; False refuses it."""
+"""Returns False to reject a patch."""
 
 
 def require_key_unchanged(key: str) -> Precondition:
-    """The patch must not name `key` at its top."""
+    """Reject patches that change a top-level field."""
     return lambda patch: key not in patch
 
 
 def require_metadata_key_unchanged(key: str) -> Precondition:
-    """The patch must not name `key` in `metadata`."""
+    """Reject patches that change a field of `metadata`."""
 
     def holds(patch: Map) -> bool:
         metadata = patch.get("metadata")
@@ -28,10 +28,10 @@ def require_metadata_key_unchanged(key: str) -> Precondition:
 
 
 def check_preconditions(patch: Map, preconditions: Iterable[Precondition]) -> None:
-    """Raises PatchError (`patch-precondition`) if one does not hold."""
+    """Raise PatchError `patch-precondition` unless all preconditions hold."""
     if not all(condition(patch) for condition in preconditions):
         raise PatchError(
             "patch-precondition",
-            "the patch would change what must stay as it is",
+            "the patch violates a precondition",
             why="it changes " + ", ".join(sorted(patch)),
         )

@@ -22,7 +22,7 @@ from pkgupdate.schema import Schema
 def create_two_way(
     original: Map, modified: Map, schema: Schema, preconditions: Iterable[Precondition] = ()
 ) -> Map:
-    """The patch that makes `modified` out of `original`; empty if they are equal.
+    """Create the patch from `original` to `modified`; empty if they are equal.
 
     Raises PatchError: `patch-unknown-field` where the two differ inside a field that the type does
     not have, `patch-merge-key`, `patch-mixed-list`, `patch-list-of-lists`, `patch-precondition`.
@@ -41,13 +41,13 @@ def create_three_way(
     overwrite: bool = True,
     preconditions: Iterable[Precondition] = (),
 ) -> Map:
-    """The patch for `current` that carries out what changed from `original` to `modified`.
+    """Create a patch that applies the changes from `original` to `modified` to `current`.
 
-    It holds what `modified` states and `current` has otherwise, and deletes what `original` had
-    and `modified` has no more. What only `current` has stays.
+    It sets the fields in which `current` differs from `modified`, and deletes those that `modified`
+    removed. Fields only in `current` are kept.
 
-    overwrite: False refuses a patch that touches what `current` changed against `original`.
-    Raises PatchError as `create_two_way`, and PatchConflict (`patch-conflict`).
+    overwrite: if False, raise PatchConflict `patch-conflict` when the patch touches a field that
+        `current` changed. Also raises the errors of `create_two_way`.
     """
     changes = diff_maps(current, modified, schema, Scope(deletions=False))
     deletions = diff_maps(original, modified, schema, Scope(changes=False))
@@ -59,15 +59,15 @@ def create_three_way(
         if conflict is not None:
             raise PatchConflict(
                 "patch-conflict",
-                "the patch and a change of the live object collide",
+                "the patch conflicts with a change to the live object",
                 why=f"both change {format_path(conflict) or 'the whole object'}, differently",
-                hint="overwrite the live change, or take it into the desired object first",
+                hint="overwrite the live change, or copy it into the desired object first",
             )
     return patch
 
 
 def apply(original: Map, patch: Map, schema: Schema) -> Map:
-    """`original` with the patch put on it, all directives carried out.
+    """Return `original` with the patch and its directives applied.
 
     Raises PatchError: `patch-unknown-field`, `patch-type`, `patch-merge-key`, `patch-mixed-list`,
     `patch-list-of-lists`, `patch-empty-list`, `patch-not-scalar`, `patch-order`, `patch-format`,
@@ -77,17 +77,17 @@ def apply(original: Map, patch: Map, schema: Schema) -> Map:
 
 
 def check_result(original: Map, patch: Map, modified: Map, schema: Schema) -> None:
-    """Raise PatchError (`patch-merge-key`) if the patch does not give what `modified` states.
+    """Raise PatchError `patch-merge-key` unless the patch produces the values of `modified`.
 
-    Kubernetes tells the ports of a Service by their numbers alone, so a change of one may end on
-    another one, for the other protocol.
+    Kubernetes identifies Service ports by number alone, so a patch may hit the wrong protocol's
+    port.
     """
     for change in unstated(modified, apply(original, patch, schema), schema):
         if change.after is None or not any(isinstance(step, Keyed) for step in change.path):
-            continue  # null, which such a patch takes for a deletion
+            continue  # the patch treats null as a deletion
         raise PatchError(
             "patch-merge-key",
             f"no strategic merge patch can make this change of {format_path(change.path)}",
             why="several items of the list have the same merge key",
-            hint="use --type merge, which states the whole list",
+            hint="use --type merge, which replaces the entire list",
         )

@@ -1,4 +1,4 @@
-"""The strategic merge patch that makes one map out of another."""
+"""Compute the strategic merge patch between two maps."""
 
 from __future__ import annotations
 
@@ -32,9 +32,9 @@ def diff_maps(
     retain_keys: bool = False,
     path: Path = (),
 ) -> Map:
-    """The patch from `original` to `modified`, as far as `scope` goes; empty if there is none.
+    """Create the patch from `original` to `modified`, limited to `scope`.
 
-    retain_keys: state the keys of `modified` in the patch, if there is one.
+    retain_keys: add `$retainKeys` to a non-empty patch.
     Raises PatchError with one of the codes of docs/patches.md.
     """
     patch: Map = {}
@@ -77,7 +77,7 @@ def _map_patch(key: str, before: Map, after: Map, schema: Schema, scope: Scope, 
 def _list_patch(
     key: str, before: list[Data], after: list[Data], schema: Schema, scope: Scope, path: Path
 ) -> Map:
-    """The entries of the patch for one list: its items, its deletions, its order."""
+    """Return the patch entries for one list: its items, deletions and order."""
     try:
         field = list_field(schema, key, path)
     except PatchError:
@@ -112,9 +112,9 @@ def _maps_patch(
 def _changed_items(
     before: list[Map], after: list[Map], field: Field, scope: Scope, path: Path
 ) -> list[Map]:
-    """Changed and added items in the order of `after`, then those to delete, sorted by key.
+    """List changed and added items in the order of `after`, then deletions sorted by key.
 
-    Keys pair as text, as in Kubernetes, the first with the first where a list holds one twice.
+    As in Kubernetes, keys are compared as strings, and duplicates are matched in order.
     """
     merge_key = field.merge_key
     key = key_of(merge_key, path)
@@ -124,18 +124,18 @@ def _changed_items(
     changed: list[Map] = []
     deleted: list[Map] = []
     for name, items in _by_text(after, merge_key).items():
-        partners = old.get(name, [])
+        matches = old.get(name, [])
         for i, item in enumerate(items):
-            if i < len(partners):
+            if i < len(matches):
                 here = (*path, Keyed(((merge_key, name),)))
                 patch = diff_maps(
-                    partners[i], item, field.schema, scope, retain_keys=field.retain_keys, path=here
+                    matches[i], item, field.schema, scope, retain_keys=field.retain_keys, path=here
                 )
                 if patch:
                     changed.append({**patch, merge_key: item[merge_key]})
             elif scope.changes:
                 changed.append(item)
-        old[name] = partners[len(items) :]
+        old[name] = matches[len(items) :]
     if scope.deletions:
         deleted = [
             {merge_key: item[merge_key], directives.PATCH: directives.DELETE}
@@ -158,13 +158,13 @@ def _scalars_patch(
     token = key_of("", path)
     had, has = places(before, token), places(after, token)
     added = [item for item in after if token(item) not in had] if scope.changes else []
-    gone = [item for item in before if token(item) not in has] if scope.deletions else []
+    removed = [item for item in before if token(item) not in has] if scope.deletions else []
     patch: Map = {}
     if added:
         patch[key] = added
-    if gone:
-        unique = {token(item): item for item in gone}.values()
+    if removed:
+        unique = {token(item): item for item in removed}.values()
         patch[directives.deletions_from(key)] = sorted(unique, key=text)
-    if after and scope.order and (gone or (scope.changes and not same(before, after))):
+    if after and scope.order and (removed or (scope.changes and not same(before, after))):
         patch[directives.order_of(key)] = after
     return patch

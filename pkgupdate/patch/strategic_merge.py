@@ -1,7 +1,7 @@
-"""Put a strategic merge patch on a map: the rules of Kubernetes 1.32, one function per rule.
+"""Apply a strategic merge patch by the rules of Kubernetes 1.32.
 
-`joining` merges two patches into one instead of a patch into an object: directives and nulls are
-kept, for the server to carry out. Results share parts with the arguments and change neither.
+With `joining`, two patches are combined instead, and directives and nulls are kept for the server.
+Arguments are never modified, but results share parts with them.
 """
 
 from __future__ import annotations
@@ -32,12 +32,9 @@ _LIST_DIRECTIVES: Final = (directives.DELETE, directives.REPLACE)
 def merge_map(
     original: Map, patch: Map, schema: Schema, *, joining: bool = False, path: Path = ()
 ) -> Map:
-    """`original` with `patch` put on it.
-
-    Raises PatchError with one of the codes of docs/patches.md; nothing is half done.
-    """
+    """Return `original` with `patch` applied. Raises PatchError."""
     if directives.PATCH in patch:
-        return _whole_map(patch, path)
+        return _apply_map_directive(patch, path)
     merged, rest = dict(original), dict(patch)
     _retain_keys(merged, rest, joining=joining, path=path)
     _ordered_lists(merged, rest, schema, joining=joining, path=path)
@@ -68,12 +65,12 @@ def merge_map(
                 else value
             )
         elif not deletions:
-            _take(merged, name, value, joining=joining)
+            _set_field(merged, name, value, joining=joining)
     return merged
 
 
-def _whole_map(patch: Map, path: Path) -> Map:
-    """A map that says what to do with the present one: put itself in its place, or empty it."""
+def _apply_map_directive(patch: Map, path: Path) -> Map:
+    """Apply `$patch: replace` or `$patch: delete` to a map."""
     if patch[directives.PATCH] == directives.REPLACE:
         return {key: value for key, value in patch.items() if key != directives.PATCH}
     if patch[directives.PATCH] == directives.DELETE:
@@ -81,7 +78,7 @@ def _whole_map(patch: Map, path: Path) -> Map:
     raise _unknown_directive(patch, path)
 
 
-def _take(merged: Map, name: str, value: Data, *, joining: bool) -> None:
+def _set_field(merged: Map, name: str, value: Data, *, joining: bool) -> None:
     """Set a field that the patch's value cannot be merged with."""
     value = directives.without_marked(value if joining else directives.without_nulls(value))
     merged.pop(name, None)
@@ -90,7 +87,7 @@ def _take(merged: Map, name: str, value: Data, *, joining: bool) -> None:
 
 
 def _retain_keys(merged: Map, patch: Map, *, joining: bool, path: Path) -> None:
-    """Carry out `$retainKeys` and take it out of the patch; when joining, move it to `merged`."""
+    """Apply and consume `$retainKeys`. When joining, move it to `merged` instead."""
     keys = patch.pop(directives.RETAIN_KEYS, MISSING)
     if keys is MISSING:
         return
@@ -122,7 +119,7 @@ def _ordered_lists(merged: Map, patch: Map, schema: Schema, *, joining: bool, pa
         present, value = merged.get(name, MISSING), patch.pop(name, MISSING)
         for items in (order, present, value):
             if items is not MISSING and not isinstance(items, list):
-                raise patch_error("patch-format", f"{directive} is about lists only", path)
+                raise patch_error("patch-format", f"{directive} applies only to lists", path)
         field = list_field(schema, name, here)
         key = key_of(field.merge_key, here)
         check_order(value or (), order, key, here)
@@ -138,7 +135,7 @@ def _ordered_lists(merged: Map, patch: Map, schema: Schema, *, joining: bool, pa
             items = value
         present, value = present or [], value or []
         item_type(here, present, value)
-        live = _places_seen(present, value, key) if field.merge_key else places(present, key)
+        live = _live_indexes(present, value, key) if field.merge_key else places(present, key)
         merged[name] = arrange(items, places(order, key), live, key)
 
 
@@ -151,15 +148,12 @@ def _merge_list(
     joining: bool,
     path: Path,
 ) -> list[Data]:
-    """The list of the patch merged into the present one: maps by their key, scalars as a set.
-
-    deletions: the patch's list holds the scalars to take out.
-    """
+    """Merge a list: maps by merge key, scalars as a set. deletions: remove the patch's scalars."""
     if not present and not patch:
         return []
     is_maps = item_type(path, present, patch) is dict
     if is_maps and not field.merge_key:
-        raise patch_error("patch-merge-key", "the type states no merge key for this list", path)
+        raise patch_error("patch-merge-key", "the schema declares no merge key for this list", path)
     key = key_of(field.merge_key, path)
     if not is_maps and deletions:
         unwanted = places(patch, key)
@@ -172,10 +166,10 @@ def _merge_list(
         if item.get(directives.PATCH, directives.DELETE) not in _LIST_DIRECTIVES:
             raise _unknown_directive(item, path)
     added = [item for item in patch if directives.PATCH not in item]
-    doomed = _doomed(patch, key)
+    deleted = _deleted_keys(patch, key)
     if _replaces(patch):
         return arrange(added, {}, places(added, key), key)
-    kept = [item for item in present if key(item) not in doomed]
+    kept = [item for item in present if key(item) not in deleted]
     merged = list(kept)
     at = places(merged, key)
     for item in added:
@@ -193,19 +187,19 @@ def _merge_list(
     return arrange(merged, places(added, key), places(kept, key), key)
 
 
-def _places_seen(present: list[Data], patch: list[Data], key: KeyOf) -> Places:
-    """The places of the live list's items by which a directive has to order the merged list.
+def _live_indexes(present: list[Data], patch: list[Data], key: KeyOf) -> Places:
+    """Return the live indexes that Kubernetes uses to order the merged list.
 
-    Kubernetes merges in the memory of the live list: deleted items give room at its end, where the
-    last ones still stand a second time until added items take their place and count as live.
+    Kubernetes merges in the live slice's backing array. Deletions leave stale copies of the last
+    items at its end; added items overwrite these and then count as live.
     """
     order = [key(item) for item in present]
-    doomed = _doomed(patch, key)
+    deleted = _deleted_keys(patch, key)
     alive, last, left_over = [True] * len(order), len(order) - 1, list[Token]()
     indices: dict[Token, list[int]] = {}
     for i, token in enumerate(order):
         indices.setdefault(token, []).append(i)
-    for i in (i for token in doomed for i in indices.get(token, ())):
+    for i in (i for token in deleted for i in indices.get(token, ())):
         while not alive[last]:
             last -= 1
         left_over.append(order[last])
@@ -223,8 +217,8 @@ def _places_seen(present: list[Data], patch: list[Data], key: KeyOf) -> Places:
     return seen
 
 
-def _doomed(patch: list[Data], key: KeyOf) -> dict[Token, None]:
-    """The keys of the items that the patch deletes, in its order."""
+def _deleted_keys(patch: list[Data], key: KeyOf) -> dict[Token, None]:
+    """Return the keys that the patch deletes, in order."""
     return dict.fromkeys(
         key(item) for item in patch if item.get(directives.PATCH) == directives.DELETE
     )
@@ -241,7 +235,7 @@ def _item_path(path: Path, item: Map, field: Field) -> Path:
 def _unknown_directive(item: Map, path: Path) -> PatchError:
     return patch_error(
         "patch-directive",
-        f"{directives.PATCH}: {item[directives.PATCH]!r} cannot be carried out here",
+        f"{directives.PATCH}: {item[directives.PATCH]!r} is not supported here",
         path,
         hint="use delete or replace",
     )
@@ -253,5 +247,5 @@ def _bad_retain_keys(path: Path, why: str) -> PatchError:
         "$retainKeys is not valid",
         path,
         why=why,
-        hint="list every key that the patch sets, and those that shall stay",
+        hint="list every key that the patch sets, and every key to keep",
     )

@@ -1,4 +1,4 @@
-"""New data into an old text: the edits that change nothing but the values that differ."""
+"""Write new data into an existing document, editing only the values that differ."""
 
 from __future__ import annotations
 
@@ -26,9 +26,9 @@ from pkgupdate.schema import Schema
 
 
 def write_back(document: Document, data: Map, schema: Schema) -> str:
-    """The text of the document with `data` as its value; comments and layout stay.
+    """Return the document's text with `data` as its value, keeping comments and layout.
 
-    schema: tells which items of a list belong together. Raises DocumentError (`edit-failed`).
+    `schema` provides the merge keys of lists. Raises DocumentError `edit-failed`.
     """
     written = apply_edits(document, list(edits_for(document, data, schema)))
     if not same(kubernetes_data(Document(written).data), data):
@@ -37,13 +37,13 @@ def write_back(document: Document, data: Map, schema: Schema) -> str:
             "the new values cannot be written into this document",
             where=Location(document.name, document.first_line),
             why="a value that would have to change comes from a merge key (<<) or an alias",
-            hint="write the value out in the document",
+            hint="expand the alias or merge key first",
         )
     return written
 
 
 def edits_for(document: Document, data: Map, schema: Schema) -> Iterator[Edit]:
-    """The edits that make `data` (plain) the value of the document."""
+    """Yield the edits that give the document this plain data."""
     root = document.root
     if isinstance(root, Mapping):
         yield from _map_edits(root, data, schema)
@@ -52,20 +52,20 @@ def edits_for(document: Document, data: Map, schema: Schema) -> Iterator[Edit]:
 
 
 def _map_edits(node: Mapping, data: Map, schema: Schema) -> Iterator[Edit]:
-    places: dict[str, int] = {}
+    indexes: dict[str, int] = {}
     inherited = inherited_data(node.data) if isinstance(node.data, dict) else {}
     for i, entry in enumerate(node.entries):
         if key_data(entry) == MERGE_KEY:
             continue
         key = plain_key(key_data(entry))
-        places[key] = i
+        indexes[key] = i
         if key not in data:
             yield DeleteEntry(node, i)
         else:
             yield from _value_edits(node, i, entry.value, data[key], schema.field(key))
     after = len(node.entries) - 1
     for key, value in data.items():
-        if key not in places and not (key in inherited and same(inherited[key], value)):
+        if key not in indexes and not (key in inherited and same(inherited[key], value)):
             yield InsertEntry(node, after, from_plain(key), FromData(from_plain(value)))
 
 
@@ -84,29 +84,29 @@ def _value_edits(
 
 def _list_edits(node: Sequence, data: list[Data], schema: Schema) -> Iterator[Edit]:
     old = [kubernetes_data(entry.value.data) for entry in node.entries]
-    pairs = _pairs(old, data, schema)
+    pairs = _match_items(old, data, schema)
     survivors = set(pairs.values())
     for i in range(len(old)):
         if i not in survivors:
             yield DeleteEntry(node, i)
     after = -1
-    for place, item in enumerate(data):
-        if place in pairs:
-            after = pairs[place]
+    for index, item in enumerate(data):
+        if index in pairs:
+            after = pairs[index]
             yield from _value_edits(node, after, node.entries[after].value, item, schema.items())
         else:
             yield InsertEntry(node, after, None, FromData(from_plain(item)))
-    order = tuple(pairs[place] for place in sorted(pairs))
+    order = tuple(pairs[index] for index in sorted(pairs))
     if list(order) != sorted(order):
         yield Reorder(node, order)
 
 
-def _pairs(old: list[Data], new: list[Data], schema: Schema) -> dict[int, int]:
-    """The old item for each new one, by position in both lists."""
+def _match_items(old: list[Data], new: list[Data], schema: Schema) -> dict[int, int]:
+    """Map the index of each new item to the index of the matching old item."""
     old_keys, new_keys = _keys(old, schema), _keys(new, schema)
     if old_keys is not None and new_keys is not None:
-        places = {key: i for i, key in enumerate(old_keys)}
-        return {i: places[key] for i, key in enumerate(new_keys) if key in places}
+        indexes = {key: i for i, key in enumerate(old_keys)}
+        return {i: indexes[key] for i, key in enumerate(new_keys) if key in indexes}
     pairs: dict[int, int] = {}
     matcher = SequenceMatcher(None, _tokens(old), _tokens(new), autojunk=False)
     for tag, old_start, old_end, new_start, new_end in matcher.get_opcodes():
@@ -117,7 +117,7 @@ def _pairs(old: list[Data], new: list[Data], schema: Schema) -> dict[int, int]:
 
 
 def _keys(items: list[Data], schema: Schema) -> list[tuple[str, ...]] | None:
-    """The key of every item; None if the list has none, or one twice."""
+    """Return each item's merge key; None if keys are missing or repeated."""
     rule = schema.list_rule
     if rule is None or rule.kind != "map" or not all(isinstance(item, dict) for item in items):
         return None

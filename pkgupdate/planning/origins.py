@@ -22,10 +22,10 @@ from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.trees import fetched_trees
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import upstream_view
-from pkgupdate.provenance.kept_traces import Trace
 from pkgupdate.provenance.lookup import Line, Provenance, trace_package
 from pkgupdate.provenance.steps import steps_of
 from pkgupdate.provenance.trace import Tracer
+from pkgupdate.provenance.trace_state import Trace
 from pkgupdate.upstream.address import normal_directory
 
 if TYPE_CHECKING:

@@ -1,1 +1,1 @@
-"""Who set a value: what the history of a package tells of each path in it."""
+"""Determine the origin of each value from a package's Git history."""

@@ -1,6 +1,6 @@
-"""The files of a package that are not as upstream has them, and the commits that made them so.
+"""Find the files that differ from upstream, and the commits that changed them.
 
-This is told from the names and ids of files alone, so that it costs little in a large package.
+Files are compared by blob ID and never parsed, which keeps large packages fast.
 """
 
 from __future__ import annotations
@@ -17,9 +17,16 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.load.document_text import core_text
 from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.tree import Tree
-from pkgupdate.provenance.kept import Kept
-from pkgupdate.provenance.steps import Blob, Step, last_commit, open_history, steps_of
-from pkgupdate.provenance.updates import Fetched, Locks, Read, owner_of, read_locks, take_locks
+from pkgupdate.provenance.history_cache import HistoryCache
+from pkgupdate.provenance.steps import (
+    Blob,
+    Step,
+    last_commit,
+    open_history,
+    steps_of,
+    uncommitted_step,
+)
+from pkgupdate.provenance.updates import Fetched, Locks, Read, advance_locks, owner_of, read_locks
 from pkgupdate.upstream.commits import Commit
 from pkgupdate.upstream.objects import ObjectReader
 
@@ -29,9 +36,9 @@ _KIND: Final = "files"
 
 
 class ChangedFile(NamedTuple):
-    """A file that differs from upstream's version, which was fetched last.
+    """A file that differs from the locked upstream version.
 
-    commits: those that changed it here, the newest first; an update only if there is no other.
+    commits: the local commits that changed it, newest first, or else the latest update.
     """
 
     path: str
@@ -40,11 +47,10 @@ class ChangedFile(NamedTuple):
 
 
 class ChangedFiles(NamedTuple):
-    """What was changed in a package, as far as it is committed.
+    """A package's local changes.
 
-    commits: by their ids. oldest: the commit at which the history of a shallow clone ends, else
-    empty. unknown: versions of upstream that cannot be had any more, so that only the commits tell
-    whether a file was changed.
+    commits: by ID. oldest: the boundary commit of a shallow clone, or empty.
+    unknown: upstream versions that can no longer be fetched; changes are inferred from commits.
     """
 
     files: list[ChangedFile]
@@ -53,24 +59,29 @@ class ChangedFiles(NamedTuple):
     unknown: tuple[str, ...] = ()
 
 
-def find_changed_files(root: Path, fetched: Fetched) -> ChangedFiles:
-    """Compare the package at `root`, as it was committed last, with what was fetched last.
+def find_changed_files(
+    root: Path, fetched: Fetched, uncommitted: Mapping[str, bytes | None]
+) -> ChangedFiles:
+    """Compare the working tree with the locked upstream version.
 
-    The answer is kept by the last commit. Raises PackageError as `open_history` does.
+    The result for a clean package is cached. Raises the errors of `open_history`.
     """
     with open_history(root) as (gateway, directory):
-        kept, last = Kept(root, _KIND), last_commit(gateway, directory)
-        for data in kept.newest_first([last]):
+        cache = HistoryCache(root, _KIND)
+        key = "" if uncommitted else last_commit(gateway, directory)
+        for data in cache.newest_first([key]):
             with suppress(ValueError, KeyError, TypeError):
                 return _read(data)
         reader = ObjectReader(gateway)
-        found = _compared(
-            steps_of(gateway, directory),
-            lambda oids: (blob.data for blob in reader.read(oids)),
-            fetched,
-        )
-        if last and not found.oldest and not found.unknown:
-            kept.keep(last, found)
+        pending, contents = uncommitted_step(uncommitted)
+
+        def read(oids: Sequence[str]) -> list[bytes]:
+            stored = iter(list(reader.read([oid for oid in oids if oid not in contents])))
+            return [contents[oid] if oid in contents else next(stored).data for oid in oids]
+
+        found = _compared([*steps_of(gateway, directory), pending], read, fetched)
+        if key and not found.oldest and not found.unknown:
+            cache.store(key, found)
         return found
 
 
@@ -88,7 +99,7 @@ def _compared(steps: Sequence[Step], read: Read, fetched: Fetched) -> ChangedFil
     known = read_locks(steps, read)
     locks: Locks = {}
     for step in steps:
-        updated = {moved.directory for moved in take_locks(step, known, locks) if moved.after}
+        updated = {moved.directory for moved in advance_locks(step, known, locks) if moved.after}
         for path, blob in step.files.items():
             is_update = bool(updated) and owner_of(path, locks) in updated
             changes[path].append((step.commit.commit, is_update))
@@ -109,9 +120,10 @@ def _compared(steps: Sequence[Step], read: Read, fetched: Fetched) -> ChangedFil
     for path, change in _differences(files, upstream, read):
         by = changes[path][::-1]
         own = [commit for commit, is_update in by if not is_update]
-        is_open = owner_of(path, locks) in unknown or is_kptfile(path)
-        if own or not is_open:
-            found.append(ChangedFile(path, change, own or [commit for commit, _ in by[:1]]))
+        needs_local_commit = owner_of(path, locks) in unknown or is_kptfile(path)
+        if own or not needs_local_commit:
+            responsible = own or [commit for commit, _ in by[:1]]
+            found.append(ChangedFile(path, change, list(filter(None, responsible))))
     named = {commit for file in found for commit in file.commits}
     commits = [step.commit._replace(body="") for step in reversed(steps)]
     return ChangedFiles(
@@ -125,7 +137,7 @@ def _compared(steps: Sequence[Step], read: Read, fetched: Fetched) -> ChangedFil
 def _differences(
     files: Mapping[str, Blob], upstream: Mapping[str, tuple[Tree, str]], read: Read
 ) -> Iterator[tuple[str, Change]]:
-    """The files that differ in more than what a fetch writes into them."""
+    """Yield the files that differ, ignoring metadata that a fetch adds."""
     for path in upstream.keys() - files.keys():
         yield path, "deleted"
     for path in files.keys() - upstream.keys():

@@ -1,8 +1,7 @@
-"""Commits that changed single values: found by lines alone, and told from the last version.
+"""A fast path for commits that only replace scalars.
 
-Most commits put new scalars in the place of old ones. Two versions of a file that differ in nothing
-else have the same structure. So such commits are only noted, with their lines, and the last version
-alone is parsed to find out which values stand on these lines.
+Such commits leave a file's structure unchanged, so only their line numbers are recorded. The final
+version is parsed once to map those lines to fields.
 """
 
 from __future__ import annotations
@@ -25,14 +24,14 @@ _VALUE: Final = regex(
     r"(?P<value>[\w./+-][\w./:@+-]*(?<!:))(?P<after>(?:[ ]+#.*)?\r?)"
 )
 """A line with one plain scalar."""
-_NAMES: Final = ("name", "namespace", "kind", "apiVersion")
-"""By these fields resources and items of lists are known."""
+_IDENTIFYING_FIELDS: Final = ("name", "namespace", "kind", "apiVersion")
+"""Fields that identify resources and list items."""
 
 
 class LineChange(NamedTuple):
-    """A commit that changed nothing but values, each on a line of its own.
+    """A commit that only replaced scalars, each on its own line.
 
-    before: the blob that it changed. lines: by their numbers, from 1. origin: the number of it.
+    before: the previous blob. lines: 1-based line numbers. origin: an index into `Trace.origins`.
     """
 
     before: str
@@ -40,46 +39,45 @@ class LineChange(NamedTuple):
     origin: int
 
 
-class NotTold(Exception):
-    """The lines do not tell which values changed."""
+class AmbiguousLines(Exception):
+    """The changed fields cannot be determined from line numbers."""
 
 
 def changed_values(before: Sequence[str], after: Sequence[str]) -> dict[int, str] | None:
-    """The lines of `after` that have another value, by their numbers from 1.
+    """Return the lines with a new scalar, by 1-based number.
 
-    None: the versions differ in something else as well, merge comments apart.
+    Returns None if anything else changed, apart from merge comments.
     """
     if len(before) != len(after):
         return None
     found = {}
-    for place, (old, new) in enumerate(zip(before, after, strict=True)):
+    for index, (old, new) in enumerate(zip(before, after, strict=True)):
         if old == new or without_mark(old) == without_mark(new):
             continue
         one, other = _VALUE.fullmatch(old), _VALUE.fullmatch(new)
-        if one is None or other is None or one["key"] in _NAMES:
+        if one is None or other is None or one["key"] in _IDENTIFYING_FIELDS:
             return None
         if (one["before"], one["after"]) != (other["before"], other["after"]):
             return None
         if resolve_plain(one["value"]) == resolve_plain(other["value"]):
             return None
-        found[place + 1] = new
+        found[index + 1] = new
     return found
 
 
 def with_changes(
     document: Document, marks: Marks, schema: Schema, origins: Mapping[int, int]
 ) -> Marks:
-    """The marks of a document after changes of lines: the last origin of each line, by its number.
+    """Update a document's marks, given the latest origin of each changed line.
 
-    Raises NotTold where a change of one value could be one of another, too, or where items of lists
-    could have changed places.
+    Raises AmbiguousLines if the document has aliases, or if list items may have been reordered.
     """
     if document.tree.aliases:
-        raise NotTold
+        raise AmbiguousLines
     return (
         marks
         if document.root is None
-        else _Lines(document, origins).carried(document.root, marks, schema)
+        else _Lines(document, origins).updated_marks(document.root, marks, schema)
     )
 
 
@@ -88,8 +86,8 @@ class _Lines:
         self._document = document
         self._origins = origins
 
-    def carried(self, node: nodes.Node, marks: Marks, schema: Schema) -> Marks:
-        """The marks of a value."""
+    def updated_marks(self, node: nodes.Node, marks: Marks, schema: Schema) -> Marks:
+        """Return the updated marks of a value."""
         changed = list(self._changed_in(node))
         if not changed:
             return marks
@@ -99,13 +97,13 @@ class _Lines:
             return self._items(node, marks, schema, changed)
         if isinstance(node, nodes.Scalar):
             return max(self._origins[line] for line in changed)
-        raise NotTold
+        raise AmbiguousLines
 
     def _fields(self, node: nodes.Mapping, marks: Marks, schema: Schema) -> Marks:
         found = dict(marks) if isinstance(marks, dict) else {}
         for entry in node.entries:
             name = key_text(nodes.key_data(entry))
-            found[name] = self.carried(entry.value, part_of(marks, name), schema.field(name))
+            found[name] = self.updated_marks(entry.value, part_of(marks, name), schema.field(name))
         return found
 
     def _items(
@@ -115,18 +113,18 @@ class _Lines:
         segments = segments_of(node.data, schema)
         keys = {key for s in segments if isinstance(s, Keyed) for key, _ in s.pairs}
         if not keys or self._has_new_keys(node, keys, changed):
-            raise NotTold
+            raise AmbiguousLines
         found: list[Marks] = [
-            self.carried(entry.value, part_of(marks, place), schema.items())
-            for place, entry in enumerate(node.entries)
+            self.updated_marks(entry.value, part_of(marks, index), schema.items())
+            for index, entry in enumerate(node.entries)
         ]
-        gone = marks[-1] if isinstance(marks, list) and isinstance(marks[-1], dict) else {}
-        return [*found, gone]
+        deleted = marks[-1] if isinstance(marks, list) and isinstance(marks[-1], dict) else {}
+        return [*found, deleted]
 
     def _has_new_keys(
         self, node: nodes.Sequence, keys: Collection[str], changed: Collection[int]
     ) -> bool:
-        """Did an item get another value in a field by which it is known?"""
+        """Return whether the merge key of any item changed."""
         return any(
             self._document.line_of(field.value.start) in changed
             for entry in node.entries

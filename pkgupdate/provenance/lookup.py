@@ -1,4 +1,4 @@
-"""Who set the values of a package on disk: its history, and on top of it what is not committed."""
+"""Look up the origin of a package's values, including uncommitted changes."""
 
 from __future__ import annotations
 
@@ -15,20 +15,17 @@ from pkgupdate.merge.origin import Origin
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.paths import Path as FieldPath
-from pkgupdate.provenance.kept_traces import Trace, keep_trace, newest_trace
 from pkgupdate.provenance.marks import leaves, mark_at, newest, part_of
 from pkgupdate.provenance.steps import open_history, steps_about, steps_of
 from pkgupdate.provenance.trace import Tracer, schema_of
+from pkgupdate.provenance.trace_state import Trace, cache_trace, newest_trace
 from pkgupdate.provenance.updates import Fetched
 from pkgupdate.secrets import is_hidden, may_hold_secret, secret_places
 from pkgupdate.upstream.objects import ObjectReader
 
 
 class Line(NamedTuple):
-    """One value of a package. path: empty for a file that has no parts; `value` says nothing then.
-
-    is_secret: is it one of a Secret?
-    """
+    """One value and its origin. An unstructured file has an empty path and value."""
 
     file: str
     resource: str
@@ -39,7 +36,7 @@ class Line(NamedTuple):
 
 
 class Provenance:
-    """Answers for one package."""
+    """The traced origins of one package."""
 
     def __init__(self, tracer: Tracer) -> None:
         self._tracer = tracer
@@ -47,25 +44,25 @@ class Provenance:
 
     @property
     def oldest(self) -> str:
-        """The commit at which the history of a shallow clone ends; empty in others."""
+        """The boundary commit of a shallow clone, or empty."""
         return next((origin.commit for origin in self._trace.origins if origin.is_oldest), "")
 
     @property
     def versions(self) -> Mapping[str, LockSection]:
-        """All that was ever fetched, by upstream's commit."""
+        """Every lock in the history, by upstream commit."""
         return self._trace.versions
 
     @property
     def unknown(self) -> Sequence[str]:
-        """What was fetched once and cannot be had any more, so that its values count as local."""
+        """Upstream versions that can no longer be fetched. Their values count as local."""
         return self._trace.unknown
 
     def origin(
         self, file: str, resource: str, path: FieldPath, value: MaybeValue | None = None
     ) -> Origin | None:
-        """Who set what is at a place, or took it away; None: nothing ever was there.
+        """Return the change that set or deleted a field; None if it never existed.
 
-        value: what is known to be there; None is the answer where something else is.
+        If `value` is given, also return None when the field has a different value.
         """
         gone = self._trace.gone.get(f"{file} {resource}")
         found = self._trace.files.get(file)
@@ -86,25 +83,25 @@ class Provenance:
         return self._trace.origins[newest(marks)]
 
     def load(self) -> None:
-        """Read all documents, so that forked copies of the process can answer, too."""
+        """Read all documents now, so that forked workers do not need Git."""
         self._tracer.load(self._trace.files, self._trace.files)
 
     def lines(
-        self, is_meant: Callable[[str, str], bool] = lambda _name, _file: True
+        self, is_selected: Callable[[str, str], bool] = lambda _name, _file: True
     ) -> Iterator[Line]:
-        """Every value of the resources that are meant, by file and in the order of the text.
+        """Yield the values of the selected resources, in file order.
 
-        is_meant: is asked for the name of a resource, which may be empty, and its file.
+        is_selected: receives a resource name, which may be empty, and its file.
         """
         origins = self._trace.origins
         files = self._trace.files
         self._tracer.split(files, files)
-        meant = {
-            path: [d for d in file.documents or () if is_meant(str(d.identity or ""), path)]
+        selected = {
+            path: [d for d in file.documents or () if is_selected(str(d.identity or ""), path)]
             for path, file in sorted(files.items())
         }
-        self._tracer.load([path for path, documents in meant.items() if documents], files)
-        for path, documents in meant.items():
+        self._tracer.load([path for path, documents in selected.items() if documents], files)
+        for path, documents in selected.items():
             file = files[path]
             for document in documents:
                 mark = part_of(file.marks, document.index)
@@ -123,7 +120,7 @@ class Provenance:
                     is_secret = secrets is not None and is_hidden(place, secrets)
                     yield Line(path, resource, place, value, origins[origin], is_secret)
                 document.part.forget_document()
-            if not file.documents and is_meant("", path):
+            if not file.documents and is_selected("", path):
                 yield Line(path, "", (), "", origins[newest(file.marks)])
 
     def _documents(self, file: str) -> list[Resource]:
@@ -137,15 +134,12 @@ def trace_package(
     fetched: Fetched,
     files: Collection[str] | None = None,
 ) -> Provenance:
-    """Find out who set the values of the package at `root`.
+    """Trace the history of the package at `root`, caching the result next to its journal.
 
-    uncommitted: what differs on disk from the last commit. files: look at these only; it does not
-    matter then what came from upstream.
+    uncommitted: the files that differ from the last commit.
+    files: trace only these, without distinguishing upstream values.
 
-    The trace of the last commit is kept beside the journal of the package, and can be deleted there
-    at any time.
-
-    Raises PackageError as `open_history` does.
+    Raises the errors of `open_history`.
     """
     with open_history(root) as (gateway, directory):
         steps, reader = steps_of(gateway, directory), ObjectReader(gateway)
@@ -156,7 +150,7 @@ def trace_package(
             done = commits.index(known.commit) + 1 if known.commit else 0
             tracer.follow(steps[done:])
             if done < len(steps):
-                keep_trace(root, tracer.trace)
+                cache_trace(root, tracer.trace)
         else:
             tracer.follow(steps_about(steps, files))
         tracer.take_uncommitted(uncommitted)
@@ -164,7 +158,7 @@ def trace_package(
 
 
 def _name_of(document: Resource) -> str:
-    """What decisions call it: the Kptfile goes by its file alone."""
+    """Return the resource name used in decisions; empty for a Kptfile."""
     return "" if is_kptfile(document.path) else str(document.identity or "")
 
 

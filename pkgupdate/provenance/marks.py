@@ -1,9 +1,8 @@
-"""Marks: for each value of a document, the number of the origin that it has.
+"""Marks: a tree that gives each value of a document an index into `Trace.origins`.
 
-A mark is one number for a value with all that is in it, or has the form of the value: for a map the
-marks of its fields; for a list those of its items, and behind them a map for items that are gone.
-What is gone is remembered by whoever took it away, as a number below zero (`~origin`); of an item
-that has another key now, this key is remembered, too, as the only field of a map.
+A single index covers a value and all of its descendants. Otherwise marks mirror the value: a map
+has one mark per field, and a list has one per item, followed by a map of deleted items. A deletion
+is stored as `~index`, and an item whose merge key changed as `{new key: ~index}`.
 """
 
 from __future__ import annotations
@@ -29,7 +28,7 @@ _REFINEMENTS: Final = Refinements()
 
 
 class Versions(NamedTuple):
-    """One value before and after a commit, and what upstream had, if the commit is an update."""
+    """A value before and after a commit, and its upstream versions if the commit is an update."""
 
     before: Slot | Missing
     after: Slot | Missing
@@ -38,32 +37,29 @@ class Versions(NamedTuple):
 
 
 OriginOf: TypeAlias = Callable[[Versions], int]
-"""The origin of one value that a commit set or, if `after` is missing, took away."""
+"""Returns the origin index of a value that a commit set or deleted."""
 
 
-def carried(
-    versions: Versions, marks: Marks, schema: Schema, origin: OriginOf, *, is_plain: bool
+def updated_marks(
+    versions: Versions, marks: Marks, schema: Schema, origin: OriginOf, *, has_one_origin: bool
 ) -> Marks:
-    """The marks of a value after a commit, given those before it.
-
-    is_plain: all that the commit changed has the same origin.
-    """
+    """Update a value's marks for a commit. has_one_origin: all of its changes share an origin."""
     before, after = versions[:2]
     assert isinstance(after, Slot)
     if data_of(before) == data_of(after):
         return marks
-    has_parts = not is_plain and data_of(after) not in ({}, [])
+    has_parts = not has_one_origin and data_of(after) not in ({}, [])
     if is_map(after) and (is_map(before) or has_parts):
-        return _fields(versions, marks, schema, origin, is_plain=is_plain)
+        return _fields(versions, marks, schema, origin, has_one_origin=has_one_origin)
     if is_list(after) and (is_list(before) or has_parts):
-        partners = [_partners(slot, after, schema) for slot in versions]
-        if any(found is not None for found in (partners[0], *partners[2:])):
-            return _items(versions, marks, schema, origin, partners, is_plain=is_plain)
+        matches = [_match_items(slot, after, schema) for slot in versions]
+        if any(found is not None for found in (matches[0], *matches[2:])):
+            return _items(versions, marks, schema, origin, matches, has_one_origin=has_one_origin)
     return origin(versions)
 
 
 def _fields(
-    versions: Versions, marks: Marks, schema: Schema, origin: OriginOf, *, is_plain: bool
+    versions: Versions, marks: Marks, schema: Schema, origin: OriginOf, *, has_one_origin: bool
 ) -> Marks:
     sides = [_by_name(slot) for slot in versions]
     before, after = sides[:2]
@@ -73,7 +69,9 @@ def _fields(
         parts = Versions(*(side.get(name, MISSING) for side in sides))
         if name in after:
             mark = part_of(marks, name) if name in before else 0
-            found[name] = carried(parts, mark, schema.field(name), origin, is_plain=is_plain)
+            found[name] = updated_marks(
+                parts, mark, schema.field(name), origin, has_one_origin=has_one_origin
+            )
         else:
             found[name] = ~origin(parts)
     return found
@@ -84,30 +82,32 @@ def _items(
     marks: Marks,
     schema: Schema,
     origin: OriginOf,
-    partners: list[dict[int, int] | None],
+    matches: list[dict[int, int] | None],
     *,
-    is_plain: bool,
+    has_one_origin: bool,
 ) -> Marks:
     found: list[Marks] = []
-    for place in range(len(collection_in(_slot(versions.after)).entries)):
-        places = [(pairs or {}).get(place) for pairs in partners]
+    for index in range(len(collection_in(_slot(versions.after)).entries)):
+        indexes = [(pairs or {}).get(index) for pairs in matches]
         parts = Versions(
             *(
                 MISSING if at is None else child(_slot(slot), at)
-                for slot, at in zip(versions, places, strict=True)
+                for slot, at in zip(versions, indexes, strict=True)
             )
         )
-        mark = 0 if places[0] is None else part_of(marks, places[0])
-        found.append(carried(parts, mark, schema.items(), origin, is_plain=is_plain))
-    gone = dict(marks[-1]) if isinstance(marks, list) and isinstance(marks[-1], dict) else {}
+        mark = 0 if indexes[0] is None else part_of(marks, indexes[0])
+        found.append(
+            updated_marks(parts, mark, schema.items(), origin, has_one_origin=has_one_origin)
+        )
+    deleted = dict(marks[-1]) if isinstance(marks, list) and isinstance(marks[-1], dict) else {}
     sides = [_by_key(slot, schema) for slot in versions]
-    now = {before: after for after, before in (partners[0] or {}).items()}
+    now = {before: after for after, before in (matches[0] or {}).items()}
     names = {slot.position: name for name, slot in sides[1].items()}
     for name in sides[0].keys() - sides[1].keys():
-        taken = ~origin(Versions(*(side.get(name, MISSING) for side in sides)))
+        deletion = ~origin(Versions(*(side.get(name, MISSING) for side in sides)))
         new_name = names.get(now.get(sides[0][name].position, -1))
-        gone[name] = {new_name: taken} if new_name else taken
-    found.append({name: mark for name, mark in gone.items() if name not in sides[1]})
+        deleted[name] = {new_name: deletion} if new_name else deletion
+    found.append({name: mark for name, mark in deleted.items() if name not in sides[1]})
     return found
 
 
@@ -119,9 +119,9 @@ def leaves(
     *,
     function_key: KeyOf | None = None,
 ) -> Iterator[tuple[Path, Value, int]]:
-    """Every scalar and every empty collection in a value: its path, itself and its origin.
+    """Yield the path, value and origin index of each scalar and empty collection.
 
-    function_key: in a Kptfile, what tells the functions apart.
+    function_key: the merge key of pipeline functions, in a Kptfile.
     """
     if isinstance(value, dict) and value:
         for key, item in value.items():
@@ -132,56 +132,53 @@ def leaves(
         functions = (
             keys_of(value, function_key) if function_key and path in FUNCTION_LISTS else None
         )
-        for place, segment in enumerate(functions or segments_of(value, schema)):
-            mark = part_of(marks, place)
-            yield from leaves(value[place], mark, schema.items(), (*path, segment))
+        for index, segment in enumerate(functions or segments_of(value, schema)):
+            mark = part_of(marks, index)
+            yield from leaves(value[index], mark, schema.items(), (*path, segment))
     else:
         yield path, value, newest(marks)
 
 
 def mark_at(value: MaybeValue, marks: Marks, path: Path) -> tuple[Marks, MaybeValue] | None:
-    """The marks of what is at a path, and itself; of what is gone, who took it away.
-
-    None: it never was there.
-    """
+    """Return the marks and value at a path, including deleted ones; None if it never existed."""
     for segment in path:
         if isinstance(value, list):
-            place = place_of(value, segment)
-            while place is None:
-                gone = marks[-1] if isinstance(marks, list) else {}
-                mark = gone.get(format_path((segment,))) if isinstance(gone, dict) else None
+            index = place_of(value, segment)
+            while index is None:
+                deleted = marks[-1] if isinstance(marks, list) else {}
+                mark = deleted.get(format_path((segment,))) if isinstance(deleted, dict) else None
                 if not isinstance(mark, dict):
                     return None if mark is None else (mark, MISSING)
                 (new_key,) = parse_pattern(next(iter(mark)))
                 assert isinstance(new_key, Keyed)
-                segment, place = new_key, place_of(value, new_key)
-            marks, value = part_of(marks, place), value[place]
+                segment, index = new_key, place_of(value, new_key)
+            marks, value = part_of(marks, index), value[index]
             continue
         fields = value.items() if isinstance(value, dict) else ()
         found = next((item for key, item in fields if key_text(key) == segment), MISSING)
         if isinstance(found, Missing):
-            taken = marks.get(str(segment)) if isinstance(marks, dict) else None
-            return None if taken is None else (taken, MISSING)
+            deletion = marks.get(str(segment)) if isinstance(marks, dict) else None
+            return None if deletion is None else (deletion, MISSING)
         marks, value = part_of(marks, str(segment)), found
     return marks, value
 
 
 def newest(marks: Marks) -> int:
-    """The latest origin of a value with all that is in it, and of what is gone from it."""
+    """Return the latest origin index within the marks, including deletions."""
     if isinstance(marks, int):
         return marks if marks >= 0 else ~marks
     return max(map(newest, marks.values() if isinstance(marks, dict) else marks), default=0)
 
 
 def part_of(marks: Marks, part: str | int) -> Marks:
-    """The marks of a field or of an item that is there."""
+    """Return the marks of an existing field or item."""
     if isinstance(marks, dict) and isinstance(part, str):
         return marks[part]
     return marks[part] if isinstance(marks, list) and isinstance(part, int) else newest(marks)
 
 
-def _partners(slot: Slot | Missing, after: Slot, schema: Schema) -> dict[int, int] | None:
-    """Which item each one of the list `after` was in another version of it."""
+def _match_items(slot: Slot | Missing, after: Slot, schema: Schema) -> dict[int, int] | None:
+    """Map each index of the list `after` to the matching index in another version."""
     if not is_list(slot):
         return None
     found = match(Sides(slot, after, slot), schema, _REFINEMENTS)
@@ -195,7 +192,7 @@ def _partners(slot: Slot | Missing, after: Slot, schema: Schema) -> dict[int, in
 
 
 def _by_name(slot: Slot | Missing) -> dict[str, Slot]:
-    """The fields of a map, else none."""
+    """Return a map's fields; empty for any other value."""
     if not is_map(slot):
         return {}
     entries = collection_in(slot).entries
@@ -203,13 +200,13 @@ def _by_name(slot: Slot | Missing) -> dict[str, Slot]:
 
 
 def _by_key(slot: Slot | Missing, schema: Schema) -> dict[str, Slot]:
-    """The items of a list by their merge keys, none if it has no such keys."""
+    """Index a list's items by merge key; empty if it has none."""
     if not is_list(slot) or not isinstance(slot.node.data, list):
         return {}
     segments = segments_of(slot.node.data, schema)
     return {
-        format_path((segment,)): child(slot, place)
-        for place, segment in enumerate(segments)
+        format_path((segment,)): child(slot, index)
+        for index, segment in enumerate(segments)
         if isinstance(segment, Keyed)
     }
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Final, NamedTuple
@@ -12,35 +12,36 @@ from pkgupdate.errors import PackageError
 from pkgupdate.journal.state import find_repository
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.tree import blob_id
 from pkgupdate.printable import clean
 from pkgupdate.upstream.cache import CacheDamaged
 from pkgupdate.upstream.commits import FORMAT, Commit, commit_of
 from pkgupdate.upstream.gateway import Gateway, GitFailure
 
-_NOTHING: Final = "000000"
-"""The mode of a file that is not there."""
+_ABSENT_MODE: Final = "000000"
+"""Git's mode for an absent file."""
 _LINKED: Final = ("120000", "160000")
 """The modes of links and submodules."""
 
 
-_FEW: Final = 20
-"""So many files are no large step."""
+_SMALL_COMMIT: Final = 20
+"""A commit with at most this many files is traced in full, in case resources moved."""
 _FIRST_PARENTS: Final = ("--first-parent", "--diff-merges=first-parent", "--no-show-signature")
-"""Of merges only what they brought to the branch counts."""
+"""Treat a merge commit as its diff against the first parent."""
 
 
 class Blob(NamedTuple):
-    """A version of a file. is_file: it is no link and no submodule."""
+    """A version of a file. is_file: False for a symlink or submodule."""
 
     oid: str
     is_file: bool = True
 
 
 class Step(NamedTuple):
-    """What one commit did to a package.
+    """One commit's changes to a package.
 
-    files: what became of each file that it changed, by path; None: it is gone.
-    is_oldest: the clone is shallow, and what was before this commit is not known.
+    files: the new blob of each changed path, or None if deleted.
+    is_oldest: the commit is the boundary of a shallow clone.
     """
 
     commit: Commit
@@ -48,18 +49,25 @@ class Step(NamedTuple):
     is_oldest: bool = False
 
 
+def uncommitted_step(files: Mapping[str, bytes | None]) -> tuple[Step, dict[str, bytes]]:
+    """Represent the working tree's changes as a commit without an ID, and return their blobs."""
+    blobs = {path: None if c is None else Blob(blob_id(c)) for path, c in files.items()}
+    contents = {blob.oid: files[path] or b"" for path, blob in blobs.items() if blob}
+    return Step(Commit("", "", "", "", "", ""), blobs), contents
+
+
 @contextmanager
 def open_history(root: Path) -> Iterator[tuple[Gateway, str]]:
-    """Git, and the directory of its repository in which the package at `root` is, `''` for the top.
+    """Yield a Git gateway and the package's directory in its repository, empty for the root.
 
-    Raises PackageError `not-a-repository`, and `history-unreadable` where Git fails in between.
+    Raises PackageError `not-a-repository`, or `history-unreadable` if Git fails in the block.
     """
     repository = find_repository(root)
     if repository is None:
         raise PackageError(
             "not-a-repository",
-            f"{root} is in no Git repository",
-            why="only a history can tell who set a value",
+            f"{root} is not in a Git repository",
+            why="the origin of a value is read from the Git history",
             hint="git init && git add . && git commit",
         )
     top, git_directory = repository
@@ -76,7 +84,7 @@ def open_history(root: Path) -> Iterator[tuple[Gateway, str]]:
 
 
 def last_commit(gateway: Gateway, directory: str) -> str:
-    """The last commit that changed something in a directory; empty before the first one."""
+    """Return the last commit that changed a directory; empty if there is none."""
     which = (*_FIRST_PARENTS, "-1", "--format=%H", "HEAD", "--", directory or ".")
     try:
         return gateway.run("--literal-pathspecs", "log", *which).stdout.decode().strip()
@@ -87,12 +95,8 @@ def last_commit(gateway: Gateway, directory: str) -> str:
 
 
 def steps_of(gateway: Gateway, directory: str, start: str = "HEAD") -> list[Step]:
-    """The history of the package that is in a directory of a commit, `''` for the top.
-
-    If the directory was renamed, its history goes on under its former name. Empty before the first
-    commit. Raises GitFailure.
-    """
-    oldest = _oldest(gateway.git_dir)
+    """Return the history of a package directory, following renames. Raises GitFailure."""
+    oldest = _shallow_boundary(gateway.git_dir)
     found: list[Step] = []
     at: str | None = directory
     while at is not None:
@@ -103,11 +107,11 @@ def steps_of(gateway: Gateway, directory: str, start: str = "HEAD") -> list[Step
             if start == "HEAD" and not _has_commits(gateway):
                 return []
             raise
-        for commit, files, has_arrived in part:
+        for commit, files, adds_kptfile in part:
             is_oldest = commit.commit in oldest
             found.append(Step(commit, files, is_oldest))
-            if has_arrived and not is_oldest:
-                at = _former(gateway, commit.commit, directory)
+            if adds_kptfile and not is_oldest:
+                at = _renamed_from(gateway, commit.commit, directory)
             if at is not None:
                 start = f"{commit.commit}^"
                 found[-1] = found[-1]._replace(files=_without_renames(gateway, start, at, files))
@@ -116,17 +120,17 @@ def steps_of(gateway: Gateway, directory: str, start: str = "HEAD") -> list[Step
 
 
 def steps_about(steps: Sequence[Step], files: Collection[str]) -> list[Step]:
-    """What matters of a history for these files of its end.
+    """Narrow a history to the changes that affect these files.
 
-    Resources may have come from other files that one of the steps changed as well; of a large step
-    that counts only if it took files away.
+    Heuristic: resources may have moved from other files of the same commit, so those are included
+    if the commit is small or deletes files.
     """
     wanted = set(files)
     found: list[Step] = []
     for step in reversed(steps):
         if wanted.isdisjoint(step.files):
             continue
-        if len(step.files) <= _FEW or None in step.files.values():
+        if len(step.files) <= _SMALL_COMMIT or None in step.files.values():
             wanted.update(step.files)
         changed = {path: blob for path, blob in step.files.items() if path in wanted}
         found.append(step._replace(files=changed))
@@ -136,7 +140,7 @@ def steps_about(steps: Sequence[Step], files: Collection[str]) -> list[Step]:
 def _without_renames(
     gateway: Gateway, before: str, directory: str, files: dict[str, Blob | None]
 ) -> dict[str, Blob | None]:
-    """What else changed in a commit that brought a package here from another directory."""
+    """Return a commit's changes apart from moving the package directory."""
     old = _listing(gateway, before, directory)
     changed = {path: blob for path, blob in files.items() if old.get(path) != blob}
     return changed | dict.fromkeys(old.keys() - files.keys())
@@ -145,7 +149,7 @@ def _without_renames(
 def _log(
     gateway: Gateway, start: str, directory: str
 ) -> Iterator[tuple[Commit, dict[str, Blob | None], bool]]:
-    """Each commit with the files that it changed; is the Kptfile a new one?"""
+    """Yield each commit, its changed files, and whether it added the Kptfile."""
     output = gateway.run(
         "--literal-pathspecs",
         "log",
@@ -169,19 +173,19 @@ def _log(
         head = [field.decode("utf-8", "replace") for field in fields[place : place + 5]]
         place += 5
         files: dict[str, Blob | None] = {}
-        has_arrived = False
+        adds_kptfile = False
         while place < len(fields) and (change := fields[place].lstrip(b"\n")).startswith(b":"):
             before, mode, _, oid, _ = change[1:].decode("ascii").split()
             path = os.fsdecode(fields[place + 1])
             path = path.rpartition("/")[2] if path == directory else path.removeprefix(prefix)
-            files[path] = None if mode == _NOTHING else Blob(oid, mode not in _LINKED)
-            has_arrived |= path == KPTFILE and before == _NOTHING
+            files[path] = None if mode == _ABSENT_MODE else Blob(oid, mode not in _LINKED)
+            adds_kptfile |= path == KPTFILE and before == _ABSENT_MODE
             place += 2
-        yield commit_of(head), files, has_arrived
+        yield commit_of(head), files, adds_kptfile
 
 
-def _former(gateway: Gateway, commit: str, directory: str) -> str | None:
-    """Where the package was before a commit that brought its Kptfile; None: nowhere."""
+def _renamed_from(gateway: Gateway, commit: str, directory: str) -> str | None:
+    """Return the directory that a commit moved the package from, if any."""
     output = gateway.run(
         *("diff-tree", "-r", "-z", "--find-renames", "--diff-filter=R", "--no-relative"),
         *("--name-status", "--no-commit-id", f"{commit}^!"),
@@ -212,8 +216,8 @@ def _has_commits(gateway: Gateway) -> bool:
         return False
 
 
-def _oldest(git_directory: Path) -> frozenset[str]:
-    """The commits whose parents a shallow clone lacks."""
+def _shallow_boundary(git_directory: Path) -> frozenset[str]:
+    """Return the boundary commits of a shallow clone."""
     common = git_directory / "commondir"  # of a worktree
     if common.is_file():
         git_directory = git_directory / common.read_text().strip()

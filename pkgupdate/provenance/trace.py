@@ -1,10 +1,8 @@
-"""The walk through a package's history that finds out who set each value.
+"""Follow a package's history to determine the origin of each value.
 
-A commit that moved an `upstreamLock` is a fetch or an update: what it changed to upstream's new
-value, where upstream had another one before, came from there. All else that it changed, and what
-every other commit did, was set here: by somebody, or by a setter or a function. Resources are
-followed through other files and names, and items of lists through other places, by the rules of the
-merge.
+A commit that moves an `upstreamLock` is a fetch or an update. A value in it came from upstream if
+upstream changed it to that value. Every other change is local, or derived if a setter or function
+wrote it. Moved and renamed resources and list items are followed by the merge's matching rules.
 """
 
 from __future__ import annotations
@@ -41,28 +39,27 @@ from pkgupdate.package.tree import (
     FileKind,
     MemoryTree,
     Tree,
-    blob_id,
 )
-from pkgupdate.provenance.kept_traces import Trace, TracedFile
 from pkgupdate.provenance.line_changes import (
+    AmbiguousLines,
     LineChange,
-    NotTold,
     changed_values,
     with_changes,
 )
-from pkgupdate.provenance.marks import Marks, Versions, carried, part_of
-from pkgupdate.provenance.steps import Blob, Step
-from pkgupdate.provenance.updates import Fetched, Read, owner_of, read_locks, take_locks
+from pkgupdate.provenance.marks import Marks, Versions, part_of, updated_marks
+from pkgupdate.provenance.steps import Blob, Step, uncommitted_step
+from pkgupdate.provenance.trace_state import Trace, TracedFile
+from pkgupdate.provenance.updates import Fetched, Read, advance_locks, owner_of, read_locks
 from pkgupdate.regex import regex
 from pkgupdate.schema import Schema, SchemaSet
 
 _RENDERED: Final = regex(r"\bkpt fn (?:render|eval)\b|\bpkgupdate (?:fn|render)\b")
-"""How the message of a commit says that functions wrote what it changes."""
+"""Heuristic: a commit whose message mentions these commands was written by functions."""
 _SCHEMAS: Final = SchemaSet()
 
 
 class Tracer:
-    """Takes a trace from commit to commit."""
+    """Advances a trace from commit to commit."""
 
     def __init__(self, trace: Trace, read: Read, fetched: Fetched) -> None:
         self.trace = trace
@@ -72,37 +69,36 @@ class Tracer:
         self._lines: dict[str, tuple[str, list[str]]] = {}
 
     def follow(self, steps: Sequence[Step]) -> None:
-        """Take these commits, the oldest first."""
+        """Apply these commits, oldest first."""
         locks = read_locks(steps, self.contents)
         wanted = dict.fromkeys(filter(None, (*self.trace.locks.values(), *locks.values())))
         trees = dict(self._fetched(wanted)) if any(locks.values()) else {}
         for step in steps:
             updates = list(self._updates(step, locks, trees))
-            _Taking(self, step.files, updates, partial(_origin, step)).run()
-            self.trace.commit = step.commit.commit
+            _CommitTracer(self, step.files, updates, partial(_origin, step)).run()
+            self.trace.commit = step.commit.commit or self.trace.commit
 
     def take_uncommitted(self, files: Mapping[str, bytes | None]) -> None:
-        """Take files that differ on disk from the last commit; None: it was deleted."""
-        blobs = {path: None if c is None else Blob(blob_id(c)) for path, c in files.items()}
-        self._uncommitted = {blob_id(c): c for c in files.values() if c is not None}
-        _Taking(self, blobs, [], lambda source, lock: Origin(Source.UNCOMMITTED)).run()
+        """Apply the working tree's changes, which may include an update. None is a deletion."""
+        step, self._uncommitted = uncommitted_step(files)
+        self.follow([step])
 
     def contents(self, oids: Sequence[str]) -> list[bytes]:
-        """The contents of blobs, in their order."""
+        """Return the contents of blobs, in order."""
         committed = [oid for oid in oids if oid not in self._uncommitted]
         found = self._uncommitted | dict(zip(committed, self._read(committed), strict=True))
         return [found[oid] for oid in oids]
 
     def lines(self, versions: Mapping[str, str]) -> dict[str, list[str]]:
-        """The lines of files, by path, given the blob of each; they are remembered for the next."""
+        """Return the lines of each path's blob, caching one version per path."""
         nothing: tuple[str, list[str]] = "", []
         new = {p: oid for p, oid in versions.items() if self._lines.get(p, nothing)[0] != oid}
         for (path, oid), content in zip(new.items(), self.contents([*new.values()]), strict=True):
             self._lines[path] = oid, _lines_of(content)
         return {path: self._lines[path][1] for path in versions}
 
-    def their_lines(self, tree: Tree, directory: str, place: str) -> list[str]:
-        """The same for a file that upstream has at a place of the package in a directory."""
+    def upstream_lines(self, tree: Tree, directory: str, place: str) -> list[str]:
+        """Return the cached lines of an upstream file of the package in `directory`."""
         key, oid = f"{directory}//{place}", tree.entries[place].oid
         if self._lines.get(key, ("",))[0] != oid:
             self._lines[key] = oid, _lines_of(tree.read(place))
@@ -114,25 +110,25 @@ class Tracer:
         for path in paths:
             file = files[path]
             if file.later and file.documents is not None:
-                file.marks, file.later = self._up_to_date(path, file, file.documents), []
+                file.marks, file.later = self._apply_deferred(path, file, file.documents), []
 
     def split(self, paths: Iterable[str], files: Mapping[str, TracedFile]) -> None:
-        """Read the documents of these files, without a look at what is in them."""
+        """Split these files into documents without parsing them."""
         wanted = [p for p in paths if files[p].documents is None and _has_documents(p, files[p])]
         contents = self.contents([files[path].blob.oid for path in wanted])
         source = Files(MemoryTree(dict(zip(wanted, contents, strict=True))), Stats())
         for path in wanted:
             files[path].documents = resources_of(source, path)
 
-    def _up_to_date(self, path: str, file: TracedFile, documents: list[Resource]) -> Marks:
-        """The marks of a file after the changes that were only noted."""
+    def _apply_deferred(self, path: str, file: TracedFile, documents: list[Resource]) -> Marks:
+        """Apply a file's deferred line changes to its marks."""
         origins = {line: change.origin for change in file.later for line in change.lines}
         try:
             return [
                 with_changes(d.part.document, part_of(file.marks, d.index), schema_of(d), origins)
                 for d in documents
             ] or file.later[-1].origin
-        except (NotTold, DocumentError):
+        except (AmbiguousLines, DocumentError):
             pass
         marks = file.marks
         versions = [*(change.before for change in file.later), file.blob.oid]
@@ -140,7 +136,9 @@ class Tracer:
         texts = [resources_of(Files(MemoryTree({path: c}), Stats()), path) for c in contents]
         for change, before, after in zip(file.later, texts, texts[1:], strict=False):
             pairs = zip(before, after, strict=True)
-            marks = [_carried(a, part_of(marks, a.index), b, change.origin) for a, b in pairs]
+            marks = [
+                _marks_with_origin(a, part_of(marks, a.index), b, change.origin) for a, b in pairs
+            ]
         return marks
 
     def _updates(
@@ -149,8 +147,8 @@ class Tracer:
         locks: Mapping[str, LockSection | None],
         trees: Mapping[LockSection, Tree],
     ) -> Iterable[_Update]:
-        """The packages that the commit fetched or updated."""
-        for directory, before, after in list(take_locks(step, locks, self.trace.locks)):
+        """Yield the packages that a commit fetched or updated."""
+        for directory, before, after in list(advance_locks(step, locks, self.trace.locks)):
             if after is None:
                 continue
             self.trace.versions[after.commit] = after
@@ -170,20 +168,20 @@ class _Update(NamedTuple):
     after: Tree
 
     def place(self, path: str) -> str:
-        """Where upstream has a file of the package."""
+        """Return a file's path relative to this package."""
         return path.removeprefix(f"{self.directory}/") if self.directory else path
 
 
-class _Theirs(NamedTuple):
-    """A document as upstream had it before and after an update."""
+class _UpstreamChange(NamedTuple):
+    """An upstream document before and after an update."""
 
     update: _Update
     before: Resource | None
     after: Resource
 
 
-class _Taking:
-    """One commit on its way into the trace. origin: what a value of it comes from."""
+class _CommitTracer:
+    """Applies one commit to the trace. origin: builds the origin for a source and lock."""
 
     def __init__(
         self,
@@ -205,13 +203,13 @@ class _Taking:
     def run(self) -> None:
         """Put the new files into the trace, with their marks."""
         self._files.update(self._new)
-        both = [path for path in self._new if path in self._old and self._may_be_noted(path)]
+        both = [path for path in self._new if path in self._old and self._can_defer(path)]
         old_lines, new_lines = (
             self._tracer.lines({path: side[path].blob.oid for path in both})
             for side in (self._old, self._new)
         )
         self._settled = {
-            path for path in both if self._note(path, old_lines[path], new_lines[path])
+            path for path in both if self._defer(path, old_lines[path], new_lines[path])
         }
         self._tracer.load(self._old, self._old)
         split = []
@@ -219,13 +217,13 @@ class _Taking:
             if path in self._settled:
                 continue
             update = self._update_of(path)
-            if update and self._has_arrived(path, file, update):
-                file.marks = self._number(Source.UPSTREAM, update)
+            if update and self._is_new_from_upstream(path, file, update):
+                file.marks = self._origin_index(Source.UPSTREAM, update)
                 self._settled.add(path)
             elif _has_documents(path, file):
                 split.append(path)
             else:
-                file.marks = self._whole(path, file, update)
+                file.marks = self._file_mark(path, file, update)
         self._tracer.load(split, self._new)
         before = {
             id(document): (document, part_of(file.marks, place))
@@ -234,12 +232,12 @@ class _Taking:
         }
         documents = [document for path in split for document in self._new[path].documents or ()]
         old = [document for document, _ in before.values()]
-        former = {id(b): a for a, b in _pairs(old, documents)}
+        former = {id(b): a for a, b in _match_documents(old, documents)}
         for document in documents:
             if was := former.get(id(document)):
-                name = self._names.pop(gone_key(was), (was.path, was.identity))
-                self._remember(document, *name)
-        theirs = self._theirs(documents)
+                name = self._names.pop(resource_key(was), (was.path, was.identity))
+                self._record_upstream_name(document, *name)
+        theirs = self._upstream_changes(documents)
         found: dict[int, Marks] = {}
         for document in documents:
             was, mark = before.get(id(former.get(id(document))), (None, 0))
@@ -247,18 +245,20 @@ class _Taking:
         for path in split:
             file = self._new[path]
             marks = [found[id(document)] for document in file.documents or ()]
-            file.marks = marks or self._whole(path, file, self._update_of(path))
+            file.marks = marks or self._file_mark(path, file, self._update_of(path))
         kept = {id(document) for document in former.values()}
         for document in old:
             if id(document) not in kept and document.identity:
-                self._tracer.trace.gone[gone_key(document)] = self._who_deleted(document.path)
+                self._tracer.trace.gone[resource_key(document)] = self._deletion_origin(
+                    document.path
+                )
 
-    def _may_be_noted(self, path: str) -> bool:
+    def _can_defer(self, path: str) -> bool:
         is_file = self._old[path].blob.is_file and self._new[path].blob.is_file
         return is_file and route_of(path) is Route.RESOURCES
 
-    def _note(self, path: str, before: list[str], after: list[str]) -> bool:
-        """Only note what became of a file, if nothing but values changed and all came from one."""
+    def _defer(self, path: str, before: list[str], after: list[str]) -> bool:
+        """Defer parsing a file if only scalars changed and they share one source."""
         old, new = self._old[path], self._new[path]
         changed = changed_values(before, after)
         if not changed or any(MARK in line for line in changed.values()):
@@ -267,7 +267,7 @@ class _Taking:
         source = self._source_of(path, after, changed, update) if update else Source.LOCAL
         if source is None:
             return False
-        origin = self._number(source, update if source is Source.UPSTREAM else None)
+        origin = self._origin_index(source, update if source is Source.UPSTREAM else None)
         new.marks = old.marks
         new.later = [*old.later, LineChange(old.blob.oid, list(changed), origin)]
         del self._old[path]
@@ -276,7 +276,7 @@ class _Taking:
     def _source_of(
         self, path: str, lines: list[str], changed: Mapping[int, str], update: _Update
     ) -> Source | None:
-        """Where all changed lines of a file come from; None: they differ in that, or it is open."""
+        """Return the common source of the changed lines; None if mixed or unknown."""
         place = update.place(path)
         before, after = (tree.entries.get(place) for tree in (update.before, update.after))
         if before is None or after is None:
@@ -285,8 +285,8 @@ class _Taking:
             return Source.LOCAL
         if (before.oid, after.oid) == (self._old[path].blob.oid, self._new[path].blob.oid):
             return Source.UPSTREAM
-        known = self._tracer.their_lines(update.before, update.directory, place)
-        theirs = self._tracer.their_lines(update.after, update.directory, place)
+        known = self._tracer.upstream_lines(update.before, update.directory, place)
+        theirs = self._tracer.upstream_lines(update.after, update.directory, place)
         news = changed_values(known, theirs)
         others = changed_values(theirs, lines)
         if news is None or others is None:
@@ -297,20 +297,20 @@ class _Taking:
         return Source.UPSTREAM if arrived[0] else Source.LOCAL
 
     def _update_of(self, path: str) -> _Update | None:
-        """The update of the package that a file belongs to, if the commit is one."""
+        """Return this commit's update of the package that owns a file, if any."""
         if not self._updates:
             return None
         return self._updates.get(owner_of(path, self._tracer.trace.locks))
 
-    def _has_arrived(self, path: str, file: TracedFile, update: _Update) -> bool:
-        """Is it a new file just as upstream has it?"""
+    def _is_new_from_upstream(self, path: str, file: TracedFile, update: _Update) -> bool:
+        """Return whether the file is new and identical to upstream's."""
         place = update.place(path)
         entry = update.after.entries.get(place)
         is_new = path not in self._old and place not in update.before.entries
         return is_new and entry is not None and entry.oid == file.blob.oid
 
-    def _whole(self, path: str, file: TracedFile, update: _Update | None) -> Marks:
-        """The mark of a file that has no parts."""
+    def _file_mark(self, path: str, file: TracedFile, update: _Update | None) -> Marks:
+        """Return the mark of an unstructured file."""
         same = (old.marks for old in self._old.values() if old.blob.oid == file.blob.oid)
         if (marks := next(same, None)) is not None:
             return marks
@@ -318,19 +318,19 @@ class _Taking:
             place = update.place(path)
             old, new = (tree.entries.get(place) for tree in (update.before, update.after))
             if new and new.oid == file.blob.oid and new != old:
-                return self._number(Source.UPSTREAM, update)
-        return self._number(Source.LOCAL)
+                return self._origin_index(Source.UPSTREAM, update)
+        return self._origin_index(Source.LOCAL)
 
-    def _who_deleted(self, path: str) -> int:
-        """The origin of the absence of a resource."""
+    def _deletion_origin(self, path: str) -> int:
+        """Return the origin index of a resource's deletion."""
         update = self._update_of(path)
         if update and update.place(path) in update.before.entries.keys() - update.after.entries:
-            return self._number(Source.UPSTREAM, update)
-        return self._number(Source.LOCAL)
+            return self._origin_index(Source.UPSTREAM, update)
+        return self._origin_index(Source.LOCAL)
 
-    def _theirs(self, documents: Sequence[Resource]) -> dict[int, _Theirs]:
-        """What upstream changed of these documents, by their ids."""
-        found: dict[int, _Theirs] = {}
+    def _upstream_changes(self, documents: Sequence[Resource]) -> dict[int, _UpstreamChange]:
+        """Match documents to those that upstream changed, keyed by `id`."""
+        found: dict[int, _UpstreamChange] = {}
         for update in self._updates.values():
             old, new = update.before.entries, update.after.entries
             settled = {update.place(p) for p in self._settled if self._update_of(p) is update}
@@ -341,26 +341,28 @@ class _Taking:
                 [r for path in changed if _is_split(path) for r in resources_of(files, path)]
                 for files in (Files(update.before, Stats()), Files(update.after, Stats()))
             )
-            former = {id(b): a for a, b in _pairs(before, after)}
+            former = {id(b): a for a, b in _match_documents(before, after)}
             names = {(one.path, one.identity): one for one in after}
             names |= {(a.path, a.identity): one for one in after if (a := former.get(id(one)))}
             ours = [d for d in documents if self._update_of(d.path) is update]
-            placed = [self._as_upstream_has_it(d, update, names) for d in ours]
+            placed = [self._with_upstream_name(d, update, names) for d in ours]
             own = {id(place): document for place, document in zip(placed, ours, strict=True)}
-            for one, other in _pairs(after, placed):
+            for one, other in _match_documents(after, placed):
                 document = own[id(other)]
-                found[id(document)] = _Theirs(update, former.get(id(one)), one)
-                self._remember(document, path_in(update.directory, one.path), one.identity)
+                found[id(document)] = _UpstreamChange(update, former.get(id(one)), one)
+                self._record_upstream_name(
+                    document, path_in(update.directory, one.path), one.identity
+                )
         return found
 
-    def _as_upstream_has_it(
+    def _with_upstream_name(
         self,
         document: Resource,
         update: _Update,
         names: Mapping[tuple[str, Identity | None], Resource],
     ) -> Resource:
-        """The document where upstream has it, as far as it was followed from there."""
-        path, identity = self._names.get(gone_key(document), (document.path, document.identity))
+        """Return the document under its upstream path and identity, if known."""
+        path, identity = self._names.get(resource_key(document), (document.path, document.identity))
         own = names.get((update.place(document.path), document.identity))
         if theirs := own or names.get((update.place(path), identity)):
             path, identity = path_in(update.directory, theirs.path), theirs.identity
@@ -368,69 +370,75 @@ class _Taking:
         placed.identity = identity
         return placed
 
-    def _remember(self, document: Resource, path: str, identity: Identity | None) -> None:
-        """Keep what upstream calls a resource, if that is not its name here."""
+    def _record_upstream_name(
+        self, document: Resource, path: str, identity: Identity | None
+    ) -> None:
+        """Record a resource's upstream path and identity if they differ from the local ones."""
         if (
             identity
             and document.identity
             and (path, identity) != (document.path, document.identity)
         ):
-            self._names[gone_key(document)] = path, identity
+            self._names[resource_key(document)] = path, identity
         else:
-            self._names.pop(gone_key(document), None)
+            self._names.pop(resource_key(document), None)
 
     def _marks(
-        self, before: Resource | None, marks: Marks, after: Resource, theirs: _Theirs | None
+        self, before: Resource | None, marks: Marks, after: Resource, theirs: _UpstreamChange | None
     ) -> Marks:
-        """The marks of a document of the commit."""
+        """Compute the marks of a changed document."""
         if before and before.core == after.core:
             return marks
         is_theirs = theirs is not None and theirs.after.core == after.core
         if theirs and is_theirs and before is None and theirs.before is None:
-            return self._number(Source.UPSTREAM, theirs.update)
+            return self._origin_index(Source.UPSTREAM, theirs.update)
         if theirs and is_theirs and before and theirs.before and theirs.before.core == before.core:
-            return _carried(before, marks, after, self._number(Source.UPSTREAM, theirs.update))
+            return _marks_with_origin(
+                before, marks, after, self._origin_index(Source.UPSTREAM, theirs.update)
+            )
         has_setters = MARK in after.part.text
-        is_plain = theirs is None and not has_setters
-        if is_plain:
-            number = self._number(Source.LOCAL)
-            return _carried(before, marks, after, number) if before else number
+        has_one_origin = theirs is None and not has_setters
+        if has_one_origin:
+            number = self._origin_index(Source.LOCAL)
+            return _marks_with_origin(before, marks, after, number) if before else number
         pairs = (before, after, theirs.before if theirs else None, theirs.after if theirs else None)
         try:
             roots = [root_slot(each.part.document) if each else MISSING for each in pairs]
         except DocumentError:
-            return self._number(Source.UPSTREAM if is_theirs else Source.LOCAL)
+            return self._origin_index(Source.UPSTREAM if is_theirs else Source.LOCAL)
         if not isinstance(roots[1], Slot):
-            return self._number(Source.LOCAL)
+            return self._origin_index(Source.LOCAL)
         runs: Sequence[Setters] = ()
         if has_setters:
             runs = PackageSetters(self._sources, Policy(), is_root=True).around(after.path)
         origin = partial(self._origin_of, theirs.update if theirs else None, runs)
-        found = carried(Versions(*roots), marks, schema_of(after), origin, is_plain=False)
+        found = updated_marks(
+            Versions(*roots), marks, schema_of(after), origin, has_one_origin=False
+        )
         if is_kptfile(after.path) and isinstance(found, dict) and self._update_of(after.path):
-            found["upstreamLock"] = self._number(Source.DERIVED)
+            found["upstreamLock"] = self._origin_index(Source.DERIVED)
         return found
 
     def _origin_of(
         self, update: _Update | None, runs: Sequence[Setters], versions: Versions
     ) -> int:
-        """The origin of one value that the commit set or took away."""
+        """Return the origin index of a value that the commit set or deleted."""
         value, old, new = (data_of(slot) for slot in versions[1:])
         if update and value == new != old:
-            return self._number(Source.UPSTREAM, update)
+            return self._origin_index(Source.UPSTREAM, update)
         if isinstance(versions.after, Slot) and is_substituted(
             versions.before, versions.after, runs
         ):
-            return self._number(Source.DERIVED)
-        return self._number(Source.LOCAL)
+            return self._origin_index(Source.DERIVED)
+        return self._origin_index(Source.LOCAL)
 
     @cached_property
     def _sources(self) -> Sides[Files]:
-        """The package as the commit left it, with nothing upstream."""
+        """The package after the commit, with empty original and upstream sides."""
         nothing = Files(EMPTY_TREE, Stats())
         return Sides(nothing, nothing, Files(_Snapshot(self._tracer), Stats()))
 
-    def _number(self, source: Source, update: _Update | None = None) -> int:
+    def _origin_index(self, source: Source, update: _Update | None = None) -> int:
         key = source, update.directory if update else ""
         if key not in self._numbers:
             origins = self._tracer.trace.origins
@@ -456,38 +464,40 @@ class _Snapshot:
         return self._tracer.contents([self._blobs[path].oid])[0]
 
 
-def gone_key(document: Resource) -> str:
-    """What a resource is remembered by when it is gone."""
+def resource_key(document: Resource) -> str:
+    """Return a resource's key in `Trace.gone` and `Trace.names`."""
     return f"{document.path} {document.identity}"
 
 
 def schema_of(document: Resource) -> Schema:
-    """What is known of the type of a document that can be parsed."""
+    """Return the schema of a valid document."""
     data = document.part.document.data
     fields = data if isinstance(data, dict) else {}
     return _SCHEMAS.for_resource(*(key_text(fields.get(key, "")) for key in ("apiVersion", "kind")))
 
 
-def _carried(before: Resource, marks: Marks, after: Resource, number: int) -> Marks:
-    """The marks of a document of which all that changed has one origin."""
+def _marks_with_origin(before: Resource, marks: Marks, after: Resource, number: int) -> Marks:
+    """Update the marks of a document whose changes share one origin."""
     try:
         versions = Versions(root_slot(before.part.document), root_slot(after.part.document))
     except DocumentError:
         return number
     if isinstance(versions.after, Missing):
         return number
-    return carried(versions, marks, schema_of(after), lambda _: number, is_plain=True)
+    return updated_marks(versions, marks, schema_of(after), lambda _: number, has_one_origin=True)
 
 
 def _lines_of(content: bytes) -> list[str]:
     return lenient_text(content).split("\n")
 
 
-def _pairs(before: list[Resource], after: list[Resource]) -> Iterable[tuple[Resource, Resource]]:
-    """The documents that are in both versions."""
+def _match_documents(
+    before: list[Resource], after: list[Resource]
+) -> Iterable[tuple[Resource, Resource]]:
+    """Match the documents of two versions."""
     known = {(one.path, one.identity): one for one in before}
     same = {(other.path, other.identity): other for other in after}
-    if len(known) == len(before) and len(same) == len(after):  # the quick way for most of them
+    if len(known) == len(before) and len(same) == len(after):  # fast path: unique identities
         yield from ((known[key], same[key]) for key in known.keys() & same.keys())
         before = [one for key, one in known.items() if key not in same]
         after = [other for key, other in same.items() if key not in known]
@@ -499,6 +509,8 @@ def _pairs(before: list[Resource], after: list[Resource]) -> Iterable[tuple[Reso
 
 def _origin(step: Step, source: Source, lock: LockSection | None) -> Origin:
     commit = step.commit
+    if not commit.commit and source is not Source.UPSTREAM:
+        return Origin(Source.UNCOMMITTED)
     if source is Source.LOCAL and _RENDERED.search(f"{commit.subject}\n{commit.body}"):
         source = Source.DERIVED
     fetched = (lock.ref, lock.commit) if lock else ("", "")

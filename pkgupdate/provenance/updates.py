@@ -1,4 +1,4 @@
-"""Which commits are updates: those that moved the `upstreamLock` of a package."""
+"""Detect updates: commits that moved the `upstreamLock` of a package."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ from pkgupdate.package.tree import Tree
 from pkgupdate.provenance.steps import Step
 
 Read: TypeAlias = Callable[[Sequence[str]], Iterable[bytes]]
-"""Gives the contents of blobs, in their order."""
+"""Returns the contents of blobs, in order."""
 Fetched: TypeAlias = Callable[[Iterable[LockSection]], Mapping[LockSection, Tree]]
-"""Gives what was fetched, as far as it can still be had."""
+"""Returns the upstream trees for those locks that can still be fetched."""
 Locks: TypeAlias = "dict[str, LockSection]"
-"""What was fetched last, by the directory of the package."""
+"""The current lock of each package, by directory."""
 
 
-class Moved(NamedTuple):
-    """What became of the lock of the package in a directory."""
+class LockChange(NamedTuple):
+    """A change to the lock of the package in a directory."""
 
     directory: str
     before: LockSection | None
@@ -29,7 +29,7 @@ class Moved(NamedTuple):
 
 
 def read_locks(steps: Iterable[Step], read: Read) -> dict[str, LockSection | None]:
-    """What every Kptfile of a history says that was fetched, by the id of its blob."""
+    """Read the lock of every Kptfile version in a history, by blob ID."""
     kptfiles = {
         blob.oid: None
         for step in steps
@@ -39,10 +39,10 @@ def read_locks(steps: Iterable[Step], read: Read) -> dict[str, LockSection | Non
     return dict(zip(kptfiles, map(_lock_in, read(list(kptfiles))), strict=True))
 
 
-def take_locks(
+def advance_locks(
     step: Step, known: Mapping[str, LockSection | None], locks: Locks
-) -> Iterator[Moved]:
-    """Bring the locks up to a commit; those that it moved."""
+) -> Iterator[LockChange]:
+    """Advance `locks` past a commit, yielding those that changed."""
     for path, blob in step.files.items():
         directory, _, name = path.rpartition("/")
         if name != KPTFILE:
@@ -52,11 +52,11 @@ def take_locks(
         if after:
             locks[directory] = after
         if before != after:
-            yield Moved(directory, before, after)
+            yield LockChange(directory, before, after)
 
 
 def owner_of(path: str, locks: Locks) -> str:
-    """The directory of the package that a file belongs to."""
+    """Return the directory of the package that owns a file."""
     return next((directory for directory in ancestors(path) if directory in locks), "")
 
 

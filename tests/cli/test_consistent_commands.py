@@ -1,8 +1,10 @@
 """Options and arguments that work the same way in every command."""
 
 import json
+import shutil
 
 import pytest
+from example import git
 from forks import config_map
 
 from pkgupdate.cli.app import _command
@@ -57,3 +59,17 @@ def test_bisect_starts_at_the_lock(edited):
     culprit = edited.release({"broken": "x"})
     edited.release({"later": "x"}, "v3")
     assert culprit in edited.ok("bisect", "p", "--bad", "v3", "--", "test", "!", "-e", "broken")
+
+
+@pytest.mark.parametrize("autocrlf", ["false", "true"])
+def test_blame_does_not_count_an_uncommitted_update_as_local(edited, autocrlf):
+    git(edited.local, "config", "core.autocrlf", autocrlf)
+    shutil.rmtree(edited.local / "p")
+    git(edited.local, "checkout", ".")
+    edited.ok("update", "p@v2")
+    assert edited.ok("blame", "p").startswith("p: 1 file changed locally since v2\n")
+    (edited.local / "p/new.yaml").write_text(config_map("new", k="edited"))
+    assert edited.ok("blame", "p").startswith("p: 2 files changed")
+    values = json.loads(edited.ok("blame", "p", "*:data", "-o", "json"))["values"]
+    sources = {value["value"]: value["source"] for value in values}
+    assert sources == {"mine": "local", "new": "upstream", "edited": "uncommitted"}

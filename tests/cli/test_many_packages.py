@@ -220,7 +220,7 @@ def test_package_is_found_upwards(fork: Path, run: Run, monkeypatch: pytest.Monk
     monkeypatch.chdir(inside)
     assert "Would update shop v1 → v2" in run("update", "@v2", "--dry-run").out
     assert "1 difference" in run("diff").out
-    assert "changed here since v1" in run("blame").out
+    assert "changed locally since v1" in run("blame").out
     assert run("plan", "@v2").code == run("apply", "plan.json", "--dry-run").code == 0
     assert not Path("plan.json").exists()
     assert json.loads(run("status", "--format", "json").out)["packages"][0]["directory"] == "../.."

@@ -230,14 +230,14 @@ def test_what_was_edited_at_a_stop_belongs_to_the_walk(yours: Path, run: Run) ->
     assert back.code == 0, back.err
     assert (git(yours, "rev-parse", "HEAD"), package(yours)) == (start, before)
     assert git(yours, "status", "--porcelain") == ""
-    assert "took 2 commits back" in back.out
+    assert "removed 2 commits" in back.out
     ours, edits = re.findall(r"^  and (\w+) ", back.out, re.M)
     assert 'own: "1"' in git(yours, "show", ours)
     assert "+# not committed" in git(yours, "show", edits)
     assert run(*walk).code == 3
     edit(yours, 'color: "red"', 'color: "blue"\n  own: "1"')
     done = run("update", "shop", "--continue")
-    assert done.code == 0 and "as one step" not in done.out, "the walk itself makes no difference"
+    assert done.code == 0 and "squashed" not in done.out, "the walk itself makes no difference"
 
 
 def test_other_commits_stay_when_a_walk_is_taken_back(yours: Path, run: Run, catalog: Path) -> None:
@@ -335,7 +335,7 @@ def test_one_step_or_the_whole_walk_is_taken_back(yours: Path, run: Run) -> None
 def test_what_changed_there_and_back_is_told(yours: Path, run: Run) -> None:
     edit(yours, "blue", "green")
     done = run("update", "shop@v1.1", "--walk")
-    assert "data.color in web.yaml is not as one step" in " ".join(done.out.split())
+    assert "data.color in web.yaml differs from the result" in " ".join(done.out.split())
 
 
 def test_the_policy_makes_walking_the_default(yours: Path, run: Run) -> None:

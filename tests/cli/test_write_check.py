@@ -203,7 +203,7 @@ WRITERS = {
     "package/tree.py": "copies in a temporary folder, for other programs to look at",
     "package/workers.py": "pipes between processes",
     "upstream/cache.py": "the cache",
-    "provenance/kept.py": "the cache",
+    "provenance.history_cache.py": "the cache",
     "cli/commands/fleet.py": "a log",
     "cli/ask.py": "a value for the person's editor",
     "cli/crashlog.py": "the log of a crash",

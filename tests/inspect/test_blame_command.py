@@ -185,7 +185,7 @@ def test_upstream_that_is_gone_is_told(
     up.path.rename(work / "elsewhere")
     outcome = run("blame", fetched.path / "web", "*:spec", "--cache-dir", work / "empty")
     assert f"local  {fetched.git('rev-parse', '--short=7', 'HEAD~1')}  {REPLICAS}: 3" in outcome.out
-    assert "note: upstream's v1.0.0 cannot be had any more" in outcome.out
+    assert "note: upstream's v1.0.0 can no longer be fetched" in outcome.out
 
 
 def test_deep_names_upstreams_own_commit(fetched: Monorepo, up: Monorepo, run: Run) -> None:
@@ -318,7 +318,7 @@ def test_files_that_were_changed_here_and_by_whom(fetched: Monorepo, run: Run) -
     (package / "new.yaml").write_text("a: 1\n")
     ids = fetched.git("log", "--format=%h", "--abbrev=7", "-3").split()
     assert run("blame", package).out.splitlines()[:5] == [
-        "web: 4 files changed here since v1.0.0",
+        "web: 4 files changed locally since v1.0.0",
         f"  changed      {ids[1]} {ids[2]}  app.yaml",
         "  uncommitted                   new.yaml",
         f"  added        {ids[0]}          own.yaml",
@@ -329,7 +329,9 @@ def test_files_that_were_changed_here_and_by_whom(fetched: Monorepo, run: Run) -
 def test_edits_that_were_taken_back_are_no_changes(fetched: Monorepo, run: Run) -> None:
     edit(fetched, "\nowner: us", "", "Give it back")
     for _ in range(2):  # the second answer is a kept one
-        assert run("blame", fetched.path / "web").out == "web: nothing changed here since v1.0.0\n"
+        assert (
+            run("blame", fetched.path / "web").out == "web: nothing changed locally since v1.0.0\n"
+        )
 
 
 @pytest.mark.parametrize("history", [renamed_folder, merged])
@@ -338,7 +340,7 @@ def test_updates_change_no_files_here(
 ) -> None:
     history(fetched, run)
     out = run("blame", fetched.path / "web").out
-    assert out.startswith("web: 1 file changed here since v1.1.0\n  changed  ")
+    assert out.startswith("web: 1 file changed locally since v1.1.0\n  changed  ")
     assert [line.split("  ")[-1] for line in out.splitlines()[4:]] == ["Own it"]
 
 

@@ -8,7 +8,7 @@ from itertools import pairwise
 from hypothesis import HealthCheck, example, given, settings
 from hypothesis import strategies as st
 
-from pkgupdate.history.stepwise import unlike
+from pkgupdate.history.stepwise import differing_locations
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -101,6 +101,6 @@ def test_where_they_end_apart_each_file_is_named(versions: list[Tree], local: Tr
     walked = local
     for before, after in pairwise(versions):
         walked, _ = merged(before, after, walked)
-    named = {place.rpartition(" in ")[2] for place in unlike(jump, walked)}
+    named = {place.rpartition(" in ")[2] for place in differing_locations(jump, walked)}
     paths = files(jump).keys() | files(walked).keys()
     assert named == {path for path in paths if files(jump).get(path) != files(walked).get(path)}

@@ -183,7 +183,7 @@ def test_preconditions() -> None:
         {"kind": kind, "metadata": {"name": kind, "labels": {"a": kind}}} for kind in ("A", "B")
     )
     for condition in (require_key_unchanged("kind"), require_metadata_key_unchanged("name")):
-        with pytest.raises(PatchError, match="must") as caught:
+        with pytest.raises(PatchError, match="violates a precondition") as caught:
             strategic.create_two_way(original, modified, POD, [condition])
         assert caught.value.code == "patch-precondition"
     strategic.create_two_way(

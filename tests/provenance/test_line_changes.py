@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 
 from pkgupdate.document.document import Document
-from pkgupdate.provenance.kept_traces import Trace
-from pkgupdate.provenance.line_changes import NotTold, changed_values, with_changes
+from pkgupdate.provenance.line_changes import AmbiguousLines, changed_values, with_changes
 from pkgupdate.provenance.lookup import Provenance
 from pkgupdate.provenance.steps import Blob, Step
 from pkgupdate.provenance.trace import Tracer
+from pkgupdate.provenance.trace_state import Trace
 from pkgupdate.schema import SchemaSet
 from pkgupdate.upstream.commits import Commit
 
@@ -59,7 +59,7 @@ def test_which_lines_tell_a_change(before: str, after: str, lines: list[int] | N
     ],
 )
 def test_where_lines_do_not_tell_enough(text: str, line: int) -> None:
-    with pytest.raises(NotTold):
+    with pytest.raises(AmbiguousLines):
         with_changes(Document(text), 0, SchemaSet().for_resource("", ""), {line: 1})
 
 

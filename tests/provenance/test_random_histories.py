@@ -13,10 +13,10 @@ from hypothesis import strategies as st
 
 from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.package.tree import MemoryTree, Tree, blob_id
-from pkgupdate.provenance.kept_traces import Trace, read_trace, trace_data
 from pkgupdate.provenance.lookup import Provenance
 from pkgupdate.provenance.steps import Blob, Step
 from pkgupdate.provenance.trace import Tracer
+from pkgupdate.provenance.trace_state import Trace, read_trace, trace_data
 from pkgupdate.upstream.commits import Commit
 
 Made = tuple[str, str]

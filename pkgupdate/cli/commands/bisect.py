@@ -1,4 +1,4 @@
-"""`pkgupdate bisect`: which commit of upstream breaks this package."""
+"""`pkgupdate bisect`: find the upstream commit that breaks a package."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _COMMIT = 7
 
 
 class BisectFormat(StrEnum):
-    """Forms of the answer."""
+    """The output format."""
 
     TEXT = "text"
     JSON = "json"
@@ -50,13 +50,13 @@ def bisect(
         str, typer.Option("--bad", metavar="REF", help="A later version at which it fails.")
     ],
     form: Annotated[
-        BisectFormat, typer.Option("--format", help="The form of the answer.")
+        BisectFormat, typer.Option("--format", help="The output format.")
     ] = BisectFormat.TEXT,
 ) -> None:
-    """Find the commit of upstream whose changes break this package.
+    """Find the upstream commit that breaks this package.
 
-    Each version that is tried is merged into a copy of the package, and the command runs there.
-    Exit code 0 means good, 125 that it cannot be judged, any other up to 127 bad.
+    Each candidate is merged into a copy of the package, where the command runs. Exit code 0 means
+    good, 125 skip, and any other code up to 127 bad.
     """
     check_package(package)
     options = update_settings(load(context, package))._replace(allow_dirty=True)

@@ -17,7 +17,7 @@ from pkgupdate.operations.target import package_around
 
 
 class BlameFormat(StrEnum):
-    """Forms of the list."""
+    """The output format."""
 
     TEXT = "text"
     JSON = "json"
@@ -33,21 +33,21 @@ def blame(
         list[str] | None,
         typer.Argument(
             metavar="PLACE",
-            help="Only what is there: RESOURCE:PATH, or as reports name it: Deployment web image.",
+            help="A resource or field: RESOURCE:PATH, or as in reports: Deployment web image.",
         ),
     ] = None,
     deep: Annotated[
-        bool, typer.Option("--deep", help="Name upstream's commit, too, for what came from there.")
+        bool, typer.Option("--deep", help="Also show the upstream commit that set each value.")
     ] = False,
     form: Annotated[
-        BlameFormat, typer.Option("--format", help="The form of the list.")
+        BlameFormat, typer.Option("--format", help="The output format.")
     ] = BlameFormat.TEXT,
 ) -> None:
-    """Show who changed which files of a package, or who set each value, and since when.
+    """Show which commits changed a package's files or values.
 
-    With a PLACE ('*' for all), and in other forms than text, it tells of each value: it came
-    from upstream with an update, was set here in a commit, was written by a setter or a function,
-    or is not committed yet. Inside of the package, PKG may be left out.
+    With a PLACE ('*' for all), or a format other than text, show the source of each value:
+    upstream, a local commit, a setter or function, or an uncommitted edit. Inside the package, PKG
+    is optional.
     """
     around = package_around(Path())
     words = place or []
@@ -66,7 +66,7 @@ def blame(
         return
     from pkgupdate.inspect.packages import readable
     from pkgupdate.planning.checkout import Checkout
-    from pkgupdate.provenance.kept import answer_once
+    from pkgupdate.provenance.history_cache import cached_output
 
     def answer() -> tuple[str, bool]:
         from pkgupdate.inspect import blame as forms
@@ -86,6 +86,6 @@ def blame(
 
     question = (__version__, str(package), target, deep, form.value, console.style("x", "title"))
     with readable(package):
-        text = answer_once(package, question, Checkout(package).uncommitted, answer)
+        text = cached_output(package, question, Checkout(package).uncommitted, answer)
     text = console.fitted(text) if form is BlameFormat.TEXT else text
     console.result(text, paged=form is not BlameFormat.JSON)

@@ -1,4 +1,4 @@
-"""`pkgupdate match`: is what runs what the package says?"""
+"""`pkgupdate match`: compare a package with live objects."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _WIDTH = 60
 
 
 class MatchFormat(StrEnum):
-    """The form of the answer."""
+    """The output format."""
 
     TEXT = "text"
     JSON = "json"
@@ -53,27 +53,27 @@ def match(
     ignore: Annotated[
         list[str] | None,
         typer.Option(
-            metavar="PATH", help="A path or pattern to leave out, as spec.replicas. Repeatable."
+            metavar="PATH", help="A path or pattern to ignore, such as spec.replicas. Repeatable."
         ),
     ] = None,
     last_applied_key: Annotated[
         str | None,
-        typer.Option(metavar="KEY", help="The annotation that holds what was last applied."),
+        typer.Option(metavar="KEY", help="The key of the last-applied annotation."),
     ] = None,
     show_secrets: Annotated[
         bool, typer.Option("--show-secrets", help="Show the values of Secrets.")
     ] = False,
     form: Annotated[
-        MatchFormat, typer.Option("--format", help="The form of the answer.")
+        MatchFormat, typer.Option("--format", help="The output format.")
     ] = MatchFormat.TEXT,
     exit_code: Annotated[
         bool, typer.Option("--exit-code", help="Exit 1 if anything differs or is missing.")
     ] = False,
 ) -> int:
-    """Compare every resource of a package with the live object, as the API server returns it.
+    """Compare each resource of a package with its live object.
 
-    What the server adds by itself (defaults, status, managed fields) is no difference, nor is
-    another spelling of the same quantity.
+    Defaults, status, managed fields and equivalent quantities (1000m and 1) do not count as
+    differences.
     """
     note_interruption(desired)
     files, notes = readable_files(desired)
@@ -120,7 +120,7 @@ def _report(found: list[Match], show_secrets: bool) -> dict[str, Any]:
 
 
 def _change(m: Match, change: Change, show_secrets: bool) -> dict[str, Any]:
-    """`absent` names the sides that have nothing there, as null is a value too."""
+    """Describe a change. `absent` distinguishes a missing field from null."""
     sides = {"live": change.before, "desired": change.after}
     return {
         "path": path_text(change.path),
@@ -148,13 +148,13 @@ def _text(found: list[Match], show_secrets: bool) -> str:
 
 
 def _markdown(found: list[Match], show_secrets: bool) -> str:
-    open_ones = [m for m in found if m.state is not State.IN_SYNC]
-    head = f"## ⚠ {len(open_ones)} of {count(len(found), 'resource')} not as the package says"
-    if not open_ones:
-        return f"## {count(len(found), 'resource')} as the package says\n"
+    drifted = [m for m in found if m.state is not State.IN_SYNC]
+    head = f"## ⚠ {len(drifted)} of {count(len(found), 'resource')} out of sync"
+    if not drifted:
+        return f"## {count(len(found), 'resource')} in sync\n"
     rows = [
         (code(str(m.identity)), m.state.value, escape(line))
-        for m in open_ones
+        for m in drifted
         for line in [_line(m, change, show_secrets) for change in m.changes] or [""]
     ]
     return "\n".join([head, "", *table(("resource", "state", "what"), rows)]) + "\n"
@@ -162,7 +162,7 @@ def _markdown(found: list[Match], show_secrets: bool) -> str:
 
 def _line(m: Match, change: Change, show_secrets: bool) -> str:
     if change.order:
-        return f"{path_text(change.path)}: the items stand in another order"
+        return f"{path_text(change.path)}: the items are in a different order"
     sides = []
     for side in (change.before, change.after):
         if side is MISSING:

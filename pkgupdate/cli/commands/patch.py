@@ -44,15 +44,13 @@ _FILE = "A file with one resource, or `-` for stdin."
 
 
 def create(
-    original: Annotated[str, typer.Option(metavar="FILE", help=f"The resource as it was. {_FILE}")],
-    modified: Annotated[
-        str, typer.Option(metavar="FILE", help=f"The resource as it shall be. {_FILE}")
-    ],
+    original: Annotated[str, typer.Option(metavar="FILE", help=f"The original resource. {_FILE}")],
+    modified: Annotated[str, typer.Option(metavar="FILE", help=f"The desired resource. {_FILE}")],
     current: Annotated[
         str | None,
         typer.Option(
             metavar="FILE",
-            help="The live object: make a three-way patch that keeps what only it has.",
+            help="The live object: create a three-way patch that keeps live-only fields.",
         ),
     ] = None,
     patch_type: Annotated[
@@ -60,11 +58,11 @@ def create(
     ] = PatchType.STRATEGIC,
     overwrite: Annotated[
         bool,
-        typer.Option(help="Overwrite what the live object changed, or fail (--current only)."),
+        typer.Option(help="Overwrite changes to the live object, or fail (--current only)."),
     ] = True,
     form: Annotated[PatchFormat, typer.Option("--format", help="YAML or JSON.")] = PatchFormat.YAML,
 ) -> None:
-    """Make a patch out of two versions of a resource, and print it.
+    """Print the patch between two versions of a resource.
 
     The patch is printed in full, a Secret's values included.
     """
@@ -100,10 +98,10 @@ def apply(
         ),
     ] = None,
     dry_run: Annotated[
-        bool, typer.Option("--dry-run", help="Only name the files that would change.")
+        bool, typer.Option("--dry-run", help="Only list the files that would change.")
     ] = False,
 ) -> None:
-    """Put patches on a file or on the resources of a package.
+    """Apply patches to a file or a package.
 
     Comments and layout stay as they are. Either all patches are applied, or none.
     """
@@ -128,7 +126,7 @@ def apply(
 
 
 def _resource(name: str) -> Map:
-    """The one resource of a file; a document without kind will do, for JSON patches of any data."""
+    """Read a file's only document. It needs no kind, since JSON patches work on any data."""
     parts = [part for part in Stream(read_text(name), name=name).parts if not part.is_empty]
     data = kubernetes_data(parts[0].document.data) if len(parts) == 1 else None
     if not isinstance(data, dict):
@@ -157,7 +155,7 @@ def _created(
     if not schemas.is_builtin(api_version, kind):
         raise PatchError(
             "patch-kind",
-            f"{kind} is no type of Kubernetes itself, and takes no strategic merge patch",
+            f"{kind} is not a built-in kind and does not support strategic merge patches",
             hint="use --type merge",
         )
     schema = schemas.for_resource(api_version, kind)
@@ -172,12 +170,12 @@ def _created(
 
 
 def _crds(files: dict[str, str]) -> list[Map]:
-    """The definitions among the resources: they tell which items of a list belong together."""
+    """Return the CRDs, which declare the merge keys of custom resources."""
     return [r for r in resources_in(files) if r.get("kind") == "CustomResourceDefinition"]
 
 
 def _write(file: Path, texts: dict[str, str | None]) -> None:
-    """Write a file, or the files of a package, these all or none."""
+    """Write a single file, or a package's files atomically."""
 
     def patched(name: str, kind: FileKind) -> FileState | None:
         text = texts[name]

@@ -1,4 +1,4 @@
-"""`pkgupdate replay`: carry commits of one package over to another copy of it."""
+"""`pkgupdate replay`: cherry-pick local commits onto a package."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ def replay(
         warnings=done.warnings,
         next_steps=next_steps({onto: done.changes}) if done.changes and not dry_run else (),
         dry_run=dry_run,
-        standing="the package has all of it.",
+        standing="the package already has these changes.",
     )
     output.print_report(report, form, config.policy())
     return output.report_exit_code(report, wanted=exit_code)

@@ -1,4 +1,4 @@
-"""What is known of the values of a package after a commit, and kept for the next run."""
+"""The traced state of a package after a commit, and its cache format."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.merge.origin import Origin, Source
 from pkgupdate.package.load.identity import Identity
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.provenance.kept import Kept
+from pkgupdate.provenance.history_cache import HistoryCache
 from pkgupdate.provenance.line_changes import LineChange
 from pkgupdate.provenance.marks import Marks
 from pkgupdate.provenance.steps import Blob
@@ -22,10 +22,10 @@ _KIND = "trace"
 
 @dataclass(slots=True)
 class TracedFile:
-    """A file with a mark for each of its documents, or one for all of it.
+    """A file with marks for each document, or one mark for the entire file.
 
-    documents: None if nobody asked for them yet; a file that is no YAML has none.
-    later: what changed after the marks were made, the oldest first, until `Tracer.load`.
+    documents: None until they are read; a non-YAML file has none.
+    later: deferred line changes, oldest first, which `Tracer.load` applies to the marks.
     """
 
     blob: Blob
@@ -36,13 +36,14 @@ class TracedFile:
 
 @dataclass(slots=True)
 class Trace:
-    """What is known after a commit.
+    """The origins of a package's values after a commit.
 
-    locks: what was fetched last, by the directory of the package. origins: what marks stand for.
-    versions: all that was ever fetched, by upstream's commit.
-    gone: who deleted a resource, by `gone_key`.
-    names: what upstream calls resources that are called otherwise here, by `gone_key`.
-    unknown: what was fetched once and cannot be had any more; what it brought counts as local.
+    locks: the current lock of each package, by directory.
+    origins: the table that marks index into.
+    versions: every lock in the history, by upstream commit.
+    gone: the origin of each resource deletion, by `resource_key`.
+    names: the upstream path and identity of locally renamed resources, by `resource_key`.
+    unknown: upstream versions that can no longer be fetched; their values count as local.
     """
 
     commit: str = ""
@@ -56,21 +57,21 @@ class Trace:
 
 
 def newest_trace(root: Path, commits: Sequence[str]) -> Trace:
-    """The trace that goes furthest along these commits, an empty one if there is none."""
-    for data in Kept(root, _KIND).newest_first(commits):
+    """Return the cached trace of the latest of these commits, or an empty trace."""
+    for data in HistoryCache(root, _KIND).newest_first(commits):
         with suppress(ValueError, KeyError, TypeError):
             return read_trace(data)
     return Trace()
 
 
-def keep_trace(root: Path, trace: Trace) -> None:
-    """Keep a trace, if it tells all that there is to know."""
+def cache_trace(root: Path, trace: Trace) -> None:
+    """Cache a trace, unless part of the history was unavailable."""
     if not trace.unknown and not any(origin.is_oldest for origin in trace.origins):
-        Kept(root, _KIND).keep(trace.commit, trace_data(trace))
+        HistoryCache(root, _KIND).store(trace.commit, trace_data(trace))
 
 
 def trace_data(trace: Trace) -> dict[str, Any]:
-    """The trace as plain data."""
+    """Serialize a trace."""
     return {
         "commit": trace.commit,
         "files": {path: [*file.blob, file.marks, file.later] for path, file in trace.files.items()},
@@ -83,7 +84,7 @@ def trace_data(trace: Trace) -> dict[str, Any]:
 
 
 def read_trace(data: dict[str, Any]) -> Trace:
-    """The trace in such data. Raises ValueError, KeyError, TypeError for other data."""
+    """Deserialize a trace. Raises ValueError, KeyError or TypeError for malformed data."""
     return Trace(
         data["commit"],
         {

@@ -1,4 +1,4 @@
-"""What is kept about the history of a package for the next run, by what it was made of."""
+"""Cache results about a package's history, keyed by commit or by a digest of their inputs."""
 
 from __future__ import annotations
 
@@ -15,68 +15,68 @@ from pkgupdate.journal.state import make_state_directory, state_directory
 from pkgupdate.locks import open_file, replacing
 from pkgupdate.provenance.steps import last_commit, open_history
 
-_FORM: Final = 4
-"""Changes whenever data of an earlier version would be read or made in another way."""
-_MOST: Final = 4
-"""So many are kept: branches come and go."""
+_FORMAT_VERSION: Final = 4
+"""Increment when the shape or meaning of cached data changes."""
+_MAX_ENTRIES: Final = 4
+"""Entries per kind; several, so that switching branches stays fast."""
 
 
-class Kept:
-    """Data of one kind about the package at `root`. They may be deleted at any time."""
+class HistoryCache:
+    """A package's cache entries of one kind. They may be deleted at any time."""
 
     def __init__(self, root: Path, kind: str) -> None:
         self._root = root
         self._kind = kind
-        self._prefix = f"{kind}-{_FORM}-"
+        self._prefix = f"{kind}-{_FORMAT_VERSION}-"
 
     def newest_first(self, commits: Sequence[str]) -> Iterator[Any]:
-        """What is kept of these commits, of the last one first."""
+        """Yield the cached data for these commits, last commit first."""
         found = {path.name.removeprefix(self._prefix): path for path in self._paths()}
         for commit in reversed(commits) if found else ():
             if commit in found:
                 with suppress(OSError, ValueError), open_file(found[commit]) as file:
                     yield json.load(file)
 
-    def keep(self, commit: str, data: Any) -> None:
-        """Keep the data, if there is room for them."""
+    def store(self, commit: str, data: Any) -> None:
+        """Store an entry and evict the oldest. Write errors are ignored."""
         with suppress(OSError, PkgUpdateError):
             folder = make_state_directory(self._root)
             with replacing(folder / f"{self._prefix}{commit}") as new:
                 new.touch(0o600)
                 new.write_text(json.dumps(data, separators=(",", ":")))  # faster than `dump`
-            for path in self._paths()[_MOST:]:
+            for path in self._paths()[_MAX_ENTRIES:]:
                 path.unlink()
 
     def _paths(self) -> list[Path]:
-        """The files, the newest first."""
+        """List the cache files, newest first."""
         paths = state_directory(self._root).glob(f"{self._kind}-*")
         return sorted(paths, key=lambda path: os.stat(path).st_mtime, reverse=True)  # noqa: PTH116
 
 
-def answer_once(
+def cached_output(
     root: Path,
     question: Sequence[object],
     uncommitted: Mapping[str, bytes | None],
     answer: Callable[[], tuple[str, bool]],
 ) -> str:
-    """The answer to a question about the history of the package at `root`, kept for the next time.
+    """Return the cached output of `answer`, or compute it.
 
-    question: all that it depends on, but for the history and what is `uncommitted`. answer: gives
-    it, and whether it stays true. Raises what `answer` raises.
+    question: every input except the history and `uncommitted`.
+    answer: returns the output and whether it may be cached.
     """
     try:
         with open_history(root) as (gateway, directory):
             last = last_commit(gateway, directory)
-    except PackageError:  # `answer` knows better what is wrong
+    except PackageError:  # `answer` raises a more specific error
         return answer()[0]
     digest = hashlib.sha256(repr((last, *question)).encode())
     for path, content in sorted(uncommitted.items()):
         digest.update(repr((path, content)).encode())
-    kept, key = Kept(root, "answer"), digest.hexdigest()
+    kept, key = HistoryCache(root, "answer"), digest.hexdigest()
     for text in kept.newest_first([key]):
         if isinstance(text, str):
             return text
-    text, stays_true = answer()
-    if stays_true:
-        kept.keep(key, text)
+    text, is_cacheable = answer()
+    if is_cacheable:
+        kept.store(key, text)
     return text
