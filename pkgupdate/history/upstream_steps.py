@@ -1,7 +1,4 @@
-"""Which commits of upstream lie between two versions of a package, and the merge of one of them.
-
-That merge is an ordinary update: to the package as it was at that commit.
-"""
+"""Find the upstream commits between two versions of a package. Each is an ordinary update."""
 
 from __future__ import annotations
 
@@ -30,22 +27,22 @@ if TYPE_CHECKING:
 
 
 class Pace(StrEnum):
-    """Which commits are steps."""
+    """Which commits become steps."""
 
     CHANGES = "true"
-    """Those that touch the package, and of merged branches only the merges."""
+    """First-parent commits that touch the package."""
     TAGS = "tags"
     """Released versions."""
     ALL = "all"
-    """Those that touch the package, of merged branches, too."""
+    """All commits that touch the package, including those of merged branches."""
 
 
 class UpstreamStep(NamedTuple):
-    """One commit of upstream.
+    """One upstream commit to merge.
 
-    ref: what names it: a tag, the branch that is followed, or the commit itself.
-    is_branch: `ref` is the branch, which was at this commit once.
-    base: the commit before it, where that is not the step before; empty where it is.
+    ref: its tag, the followed branch, or the commit ID.
+    is_branch: `ref` is a branch that once pointed to this commit.
+    base: the merge base, if it is not the previous step.
     """
 
     commit: Commit
@@ -55,27 +52,20 @@ class UpstreamStep(NamedTuple):
 
 
 class Route(NamedTuple):
-    """The way of a package to a version of upstream.
-
-    start: the commit that it begins at. steps: the oldest first, never none.
-    """
+    """The steps from the commit `start` to the target, oldest first. There is at least one."""
 
     start: str
     target: Resolved
     steps: Sequence[UpstreamStep]
 
     def after(self, commit: str) -> Route:
-        """What is left of it for a package that is at this commit."""
-        places = [step.commit.commit for step in self.steps[:-1]]
-        done = places.index(commit) + 1 if commit in places else 0
+        """Return the remaining route for a package locked at this commit."""
+        ids = [step.commit.commit for step in self.steps[:-1]]
+        done = ids.index(commit) + 1 if commit in ids else 0
         return self._replace(steps=self.steps[-1 if commit == self.target.commit else done :])
 
     def options_for(self, step: UpstreamStep, options: UpdateOptions, base: str) -> UpdateOptions:
-        """The options of an update that is the merge of one step.
-
-        options: those for the whole way. base: the commit that the package is at; empty takes its
-        lock.
-        """
+        """Derive one step's update options. `base` defaults to the package's lock."""
         options = options._replace(original=base or options.original)
         if step is self.steps[-1]:
             return options._replace(resolved=self.target)
@@ -94,12 +84,10 @@ def route(
     repositories: Repositories,
     options: UpdateOptions,
 ) -> Route:
-    """The way of a package from one ref of its upstream to another.
+    """Find the steps between two upstream refs, and fetch them together.
 
-    start: None takes what was fetched. target: None takes the ref in the Kptfile. All that its
-    steps need is fetched at once.
-
-    Raises PackageError `upstream-missing`, `lock-missing`, and what `Upstream.resolve` raises.
+    `start` defaults to the lock and `target` to the Kptfile's ref. Raises PackageError
+    `upstream-missing` or `lock-missing`, and the errors of `Upstream.resolve`.
     """
     follows, lock = kptfile.require_upstream(), kptfile.require_lock()
     directory = normal_directory(follows.directory)
@@ -117,7 +105,7 @@ def route(
     )[::-1]
     fork = upstream.merge_base(fetched.commit, resolved.commit) if pace is Pace.ALL else ""
     if fork and not _is_same(upstream, fetched.commit, fork, directory):
-        commits[:0] = upstream.commits_named([fork])  # takes back what only that branch has
+        commits[:0] = upstream.commits_named([fork])  # reverts the release branch's own changes
     refs = upstream.refs() if not options.offline or resolved.kind != "commit" else Refs({}, {}, {})
     if pace is Pace.TAGS:
         tags = list(_versions_between(upstream, refs, directory, fetched, resolved, options))
@@ -137,27 +125,31 @@ def route(
         for commit in commits
     ]
     steps[-1] = UpstreamStep(steps[-1].commit, resolved.ref, is_branch)
-    places = [step.commit.commit for step in steps]
+    ids = [step.commit.commit for step in steps]
     if pace is Pace.ALL and fork:
-        parents = upstream.parents(places)
+        parents = upstream.parents(ids)
         bases = {
-            commit: commit if _only_joins(upstream, commit, above, directory) else above[0]
-            for commit, above in parents.items()
+            commit: commit
+            if _is_clean_merge(upstream, commit, parent_ids, directory)
+            else parent_ids[0]
+            for commit, parent_ids in parents.items()
         }
         upstream.ensure(bases.values(), directory)
-        first = _with_package(upstream, bases.get(places[0]), directory)
-        if places[0] == fork or (first and _is_same(upstream, first, fetched.commit, directory)):
-            bases.pop(places[0], None)  # it is what the lock says anyway
+        first = _with_package(upstream, bases.get(ids[0]), directory)
+        if ids[0] == fork or (first and _is_same(upstream, first, fetched.commit, directory)):
+            bases.pop(ids[0], None)  # equivalent to the lock
         steps = [
             step._replace(base=_with_package(upstream, bases.get(step.commit.commit), directory))
             for step in steps
         ]
-    upstream.ensure([*places, resolved.commit], directory)
+    upstream.ensure([*ids, resolved.commit], directory)
     return Route(fetched.commit, resolved, steps)
 
 
-def _only_joins(upstream: Upstream, commit: str, parents: Sequence[str], directory: str) -> bool:
-    """Does a commit merge two branches, and bring nothing that theirs do not?"""
+def _is_clean_merge(
+    upstream: Upstream, commit: str, parents: Sequence[str], directory: str
+) -> bool:
+    """Return whether a commit is a clean merge of two branches with no changes of its own."""
     if len(parents) != 2 or not (fork := upstream.merge_base(*parents)):
         return False
     upstream.ensure([fork, *parents, commit], directory)
@@ -171,15 +163,15 @@ def _only_joins(upstream: Upstream, commit: str, parents: Sequence[str], directo
         if any(decision.kind is Kind.COLLISION for decision in merge.decisions):
             return False
         return dict(changed_tree(sides.local, merge.changes).entries) == dict(tree(commit).entries)
-    except PkgUpdateError:  # the package is not in all of them
+    except PkgUpdateError:  # some of the commits lack the package
         return False
 
 
 def _with_package(upstream: Upstream, commit: str | None, directory: str) -> str:
-    """The commit, if the package is in it.
+    """Return the commit if it contains the package, or else an empty string.
 
-    Each commit of a merged branch is merged with the one before it as the original. With the step
-    before it as the original, it would take back what others changed meanwhile.
+    A branch commit needs its parent as the merge base. With the previous step as the base, it would
+    revert concurrent changes.
     """
     try:
         return commit if commit and upstream.tree(commit, directory) else ""
@@ -188,7 +180,7 @@ def _with_package(upstream: Upstream, commit: str | None, directory: str) -> str
 
 
 def _is_same(upstream: Upstream, one: str, other: str, directory: str) -> bool:
-    """Is the package the same at both commits?"""
+    """Return whether the package is identical at both commits."""
     if one == other:
         return True
     upstream.ensure([one, other], directory)
@@ -208,9 +200,9 @@ def _versions_between(
     target: Resolved,
     options: UpdateOptions,
 ) -> Iterator[str]:
-    """The released versions after what was fetched, up to the target.
+    """Yield the version tags after the lock, up to the target.
 
-    Where one of the two is no version, history tells what lies between them.
+    If either end is not a version, use commit ancestry instead of version order.
     """
     versions = _versions(refs, directory, fetched)
     named = {version.tag: version for version in versions}

@@ -1,4 +1,4 @@
-"""The versions of a package that can be compared: as fetched, as it is upstream, as it is here."""
+"""Open the versions of a package for comparison: original, upstream and local."""
 
 from __future__ import annotations
 
@@ -30,20 +30,20 @@ Side: TypeAlias = Literal["original", "upstream", "local"]
 
 
 class DiffType(StrEnum):
-    """What is compared with what, in kpt's words."""
+    """The versions to compare, named as in `kpt pkg diff`."""
 
     LOCAL = "local"
-    """The local package with what was fetched."""
+    """The local package with the locked version."""
     REMOTE = "remote"
-    """Upstream at another ref with what was fetched."""
+    """Upstream at another ref with the locked version."""
     COMBINED = "combined"
     """The local package with upstream at another ref."""
     THREE_WAY = "3way"
-    """Both with what was fetched."""
+    """Both with the locked version."""
 
     @property
     def pairs(self) -> tuple[tuple[Side, Side], ...]:
-        """What is compared: (before, after)."""
+        """The (before, after) sides of each comparison."""
         pairs: dict[DiffType, tuple[tuple[Side, Side], ...]] = {
             DiffType.LOCAL: (("original", "local"),),
             DiffType.REMOTE: (("original", "upstream"),),
@@ -57,7 +57,7 @@ class DiffType(StrEnum):
 class Versions:
     """A package in the versions that a comparison needs; usable while its repositories are open.
 
-    ref, commit: what was last fetched. target: the upstream version to compare with, if any.
+    ref, commit: the locked version. target: the upstream version to compare with, if any.
     trees: by side. left_out: directories of subpackages that follow another upstream.
     """
 
@@ -77,7 +77,7 @@ def open_versions(
     options: UpdateOptions,
     repositories: Repositories,
 ) -> Iterator[Versions]:
-    """The versions of the package at `root`; `ref` None is the one in its Kptfile.
+    """Open the versions of the package at `root`. `ref` defaults to the Kptfile's.
 
     Raises PackageError (`kptfile-missing`, `upstream-missing`, `lock-missing`, `unreadable`, …) and
     UpstreamError.

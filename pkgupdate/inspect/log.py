@@ -1,4 +1,4 @@
-"""Upstream's commits since the fetch, as text, JSON and Markdown; all in it is made printable."""
+"""List upstream's commits since the locked version as text, JSON or Markdown."""
 
 from __future__ import annotations
 
@@ -28,8 +28,7 @@ _COMMIT = 7
 class PackageLog:
     """The commits that touch the package's directory, newest first.
 
-    target: where the log ends. is_backward: `target` lies before what was fetched; `commits` are
-    those that going there would take back.
+    is_backward: `target` is older than the lock, so an update would revert these commits.
     """
 
     package: LocalPackage
@@ -39,7 +38,7 @@ class PackageLog:
 
 
 def package_log(root: Path, ref: str | None, options: UpdateOptions) -> PackageLog:
-    """The log of the package at `root` up to `ref`; None is the newest, as `status` has it.
+    """Read upstream's log up to `ref`, by default the newest version.
 
     Raises PackageError (`kptfile-missing`, `upstream-missing`, `lock-missing`, …), UpstreamError.
     """
@@ -62,7 +61,7 @@ def package_log(root: Path, ref: str | None, options: UpdateOptions) -> PackageL
 
 
 def render_log(log: PackageLog, *, oneline: bool = False, style: Style = plain) -> str:
-    """The commits as `git log` shows them, or one line for each."""
+    """Format the commits like `git log`."""
     lines = [style(_title(log), "title")]
     for commit in log.commits:
         if oneline:
@@ -74,7 +73,7 @@ def render_log(log: PackageLog, *, oneline: bool = False, style: Style = plain) 
 
 
 def render_log_markdown(log: PackageLog) -> str:
-    """A list for a pull request."""
+    """Format the commits as a Markdown list."""
     lines = [f"### {escape(_title(log))}", ""]
     lines += (
         f"- `{commit.commit[:_COMMIT]}` {escape(commit.subject)} "
@@ -85,7 +84,7 @@ def render_log_markdown(log: PackageLog) -> str:
 
 
 def render_log_json(log: PackageLog) -> str:
-    """The log for machines; texts are as upstream has them."""
+    """Format the commits as JSON, with their messages unescaped."""
     follows, lock = log.package.kptfile.require_upstream(), log.package.require_lock()
     data = {
         "apiVersion": API_VERSION,
@@ -118,7 +117,7 @@ def _title(log: PackageLog) -> str:
     lock = log.package.require_lock()
     span = f"{lock.ref or lock.commit[:_COMMIT]}..{log.target.ref}"
     number = count(len(log.commits), "commit") if log.commits else "no commits"
-    back = f"; {log.target.ref} lies before what was fetched" if log.is_backward else ""
+    back = f"; {log.target.ref} is older than the locked version" if log.is_backward else ""
     return printable(f"{log.package.name} {span}: {number}{back}")
 
 

@@ -1,4 +1,4 @@
-"""Local packages as the read-only commands see them."""
+"""Find and open local packages for the read-only commands."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class LocalPackage(NamedTuple):
         return self.kptfile.name or self.root.resolve().name
 
     def require_lock(self) -> LockSection:
-        """What was last fetched. Raises PackageError `upstream-missing`, `lock-missing`."""
+        """Return the lock. Raises PackageError `upstream-missing`, `lock-missing`."""
         self.kptfile.require_upstream()
         return self.kptfile.require_lock()
 
@@ -49,10 +49,10 @@ def open_package(root: Path) -> LocalPackage:
 
 
 def find_packages(paths: Sequence[Path]) -> list[Path]:
-    """The folders at and below `paths` that hold a Kptfile, each once, without following links.
+    """Find the folders with a Kptfile at or below `paths`, without following symlinks.
 
-    Of several paths, one without a package is among them, so that whoever opens it hears of it; if
-    there is one, it raises PackageError `package-missing` or `kptfile-missing`.
+    A single path without a package raises PackageError `package-missing` or `kptfile-missing`.
+    Among several, it is returned, so that opening it reports the error.
     """
     found: dict[Path, Path] = {}
     for path in paths:
@@ -65,9 +65,9 @@ def find_packages(paths: Sequence[Path]) -> list[Path]:
 
 
 def packages_in(folder: Path) -> list[Path]:
-    """The packages at and below a folder that follow an upstream, but none inside of another one.
+    """Find the outermost packages with an upstream at or below a folder.
 
-    One whose Kptfile cannot be read is among them, so that whoever opens it hears of it.
+    Packages with an unreadable Kptfile are included, so that opening them reports the error.
     """
     found: list[Path] = []
     for root in folders_with((KPTFILE,), folder):
@@ -83,20 +83,16 @@ def packages_in(folder: Path) -> list[Path]:
 
 
 def own_files(checkout: Checkout) -> tuple[Tree, list[str]]:
-    """The files of a package without those of subpackages that follow another upstream.
-
-    Also gives the directories of these subpackages.
-    """
+    """Return a package's files without its independent subpackages, and their directories."""
     tree = checkout.files
     independent = [path for path, is_independent in package_dirs(tree).items() if is_independent]
     return without(tree, independent), independent
 
 
 def fetched_files(tree: Tree, left_out: Iterable[str], kptfile: Kptfile) -> Tree:
-    """The files of an upstream directory as a fetch compares with those of a package.
+    """Return an upstream tree as a fetch would write it.
 
-    Without subpackages that follow another upstream, and with a Kptfile, which a fetch makes where
-    there is none.
+    Independent subpackages are omitted, and a missing Kptfile is created.
     """
     tree = upstream_view(without(tree, left_out), kptfile.tracking)
     if KPTFILE in tree.entries:
@@ -109,7 +105,7 @@ def fetched_files(tree: Tree, left_out: Iterable[str], kptfile: Kptfile) -> Tree
 
 @contextmanager
 def readable(root: Path) -> Iterator[None]:
-    """Turn what the system says about reading below `root` into PackageError `unreadable`."""
+    """Convert file read errors to PackageError `unreadable`."""
     try:
         yield
     except OSError as e:

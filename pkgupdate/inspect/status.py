@@ -1,4 +1,4 @@
-"""Where packages stand: what was fetched, what is newer, what changed here; as text and as data."""
+"""Report each package's locked version, newest version and local changes."""
 
 from __future__ import annotations
 
@@ -57,32 +57,32 @@ _COMMIT = 7
 _HEAD = ("PACKAGE", "REF", "COMMIT", "NEWEST", "BEHIND", "LOCAL CHANGES")
 _NONE = "-"
 _STATES = {
-    "interrupted": "an update broke off; run: pkgupdate recover {root}",
+    "interrupted": "an update was interrupted; run: pkgupdate recover {root}",
     "unmerged": "a Git merge left conflicts; resolve and commit them",
 }
 
 
 class State(StrEnum):
-    """Is something half done in the package?"""
+    """Whether an operation on the package is unfinished."""
 
     SETTLED = "settled"
     INTERRUPTED = "interrupted"
-    """An update died; `pkgupdate recover` brings the package to a whole state."""
+    """An update was interrupted; `pkgupdate recover` completes or reverts it."""
     UNMERGED = "unmerged"
     """A Git merge left conflicts in it."""
 
 
 @dataclass(slots=True)
 class PackageStatus:
-    """What is known of one package.
+    """The status of one package. Unknown values are None.
 
-    newest: where it could be updated to; not known if it stays at a tag that tells no version.
-    is_fixed: only if the update names it, or `latest`.
-    commits_behind: how many commits on the way there touch its directory; not known either if it
-        was fetched from another repository than it follows now.
-    local_changes: what differs from what was fetched.
-    walk: the one through upstream's history that has stopped.
-    error: why something above is not known (then it is None).
+    newest: the version to update to; unknown if the current tag is not a version.
+    is_fixed: the ref is pinned, so an update must name the new version or `latest`.
+    commits_behind: the commits up to `newest` that touch the package; unknown if its repository
+        changed.
+    local_changes: the differences from the locked version.
+    walk: the stopped walk, if any.
+    error: the failure that left values unknown.
     """
 
     root: Path
@@ -97,12 +97,12 @@ class PackageStatus:
 
     @property
     def follows(self) -> UpstreamSection | None:
-        """What the package follows, None if nothing."""
+        """The Kptfile's upstream, if any."""
         return self.package.kptfile.upstream if self.package else None
 
     @property
     def lock(self) -> LockSection | None:
-        """What was last fetched, None if nothing was."""
+        """The Kptfile's lock, if any."""
         return self.package.kptfile.lock if self.package else None
 
     @property
@@ -117,26 +117,25 @@ class PackageStatus:
 
     @property
     def is_behind(self) -> bool:
-        """Would an update to the newest bring commits that touch the package's directory?"""
+        """Whether newer upstream commits touch the package."""
         return bool(self.commits_behind)
 
     @property
     def is_changed(self) -> bool:
-        """Was something changed here, or is something half done?"""
+        """Whether the package has local changes or an unfinished operation."""
         return bool(self.local_changes) or self.state is not State.SETTLED
 
 
 def package_statuses(
     roots: Iterable[Path], options: UpdateOptions, *, local: bool = True
 ) -> list[PackageStatus]:
-    """The status of each package, in order.
+    """Return each package's status, omitting subpackages without their own upstream.
 
-    A package without upstream that lies in another one is part of that, and left out. Each upstream
-    repository is asked for its refs once, and many are asked at the same time. What fails for one
-    package is its `error`. local: look for local changes, too.
+    Upstream repositories are queried once each, concurrently. A failure is stored in the package's
+    `error`. local: also find local changes.
     """
     statuses = [_read(root) for root in roots]
-    statuses = [s for s in statuses if not _is_part_of_another(s, statuses)]
+    statuses = [s for s in statuses if not _is_dependent_subpackage(s, statuses)]
     groups: dict[tuple[str, str, str], list[PackageStatus]] = defaultdict(list)
     for status in statuses:
         if status.follows and status.lock:
@@ -171,7 +170,7 @@ class _Survey:
         self._local = local
 
     def fetch(self) -> None:
-        """Ask upstream for all that the status needs, and count commits."""
+        """Fetch the required refs and history, and count commits."""
         try:
             self._look_up()
             if not self._statuses[0].stores_base:
@@ -184,17 +183,17 @@ class _Survey:
                 self._count(status)
 
     def compare(self) -> None:
-        """Find the local changes. Reads the cache only; merging is not for threads.
+        """Find the local changes. Runs on the main thread, since merging is not thread-safe.
 
-        Where upstream failed, it is not asked again: what was fetched may be there all the same.
+        After an upstream failure, only the cache is consulted.
         """
         with Repositories(self._options._replace(offline=True)) as cached:
             for status in self._statuses if self._local else ():
                 try:
                     with readable(status.root):
                         found = _changes(status, cached if status.error else self._repositories)
-                        tells = self._options.tells_kept
-                        status.local_changes = with_origins(status.root, found) if tells else found
+                        blames = self._options.tells_kept
+                        status.local_changes = with_origins(status.root, found) if blames else found
                 except PkgUpdateError as e:
                     status.error = status.error or e
 
@@ -216,7 +215,7 @@ class _Survey:
                 status.error = e
 
     def _prefetch(self) -> None:
-        """One fetch for all packages; what fails in it is tried again package by package."""
+        """Fetch for all packages at once. Missing commits are retried per package later."""
         upstream = self._repositories.open(_sections(self._statuses[0])[0].repo)
         commits: list[str] = []
         places: list[tuple[str, str]] = []
@@ -249,7 +248,7 @@ class _Survey:
                 directory = normal_directory(follows.directory)
                 history = upstream.history(lock.commit, status.newest.commit, directory)
                 status.commits_behind = len(history)
-            if status.is_fixed and not status.commits_behind and _tells_no_version(status.newest):
+            if status.is_fixed and not status.commits_behind and _is_unversioned_tag(status.newest):
                 status.newest = status.commits_behind = None
             if self._local:
                 locked.ensure([lock.commit], normal_directory(lock.directory))
@@ -273,7 +272,7 @@ def _changes(status: PackageStatus, repositories: Repositories) -> list[Differen
     return differences(original, checkout.compared(local, original, EMPTY_TREE))
 
 
-def _tells_no_version(newest: Resolved) -> bool:
+def _is_unversioned_tag(newest: Resolved) -> bool:
     return newest.kind == "tag" and tells_no_version(newest.ref)
 
 
@@ -307,7 +306,7 @@ def _state(root: Path) -> State:
     return State.SETTLED
 
 
-def _is_part_of_another(status: PackageStatus, others: Iterable[PackageStatus]) -> bool:
+def _is_dependent_subpackage(status: PackageStatus, others: Iterable[PackageStatus]) -> bool:
     if status.follows or status.package is None:
         return False
     parents = status.root.resolve().parents
@@ -321,46 +320,45 @@ def render_status(
     verbose: bool = False,
     width: int | None = None,
 ) -> str:
-    """A table of the packages. verbose: each local change as well. width: see `table_in`."""
+    """Format the status table. verbose: list each local change. width: see `table_in`."""
     head, shown = table_in(width, _HEAD, list(map(_row, statuses)))
     lines = [style(head, "title")] if head else []
     for status, line in zip(statuses, shown, strict=True):
         lines.append(line)
-        lines += (f"  {line}" for line in _below(status, style, verbose))
+        lines += (f"  {line}" for line in _detail_lines(status, style, verbose))
     return "\n".join(lines) + "\n"
 
 
 def status_line(statuses: Sequence[PackageStatus]) -> str:
-    """How many packages there are, and how many need a look: ``3 packages: 1 behind.``
-
-    It says so where nobody can tell whether there are newer versions.
-    """
+    """Summarize the statuses in one line: ``3 packages: 1 behind.``"""
     found = {
         "behind": sum(status.is_behind for status in statuses),
-        "changed here": sum(status.is_changed for status in statuses),
-        "not known": sum(status.error is not None for status in statuses),
+        "changed locally": sum(status.is_changed for status in statuses),
+        "unknown": sum(status.error is not None for status in statuses),
         "without an upstream": sum(not status.follows and not status.error for status in statuses),
     }
     parts = ", ".join(f"{number} {name}" for name, number in found.items() if number)
-    untold = sum(s.commits_behind is None and bool(s.follows) and not s.error for s in statuses)
-    if untold:
-        of_some = f" of {untold}" if untold < len(statuses) else ""
-        parts = f"{parts or 'as fetched'}; newer versions{of_some} cannot be told"
-    return f"{count(len(statuses), 'package')}: {parts or 'as fetched, and the newest'}.\n"
+    undetermined = sum(
+        s.commits_behind is None and bool(s.follows) and not s.error for s in statuses
+    )
+    if undetermined:
+        of_some = f" of {undetermined}" if undetermined < len(statuses) else ""
+        parts = f"{parts or 'unchanged'}; newer versions{of_some} cannot be determined"
+    return f"{count(len(statuses), 'package')}: {parts or 'unchanged and up to date'}.\n"
 
 
 def render_outdated(statuses: Sequence[PackageStatus], *, style: Style = plain) -> str:
-    """A line for each package that is behind, or of which that is not known."""
+    """Format one line per package that is, or may be, behind."""
     lines = [line for status in statuses for line in _outdated(status, style)]
     return "\n".join(lines or ["Everything is up to date."]) + "\n"
 
 
 def render_status_markdown(statuses: Sequence[PackageStatus]) -> str:
-    """For a pull request or the summary of a job: what needs attention, then a table."""
+    """Format warnings and the status table as Markdown."""
     attention = [
         f"> **Warning:** {escape(f'{status.root}: {line}')}"
         for status in statuses
-        for line in _below(status, plain, verbose=False)
+        for line in _detail_lines(status, plain, verbose=False)
     ]
     if not statuses:
         return "Everything is up to date.\n"
@@ -371,7 +369,7 @@ def render_status_markdown(statuses: Sequence[PackageStatus]) -> str:
 
 
 def render_status_json(statuses: Sequence[PackageStatus]) -> str:
-    """All that is known, for machines."""
+    """Format the statuses as JSON."""
     data = {
         "apiVersion": API_VERSION,
         "kind": KIND,
@@ -381,7 +379,7 @@ def render_status_json(statuses: Sequence[PackageStatus]) -> str:
 
 
 def error_line(status: PackageStatus) -> str:
-    """Why something is not known, on one line without secrets; empty if all is known."""
+    """Format the package's error on one line without secrets; empty if there is none."""
     error = status.error
     if error is None:
         return ""
@@ -416,7 +414,7 @@ def _newest(status: PackageStatus) -> str:
     return _NONE if is_same else newest.commit[:_COMMIT]
 
 
-def _below(status: PackageStatus, style: Style, verbose: bool) -> Iterator[str]:
+def _detail_lines(status: PackageStatus, style: Style, verbose: bool) -> Iterator[str]:
     if status.state.value in _STATES:
         yield style(
             _STATES[status.state.value].format(root=quote(printable(str(status.root)))), "warning"
@@ -433,10 +431,10 @@ def _stopped_at(root: Path, walk: StoppedWalk, lock: LockSection | None) -> str:
     target = f" to {walk.target}" if walk.target else ""
     if lock and lock.commit == walk.at:
         return (
-            f"a walk{target} was killed while it took {walk.at[:_COMMIT]} {walk.subject}; "
+            f"a walk{target} was interrupted while merging {walk.at[:_COMMIT]} {walk.subject}; "
             f"run: pkgupdate update {quote(str(root))} --continue (or --abort)"
         )
-    why = ", where both sides changed the same" if walk.has_collided else ""
+    why = ", which has collisions" if walk.has_collided else ""
     return (
         f"a walk{target} stopped after {count(len(walk.made), 'commit')}, {walk.left} to go, "
         f"before {walk.at[:_COMMIT]} {walk.subject}{why}; "
@@ -456,7 +454,7 @@ def _outdated(status: PackageStatus, style: Style) -> Iterator[str]:
         yield f"{style('Update', 'title')} {name} {printable(f'{old} → {new}')} ({commits})"
     elif lock and newest is None and status.stores_base:
         yield f"{name} is at {printable(lock.ref)}; its source lists no comparable versions"
-    elif lock and (newest is None or _tells_no_version(newest)):
+    elif lock and (newest is None or _is_unversioned_tag(newest)):
         yield f"{name} is at {printable(lock.ref)}; {FORM_UNKNOWN}"
 
 

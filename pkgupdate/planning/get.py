@@ -44,13 +44,18 @@ _MANIFEST_SUFFIXES = (".yaml", ".yml", ".json")
 
 
 def get_package(
-    address: Address, dest: Path | None = None, options: UpdateOptions | None = None
+    address: Address,
+    dest: Path | None = None,
+    options: UpdateOptions | None = None,
+    *,
+    where: str = "",
 ) -> Plan:
     """Fetch a package into a new folder; gives what was done, as a plan that is carried out.
 
     dest: the folder to make, with those around it; if it is there already, a folder named after the
         upstream directory is made in it, as kpt does, but none in a copy of the same package. None
         means the working directory.
+    where: a CEL filter on resources, which later updates also apply.
     The files stay byte for byte, but for merge comments (`options.merge_comments`) and the Kptfile,
     which gets its name, `upstream` and `upstreamLock`. Bare subpackages are fetched too.
 
@@ -63,7 +68,8 @@ def get_package(
     with _folders_around(root), locked(root):
         _check_checkout(root)
         with Repositories(options) as repositories:
-            plan = _plan(address, root, workspace, repositories, options)
+            plan = _plan(address, root, workspace, repositories, options, where)
+        _check_filter(workspace, where)
         _write(root, plan.changes)
     is_inside = dest and root != dest.absolute() and not (dest / KPTFILE).exists()
     if is_inside and any(file.suffix in _MANIFEST_SUFFIXES for file in root.parent.iterdir()):
@@ -71,7 +77,9 @@ def get_package(
     return plan
 
 
-def get_snapshot(address: SourceAddress, dest: Path | None, options: UpdateOptions) -> Plan:
+def get_snapshot(
+    address: SourceAddress, dest: Path | None, options: UpdateOptions, *, where: str = ""
+) -> Plan:
     """Create a package from a source other than Git. `dest` must not exist, or be empty."""
     from pkgupdate.planning.snapshots import start_tracking
 
@@ -86,16 +94,24 @@ def get_snapshot(address: SourceAddress, dest: Path | None, options: UpdateOptio
     workspace.plan(
         KPTFILE, FileState.whole(FileKind.FILE, set_name(read_kptfile(NEW_KPTFILE), root.name))
     )
-    ref = start_tracking(workspace, address, {"policy-file": UNDEPLOYED_POLICY})
+    ref = start_tracking(workspace, address, {"policy-file": UNDEPLOYED_POLICY, "where": where})
     options = options._replace(root=root, accept_upstream=True)
     with _folders_around(root), locked(root), Repositories(options) as repositories:
         _check_checkout(root)
         planner = Planner(workspace, repositories, options)
         plan = Plan(root, [planner.update("", ref=ref)], workspace.changes(), planner.notes)
+        _check_filter(workspace, where)
         _write(root, plan.changes)
     if address.userinfo:
         plan.notes.append("the credentials are not stored; for updates, put them in ~/.netrc")
     return plan
+
+
+def _check_filter(workspace: Workspace, where: str) -> None:
+    if where:
+        from pkgupdate.planning.resource_filter import require_match
+
+        require_match(workspace.tree(""), where)
 
 
 def _adopt_hint(folder: Path, address: Address) -> str:
@@ -181,6 +197,7 @@ def _plan(
     workspace: Workspace,
     repositories: Repositories,
     options: UpdateOptions,
+    where: str,
 ) -> Plan:
     upstream = repositories.open(address.repo)
     try:
@@ -200,7 +217,8 @@ def _plan(
     strategy_named(strategy)
     tree = CommitTree(upstream, resolved.commit, address.directory)
     settings = MergeSettings(options.policy, options.schema_entries, options.merge_comments)
-    sides: Sides[Tree] = Sides(EMPTY_TREE, upstream_view(tree, {}), EMPTY_TREE)
+    tracking = {"where": where} if where else {}
+    sides: Sides[Tree] = Sides(EMPTY_TREE, upstream_view(tree, tracking), EMPTY_TREE)
     withheld: list[Decision] = []
     if not options.allow_outside_links:
         sides, withheld = keep_links_inside(sides)
@@ -215,7 +233,7 @@ def _plan(
     lock = LockSection(repo, directory, resolved.ref, resolved.commit)
     kptfile = read_kptfile(workspace.read(KPTFILE))
     is_file = upstream.is_file(resolved.commit, directory)
-    tracking = {"file": directory.rpartition("/")[2]} if is_file else {}
+    tracking |= {"file": directory.rpartition("/")[2]} if is_file else {}
     if is_file or UNDEPLOYED_POLICY in workspace:
         tracking["policy-file"] = UNDEPLOYED_POLICY
     workspace.rewrite(KPTFILE, with_git_upstream(kptfile, follows, lock, tracking))

@@ -100,7 +100,9 @@ def locked_trees(
         from pkgupdate.sources.base_file import parse_base
         from pkgupdate.sources.masking import Masker
 
-        for content in Checkout(root).committed_versions(BASE_FILE):
+        checkout = Checkout(root)
+        pending = checkout.uncommitted.get(BASE_FILE)
+        for content in filter(None, (pending, *checkout.committed_versions(BASE_FILE))):
             with suppress(PackageError):
                 base = parse_base(lenient_text(content))
                 tree = MemoryTree(

@@ -54,7 +54,7 @@ class PackagePlan:
     decisions: file paths are relative to this package.
     newer: if there is nothing to do, a newer version than that which the ref names; None if the
         tags are of no form that has an order.
-    texts: the original and upstream files, unless the upstream is a Git folder.
+    texts: the original and upstream files, unless the upstream is an unfiltered Git folder.
     """
 
     directory: str
@@ -214,7 +214,7 @@ class Planner:
         directories = left_out(sides)
         taking_part: Sides[Tree] = sides.map(lambda tree: without(tree, directories))
         taking_part = tracked_sides(taking_part, kptfile)
-        if kptfile.source_type:
+        if kptfile.source_type or "where" in kptfile.tracking:
             plan.texts = [{p: tree.read(p) for p in tree.entries} for tree in taking_part[:2]]
         if not self._options.allow_outside_links:
             taking_part, withheld = keep_links_inside(taking_part)

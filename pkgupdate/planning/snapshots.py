@@ -146,7 +146,7 @@ def _old_base(local: Tree, kptfile: Kptfile, options: UpdateOptions) -> Base:
 
 
 def _layout(tracking: Mapping[str, str]) -> dict[str, str]:
-    return {"file": tracking["file"]} if "file" in tracking else {}
+    return {key: tracking[key] for key in ("file", "where") if key in tracking}
 
 
 def _files_of(tree: Tree) -> Files:

@@ -22,10 +22,14 @@ def tracked_sides(sides: Sides[Tree], kptfile: Kptfile) -> Sides[Tree]:
 
 
 def upstream_view(tree: Tree, tracking: Mapping[str, str]) -> Tree:
-    """Give a single file its local name, and upstream's Kptfile the local tracking annotations.
+    """Filter resources, rename a single file, and copy the tracking annotations into the Kptfile.
 
     With equal annotations on all sides, upstream cannot redirect the package.
     """
+    if where := tracking.get("where"):
+        from pkgupdate.planning.resource_filter import select_resources
+
+        tree = select_resources(tree, where).tree
     if "file" in tracking and len(tree.entries) == 1:
         check_upstream_paths(frozenset([tracking["file"]]))
         state = state_in(tree, next(iter(tree.entries)))

@@ -13,6 +13,7 @@ from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import PackageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import NEW_KPTFILE, STATUS, read_kptfile
+from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import UNRESTRICTED, Allowed, Case, Restriction, judge, restriction_at
 from pkgupdate.merge.policy import Policy
@@ -222,6 +223,9 @@ def _is_kptfile_unchanged(sides: Sides[Tree]) -> bool:
 
     Where upstream has none, a fetch makes one.
     """
-    fetched = kptfile_in(sides.original) or read_kptfile(NEW_KPTFILE)
     local = kptfile_in(sides.local)
-    return local is not None and local.shared_data == fetched.shared_data
+    if local is None:
+        return False
+    created = set_tracking(read_kptfile(NEW_KPTFILE), local.tracking)
+    fetched = kptfile_in(sides.original) or read_kptfile(created)
+    return local.shared_data == fetched.shared_data

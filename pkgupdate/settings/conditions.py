@@ -7,7 +7,7 @@ has no loops without end, and the library bounds the work of one evaluation.
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
 from functools import cache
 from typing import Any, Final
@@ -64,15 +64,42 @@ def rule_of(text: str, then: Then, name: str, where: Location | None = None) -> 
     Raises PolicyError `bad-condition` for one that does not parse, names what is not known or gives
     no truth value; `rules-unavailable` without the library.
     """
-    expression = _compiled(text, where)
+    holds = _predicate(text, where, tuple(NAMES))
+    asks_history = _OF_HISTORY.search(text) is not None
+    return PolicyRule(name, lambda asked: holds(lambda: _facts(asked)), then, asks_history)
+
+
+def resource_condition(text: str) -> Callable[[Mapping[str, Any]], bool]:
+    """Compile a filter over the `resource.*` variables, which it takes without that prefix.
+
+    Both compiling and evaluating raise PolicyError `bad-condition`.
+    """
+    holds = _predicate(text, None, tuple(name for name in NAMES if name.startswith("resource.")))
+
+    def matches(resource: Mapping[str, Any]) -> bool:
+        try:
+            return holds(lambda: {f"resource.{name}": value for name, value in resource.items()})
+        except ConditionFailed as error:
+            where = Location(resource["file"], resource=f"{resource['kind']}/{resource['name']}")
+            hint = "check that a label exists: 'app' in resource.labels && ..."
+            raise _bad(text, where, str(error), hint) from error
+
+    return matches
+
+
+def _predicate(
+    text: str, where: Location | None, names: tuple[str, ...]
+) -> Callable[[Callable[[], Mapping[str, Any]]], bool]:
+    """Compile a boolean expression. Failing to gather or evaluate facts raises ConditionFailed."""
+    expression = _compiled(text, where, names)
     from cel_expr_python import cel
 
     if expression.return_type() not in (cel.Type.BOOL, cel.Type.DYN):
         raise _bad(text, where, "it gives no truth value", "compare with something: ==, !=, <, in")
 
-    def holds(asked: Asked) -> bool:
+    def holds(facts: Callable[[], Mapping[str, Any]]) -> bool:
         try:
-            result = expression.eval(data=_facts(asked))
+            result = expression.eval(data=facts())
         except Exception as error:  # the library has no types of its own for its errors
             raise ConditionFailed("it cannot be evaluated") from error
         if result.type() == cel.Type.BOOL:
@@ -80,26 +107,26 @@ def rule_of(text: str, then: Then, name: str, where: Location | None = None) -> 
         found = _TELLING.search(str(result.value()))
         raise ConditionFailed(printable(found[0]) if found else "it has no answer here")
 
-    return PolicyRule(name, holds, then, _OF_HISTORY.search(text) is not None)
+    return holds
 
 
-def _compiled(text: str, where: Location | None) -> Any:
+def _compiled(text: str, where: Location | None, names: tuple[str, ...]) -> Any:
     try:
-        return _environment().compile(text)
+        return _environment(names).compile(text)
     except RuntimeError as error:
         found = _FAULT.search(str(error))
         line, column, why = found.groups() if found else ("1", "1", "it cannot be read")
         at = f"line {line}, character {column}" if line != "1" else f"character {column}"
         name = re.search(r"undeclared reference to '([\w.]+)'", why)
-        hint = "write it in CEL: path == 'spec.replicas' && source != 'upstream'"
+        hint = "write it in CEL: resource.kind == 'Service' && resource.name != 'web'"
         if name:
             why = f"there is no {name[1]!r}"
-            hint = near_match(name[1], (*NAMES, *_FUNCTIONS)) or f"known: {', '.join(NAMES)}"
+            hint = near_match(name[1], (*names, *_FUNCTIONS)) or f"known: {', '.join(names)}"
         raise _bad(text, where, f"{why}, at {at}", hint) from error
 
 
 @cache
-def _environment() -> Any:
+def _environment(names: tuple[str, ...]) -> Any:
     try:
         from cel_expr_python import cel
     except ImportError as error:
@@ -116,7 +143,7 @@ def _environment() -> Any:
         _TIME: cel.Type.TIMESTAMP,
         _MAP: cel.Type.Map(text, text),
     }
-    return cel.NewEnv(variables={name: types[kind] for name, kind in NAMES.items()})
+    return cel.NewEnv(variables={name: types[NAMES[name]] for name in names})
 
 
 def _bad(text: str, where: Location | None, why: str, hint: str) -> PolicyError:

@@ -34,7 +34,7 @@ def test_quiet_says_the_result_in_one_line(run: Run, shop: Path) -> None:
 @pytest.mark.parametrize(
     ("words", "line"),
     [
-        (["status"], "1 package: 1 behind, 1 changed here."),
+        (["status"], "1 package: 1 behind, 1 changed locally."),
         (["diff", "shop"], r"\d+ differences in \d+ resources.*"),
         (["log", "shop@v2"], r"shop v1\.\.v2: \d+ commits?"),
     ],

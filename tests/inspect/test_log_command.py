@@ -63,7 +63,7 @@ def test_a_ref_that_lies_before_the_fetch(web: Path, up: Monorepo, run: Run) -> 
     assert run("update", "web@v1.2.0").code == 0
     outcome = run("log", "web@v1.1.0")
     assert outcome.out.startswith(
-        "web v1.2.0..v1.1.0: 1 commit; v1.1.0 lies before what was fetched\n"
+        "web v1.2.0..v1.1.0: 1 commit; v1.1.0 is older than the locked version\n"
     )
     assert run("log", "web").out == "web v1.2.0..v1.2.0: no commits\n"
 

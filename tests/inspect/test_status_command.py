@@ -286,7 +286,7 @@ def test_half_done_updates_are_told(web: Path, run: Run) -> None:
     for command in ("diff", "outdated", "log", "tree", "check"):
         assert "broke off; run: pkgupdate recover web" in run(command, "web").err
     outcome = run("status", "--exit-code", "web")
-    assert "an update broke off; run: pkgupdate recover web" in outcome.out
+    assert "an update was interrupted; run: pkgupdate recover web" in outcome.out
     assert outcome.code == 1
 
 

@@ -138,7 +138,7 @@ def test_forms_that_are_not_understood(up: Catalogue, work: Path, run: Run, ref:
         outcome = run(*command)
         assert outcome.code == 0
         assert f"at {ref}; {words}" in outcome.out and "up to date" not in outcome.out
-    told = "1 package: as fetched; newer versions cannot be told.\n"
+    told = "1 package: unchanged; newer versions cannot be determined.\n"
     assert run("-q", "status").out == told
     status = json.loads(run("status", "--format=json").out)["packages"][0]
     assert [status[key] for key in ("newest", "behind", "commitsBehind")] == [None] * 3

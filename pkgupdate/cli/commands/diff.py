@@ -1,4 +1,4 @@
-"""`pkgupdate diff`: what differs between the versions of a package."""
+"""`pkgupdate diff`: compare the versions of a package."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class Type(StrEnum):
 
 
 class DiffFormat(StrEnum):
-    """Forms of the differences."""
+    """The output format."""
 
     TEXT = "text"
     JSON = "json"
@@ -54,7 +54,7 @@ def diff(
     context: typer.Context,
     packages: Annotated[
         list[str] | None,
-        targets_argument("Packages, or folders that hold some, and the refs to compare with."),
+        targets_argument("Packages, or folders with packages, and the refs to compare with."),
     ] = None,
     everywhere: AllOption = False,
     diff_type: Annotated[
@@ -68,12 +68,12 @@ def diff(
     ] = None,
     form: Annotated[
         DiffFormat | None,
-        typer.Option("--format", help="The form of the differences.", callback=check_form),
+        typer.Option("--format", help="The output format.", callback=check_form),
     ] = None,
     diff_tool: Annotated[
         str | None,
         typer.Option(
-            "--diff-tool", metavar="PROGRAM", help="Let a program compare (KPT_EXTERNAL_DIFF)."
+            "--diff-tool", metavar="PROGRAM", help="Use an external diff tool (KPT_EXTERNAL_DIFF)."
         ),
     ] = None,
     diff_tool_opts: Annotated[
@@ -99,9 +99,9 @@ def diff(
         bool, typer.Option("--stat", help="Only count the differences in each file.")
     ] = False,
 ) -> int:
-    """Show what differs: resource by resource, path by path.
+    """Show the differences by resource and field.
 
-    Without REF, the ref in the Kptfile is taken where one is needed.
+    REF defaults to the ref in the Kptfile.
     """
     from pkgupdate.cli.output import tell_errors
     from pkgupdate.inspect.compared_versions import DiffType, open_versions
@@ -192,7 +192,7 @@ def _check_options(
 
 
 class Compared(NamedTuple):
-    """The differences of one package in a form. size: how many, where the form counts them."""
+    """One package's formatted differences. size: their count, if the format has one."""
 
     text: str
     differs: bool
@@ -200,15 +200,15 @@ class Compared(NamedTuple):
 
 
 def _in_one_line(found: Sequence[Compared | PkgUpdateError]) -> str:
-    """How much differs in a package, or in how many of several."""
-    told = [one for one in found if isinstance(one, Compared)]
-    if len(found) == len(told) == 1:
-        return f"{told[0].size}\n"
-    return f"{sum(one.differs for one in told)} of {len(found)} packages differ\n"
+    """Summarize one package's differences, or count the packages that differ."""
+    compared = [one for one in found if isinstance(one, Compared)]
+    if len(found) == len(compared) == 1:
+        return f"{compared[0].size}\n"
+    return f"{sum(one.differs for one in compared)} of {len(found)} packages differ\n"
 
 
 def _joined(found: Mapping[str, Compared | PkgUpdateError], form: DiffFormat) -> str:
-    """The differences of many packages, with a table where they are for people."""
+    """Combine the output for several packages, adding a table to text and Markdown."""
     from pkgupdate.report.display import columns
     from pkgupdate.report.markdown import code, escape, table
     from pkgupdate.report.several import heading, list_data
@@ -222,9 +222,9 @@ def _joined(found: Mapping[str, Compared | PkgUpdateError], form: DiffFormat) ->
                 for name, one in found.items()
             ]
         )
-    told = {name: one for name, one in found.items() if isinstance(one, Compared)}
+    compared = {name: one for name, one in found.items() if isinstance(one, Compared)}
     if form in (DiffFormat.DIFF, DiffFormat.PATCHES):
-        return "".join(one.text for one in told.values())
+        return "".join(one.text for one in compared.values())
     rows = [
         (name, f"error[{one.code}]" if isinstance(one, PkgUpdateError) else one.size)
         for name, one in found.items()
@@ -232,20 +232,20 @@ def _joined(found: Mapping[str, Compared | PkgUpdateError], form: DiffFormat) ->
     if form is DiffFormat.MARKDOWN:
         cells = ((code(name), escape(size)) for name, size in rows)
         overview = "\n".join(table(("package", "differences"), cells)) + "\n"
-        return "\n".join([overview, *(one.text for one in told.values() if one.differs)])
+        return "\n".join([overview, *(one.text for one in compared.values() if one.differs)])
     head, *lines = columns(
         [("PACKAGE", "DIFFERENCES"), *((printable(name), size) for name, size in rows)]
     )
     parts = [
         f"{console.style(heading([name]), 'title')}\n\n{one.text}"
-        for name, one in told.items()
+        for name, one in compared.items()
         if one.differs
     ]
     return "\n".join([*parts, console.style(head, "title"), *lines]) + "\n"
 
 
 def _dropped(versions: Versions, form: DiffFormat, *, stat: bool) -> Compared:
-    """What `--keep-local` would not take of upstream's changes."""
+    """Format the upstream changes that `--keep-local` would drop."""
     from pkgupdate.inspect.compared_versions import DiffType
     from pkgupdate.inspect.differences import dropped
     from pkgupdate.merge.sides import Sides
@@ -258,7 +258,7 @@ def _dropped(versions: Versions, form: DiffFormat, *, stat: bool) -> Compared:
 def _by_path(
     versions: Versions, kind: DiffType, form: DiffFormat, changes: Found, *, stat: bool
 ) -> Compared:
-    """The differences path by path."""
+    """Format field-level differences."""
     from pkgupdate.inspect.differences import (
         extent,
         extent_text,
@@ -282,7 +282,7 @@ def _by_path(
 def _rendered(
     versions: Versions, kind: DiffType, form: DiffFormat, *, show_secrets: bool, stat: bool
 ) -> Compared:
-    """The differences in a form."""
+    """Compare the versions and format the result."""
     from pkgupdate.inspect.differences import file_changes
     from pkgupdate.package.comparison import differences
 

@@ -31,6 +31,9 @@ def get(
     ] = None,
     chart: ChartOption = None,
     form: FormatOption = Format.TEXT,
+    where: Annotated[
+        str, typer.Option(metavar="CEL", help="Fetch and follow only the resources that match.")
+    ] = "",
 ) -> None:
     """Fetch a package from its upstream into a new folder.
 
@@ -50,9 +53,11 @@ def get(
     settings = update_settings(load(context, None))._replace(source=given)
     if source := source_address(address, chart, given):
         console.task(f"fetching {source.name}")
-        plan = get_snapshot(source._replace(version=label or source.version), dest, settings)
+        plan = get_snapshot(
+            source._replace(version=label or source.version), dest, settings, where=where
+        )
     else:
         in_git = parse_address(address or "")
         console.task(f"fetching {in_git.redacted()}")
-        plan = get_package(in_git, dest, settings)
+        plan = get_package(in_git, dest, settings, where=where)
     output.print_report(report_plan("get", plan, next_steps=list(after_get(plan))), form)

@@ -15,7 +15,7 @@ from pkgupdate.report.display import count
 
 def init(
     folder: Annotated[
-        Path, typer.Argument(metavar="FOLDER", help="The folder; it is made if it is missing.")
+        Path, typer.Argument(metavar="FOLDER", help="The folder; created if missing.")
     ] = Path(),
     description: Annotated[
         str, typer.Option(metavar="TEXT", help="What the package is, in a sentence.")
@@ -24,9 +24,9 @@ def init(
         list[str] | None,
         typer.Option(metavar="WORD,WORD", help="Words that describe it. May be repeated."),
     ] = None,
-    site: Annotated[str, typer.Option(metavar="URL", help="A page that tells more.")] = "",
+    site: Annotated[str, typer.Option(metavar="URL", help="The package's website.")] = "",
 ) -> None:
-    """Make a folder a package: a Kptfile, a README and the context for functions.
+    """Create a package's Kptfile, README and package-context.yaml.
 
     Files that are there already stay as they are.
     """

@@ -13,7 +13,7 @@ from pkgupdate.operations.target import split_target
 
 
 class LogFormat(StrEnum):
-    """Forms of the log."""
+    """The output format."""
 
     TEXT = "text"
     JSON = "json"
@@ -29,12 +29,12 @@ def log(
         bool, typer.Option("--oneline", help="One line for each commit (text only).")
     ] = False,
     form: Annotated[
-        LogFormat, typer.Option("--format", help="The form of the log.")
+        LogFormat, typer.Option("--format", help="The output format.")
     ] = LogFormat.TEXT,
 ) -> None:
     """List upstream's commits that touch the package, since it was fetched, newest first.
 
-    Without REF, the log ends at the newest version, as `pkgupdate status` names it.
+    Without REF, the log ends at the newest version, which `pkgupdate status` shows.
     """
     from pkgupdate.inspect.log import package_log, render_log, render_log_json, render_log_markdown
 

@@ -1,4 +1,4 @@
-"""`pkgupdate status` and `outdated`: where packages stand."""
+"""`pkgupdate status` and `outdated`: the versions and local changes of packages."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _UNKNOWN = 3
 
 
 class StatusFormat(StrEnum):
-    """Forms of the list."""
+    """The output format."""
 
     TEXT = "text"
     JSON = "json"
@@ -37,7 +37,7 @@ _Paths = Annotated[
         autocompletion=complete_package,
     ),
 ]
-_Form = Annotated[StatusFormat, typer.Option("--format", help="The form of the list.")]
+_Form = Annotated[StatusFormat, typer.Option("--format", help="The output format.")]
 
 
 def status(
@@ -49,7 +49,7 @@ def status(
         bool, typer.Option("--exit-code", help="Exit 1 if a package is behind or changed.")
     ] = False,
 ) -> int:
-    """Show where packages stand: ref, commit, the newest there is, local changes.
+    """Show each package's ref, commit, newest version and local changes.
 
     Exits 3 if something could not be found out for a package; the others are still shown. With -v,
     each local change is listed.
@@ -94,7 +94,7 @@ def outdated(
 
 
 def _update_of(behind: Sequence[PackageStatus]) -> str:
-    """The command that updates these packages to what is newest for them."""
+    """Suggest the command that updates these packages to their newest versions."""
     from pkgupdate.operations.next_steps import FEW
 
     roots = [status.root if len(behind) <= FEW else Path("PKG") for status in behind]
@@ -117,7 +117,7 @@ def _statuses(
 
 
 def _rendered(found: list[PackageStatus], form: StatusFormat) -> str | None:
-    """The list in a form that both commands share; None for text, of which each has its own."""
+    """Format JSON or Markdown; return None for text, which differs between the commands."""
     from pkgupdate.inspect.status import render_status_json, render_status_markdown
 
     if form is StatusFormat.JSON:
@@ -126,7 +126,7 @@ def _rendered(found: list[PackageStatus], form: StatusFormat) -> str | None:
 
 
 def _exit_code(found: list[PackageStatus], *, wanted: bool) -> int:
-    """3 if something is not known, else 1 if it is wanted; hints about errors go to stderr."""
+    """Print error hints, and return the exit code: 3 after an error, or 1 if requested."""
     hints = dict.fromkeys(s.error.hint for s in found if s.error and s.error.hint)
     for hint in hints:
         console.note(f"hint: {hint}")

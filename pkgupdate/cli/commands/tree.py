@@ -14,7 +14,7 @@ from pkgupdate.cli.options import note_interruption
 
 
 class TreeFormat(StrEnum):
-    """Forms of the tree."""
+    """The output format."""
 
     TEXT = "text"
     JSON = "json"
@@ -28,7 +28,7 @@ def tree(
         ),
     ] = Path(),
     form: Annotated[
-        TreeFormat, typer.Option("--format", help="The form of the tree.")
+        TreeFormat, typer.Option("--format", help="The output format.")
     ] = TreeFormat.TEXT,
 ) -> None:
     """List the resources of a package by file, subpackages included."""
