@@ -64,6 +64,13 @@ class OnConflictChoice(StrEnum):
     ASK = "ask"
 
 
+class Matching(StrEnum):
+    """Whether changes may follow a heuristic match."""
+
+    HEURISTIC = "heuristic"
+    EXACT = "exact"
+
+
 class PipelineFallback(StrEnum):
     """What a pipeline without a usable key does."""
 
@@ -135,6 +142,10 @@ def policy_options(
     pipeline_fallback: Annotated[
         PipelineFallback | None,
         _flag("--pipeline-fallback", "What to do with a pipeline that has no usable key."),
+    ] = None,
+    matching: Annotated[
+        Matching | None,
+        _flag("--matching", "With exact, changes collide instead of following a guessed match."),
     ] = None,
     kpt_compat: Annotated[
         bool | None,

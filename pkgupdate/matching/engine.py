@@ -71,6 +71,15 @@ class Matcher(Generic[T]):
         self.taken.remove(self.pairs.pop(old))
         del self.evidence[old]
 
+    def guessed(self) -> list[T]:
+        """Return the old items whose match is heuristic."""
+        return [old for old, found in self.evidence.items() if found.basis == "heuristic"]
+
+    def result(self, *, guesses: bool) -> dict[T, T]:
+        """Return the matches, with or without the heuristic ones."""
+        omitted = set(() if guesses else self.guessed())
+        return {old: new for old, new in self.pairs.items() if old not in omitted}
+
     def removed(self) -> list[T]:
         """Return the unmatched old items."""
         return [old for old in self.old if old not in self.pairs]

@@ -7,6 +7,7 @@ MAJORITY: Final = 0.5  # the share meant wherever a heuristic asks for "half" or
 # List items
 SIMILAR_ITEM: Final = 0.5  # an item counts as an edit of another
 SIMILAR_LONE_ITEM: Final = 0.25  # the same for the only item between two matched neighbours
+SIMILAR_MOVED_ITEM: Final = 0.75  # the same for an item that also changed its position
 RIVAL_DISTANCE: Final = 2  # every rival must be this many times as different as the match
 CHANGED_FIELD_SCORE: Final = 0.25  # the least that a field present in both maps scores
 SAME_TAG_SCORE: Final = 0.25  # two different numbers, booleans or values with one tag
@@ -19,6 +20,7 @@ SHORT_STRING: Final = 60  # longer strings are compared by word, not by characte
 SIMILAR_CONTENT: Final = 0.6  # a file counts as renamed (Git uses 0.5)
 SIMILAR_NAMESAKE: Final = 0.5  # two resources with one name count as one moved resource
 SIMILAR_UNNAMED: Final = 0.8  # an unnamed resource counts as moved to a different file
+SIMILAR_IN_PLACE: Final = 0.5  # a resource counts as the renamed one whose position it took
 MARGIN: Final = 0.1  # the lead that the best candidate needs over the next
 MIN_TYPO_LENGTH: Final = 6  # shorter words that differ by one letter are different words
 MIN_ABBREVIATION: Final = 2  # letters of a directory name that can abbreviate a longer one

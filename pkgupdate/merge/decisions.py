@@ -160,6 +160,23 @@ class Ruling(NamedTuple):
         return self.then in (Then.FAIL, Then.ASK)
 
 
+class MatchedBy(NamedTuple):
+    """The heuristic match that a decision depends on.
+
+    name, basis, score: the pass, its basis, and the similarity from 0 to 1 if it was measured.
+    side, old, new: the original's `old` was matched to this side's `new`. Names may be empty.
+    path: the matched item or map entry; empty for a resource, file or directory.
+    """
+
+    name: str
+    basis: str
+    score: float | None
+    side: str = ""
+    old: str = ""
+    new: str = ""
+    path: Path = ()
+
+
 class Decision(NamedTuple):
     """What the merge decided at one location.
 
@@ -179,6 +196,7 @@ class Decision(NamedTuple):
     keys: stable selectors of the same items, for policies; None if there is none.
     parts: the decisions inside a string, if not all of upstream's changes were applied.
     text: for such a part, the path of the enclosing string.
+    matched_by: the heuristic match across which a change was carried.
     """
 
     kind: Kind
@@ -204,6 +222,7 @@ class Decision(NamedTuple):
     text: Path | None = None
     check: str = ""
     """The name of a check, if this entry only restates one of its warnings."""
+    matched_by: MatchedBy | None = None
 
     @property
     def places(self) -> tuple[Decision, ...]:

@@ -181,6 +181,7 @@ class Policy:
     keep_secrets: local wins if both sides edited a Secret value. Default: on, unless `kpt_compat`.
     prefer_newer: the higher version wins if both sides changed a version number.
     in_detail: produce a decision per field, even for resources that only upstream changed.
+    matching: `exact` turns changes that would follow a heuristic match into collisions.
 
     Strings are accepted for enumerations (`on_conflict="local"`) and for target paths. Raises
     PolicyError `bad-setting` or UsageError `path-syntax` for invalid values.
@@ -201,10 +202,12 @@ class Policy:
     warning_rules: tuple[WarningRule, ...] = field(default=(), kw_only=True)
     check_rows: tuple[Mapping[str, Any], ...] = field(default=(), kw_only=True)
     prefer_newer: bool = field(default=False, kw_only=True)
+    matching: Literal["heuristic", "exact"] = field(default="heuristic", kw_only=True)
 
     def __post_init__(self) -> None:
         """Convert strings to their types and reject invalid values."""
         fallback = _one_of("pipeline_fallback", self.pipeline_fallback, ("replace", "align"))
+        _one_of("matching", self.matching, ("heuristic", "exact"))
         winner = _one_of("on_conflict", self.on_conflict, tuple(OnConflict))
         object.__setattr__(self, "pipeline_fallback", fallback)
         object.__setattr__(self, "on_conflict", OnConflict(winner))
@@ -213,6 +216,11 @@ class Policy:
         for choice in self.choices.values():
             if not isinstance(choice, tuple):  # a FreeValue is a tuple
                 _one_of("choices", choice, ("upstream", "local", "protect"))
+
+    @property
+    def guesses(self) -> bool:
+        """Whether changes may follow a heuristic match."""
+        return self.matching == "heuristic"
 
     @property
     def takes_back(self) -> bool:

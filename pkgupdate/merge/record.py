@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final, TypeAlias
 from pkgupdate.document.config_files import format_of
 from pkgupdate.document.values import MISSING, MaybeValue, Value
 from pkgupdate.document.write.edits import Edit
-from pkgupdate.merge.decisions import Choice, Decision, Kind, Place, Rule, Subject, Then
+from pkgupdate.merge.decisions import Choice, Decision, Kind, MatchedBy, Place, Rule, Subject, Then
 from pkgupdate.merge.judge import (
     PROTECTED,
     UNRESTRICTED,
@@ -161,7 +161,7 @@ class Record:
         if not self.decisions or not (self._secrets or self.lists):
             return self.decisions
         return [
-            d._replace(is_secret=True, parts=(), note=_masked_note(d))
+            d._replace(is_secret=True, parts=(), note=_masked_note(d), matched_by=_masked_match(d))
             if self._is_secret(d.path)
             else self._with_names(d)
             for d in self.decisions
@@ -211,6 +211,12 @@ class Record:
         if not any(may_hold_secret(document.text) for document in self.present):
             return {}
         return secret_places(document.data for document in self.present)
+
+
+def _masked_match(decision: Decision) -> MatchedBy | None:
+    """Keep the fact that a Secret value depends on a heuristic match, but not the item names."""
+    found = next((d.matched_by for d in (decision, *decision.parts) if d.matched_by), None)
+    return found and found._replace(old="", new="", path=decision.path)
 
 
 def _masked_note(decision: Decision) -> str:

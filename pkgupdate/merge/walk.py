@@ -29,10 +29,11 @@ from pkgupdate.merge.comments.by_node import (
 )
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import ASKED, Allowed, Verdict
+from pkgupdate.merge.match.guesses import Guesses
 from pkgupdate.merge.match.item_names import KeyOf, keys_of, policy_names_of
 from pkgupdate.merge.match.maps import Fields
 from pkgupdate.merge.match.order import insertion_points, orders
-from pkgupdate.merge.match.rows import Matching, items_of, positions, slots_of
+from pkgupdate.merge.match.rows import Matching, Row, items_of, positions, slots_of
 from pkgupdate.merge.match.split_join import Regrouped
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import EditFilter, Record
@@ -138,7 +139,8 @@ class Walk:
         self.record = record = Record(place, self.policy, documents, shadowing, self._ignoring)
         self._commented = entries_with_changed_comments(documents)
         substitution = Substitution(self._options.setters, documents.local)
-        self._context = Context(record, self._options, substitution, self._commented, set(), set())
+        self._context = Context(record, self._options, substitution, self._commented, set(), {})
+        self._guesses = Guesses(self.policy.guesses, {}, set())
         self._regrouped = Regrouped()
         anchors = documents.map(_anchors_in)
         self._upstream_anchors = anchors.upstream
@@ -174,6 +176,7 @@ class Walk:
     def _run(self, schema: Schema) -> list[Decision]:
         if self.merge(self._documents.map(root_slot), (), schema) and self._commented:
             merge_document_comments(self.record, self._documents)
+        self.record.decisions[:] = map(self._guesses.mark, self.record.decisions)
         found = self.record.finished()
         return [self._context.substitution.apply(decision) for decision in found]
 
@@ -198,7 +201,8 @@ class Walk:
         if self._has_schema_comments:
             schema = schema_from_comment(sides) or schema
         node = Node(self._context, sides, sides.map(data_of), path, schema, insertion_point)
-        first, shape = len(self.record.decisions), shape_of(node)
+        first = len(self.record.decisions)
+        shape = Shape("atomic") if path in self._guesses.atomic else shape_of(node)
         survives = self._merge_as(node, shape)
         if shape.is_open:
             maps.report_as_open(self.record, first)
@@ -268,7 +272,11 @@ class Walk:
 
     def _merge_fields(self, sides: SlotSides, path: Path, schema: Schema) -> None:
         """Merge a map field by field; a field that only one side has is added or deleted whole."""
-        renamed = renamed_keys(sides, schema) if self._refinements.follows_contents else []
+        renamed = (
+            renamed_keys(sides, schema, path, self._guesses)
+            if self._refinements.follows_contents
+            else []
+        )
         for names in renamed:
             merge_key(self.record, sides, path, names)
         fields = Fields(sides, appends=not self._refinements.keeps_neighbours, renamed=renamed)
@@ -305,11 +313,12 @@ class Walk:
         """Merge matched items and their order. `name_of` overrides item names for policies."""
         local = sides.local
         assert isinstance(local, Slot)
+        items = sides.map(items_of)
+        matching = self._guesses.review_items(matching, items, path)
         self._note_matching(sides, path, matching)
         places = positions(matching.rows)
         merged, verdict = self._merge_order(matching, places, path)
         after = insertion_points(places, merged)
-        items = sides.map(items_of)
         self.record.lists[path] = items
         if self.record.is_restricted:
             names = items.map(
@@ -321,14 +330,14 @@ class Walk:
             self.record.note(place, Sides(MISSING, MISSING, MISSING), Rule.UPSTREAM_ONLY, note)
         deleted: set[int] = set()
         for number, (segment, row) in enumerate(rows.items()):
-            slots = self._regrouped.with_original(path, slots_of(sides, row))
+            slots = self._item_slots(sides, (*path, segment), matching, row)
             values = slots.map(data_of)
             if not self._visits_unchanged and values.original == values.upstream == values.local:
                 continue
             insertion_point = None
             if number in after:
                 neighbour = after[number]
-                point = matching.local_index(neighbour)
+                point = matching.insertion_index(row, matching.local_index(neighbour))
                 if not self._refinements.keeps_neighbours:
                     point = len(items.local) - 1
                 insertion_point = InsertionPoint(collection_in(local), point, None)
@@ -343,6 +352,19 @@ class Walk:
             edits = (Reorder(collection_in(local), order),) if moved else ()
             self.record.add(verdict, edits, result=matching.names(merged))
 
+    def _item_slots(self, sides: SlotSides, path: Path, matching: Matching, row: Row) -> SlotSides:
+        """Return the versions of an item, adjusting the original of one that depends on others."""
+        slots = slots_of(sides, row)
+        for flag in matching.respelled:
+            last = next(
+                (d for d in reversed(self.record.decisions) if d.subject is Subject.VALUE), None
+            )
+            slots = flag.rebase(row, slots, last is not None and last.result == last.upstream)
+        regrouped = self._regrouped.with_original(path[:-1], slots)
+        if regrouped is not slots and not self._guesses.review_regrouped(slots.map(data_of), path):
+            self._context.contested[path] = "the other side may have moved it to this item"
+        return regrouped
+
     def _note_matching(self, sides: SlotSides, path: Path, matching: Matching) -> None:
         """Record what matching found out, for the report and for the value rules."""
         if matching.has_repeats:
@@ -351,7 +373,8 @@ class Walk:
                 path, sides.map(lambda s: items_of(s) or MISSING), Rule.REPEATED_KEYS, note
             )
         self._context.renamed_keys.update((*path, *key) for key in matching.new_keys)
-        self._context.edited_flags.update((*path, segment) for segment in matching.edited_options)
+        for segment in matching.edited_options:
+            self._context.contested[*path, segment] = "the other side changed its value"
 
     def _merge_order(
         self, matching: Matching, places: Sides[list[int]], path: Path

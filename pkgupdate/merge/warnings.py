@@ -19,6 +19,7 @@ HINTS: Final = {
     "deleted-returns": "Delete it again if you do not want it.",
     "broken-file": "Fix the file before you deploy it.",
     "permissions": "Review the merged rules and subjects.",
+    "heuristic-match": "Check that they are the same thing. `--matching exact` makes this collide.",
     "possible-rename": "If they are the same, move the edits over and keep only one.",
     "stale-copy": "Repeat the changes in the copy if it needs them.",
     "unmirrored-image": "Mirror the image and change the reference.",

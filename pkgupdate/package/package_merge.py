@@ -55,9 +55,9 @@ def merge_trees(
     directories = tuple(exclude_dirs)
     trees = sides.map(lambda tree: without(tree, directories))
     check_upstream_paths(frozenset(trees.upstream.entries))
-    aligned, renamed, decisions = align_subpackages(trees, policy)
+    aligned, renamed, guesses, decisions = align_subpackages(trees, policy)
     options = MergeOptions(tuple(schema_entries), is_root, merge_comments, writes, around, renamed)
-    result = _run_stages(aligned, policy, options)
+    result = _run_stages(aligned, policy, options._replace(guesses=guesses))
     if renamed.local:
         result = as_moves(result, trees.local, renamed.local)
     return replace(result, decisions=[*decisions, *result.decisions])
@@ -72,7 +72,7 @@ def check_result(sides: Sides[Tree], result: Tree, policy: Policy) -> list[Merge
         for entries in [(sides.local.entries.get(path), result.entries.get(path))]
         if entries[0] != entries[1] and all(entry.kind.is_file for entry in entries if entry)
     }
-    in_local = Successors(loaded.sources, loaded.sources.local, loaded.finder, loaded.is_plain)
+    in_local = Successors(loaded, loaded.sources.local)
     return _check(loaded, in_local, Draft(files, [], [], {}), []).warnings
 
 

@@ -502,7 +502,7 @@ def _match_documents(
         before = [one for key, one in known.items() if key not in same]
         after = [other for key, other in same.items() if key not in known]
     if before and after:
-        for one, other, _ in match(Sides(before, after, []), NoFinder(), any_name=True).units:
+        for one, other, _ in match(Sides(before, after, []), NoFinder(), renames="content").units:
             if one and other:
                 yield one, other
 

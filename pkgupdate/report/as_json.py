@@ -70,6 +70,8 @@ def decision_data(item: Item) -> dict[str, Any]:
         data["check"] = decision.check
     if decision.new_path:
         data["newPath"] = decision.new_path
+    if match := decision.matched_by:
+        data["matchedBy"] = {"pass": match.name, "basis": match.basis, "score": match.score}
     if decision.ruling:
         name, then, why = decision.ruling
         data["policyRule"] = {"name": name, "then": then.value, "why": why}

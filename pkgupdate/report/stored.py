@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, from_plain, to_plain
 from pkgupdate.document.write.render import flow_text
-from pkgupdate.merge.decisions import Kind, Place, Rule, Ruling, Subject, Then
+from pkgupdate.merge.decisions import Kind, MatchedBy, Place, Rule, Ruling, Subject, Then
 from pkgupdate.merge.judge import Case, remark
 from pkgupdate.merge.origin import Origin, Source
 from pkgupdate.merge.sides import Sides
@@ -70,12 +70,17 @@ def _read_item(data: Mapping[str, Any]) -> Item:
         new_path=data.get("newPath", ""),
         function=data.get("function", ""),
         check=data.get("check", ""),
+        matched_by=_read_match(data.get("matchedBy")),
         ruling=_read_ruling(data.get("policyRule")),
         origin=_read_origin(data.get("localOrigin")),
         names=tuple(data.get("itemNames", ())),
         text=place("text") if "text" in data else None,
     )
     return Item(decision, data["winner"], tuple(data["changedBy"]))
+
+
+def _read_match(data: Mapping[str, Any] | None) -> MatchedBy | None:
+    return MatchedBy(data["pass"], data["basis"], data["score"]) if data else None
 
 
 def _read_ruling(data: Mapping[str, str] | None) -> Ruling | None:

@@ -70,6 +70,7 @@ class Config:
             protected=self.protected,
             scope=self.scope,
             pipeline_fallback=self["pipeline_fallback"],
+            matching=self["matching"],
             kpt_compat=self["kpt_compat"],
             keep_secrets=self["keep_secrets"],
             prefer_newer=self["prefer_newer"],

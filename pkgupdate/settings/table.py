@@ -55,6 +55,7 @@ _UNITS: Final = {"": 0, "k": 10, "m": 20, "g": 30}
 SETTINGS: Final = (
     Setting("on_conflict", "choice", "rules", ("rules", "upstream", "local", "fail", "ask")),
     Setting("pipeline_fallback", "choice", "replace", ("replace", "align")),
+    Setting("matching", "choice", "heuristic", ("heuristic", "exact")),
     Setting("kpt_compat", "bool", False),
     Setting("keep_secrets", "bool", None),
     Setting("prefer_newer", "bool", False),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Hashable, Iterator
 from itertools import pairwise
 from typing import Final, TypeGuard
 
@@ -12,6 +12,8 @@ from pkgupdate.merge.slots import freeze
 from pkgupdate.regex import regex
 
 _FLAG: Final = regex("--?[A-Za-z]")
+_FLAG_VALUE: Final = regex(r"(--?[A-Za-z][^=]*)=(?:[^=]+\Z|.*\n)")
+_ASSIGNMENT: Final = regex(r"([A-Za-z_][\w./-]*)=(?![=~])")
 _SHELL: Final = regex("(.*/)?[a-z]*sh")
 _SCRIPT_FLAG: Final = regex("-[a-z]*c")
 
@@ -42,10 +44,15 @@ def has_script(items: list[Value]) -> bool:
     )
 
 
-def flag_name(item: Value) -> str:
-    """Return `--port` for `--port=80`, but '' for `--set=a=b`, which is usually repeatable."""
-    name, _, value = item.partition("=") if is_flag(item) else ("", "", "")
-    return name if value and "=" not in value else ""
+def assigned_keys(items: list[Value]) -> list[Hashable]:
+    """Return the key that each item assigns, as `--port=80` or `LEVEL=info` does, or else ''.
+
+    `--set=a=b` has none, since it is usually repeatable, but `-c` with a script has. Among flags,
+    `a=b` is a value and has no key.
+    """
+    pattern = _FLAG_VALUE if any(map(is_flag, items)) else _ASSIGNMENT
+    found = (pattern.match(item) if isinstance(item, str) else None for item in items)
+    return [match[1] if match else "" for match in found]
 
 
 def may_take_value(items: list[Value], index: int) -> bool:

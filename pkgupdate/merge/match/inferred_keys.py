@@ -48,6 +48,13 @@ class InferredKey(NamedTuple):
         is_label = self.field in profile("subject") or self.field in profile("label")
         return is_label or not all(str(part).isalpha() for part in self.old[x])
 
+    def is_declared(self, x: int, y: int) -> bool:
+        """Return whether two items have the same value in a field that the profile lists."""
+        if self.old[x] != self.new[y] or self.field not in profile("subject") + profile("label"):
+            return False
+        secondary = self.secondary.get(self.old[x])
+        return secondary is None or secondary.old[x] == secondary.new[y]
+
     def pairs(self, olds: Set[int], news: Set[int]) -> dict[int, int]:
         """Match items by their whole key value, then by a unique entry of a list-valued key."""
         found: dict[int, int] = {}

@@ -13,17 +13,21 @@ from functools import partial
 from itertools import product
 from typing import Final, TypeAlias
 
+from pkgupdate import profiles
 from pkgupdate.document.nodes import Alias, walk
-from pkgupdate.document.values import Missing, Typed, Value, key_text
+from pkgupdate.document.values import NULL, Missing, Typed, Value, key_text
 from pkgupdate.document.write.anchors import is_same_anchor
 from pkgupdate.matching.engine import Basis, Evidence, Matcher, Pairs, Pass
+from pkgupdate.matching.thresholds import MAX_ITEM_PAIRS, SIMILAR_MOVED_ITEM
 from pkgupdate.merge.match.cli_flags import edited_flags
+from pkgupdate.merge.match.inferred_keys import infer_key
 from pkgupdate.merge.match.item_names import (
     KeyOf,
     by_identity,
     by_name,
     by_rule,
     by_value,
+    fields_of,
     keys_of,
     profile,
 )
@@ -32,17 +36,19 @@ from pkgupdate.merge.match.positional import match_items, replaces_all
 from pkgupdate.merge.match.rows import LOCAL, ORIGINAL, UPSTREAM, Items, Matching, Row, items_of
 from pkgupdate.merge.match.same_item import (
     is_distinctive,
+    keeps_identity,
     renamed_namespaces,
     strings_in,
     without_keys,
 )
+from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.policy import Refinements
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, SlotSides, collection_in, freeze, is_list, with_names
 from pkgupdate.paths import Keyed, Segment
 from pkgupdate.references.image_fields import overrides_image
 from pkgupdate.references.image_ref import image_name
-from pkgupdate.schema import ListRule, Schema
+from pkgupdate.schema import ListRule, Schema, is_field_name
 
 
 class RowMatcher(Matcher[Row]):
@@ -63,6 +69,12 @@ class RowMatcher(Matcher[Row]):
     def by_item(self, key: Callable[[Value], Hashable]) -> Pairs[Row]:
         """Propose rows whose items have the same key."""
         return self.by_key(lambda row: key(self.item[row]))
+
+    def by_unique(self, key: Callable[[Value], Hashable]) -> Pairs[Row]:
+        """Propose rows whose items have the same key, unless any version repeats that key."""
+        pairs = [*self.by_item(key)]
+        counts = [Counter(map(key, side)) for side in self.items if pairs]
+        return ((a, b) for a, b in pairs if all(n[key(self.item[a])] < 2 for n in counts))
 
 
 RowPass: TypeAlias = Pass[RowMatcher, Row]
@@ -94,11 +106,37 @@ def _by_image_suffix(m: RowMatcher) -> Pairs[Row]:
             yield old, new
 
 
-def _by_unique_name(m: RowMatcher) -> Pairs[Row]:
-    repeated = {
-        name for side in m.items for name, n in Counter(map(by_name, side)).items() if n > 1
-    }
-    return m.by_item(lambda item: None if by_name(item) in repeated else by_name(item))
+def _by_profile_key(m: RowMatcher) -> Pairs[Row]:
+    """Propose items that agree in one of the keys of the profile, such as `id`."""
+
+    def key_of(row: profiles.Row, item: Value) -> Hashable:
+        if not isinstance(item, dict) or not all(field in item for field in row["names"]):
+            return None
+        return freeze([item.get(field, NULL) for field in (*row["names"], *row["with"])])
+
+    rows = profiles.rows("matching", "key") if m.new else ()
+    return dict.fromkeys(pair for row in rows for pair in m.by_unique(partial(key_of, row)))
+
+
+def _by_only_key(m: RowMatcher) -> Pairs[Row]:
+    """Propose items of a list of single-entry maps whose keys are all different names."""
+    keys = [{k for v in side if isinstance(v, dict) and len(v) == 1 for k in v} for side in m.items]
+    if len(keys[ORIGINAL]) < 2 or [*map(len, keys)] != [*map(len, m.items)]:
+        return ()
+    if all(is_field_name(key_text(key)) for key in keys[ORIGINAL]):
+        return ()  # alternatives such as `secretRef` and `configMapRef`
+    return m.by_item(lambda item: frozenset(item) if isinstance(item, dict) else None)
+
+
+def _by_similarity_to_deleted(m: RowMatcher) -> Pairs[Row]:
+    """Propose a moved and edited item that the other side deleted, so that the two collide."""
+    olds, news = ([row for row in side if row.count(None) == 2] for side in (m.old, m.new))
+    for a, b in product(olds, news) if len(olds) * len(news) <= MAX_ITEM_PAIRS else ():
+        old, new = m.item[a], m.item[b]
+        if similarity(old, new, ignore_extra=True) >= SIMILAR_MOVED_ITEM:
+            key = infer_key([old], [new])
+            if keeps_identity(old, new) and not (key and key.separates(0, 0)):
+                yield a, b
 
 
 def _by_lone_port(m: RowMatcher) -> Pairs[Row]:
@@ -114,13 +152,18 @@ def _by_renamed_namespace(m: RowMatcher) -> Pairs[Row]:
         namespace, *rest = identity(item).values()
         return former.get(namespace, namespace), *rest
 
-    before, *after = ({identity(item)["namespace"] for item in side} for side in m.items)
+    before = {(i.pop("namespace"), tuple(i.values())) for i in map(identity, m.items.original)}
+    after = ({identity(item)["namespace"] for item in side} for side in m.items[1:])
     former = {new: old for side in after for old, new in renamed_namespaces(before, side).items()}
     return m.by_item(former_identity)
 
 
 NAME: Final[RowPass] = Pass("item-name", "exact", lambda m: m.by_item(by_name))
-UNIQUE_NAME: Final[RowPass] = Pass("item-name", "exact", _by_unique_name)
+KEY_PASSES: Final[tuple[RowPass, ...]] = (
+    Pass("item-profile-key", "declared", _by_profile_key),
+    Pass("item-name", "exact", _by_only_key),
+)
+MOVED: Final[RowPass] = Pass("item-moved-similar", "heuristic", _by_similarity_to_deleted)
 REQUOTED: Final[RowPass] = Pass("item-requoted", "exact", lambda m: m.by_item(by_value))
 LONE_PORT: Final[RowPass] = Pass("item-lone-port", "heuristic", _by_lone_port)
 NAMESPACE: Final[RowPass] = Pass("item-namespace", "heuristic", _by_renamed_namespace)
@@ -156,8 +199,9 @@ def match(
         key_of = by_identity
         if matching := match_resources(items):
             return matching
-    elif not schema.is_known and (matching := match_by_key(items, by_name)):
-        return join_renamed(matching, items, sides, ["name"])
+    elif not schema.is_known and (matching := _match_by_name(items)):
+        matching = join_renamed(matching, items, sides, ["name"])
+        return join_rows(matching, items, KEY_PASSES[:1], _CHANGED + _ADDED)
     matching = _match_unkeyed(sides, items, refinements) if refinements.pairs_items else None
     has_repeats = key_of is not None and all(keys_of(side, key_of) is not None for side in items)
     return matching and matching._replace(has_repeats=has_repeats)
@@ -196,8 +240,21 @@ def _match_unkeyed(sides: SlotSides, items: Items, refinements: Refinements) -> 
         is_replaced=replaces_all(items, matching.rows, names),
         edited_options=frozenset(matching.segments[n] for n in edited_flags(items, matching.rows)),
     )
-    has_names = refinements.follows_names and types == {dict}
-    return join_rows(matching, items, [UNIQUE_NAME]) if has_names else matching
+    if refinements.follows_names and dict in types:
+        matching = join_rows(matching, items, KEY_PASSES, _CHANGED + _ADDED)
+        matching = join_rows(matching, items, [MOVED] if types == {dict} else ())
+    return matching
+
+
+def _match_by_name(items: Items) -> Matching | None:
+    """Match by `name`, unless both sides added different instances, as of one Helm chart."""
+    matching = match_by_key(items, by_name)
+    for original, j, k in matching.rows if matching else ():
+        if original is None and j is not None and k is not None:
+            a, b = (dict(fields_of(item).pairs) for item in (items.upstream[j], items.local[k]))
+            if any(a.get(field) != b.get(field) for field in profile("instance")):
+                return None
+    return matching
 
 
 def match_by_key(items: Items, key_of: KeyOf, basis: Basis = "exact") -> Matching | None:

@@ -13,15 +13,15 @@ from itertools import product, zip_longest
 from typing import Final, TypeAlias
 
 from pkgupdate.document.alignment import align, align_most
-from pkgupdate.document.values import Value, key_text
+from pkgupdate.document.values import MISSING, Value, key_text
 from pkgupdate.matching import thresholds
 from pkgupdate.matching.engine import Evidence, Matcher, Pairs, Pass
 from pkgupdate.matching.scores import by_alignment
 from pkgupdate.merge.match import cli_flags
 from pkgupdate.merge.match.inferred_keys import InferredKey, infer_key
-from pkgupdate.merge.match.item_names import profile
-from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, Matching, Row
-from pkgupdate.merge.match.same_item import keeps_identity, resembles
+from pkgupdate.merge.match.item_names import by_identity, by_name, profile
+from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, Matching, Respelled, Row
+from pkgupdate.merge.match.same_item import extends_list, keeps_identity, resembles
 from pkgupdate.merge.match.similarity import are_unrelated, is_file, similarity
 from pkgupdate.merge.match.split_join import find_joined
 from pkgupdate.merge.sides import Sides
@@ -56,6 +56,11 @@ class SideMatcher(Matcher[int]):
         """The inferred merge key. A custom `compare` replaces it."""
         is_needed = self.compare is similarity and self.added()
         return infer_key(self.before, self.after) if is_needed else None
+
+    @cached_property
+    def key_pairs(self) -> dict[int, int]:
+        """The changed items that the inferred key links."""
+        return self.key.pairs({*self.removed()}, {*self.added()}) if self.key else {}
 
     def score(self, x: int, y: int, *, in_place: bool = False) -> float:
         """Score a pair, or return 0 if they are different things. `in_place` is less strict."""
@@ -114,14 +119,23 @@ def _by_unique(m: Matcher[int], old: Sequence[Hashable], new: Sequence[Hashable]
 
 
 def _by_flag(m: SideMatcher) -> Pairs[int]:
-    return _by_unique(m, *([*map(cli_flags.flag_name, side)] for side in (m.before, m.after)))
+    return _by_unique(m, *map(cli_flags.assigned_keys, (m.before, m.after)))
+
+
+def _by_name(m: SideMatcher) -> Pairs[int]:
+    """Propose items that keep a unique name or resource identity."""
+    names = ([by_identity(v) or by_name(v) or "" for v in side] for side in (m.before, m.after))
+    return _by_unique(m, *names)
 
 
 def _by_inferred_key(m: SideMatcher) -> Pairs[int]:
-    if key := m.key:
-        for x, y in key.pairs({*m.removed()}, {*m.added()}).items():
-            if keeps_identity(m.before[x], m.after[y], has_key=key.is_name(x)):
-                yield x, y
+    for x, y in m.key_pairs.items():
+        if m.key and keeps_identity(m.before[x], m.after[y], has_key=m.key.is_name(x)):
+            yield x, y
+
+
+def _by_profile_field(m: SideMatcher) -> Pairs[int]:
+    return (pair for pair in _by_inferred_key(m) if m.key and m.key.is_declared(*pair))
 
 
 def _by_similarity(m: SideMatcher) -> Pairs[int]:
@@ -162,6 +176,8 @@ SIDE_PASSES: Final[tuple[Pass[SideMatcher, int], ...]] = (
     Pass("item-equal", "exact", lambda m: m.aligned),
     Pass("item-moved", "exact", lambda m: _by_unique(m, *m.keys)),
     Pass("item-flag", "exact", _by_flag),
+    Pass("item-profile-key", "declared", _by_profile_field),
+    Pass("item-name", "exact", _by_name),
     Pass("item-inferred-key", "heuristic", _by_inferred_key),
     Pass("item-similar", "heuristic", _by_similarity),
 )
@@ -188,6 +204,19 @@ def _reconcile(upstream: SideMatcher, local: SideMatcher) -> None:
             if absorbed in own.pairs:
                 own.unmatch(absorbed)
             own.accept(JOINED, [(x, y)])
+    _unite_equal_items(upstream, local)
+
+
+def _unite_equal_items(upstream: SideMatcher, local: SideMatcher) -> None:
+    """Withdraw guesses that give one new value different origins, which would duplicate it."""
+    counts = Counter([*local.frozen_before, *upstream.frozen, *local.frozen])
+    shared = {value for value in {*upstream.frozen} & {*local.frozen} if counts[value] == 2}
+    origins = {m: {m.frozen[y]: x for x, y in m.pairs.items()} for m in (upstream, local)}
+    for value in shared:
+        if origins[upstream].get(value) != origins[local].get(value):
+            for m, found in origins.items():
+                if value in found and m.evidence[found[value]].basis == "heuristic":
+                    m.unmatch(found[value])
 
 
 def _safe_replacements(own: SideMatcher, other: SideMatcher) -> Pairs[int]:
@@ -273,13 +302,25 @@ def _added_elsewhere(m: AdditionMatcher) -> Pairs[int]:
 
 
 def _added_flags(m: AdditionMatcher) -> Pairs[int]:
-    return m.by_new_key(m.items.map(lambda side: [*map(cli_flags.flag_name, side)]))
+    return m.by_new_key(m.items.map(cli_flags.assigned_keys))
+
+
+def _added_with_longer_list(m: AdditionMatcher) -> Pairs[int]:
+    """Propose maps in one gap that differ only in that one extends a list, so that it collides."""
+    for gap, ours in m.local.items():
+        olds, news = {*ours} - m.pairs.keys(), {*m.upstream.get(gap, ())} - m.taken
+        if len(olds) * len(news) <= thresholds.MAX_ITEM_PAIRS:
+            pairs = product(sorted(olds), sorted(news))
+            yield from (
+                (k, j) for k, j in pairs if extends_list(m.items.local[k], m.items.upstream[j])
+            )
 
 
 ADDITION_PASSES: Final[tuple[Pass[AdditionMatcher, int], ...]] = (
     Pass("item-equal", "exact", _added_in_same_gap),
     Pass("item-moved", "exact", _added_elsewhere),
     Pass("item-flag", "exact", _added_flags),
+    Pass("item-extended", "heuristic", _added_with_longer_list),
 )
 
 
@@ -293,10 +334,17 @@ def match_items(
     groups = items.map(partial(cli_flags.group_with_values, flags))
     joined = _match(groups.map(lambda side: [*side.values()]), compare, names)
     words = groups.map(lambda side: dict[int | None, tuple[int, ...]](enumerate(side)))
-    spans = ([words[side].get(i, ()) for side, i in enumerate(row)] for row in joined.rows)
-    rows = [Sides(*row) for span in spans for row in zip_longest(*span)]
-    evidence = ((s, words[s][i], found) for (s, i), found in joined.evidence.items())
-    return Matching(rows, [], {(s, i): e for s, span, e in evidence for i in span}).by_position()
+    rows: list[Row] = []
+    respelled = []
+    for row in joined.rows:
+        spans = [words[side].get(i, ()) for side, i in enumerate(row)]
+        rows += (Sides(*positions) for positions in zip_longest(*spans))
+        if {len(spans[UPSTREAM]), len(spans[LOCAL])} == {1, 2}:
+            texts = (side.get(span, MISSING) for side, span in zip(groups, spans, strict=True))
+            respelled.append(Respelled(rows[-2], rows[-1], Sides(*texts)))
+    evidence: dict[tuple[int, int | None], Evidence]
+    evidence = {(s, k): found for (s, i), found in joined.evidence.items() for k in words[s][i]}
+    return Matching(rows, [], evidence).by_position()._replace(respelled=tuple(respelled))
 
 
 def _match(items: Items, compare: Similarity, names: Names) -> Matching:
@@ -333,6 +381,8 @@ def replaces_all(items: Items, rows: list[Row], names: Names = _NO_NAMES) -> boo
         return True
     if [] in (upstream, local):
         return any(row.original is None for row in rows)
+    if _includes_maps(upstream, local) or _includes_maps(local, upstream):
+        return False
 
     def is_kept(side: int, row: Row) -> bool:
         if (x := row.original) is None or (y := row[side]) is None:
@@ -343,3 +393,7 @@ def replaces_all(items: Items, rows: list[Row], names: Names = _NO_NAMES) -> boo
         return keeps_name or is_requoted or resembles(old, new)
 
     return not all(any(is_kept(side, row) for row in rows) for side in (UPSTREAM, LOCAL))
+
+
+def _includes_maps(items: list[Value], others: list[Value]) -> bool:
+    return all(isinstance(item, dict) and item in items for item in others)

@@ -21,6 +21,28 @@ UPSTREAM: Final = 1
 LOCAL: Final = 2
 
 
+class Respelled(NamedTuple):
+    """A flag that is one item on one side (`--a=b`) and two on the other. `texts` are joined."""
+
+    flag: Row
+    value: Row
+    texts: Sides[MaybeValue]
+
+    def rebase(self, row: Row, slots: SlotSides, took_upstream: bool) -> SlotSides:
+        """Choose the original of either row so that both are decided together.
+
+        took_upstream: whether upstream won the previous row.
+        """
+        original, upstream, local = self.texts
+        if row == self.value:
+            return slots._replace(original=slots.local if took_upstream else slots.upstream)
+        if row != self.flag or original == upstream == local:
+            return slots
+        if upstream in (original, local):
+            return slots._replace(original=slots.upstream)
+        return slots._replace(original=slots.local if local == original else MISSING)
+
+
 class Matching(NamedTuple):
     """The rows of a list, and the path segment of each."""
 
@@ -35,6 +57,7 @@ class Matching(NamedTuple):
     """The key fields of renamed items."""
     edited_options: frozenset[Segment] = frozenset()
     """Flags that one side deleted while the other changed their value."""
+    respelled: tuple[Respelled, ...] = ()
 
     def replaces_references(self, path: Path) -> bool:
         """Return whether one side replaced all backends of a list while the other added some."""
@@ -60,6 +83,15 @@ class Matching(NamedTuple):
         """Return the local position of a row's item, or -1."""
         index = None if number is None else self.rows[number].local
         return -1 if index is None else index
+
+    def insertion_index(self, row: Row, index: int) -> int:
+        """Adjust the local position that a new item follows, to keep flags and values adjacent."""
+        for flag, value, _ in self.respelled:
+            if row == value and flag.local is not None:
+                return flag.local
+            if index == flag.local and value.local is not None:
+                index = value.local
+        return index
 
     def by_position(self) -> Matching:
         """Address the items by local position, or by a foreign one if local lacks them."""

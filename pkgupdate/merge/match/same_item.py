@@ -10,7 +10,7 @@ from ipaddress import ip_network
 from itertools import product
 from typing import Final, TypeAlias
 
-from pkgupdate.document.values import Value, key_text
+from pkgupdate.document.values import Typed, Value, key_text
 from pkgupdate.matching.engine import unambiguous
 from pkgupdate.matching.thresholds import MAJORITY, SIMILAR_ITEM
 from pkgupdate.merge.match.cli_flags import assign_same_key
@@ -84,7 +84,8 @@ def leaves_of(value: Value, depth: int = 0, name: str = "") -> Iterator[Leaf]:
         yield depth, name, image_name(value)
         yield depth, _WITH_VERSION, value
     elif name not in profile("image_version"):
-        yield depth, name, value
+        is_tagged = isinstance(value, Typed) and isinstance(value.value, dict | list)
+        yield depth, name, Typed("tagged", freeze(value)) if is_tagged else value
 
 
 def resembles(old: Value, new: Value) -> bool:
@@ -131,6 +132,16 @@ def keeps_identity(old: Value, new: Value, *, has_key: bool = False, is_lone: bo
     kept = sum(_is_mostly_kept(before[field], after[field]) for field in both)
     total = min(len(before), len(after))
     return has_key or bool(labels) or (kept > 0 and (kept + 1 >= total or kept > MAJORITY * total))
+
+
+def extends_list(one: Value, other: Value) -> bool:
+    """Return whether two maps of several fields differ only by extra strings in one list."""
+    if not isinstance(one, dict) or not isinstance(other, dict) or one.keys() != other.keys():
+        return False
+    match [(one[key], other[key]) for key in one if one[key] != other[key]]:
+        case [(list(a), list(b))] if len(one) > 1 and all(isinstance(v, str) for v in a + b):
+            return bool(a and b) and ({*a} < {*b} or {*b} < {*a})
+    return False
 
 
 def _adds_peer(old: Value, new: Value) -> bool:
@@ -180,10 +191,21 @@ def _is_mostly_kept(old: Set[Hashable], new: Set[Hashable]) -> bool:
     return len(old & new) >= MAJORITY * (min(len(old), len(new)) + are_fields)
 
 
-def renamed_namespaces(before: Set[str], after: Set[str]) -> Mapping[str, str]:
-    """Guess the new names of vacated namespaces: the only candidate, or `team-dev` for `dev`."""
-    pairs = [*product(before - after, after - before)]
-    return unambiguous(pair for pair in pairs if len(pairs) == 1 or shares_words(*pair))
+def renamed_namespaces(before: Set[tuple[str, Hashable]], after: Set[str]) -> Mapping[str, str]:
+    """Guess the new names of vacated namespaces: `team-dev` for `dev`, or the only candidate.
+
+    The only candidate does not count if most objects of the vacated namespace also exist in a
+    surviving one: the namespaces are then tenants, and one was replaced.
+
+    before: the namespace of each original object, with the rest of its identity.
+    """
+    old = {namespace for namespace, _ in before}
+    pairs = [*product(old - after, after - old)]
+    vacated = {name for namespace, name in before if namespace not in after}
+    tenants = after - {*profile("system_namespace")}
+    surviving = {name for namespace, name in before if namespace in tenants}
+    is_clear = len(pairs) == 1 and len(vacated & surviving) < MAJORITY * len(vacated)
+    return unambiguous(pair for pair in pairs if is_clear or shares_words(*pair))
 
 
 def shares_words(one: str, other: str) -> bool:

@@ -38,7 +38,7 @@ class Context(NamedTuple):
 
     commented: entries whose comments may differ between the sides.
     renamed_keys: merge key fields of the list items that one side renamed.
-    edited_flags: command-line flags that one side deleted while the other changed their value.
+    contested: list items whose one-sided deletion must collide, with the reason.
     """
 
     record: Record
@@ -46,7 +46,7 @@ class Context(NamedTuple):
     substitution: Substitution
     commented: set[EntryId]
     renamed_keys: set[Path]
-    edited_flags: set[Path]
+    contested: dict[Path, str]
 
 
 class Node(NamedTuple):

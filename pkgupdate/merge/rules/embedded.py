@@ -21,6 +21,7 @@ from pkgupdate.merge.comments.by_line import with_comments_by_lines
 from pkgupdate.merge.comments.headers import with_common_headers
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, applied_parts, judge
+from pkgupdate.merge.match.guesses import Guesses, marked
 from pkgupdate.merge.match.lists import match_resources
 from pkgupdate.merge.match.order import insertion_points, orders
 from pkgupdate.merge.match.positional import match_items
@@ -164,10 +165,13 @@ def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
         documents = streams.map(lambda stream: [part.document for part in stream.parts])
         if not all(_is_plain_data(document) for side in documents for document in side):
             return None
-        rows = _match_documents(documents)
+        guesses = Guesses(policy.guesses, {}, set())
+        rows = _match_documents(documents, guesses)
         if rows is None:
             return None
         decisions, changed = _merge_rows(rows, documents, policy, merge_data)
+        only = guesses.followed.get((0,)) if len(documents.local) == 1 else None  # has no index
+        decisions = marked(decisions, only) if only else [*map(guesses.mark, decisions)]
         added = [*_added(rows, streams.upstream)]
         merged = streams.local.render(changed, added)
         parts = [part.text for part in streams.local.parts]
@@ -221,7 +225,7 @@ def _are_equivalent(a: str, b: str) -> bool:
         return False
 
 
-def _match_documents(documents: Sides[list[Document]]) -> list[Row] | None:
+def _match_documents(documents: Sides[list[Document]], guesses: Guesses) -> list[Row] | None:
     """Match the documents of the three versions; None if they cannot be merged safely."""
     if all(len(side) == 1 for side in documents):
         return [Sides(0, 0, 0)]
@@ -229,7 +233,10 @@ def _match_documents(documents: Sides[list[Document]]) -> list[Row] | None:
     if len({tuple(map(type, side)) for side in data}) == len(data.local) == 1:
         return [Sides(0, 0, 0)]
     matching = match_resources(data)
-    rows = (matching or match_items(data)).rows
+    found = matching or match_items(data)
+    rows = guesses.review_items(found.by_position(), data, ()).rows
+    if guesses.atomic:
+        return None
     both_deleted = any(row.upstream is None and row.local is None for row in rows)
     have_new = (any(r.original is None and r[side] is not None for r in rows) for side in (1, 2))
     if not matching and both_deleted and all(have_new):
@@ -262,7 +269,8 @@ def _combined(text: str, rule: Rule, decisions: list[Decision]) -> Combined:
     """Wrap a merged string, keeping the inner decisions if any need reporting."""
     collides = any(decision.kind is Kind.COLLISION for decision in decisions)
     is_reported = collides or any(
-        d.note or (d.kind is Kind.KEPT and d.original != d.upstream) for d in decisions
+        d.note or d.matched_by or (d.kind is Kind.KEPT and d.original != d.upstream)
+        for d in decisions
     )
     parts = tuple(p for d in decisions for p in d.places) if is_reported else ()
     return Combined(text, rule, collides, "", parts)

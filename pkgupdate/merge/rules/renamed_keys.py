@@ -12,6 +12,7 @@ from pkgupdate.matching.engine import Matcher, Pairs, Pass
 from pkgupdate.matching.thresholds import MAX_RENAME_PAIRS
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.judge import Allowed, Restriction
+from pkgupdate.merge.match.guesses import Guesses
 from pkgupdate.merge.match.item_references import is_named_anew
 from pkgupdate.merge.match.maps import fields_of
 from pkgupdate.merge.match.same_item import has_same_content, leaves_of
@@ -48,24 +49,31 @@ def _same_content(m: KeyMatcher) -> Pairs[str]:
 KEY_PASSES: Final[tuple[Pass[KeyMatcher, str]]] = (Pass("key-content", "heuristic", _same_content),)
 
 
-def renamed_keys(sides: SlotSides, schema: Schema) -> list[Sides[Value]]:
+def renamed_keys(
+    sides: SlotSides, schema: Schema, path: Path, guesses: Guesses
+) -> list[Sides[Value]]:
     """Return the three keys of each renamed entry, unless a new reference needs the old key."""
     original, upstream, local = sides.map(fields_of)
     if original.keys() <= upstream.keys() & local:
         return []
-    theirs, ours = (KeyMatcher(original, side).run(KEY_PASSES).pairs for side in (upstream, local))
-    if not (theirs or ours) or (schema.is_known and schema.shape != "map"):  # may load CRDs
+    theirs, ours = (KeyMatcher(original, side).run(KEY_PASSES) for side in (upstream, local))
+    if not (evidence := theirs.evidence | ours.evidence) or (
+        schema.is_known and schema.shape != "map"
+    ):  # may load CRDs
         return []
     found: list[Sides[Value]] = []
-    for old in theirs | ours:
-        names = theirs.get(old, old), old, ours.get(old, old)
+    for old, by in evidence.items():
+        names = theirs.pairs.get(old, old), old, ours.pairs.get(old, old)
         new = next(filter(upstream.__contains__, names), None)
         own = next(filter(local.__contains__, reversed(names)), None)
         if new is None or own is None or (new != own and (new in local or own in upstream)):
             continue
         kept = (side for key, side in ((new, sides.upstream), (own, sides.local)) if key == old)
-        if not any(is_named_anew(old, side, sides.original) for side in kept):
-            found.append(Sides(old, new, own))
+        if any(is_named_anew(old, side, sides.original) for side in kept):
+            continue
+        keys: Sides[Value] = Sides(old, new, own)
+        if guesses.review_key(keys, Sides(original[old], upstream[new], local[own]), path, by):
+            found.append(keys)
     return found
 
 

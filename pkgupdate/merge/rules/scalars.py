@@ -147,7 +147,9 @@ def _combine(node: Node) -> Combined | None:
 def _combine_text(node: Node, winner: OnConflict, *, may_prefer_newer: bool) -> Combined | None:
     sides, values, path, record = node.sides, node.values, node.path, node.record
     policy = choices_within(record.policy, record.place, path)
-    policy = Policy(winner, choices=policy.choices, kpt_compat=policy.kpt_compat)
+    policy = Policy(
+        winner, choices=policy.choices, kpt_compat=policy.kpt_compat, matching=policy.matching
+    )
     if record.policy.prefer_newer and may_prefer_newer:
         policy = replace(policy, prefer_newer=True)
     merged = combine(values, policy, node.context.options.merge_data)

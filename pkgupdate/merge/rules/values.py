@@ -85,10 +85,9 @@ def _hardcoded_name(node: Node, proposal: Proposal) -> Proposal | None:
     return Proposal(contested(Rule.EDIT_EDIT, "local"), note=note)
 
 
-def _edited_flag(node: Node, proposal: Proposal) -> Proposal | None:
-    """Collide if one side deleted a flag whose separate value the other side changed."""
-    is_edited = node.path in node.context.edited_flags
-    return _collide(node, proposal, "the other side changed its value" if is_edited else "")
+def _contested_item(node: Node, proposal: Proposal) -> Proposal | None:
+    """Collide if matching found that the other side changed a deleted item indirectly."""
+    return _collide(node, proposal, node.context.contested.get(node.path, ""))
 
 
 def _in_use(node: Node, proposal: Proposal) -> Proposal | None:
@@ -133,7 +132,7 @@ VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str 
     (scalars.shared_words, "marks_words"),
     (_lost_setter, None),
     (_hardcoded_name, "fills_setters"),
-    (_edited_flag, None),
+    (_contested_item, None),
     (_in_use, "follows_contents"),
     (_undone_by_setter, None),
 )

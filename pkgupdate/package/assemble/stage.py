@@ -21,7 +21,7 @@ from pkgupdate.package.load.file_types import (
 )
 from pkgupdate.package.load.sources import Sources, folders_of, path_in
 from pkgupdate.package.load.stage import Loaded
-from pkgupdate.package.match.directories import find_left_behind
+from pkgupdate.package.match.directories import find_left_behind, guess_around
 from pkgupdate.package.match.files import judge_move
 from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.tree import FileKind, FileState
@@ -51,6 +51,9 @@ def assemble(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
         draft.decisions[:] = write_manual_values(
             draft.files, local, draft.decisions, policy.choices
         )
+    for i, d in enumerate(draft.decisions if loaded.options.guesses else ()):
+        if not d.matched_by and (guess := guess_around(d.file, loaded.options.guesses)):
+            draft.decisions[i] = d._replace(matched_by=guess)
     return draft
 
 
@@ -98,7 +101,7 @@ def _json_error(content: bytes) -> str:
 def _follow_directories(loaded: Loaded, draft: Draft) -> None:
     """Move locally added files along with a directory that upstream renamed."""
     local, files = loaded.sources.local, draft.files
-    for move in find_left_behind(loaded.sources, loaded.finder, loaded.is_plain):
+    for move in find_left_behind(loaded):
         old, new = move.paths.local, move.path
         state = files.get(old, local.state(old))
         if state is None or files.get(new) or new in local.paths or new in loaded.blocked:
@@ -106,7 +109,8 @@ def _follow_directories(loaded: Loaded, draft: Draft) -> None:
         verdict = judge_move(move.paths, Rule.MOVED, loaded.policy)
         if is_followed := verdict.winner == "upstream":
             files[old], files[new] = None, state
-        draft.decisions.append(verdict.decision(new_path=new if is_followed else ""))
+        decision = verdict.decision(new_path=new if is_followed else "")
+        draft.decisions.append(decision._replace(matched_by=move.guess))
 
 
 def _merge_moved_setters(kptfile: str, loaded: Loaded, draft: Draft) -> None:

@@ -65,6 +65,10 @@ def _collided(ctx: CheckContext) -> bool:
     return any(decision.kind is Kind.COLLISION for decision in ctx.decisions)
 
 
+def _guessed(ctx: CheckContext) -> bool:
+    return any(part.matched_by for d in ctx.decisions for part in (d, *d.parts))
+
+
 def _unmatched(ctx: CheckContext) -> bool:
     return any(merged.unit.original and not all(merged.unit) for merged in ctx.merged)
 
@@ -83,6 +87,7 @@ _SETTERS = Note("fills_setters", Rule.DERIVED, Subject.RESOURCE)
 _NAMESPACE = Note("fills_setters", Rule.DERIVED)
 
 CHECKS: Final = (
+    Check("heuristic-match", "guesses.heuristic_matches", _guessed),
     Check("permissions", "permissions.changed_permissions", _merged, _ACCESS),
     Check("possible-rename", "possible_renames.renamed_on_both_sides", _unmatched, _RENAME),
     Check("deleted-returns", "possible_renames.returning_files", _unmatched, _RENAME),

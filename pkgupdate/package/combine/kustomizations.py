@@ -66,7 +66,7 @@ def with_final_paths(
     kept: files that upstream deleted and the merge keeps.
     folders: locally renamed directories, already applied to the units.
     """
-    files = [_File(*paths, end) for paths, end in matched.moves]
+    files = [_File(*paths, end) for paths, end, _ in matched.moves]
     files += (_File(path, None, path, path) for path in kept)
     before: dict[str, set[str | None]] = defaultdict(set)
     later: dict[str, set[str | None]] = defaultdict(set)

@@ -29,7 +29,7 @@ from pkgupdate.document.values import MISSING, NULL, MaybeValue, Value
 from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.comments.headers import with_common_headers
-from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Place, Rule
+from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, MatchedBy, Place, Rule
 from pkgupdate.merge.judge import (
     Allowed,
     Verdict,
@@ -38,13 +38,14 @@ from pkgupdate.merge.judge import (
     restriction_at,
     takes_whole,
 )
+from pkgupdate.merge.match.guesses import refused
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.rules.images import has_moved, unmirrored
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.rules.setters import SUBSTITUTED, upstream_setters
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
-from pkgupdate.merge.three_way import Outcome, decide
+from pkgupdate.merge.three_way import Outcome, contested, decide
 from pkgupdate.merge.walk import Walk
 from pkgupdate.package.combine.apply import carry_out
 from pkgupdate.package.combine.resource_changes import (
@@ -56,7 +57,6 @@ from pkgupdate.package.combine.resource_changes import (
     rule_of_move,
     with_names,
 )
-from pkgupdate.package.load.bulk_edits import without_common
 from pkgupdate.package.load.document_text import core_text, cut_metadata, with_local_margins
 from pkgupdate.package.load.file_types import (
     NotMergeable,
@@ -66,7 +66,6 @@ from pkgupdate.package.load.file_types import (
     route_of,
 )
 from pkgupdate.package.load.headers import own_comments_on_top
-from pkgupdate.package.load.identity import identity_of
 from pkgupdate.package.load.normalize import (
     fetch_marks,
     follow_identifier,
@@ -77,6 +76,7 @@ from pkgupdate.package.load.normalize import (
     note_on_deleted_comments,
     without_fetch_marks,
 )
+from pkgupdate.package.load.pipeline_edits import without_edits
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.files import stays_here
@@ -125,6 +125,19 @@ class UnitMerger:
             for resource in unit:
                 if resource:
                     resource.part.forget_document()
+
+    def collide(self, merged: Merged, match: MatchedBy) -> Merged:
+        """Replace a result that depends on a refused match by a collision of the whole resource."""
+        _, upstream, local = unit = merged.unit
+        if not (upstream and local):
+            return replace(merged, decisions=refused(merged.decisions, match))
+        policy = with_names(self._policy, unit)
+        case = case_of(unit, policy)
+        at = restriction_at(policy, case.place, ())
+        at = at._replace(allowed=Allowed.NOTHING) if at.allowed is Allowed.PART else at
+        verdict = judge(contested(Rule.AMBIGUOUS, "local"), policy, case, at)
+        text = (upstream if verdict.winner == "upstream" else local).part.text
+        return Merged(unit, text, local.path, refused([verdict.decision()], match))
 
     def place(self, unit: Unit) -> str | None:
         """Return the final path of a unit's local resource, or None if it is deleted."""
@@ -225,22 +238,18 @@ class UnitMerger:
         parts, setters = (original.part, local.part), self._setters.get(local.path, ())
         if has_same_data(*parts, setters):
             return Rule.DERIVED
-        common = [partial(without_common, self._loaded.common_edits)]
-        if has_same_data(*parts, setters, common):
+        rendered = [partial(self._without_pipeline_edits, local.path)]
+        if has_same_data(*parts, setters, rendered):
             return Rule.UPSTREAM_ONLY
         if self._changes_only_moved_setters(original, local):
             return Rule.DERIVED
-        is_mirrored = has_same_data(*parts, setters, [*common, unmirrored])
+        is_mirrored = has_same_data(*parts, setters, [*rendered, unmirrored])
         if not is_mirrored or not self._policy.refinements.splits_images:
             return None
         return None if has_moved(original.part.text, *self._images) else Rule.IMAGE_PARTS
 
-    def _item_without_common(self, original: MaybeValue, local: Value) -> Value:
-        """Remove bulk edits from a list item; only the namespace, unless it is a resource."""
-        common = self._loaded.common_edits
-        if identity_of(local) is None:
-            common = {edit for edit in common if edit[0] == "namespace"}
-        return without_common(common, original, local)
+    def _without_pipeline_edits(self, path: str, original: MaybeValue, local: Value) -> Value:
+        return without_edits(self._loaded.pipeline_edits(path), original, local)
 
     @cached_property
     def _images(self) -> tuple[Counter[str], Counter[str]]:
@@ -410,7 +419,7 @@ class UnitMerger:
             emptied=marks.emptied,
             as_fetched=marks.as_fetched,
             lacks_nulls=marks.lacks_nulls,
-            ignoring=self._item_without_common,
+            ignoring=partial(self._without_pipeline_edits, local.path),
         )
         try:
             found = walk.run(schemas.for_resource(api_version, kind))

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Decision, Kind, Rule
+from pkgupdate.merge.match.guesses import marked, refused
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import contested
 from pkgupdate.package.combine.files import FileMerge, FileMerger
@@ -40,7 +42,11 @@ def combine(loaded: Loaded, matched: Matched) -> Draft:
     merges = [m for move in matched.moves for m in _merge_moved(move.paths, merger, loaded)]
     for merge in (*merges, *(_merge_file(path, merger, loaded) for path in matched.files)):
         draft.files[merge.path] = merge.state
-        draft.decisions.extend(merge.decisions)
+        match, review = (
+            matched.file_guesses.get(merge.path),
+            marked if loaded.policy.guesses else refused,
+        )
+        draft.decisions.extend(review(merge.decisions, match) if match else merge.decisions)
     if matched.units:
         draft.resources.extend(_merge_resources(loaded, matched, draft))
     return draft
@@ -60,7 +66,13 @@ def _merge_resources(loaded: Loaded, matched: Matched, draft: Draft) -> list[Mer
         kept = {path for path in removed if draft.files.get(path)}
         folders = loaded.options.folders
         units = with_final_paths(matched, merger.place, kept, folders, draft.renamed_entries)
-    return merge_units(units, merger, loaded.schemas)
+    results = merge_units(units, merger, loaded.schemas)
+    for i, match in matched.unit_guesses.items():
+        if loaded.policy.guesses:
+            results[i] = replace(results[i], decisions=marked(results[i].decisions, match))
+        else:
+            results[i] = merger.collide(results[i], match)
+    return results
 
 
 def _merge_file(path: str, merger: FileMerger, loaded: Loaded) -> FileMerge:

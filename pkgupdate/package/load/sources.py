@@ -84,6 +84,12 @@ class Source:
             self._texts[path] = text
         return self._texts[path]
 
+    def replace_text(self, path: str, text: str) -> None:
+        """Merge an equivalent text in place of a file's own."""
+        self._texts[path] = text
+        self._streams.pop(path, None)
+        self._bodies.pop(path, None)
+
     def _renamed_config_path(self, kptfile: str, config: re.Match[str]) -> str:
         """Rewrite a `configPath` to point into the renamed directory."""
         folder = posixpath.dirname(kptfile)

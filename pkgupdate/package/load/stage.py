@@ -7,6 +7,7 @@ from functools import cached_property
 from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
+from pkgupdate.merge.decisions import MatchedBy
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
@@ -19,13 +20,16 @@ from pkgupdate.package.load.resource_index import LocalFinder, resources_of
 from pkgupdate.package.load.sources import Source, Sources
 from pkgupdate.package.load.subpackages import kptfile_dirs
 from pkgupdate.package.tree import FileKind, Tree
+from pkgupdate.regex import regex
 
 if TYPE_CHECKING:
     from pkgupdate.merge.rules.setters import Setters
-    from pkgupdate.package.load.bulk_edits import Edits
     from pkgupdate.package.load.crds import PackageSchemas
+    from pkgupdate.package.load.pipeline_edits import Edits
     from pkgupdate.package.load.setters import PackageSetters
     from pkgupdate.schema import SchemaEntry
+
+_LIST = regex(r"""kind: ["']?\w*List\b""")
 
 
 class MergeOptions(NamedTuple):
@@ -33,6 +37,7 @@ class MergeOptions(NamedTuple):
 
     subpackages: renamed subpackages of each version.
     folders: locally renamed directories, applied to original and upstream.
+    guesses: the heuristic matches among these renames, by final directory.
     """
 
     schema_entries: tuple[SchemaEntry, ...]
@@ -42,6 +47,7 @@ class MergeOptions(NamedTuple):
     around: Setters | None
     subpackages: Sides[dict[str, str]]
     folders: Mapping[str, str] = MappingProxyType({})
+    guesses: Mapping[str, MatchedBy] = MappingProxyType({})
 
 
 class Loaded:
@@ -99,12 +105,12 @@ class Loaded:
 
         return list(protections_in(path, local.read(path), policy))
 
-    @cached_property
-    def common_edits(self) -> Edits:
-        """The local edits that apply to the package rather than to one resource."""
-        from pkgupdate.package.load.bulk_edits import common_edits
+    def pipeline_edits(self, path: str) -> Edits:
+        """Return the entries that the package's functions write into a local file."""
+        from pkgupdate.package.load.pipeline_edits import pipeline_edits
 
-        return common_edits(self.sources, self.policy)
+        is_enabled = self.policy.refinements.fills_setters
+        return pipeline_edits(self.sources.local, path) if is_enabled else frozenset()
 
     @cached_property
     def setters(self) -> PackageSetters:
@@ -129,9 +135,17 @@ def load(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Loaded:
     if any(kptfile_dirs(source.paths) for source in sources):
         from pkgupdate.package.load.whole_subpackages import decide_subpackages
 
-        loaded.deleted, decisions = decide_subpackages(sources, policy, lambda: loaded.common_edits)
+        loaded.deleted, decisions = decide_subpackages(sources, policy, loaded.pipeline_edits)
         loaded.decisions += decisions
     loaded.changed = sorted(set(_changed_paths(sources, policy)))
+    has_gaps = not sources.local.paths >= sources.original.paths.intersection(loaded.changed)
+    added = sorted(sources.local.paths - sources.original.paths) if has_gaps else []
+    if converted := [
+        path for path in loaded.changed + added if _may_have_converted_list(path, loaded)
+    ]:
+        from pkgupdate.package.load.resource_lists import align_lists
+
+        align_lists(sources, converted)
     align_headers(sources, (p for p in loaded.changed if route_of(p) is Route.RESOURCES))
     loaded.as_text |= {path: why for path in loaded.changed if (why := _why_text(path, loaded))}
     return loaded
@@ -146,6 +160,15 @@ def _changed_paths(sources: Sources, policy: Policy) -> Iterator[str]:
     for path in original.paths & local.paths if policy.takes_back else ():
         if route_of(path) is Route.RESOURCES and original.entry(path) != local.entry(path):
             yield path
+
+
+def _may_have_converted_list(path: str, loaded: Loaded) -> bool:
+    """Return whether the versions of a file hold different numbers of `kind: List` documents."""
+    if route_of(path) is not Route.RESOURCES or not loaded.policy.refinements.follows_contents:
+        return False
+    versions = {source.entry(path): source for source in loaded.sources}.values()
+    counts = {len(_LIST.findall(source.text(path) or "")) for source in versions}
+    return len(counts) > 1 and loaded.route(path) is Route.RESOURCES
 
 
 def _why_text(path: str, loaded: Loaded) -> Reason | None:

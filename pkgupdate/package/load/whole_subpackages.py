@@ -17,10 +17,10 @@ from pkgupdate.merge.judge import UNRESTRICTED, Allowed, Case, Restriction, judg
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import contested, decide
-from pkgupdate.package.load.bulk_edits import Edits, without_common
 from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.identity import Identity
 from pkgupdate.package.load.normalize import is_file_unchanged, note_on_deleted_comments
+from pkgupdate.package.load.pipeline_edits import Edits, without_edits
 from pkgupdate.package.load.resource_index import resources_of
 from pkgupdate.package.load.sources import Source, Sources, ancestors, below, files_of
 from pkgupdate.package.load.subpackages import kptfile_dirs, kptfile_in
@@ -38,7 +38,7 @@ class _Decided(NamedTuple):
 
 
 def decide_subpackages(
-    sources: Sources, policy: Policy, common_edits: Callable[[], Edits]
+    sources: Sources, policy: Policy, edits_in: Callable[[str], Edits]
 ) -> tuple[list[str], list[Decision]]:
     """Decide the subpackages that one side deleted, or that both sides added or repinned.
 
@@ -58,7 +58,7 @@ def decide_subpackages(
                 for inside, source in zip(contents, sources, strict=True)
             )
         )
-        found = _decide(directory, files, sources, policy, common_edits)
+        found = _decide(directory, files, sources, policy, edits_in)
         if found is None:
             continue
         if not found.is_merged:
@@ -78,13 +78,13 @@ def _decide(
     files: Sides[set[str]],
     sources: Sources,
     policy: Policy,
-    common_edits: Callable[[], Edits],
+    edits_in: Callable[[str], Edits],
 ) -> _Decided | None:
     """Decide one subpackage; return None to merge its files individually."""
     kptfile = f"{directory}/{KPTFILE}"
     was_package = kptfile in files.original
     if was_package and kptfile in files.local and not files.upstream:
-        return _deleted_upstream(directory, files, sources, policy, common_edits)
+        return _deleted_upstream(directory, files, sources, policy, edits_in)
     if was_package and kptfile in files.upstream and not files.local:
         return _deleted_locally(directory, files, sources, policy)
     if not was_package and kptfile in files.upstream and kptfile in files.local:
@@ -124,12 +124,13 @@ def _deleted_upstream(
     files: Sides[set[str]],
     sources: Sources,
     policy: Policy,
-    common_edits: Callable[[], Edits],
+    edits_in: Callable[[str], Edits],
 ) -> _Decided | None:
     edited = {p for p in files.local if not is_file_unchanged(p, sources, with_comments=False)}
-    ignoring = [partial(without_common, common_edits())] if edited else []
+    ignoring = {path: [partial(without_edits, edits_in(path))] for path in edited}
     is_as_fetched = all(
-        is_file_unchanged(path, sources, with_comments=False, ignoring=ignoring) for path in edited
+        is_file_unchanged(path, sources, with_comments=False, ignoring=ignoring[path])
+        for path in edited
     )
     if not is_as_fetched and _is_dissolved(files.original, sources):
         return None

@@ -11,65 +11,66 @@ from typing import Final
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.matching.engine import Matcher, Pairs, Pass
 from pkgupdate.matching.thresholds import MAJORITY
+from pkgupdate.merge.decisions import MatchedBy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.file_types import is_kustomization
 from pkgupdate.package.load.resource_index import resources_of, unnamed_in
 from pkgupdate.package.load.sources import (
     Source,
-    Sources,
     ancestors,
     files_of,
     folders_of,
     new_path,
     old_path,
 )
-from pkgupdate.package.match.files import FileMatcher, Move
-from pkgupdate.package.match.resources import pairs_of
-from pkgupdate.package.match.surroundings import Finder
+from pkgupdate.package.load.stage import Loaded
+from pkgupdate.package.match.files import FileMatcher, Move, guess_of
+from pkgupdate.package.match.resources import match_two
 from pkgupdate.regex import regex
 
 _WORD: Final = regex(r"[\w./-]+")
 
 
-def find_left_behind(
-    sources: Sources, finder: Finder, is_plain: Callable[[str], bool]
-) -> list[Move]:
+def find_left_behind(loaded: Loaded) -> list[Move]:
     """Move local additions along with upstream's renames; from the root, only referenced files."""
-    original, upstream, local = sources
+    original, upstream, local = loaded.sources
     added = sorted(local.paths - original.paths - upstream.paths)
-    renamed = Successors(sources, upstream, finder, is_plain).renamed_around(added) if added else {}
+    side = Successors(loaded, upstream)
+    renamed = side.renamed_around(added) if added else {}
     if "" in renamed:
-        in_root = (local.text(path) for path in _in_root(original, is_plain) & local.paths)
+        in_root = (local.text(path) for path in _in_root(original, loaded.is_plain) & local.paths)
         named = {word.removeprefix("./") for text in in_root for word in _WORD.findall(text or "")}
         added = [path for path in added if not named.isdisjoint((path, *ancestors(path)))]
-    moves = [(path, new_path(path, renamed)) for path in added]
-    return [Move(Sides(old, new, old), new) for old, new in moves if old != new]
+    moves = [(path, new) for path in added if (new := new_path(path, renamed)) != path]
+    return [Move(Sides(old, new, old), new, guess_around(new, side.guesses)) for old, new in moves]
 
 
-def find_renamed_here(
-    sources: Sources, finder: Finder, is_plain: Callable[[str], bool]
-) -> dict[str, str]:
-    """Return the local renames of directories that upstream changed, unless paths would clash."""
-    original, upstream, local = sources
-    missing = upstream.paths - local.paths
-    changed = [path for path in missing if upstream.entry(path) != original.entry(path)]
-    renamed = (
-        Successors(sources, local, finder, is_plain).renamed_around(changed) if changed else {}
-    )
+def guess_around(path: str, guesses: Mapping[str, MatchedBy]) -> MatchedBy | None:
+    """Return the heuristic match of the innermost directory around a path that has one."""
+    return next((guesses[d] for d in ancestors(path) if d in guesses), None)
+
+
+def find_local_renames(loaded: Loaded) -> tuple[dict[str, str], dict[str, MatchedBy]]:
+    """Return the local renames of directories that upstream changed, and the guesses among them."""
+    original, upstream, local = loaded.sources
+    changed = [p for p in upstream.paths - local.paths if upstream.entry(p) != original.entry(p)]
+    side = Successors(loaded, local)
+    renamed = side.renamed_around(changed) if changed else {}
     for paths in (original.paths, upstream.paths):
         if len({new_path(path, renamed) for path in paths}) < len(paths):
-            return {}
-    return renamed
+            return {}, {}  # two files would get the same path
+    return renamed, side.guesses
 
 
 class Successors:
     """Tracks where the original's files and directories are in another version."""
 
-    def __init__(
-        self, sources: Sources, other: Source, finder: Finder, is_plain: Callable[[str], bool]
-    ) -> None:
-        """`other` is one of the `sources`; `is_plain` selects the files without resources."""
-        self._sources, self.other, self._finder, self._is_plain = sources, other, finder, is_plain
+    def __init__(self, loaded: Loaded, other: Source) -> None:
+        self._sources, self._finder, self._is_plain = loaded.sources, loaded.finder, loaded.is_plain
+        self._may_guess, self.other = loaded.policy.guesses, other
+        self.guesses: dict[str, MatchedBy] = {}
+        """The heuristic directory matches found so far, by new name."""
+        self.guessed_files: set[str] = set()
 
     @cached_property
     def folders(self) -> Mapping[str, str]:
@@ -97,9 +98,12 @@ class Successors:
         successors = self._successors(set().union(*vacated.values()))
         renamed: dict[str, str] = {}
         for directory, files in vacated.items():
-            renamed |= (
-                DirectoryMatcher(self, directory, files, successors).run(DIRECTORY_PASSES).pairs
-            )
+            m = DirectoryMatcher(self, directory, files, successors).run(DIRECTORY_PASSES)
+            renamed |= m.result(guesses=self._may_guess)
+            if self._may_guess and (
+                guess := guess_of(m, directory, self._sources.index(self.other))
+            ):
+                self.guesses[guess.new] = guess
         if "" in renamed:
             hidden = (p for side in self._sources for p in side.paths if p.startswith("."))
             kept = {path.partition("/")[0] for path in (*self.other.paths, *hidden, KPTFILE)}
@@ -110,11 +114,15 @@ class Successors:
         original, other, is_plain = self._sources.original, self.other, self._is_plain
         old, new = sorted(removed), sorted(other.paths - original.paths if removed else ())
         plain = FileMatcher(original, [*filter(is_plain, old)], other, [*filter(is_plain, new)])
-        found = defaultdict(set, {path: {moved} for path, moved in plain.pairs.items()})
+        found = defaultdict(
+            set, {path: {moved} for path, moved in plain.result(guesses=self._may_guess).items()}
+        )
         before = [r for path in old if not is_plain(path) for r in resources_of(original, path)]
         after = [r for path in new if not is_plain(path) for r in resources_of(other, path)]
-        for resource, moved in pairs_of(before, after, self._finder, original, other).items():
+        matcher = match_two(before, after, self._finder, original, other)
+        for resource, moved in matcher.result(guesses=self._may_guess).items():
             found[resource.path].add(moved.path)
+        self.guessed_files.update(plain.guessed(), (r.path for r in matcher.guessed()))
         return dict(sorted(found.items()))
 
     def shares_unnamed(self, old: str, new: str) -> bool:
@@ -165,6 +173,12 @@ def _in_root(original: Source, is_plain: Callable[[str], bool]) -> Set[str]:
     return {p for p in original.paths if "/" not in p and p != KPTFILE and not is_plain(p)}
 
 
+def _all_files(m: DirectoryMatcher) -> Pairs[str]:
+    """Propose the directory to which every file moved under its name, by an exact match."""
+    is_exact = m.side.guessed_files.isdisjoint(m.names)
+    return ((m.old[0], to) for to, moved in m.moved.items() if is_exact and moved == {*m.names})
+
+
 def _same_file_names(m: DirectoryMatcher) -> Pairs[str]:
     """Propose the directories that hold most of the old one's files under the same names."""
     for place, moved in m.moved.items():
@@ -201,6 +215,7 @@ class DirectoryMatcher(Matcher[str]):
 
 
 DIRECTORY_PASSES: Final[tuple[Pass[DirectoryMatcher, str], ...]] = (
+    Pass("directory-files", "exact", _all_files),
     Pass("directory-kustomization", "heuristic", _same_kustomization),
     Pass("directory-majority", "heuristic", _same_file_names),
 )

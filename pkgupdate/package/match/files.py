@@ -11,8 +11,10 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.matching.engine import Matcher, Pairs, Pass, unambiguous
 from pkgupdate.matching.scores import Features, by_score
 from pkgupdate.matching.thresholds import MAX_CANDIDATES
-from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
+from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, Verdict, judge, remark
+from pkgupdate.merge.match.guesses import matched_by
+from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide
@@ -31,10 +33,11 @@ from pkgupdate.package.tree import FileKind
 
 
 class Move(NamedTuple):
-    """A file's path in each version, and its path after the merge."""
+    """A file's path in each version and after the merge, and the guess behind it, if any."""
 
     paths: Sides[str]
     path: str
+    guess: MatchedBy | None = None
 
 
 def stays_here(upstream_path: str) -> str:
@@ -72,12 +75,29 @@ def find_moves(
     theirs = matched(upstream, removed, local.paths, edited(local, removed))
     removed = (original.paths & upstream.paths) - local.paths
     ours = matched(local, edited(upstream, removed), upstream.paths)
-    moves = [Move(Sides(old, new, old), new) for old, new in theirs.pairs.items()]
-    moves += (Move(Sides(old, old, new), new) for old, new in ours.pairs.items())
+    moves = [
+        Move(Sides(old, new, old), new, theirs.guess(old, UPSTREAM))
+        for old, new in theirs.pairs.items()
+    ]
+    moves += (
+        Move(Sides(old, old, new), new, ours.guess(old, LOCAL)) for old, new in ours.pairs.items()
+    )
     removed = original.paths - upstream.paths - local.paths
-    a, b = (matched(side, removed, theirs.taken | ours.taken).pairs for side in (upstream, local))
-    moves += (Move(Sides(old, a[old], b[old]), b[old]) for old in sorted(a.keys() & b.keys()))
+    a, b = (matched(side, removed, theirs.taken | ours.taken) for side in (upstream, local))
+    for old in sorted(a.pairs.keys() & b.pairs.keys()):
+        guess = a.guess(old, UPSTREAM) or b.guess(old, LOCAL)
+        moves.append(Move(Sides(old, a.pairs[old], b.pairs[old]), b.pairs[old], guess))
     return moves, theirs.notes() + ours.notes()
+
+
+def guess_of(m: Matcher[str], old: str, side: int) -> MatchedBy | None:
+    """Describe the match of a file or directory, if it has a heuristic one."""
+    found = m.evidence.get(old)
+    return (
+        matched_by(found, side, old or ".", m.pairs[old])
+        if found and found.basis == "heuristic"
+        else None
+    )
 
 
 class FileMatcher(Matcher[str]):
@@ -116,6 +136,10 @@ class FileMatcher(Matcher[str]):
         entry = source.entry(path)
         is_link = entry is None or entry.kind is FileKind.LINK
         return line_features((None if is_link else decode(source.read(path))) or f"{entry}")
+
+    def guess(self, old: str, side: int) -> MatchedBy | None:
+        """Describe the match of a path if it is heuristic and carries edits."""
+        return guess_of(self, old, side) if old in self.edited else None
 
     def notes(self) -> list[Decision]:
         """Report the possible moves that were not followed."""

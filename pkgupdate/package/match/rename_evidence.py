@@ -54,6 +54,12 @@ def confirms_rename(
     )
 
 
+def contradicts_rename(around: Surroundings, old: Resource, new: Resource) -> bool:
+    """Return whether other resources still use the old name, or already used the new one."""
+    before, after = around.by_token
+    return bool(_users(after, name_of(old), new) or _users(before, name_of(new), old))
+
+
 def name_of(resource: Resource) -> str:
     """Return `metadata.name`, or ''."""
     return resource.identity.name if resource.identity else ""

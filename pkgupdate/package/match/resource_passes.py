@@ -8,7 +8,7 @@ from functools import partial
 from itertools import product
 from operator import attrgetter
 from types import MappingProxyType
-from typing import Final, TypeAlias
+from typing import Final, Literal, Self, TypeAlias
 
 from pkgupdate.matching import thresholds
 from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
@@ -23,11 +23,14 @@ from pkgupdate.package.match.surroundings import Finder, Surroundings, Version, 
 from pkgupdate.package.similarity import common_strings, has_same_values, line_features
 from pkgupdate.references.files import files_named_in
 
+Renames: TypeAlias = Literal["none", "references", "position", "content"]
+"""The evidence accepted for a changed identity. `position` and `content` include `references`.
+Distinctive content alone is unsafe if edits will follow the match."""
+
 
 class ResourceMatcher(Matcher[Resource]):
     """Matches the documents of the original to those of one side.
 
-    any_name: accept a rename on distinctive content alone. Unsafe if edits will follow the match.
     sources: the files of both versions, if available.
     config_paths: the new path of each function config that the side's Kptfile moved.
     """
@@ -40,12 +43,12 @@ class ResourceMatcher(Matcher[Resource]):
         sources: Sequence[Source] = (),
         config_paths: Mapping[str, str] = MappingProxyType({}),
         *,
-        any_name: bool = False,
+        renames: Renames = "references",
         is_upstream: bool = False,
     ) -> None:
         super().__init__(old, new)
         self.finder, self.sources, self.config_paths = finder, sources, config_paths
-        self.any_name, self.is_upstream = any_name, is_upstream
+        self.renames, self.is_upstream = renames, is_upstream
         after = Version(new, finder.all_there if is_upstream else finder.all_here)
         self.around = Surroundings(Version(old, finder.all_before), after)
         self.edited: set[Resource] = set()
@@ -53,6 +56,27 @@ class ResourceMatcher(Matcher[Resource]):
         self.repeated: list[tuple[Resource, bool]] = []
         """Resources that one file holds more than once, and whether the copies were matched."""
         self._copies = [Counter((r.path, r.identity) for r in side) for side in (old, new)]
+
+    def accept(self, step: Pass[Self, Resource], proposed: Pairs[Resource]) -> None:
+        """Accept pairs, except for guessed renames if those are disabled."""
+        if self.renames == "none" and step.basis == "heuristic":
+            proposed = (
+                (a, b)
+                for a, b in proposed
+                if a.identity == b.identity or not (a.is_named and b.is_named)
+            )
+        super().accept(step, proposed)
+
+    def guessed(self) -> list[Resource]:
+        """Return the heuristic matches, except those that a unique identity or text confirms."""
+
+        def is_certain(old: Resource, new: Resource) -> bool:
+            is_same = old.is_named and old.identity == new.identity
+            return (is_same and not self.around.namesakes(old, new)) or self.have_unique_text(
+                old, new
+            )
+
+        return [old for old in super().guessed() if not is_certain(old, self.pairs[old])]
 
     def copies(self, resource: Resource) -> set[int]:
         """Count the documents with this identity in its file, in each version."""
@@ -249,9 +273,20 @@ def _renamed_namespace(m: ResourceMatcher) -> Pairs[Resource]:
         yield from m.by_key(renamed, lambda r: (r.path, r.identity))
 
 
-def _changed(field: str, scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
-    """Match resources within a scope whose identities differ only in `field`."""
-    return m.by_key(partial(_identity_without, field, scope), when=m.is_moved)
+def _changed_group(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
+    return m.by_key(partial(_identity_without, "group", scope), when=m.is_moved)
+
+
+def _retired_group(m: ResourceMatcher) -> Pairs[Resource]:
+    pairs = _changed_group(_file, m)
+    return ((a, b) for a, b in pairs if a.identity and a.identity.group in profile("retired_group"))
+
+
+def _changed_namespace(m: ResourceMatcher) -> Pairs[Resource]:
+    return m.by_key(
+        partial(_identity_without, "namespace", _file),
+        when=lambda old, new: m.is_moved(old, new) and not m.around.is_per_tenant(old),
+    )
 
 
 def _identity_without(field: str, scope: Key[Resource], r: Resource) -> Hashable:
@@ -276,7 +311,7 @@ def _renamed(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
         for old, new, shared in similar:
             own = {feature for feature in shared if holders[feature] == 2}
             is_edited = m.is_upstream and old in m.edited
-            if (m.any_name and own) or confirms_rename(
+            if (m.renames == "content" and own) or confirms_rename(
                 m.around, old, new, own, is_edited=is_edited
             ):
                 yield old, new
@@ -383,14 +418,15 @@ MOVE_PASSES: Final[tuple[ResourcePass, ...]] = (
     Pass("resource-path-words", "heuristic", _same_file_name_words),
     Pass("resource-identity", "exact", partial(_same_identity_elsewhere, _identity)),
     Pass("resource-namespace", "heuristic", _renamed_namespace),
-    Pass("resource-group", "heuristic", partial(_changed, "group", _file)),
-    Pass("resource-namespace", "heuristic", partial(_changed, "namespace", _file)),
+    Pass("resource-retired-group", "declared", _retired_group),
+    Pass("resource-group", "heuristic", partial(_changed_group, _file)),
+    Pass("resource-namespace", "heuristic", _changed_namespace),
     Pass("resource-references", "heuristic", partial(_renamed, _file)),
     Pass("resource-listed-files", "heuristic", _same_listed_files),
     Pass("resource-similar", "heuristic", partial(_similar, _file, by_lines=True)),
     Pass("resource-similar", "heuristic", partial(_similar, _file)),
     Pass("resource-merge-comment", "declared", partial(_same_identity_elsewhere, _fetched)),
-    Pass("resource-group", "heuristic", partial(_changed, "group", _package)),
+    Pass("resource-group", "heuristic", partial(_changed_group, _package)),
     Pass("resource-references", "heuristic", partial(_renamed, _directory)),
     Pass("resource-similar", "heuristic", partial(_similar, _package, by_lines=True)),
     Pass("resource-similar", "heuristic", partial(_similar, _package)),

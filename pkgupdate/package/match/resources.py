@@ -20,6 +20,7 @@ from pkgupdate.package.match.resource_passes import (
     ADDITION_PASSES,
     MOVE_PASSES,
     NAME_PASSES,
+    Renames,
     ResourceMatcher,
     ResourcePass,
     are_similar,
@@ -40,16 +41,20 @@ class Matching(NamedTuple):
 
     units: list[Unit]
     notes: list[Decision]
-    evidence: Mapping[Resource, Evidence]
-    """How each upstream or local resource was matched."""
+    guesses: Mapping[Resource, Evidence]
+    """The upstream and local resources whose heuristic match carries the other side's changes."""
+
+
+def _no_setters(_: str) -> Sequence[Setters]:
+    return ()
 
 
 def match(
     resources: Sides[list[Resource]],
     finder: Finder,
     *,
-    any_name: bool = False,
-    setters: _SettersOf = lambda _: (),
+    renames: Renames = "references",
+    setters: _SettersOf = _no_setters,
     config_paths: Sides[Mapping[str, str]] = _NO_PATHS,
     sources: Sources | None = None,
 ) -> Matching:
@@ -62,31 +67,41 @@ def match(
         files = (sources.original, sources[side]) if sources else ()
         versions = resources.original, resources[side]
         return ResourceMatcher(
-            *versions, finder, files, config_paths[side], any_name=any_name, is_upstream=side == 1
+            *versions, finder, files, config_paths[side], renames=renames, is_upstream=side == 1
         ).run(NAME_PASSES)
 
     upstream, local = start(1), start(2)
     upstream.edited = {old for old in upstream.removed() if _is_changed(old, local, setters)}
     upstream.run(MOVE_PASSES)
-    local.edited = {old for old in local.removed() if _is_changed(old, upstream, lambda _: ())}
+    local.edited = {old for old in local.removed() if _is_changed(old, upstream, _no_setters)}
     for old in local.run(MOVE_PASSES).removed():
         if old.is_named and (old in local.edited or upstream.pairs[old].path != old.path):
             _search_package(local, old)
+    if renames == "position" and any(m.edited - m.pairs.keys() for m in (upstream, local)):
+        from pkgupdate.package.match.position import match_by_position
+
+        match_by_position(upstream, local)
     arriving = [r.as_filled(setters(r.path)) for r in upstream.added()]
     added = ResourceMatcher(arriving, local.added(), finder).run(ADDITION_PASSES)
     for new in added.removed():
         found = finder.find(new.identity, new.directory) if new.identity and new.is_named else []
         added.accept(_FOUND, ((new, r) for r in found if r not in added.taken))
-    return _result(upstream, local, added)
+    guesses = {
+        m.pairs[old]: m.evidence[old]
+        for m, other, runs in ((upstream, local, setters), (local, upstream, _no_setters))
+        for old in m.guessed()
+        if _is_changed(old, other, runs)
+    }
+    return _result(upstream, local, added)._replace(guesses=guesses)
 
 
-def pairs_of(
+def match_two(
     old: Sequence[Resource], new: Sequence[Resource], finder: Finder, *sources: Source
-) -> Mapping[Resource, Resource]:
+) -> ResourceMatcher:
     """Match two versions, as strictly as if every resource had edits to carry."""
     matcher = ResourceMatcher(old, new, finder, sources)
     matcher.edited = set(old)
-    return matcher.run(NAME_PASSES + MOVE_PASSES).pairs
+    return matcher.run(NAME_PASSES + MOVE_PASSES)
 
 
 def _is_changed(old: Resource, side: ResourceMatcher, setters: _SettersOf) -> bool:
@@ -118,15 +133,13 @@ def _result(upstream: ResourceMatcher, local: ResourceMatcher, added: ResourceMa
     units += (Sides(None, r, added.pairs.get(r)) for r in added.old)
     units += (Sides(None, None, r) for r in added.added())
     notes: dict[tuple[Place, Rule], Decision] = {}
-    evidence: dict[Resource, Evidence] = {}
     for m in (upstream, local, added):
-        evidence |= {new: m.evidence[old] for old, new in m.pairs.items()}
         for resource, rule, text in _doubts(m):
             place = Place(resource.path, str(resource.identity or ""))
             notes.setdefault(
                 (place, rule), remark(Case(place, subject=Subject.RESOURCE), rule, text)
             )
-    return Matching(units, list(notes.values()), evidence)
+    return Matching(units, list(notes.values()), {})
 
 
 def _doubts(m: ResourceMatcher) -> Iterator[tuple[Resource, Rule, str]]:

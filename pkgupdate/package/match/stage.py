@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from pkgupdate.merge.decisions import Decision, Kind
+from pkgupdate.merge.decisions import Decision, Kind, MatchedBy
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.file_types import Route
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import resources_of, unnamed_in
 from pkgupdate.package.load.stage import Loaded, load
-from pkgupdate.package.match.directories import Successors, find_renamed_here
+from pkgupdate.package.match.directories import Successors, find_local_renames
 from pkgupdate.package.match.files import Move, find_moves
 from pkgupdate.package.match.resources import match as match_resources
 from pkgupdate.package.match.subpackages import (
@@ -32,6 +32,7 @@ class Matched(NamedTuple):
     units: the matched resources of all other changed files.
     notes: decisions about ambiguous matches.
     in_upstream, in_local: where each side has the original's files.
+    unit_guesses, file_guesses: the heuristic matches that carry changes, by index and by path.
     """
 
     files: list[str]
@@ -40,6 +41,8 @@ class Matched(NamedTuple):
     notes: list[Decision]
     in_upstream: Successors
     in_local: Successors
+    unit_guesses: dict[int, MatchedBy]
+    file_guesses: dict[str, MatchedBy]
 
 
 def match(loaded: Loaded) -> Matched:
@@ -49,8 +52,10 @@ def match(loaded: Loaded) -> Matched:
     finder.leave_out(set())
     moves, notes = find_moves(sources, loaded.merges_by_lines) if follows else ([], [])
     moves = [move for move in moves if move.path not in loaded.blocked]
+    file_guesses = {path: move.guess for move in moves if move.guess for path in move.paths}
+    moves = [move for move in moves if loaded.policy.guesses or not move.guess]
     files, pool = _partition(loaded, {path for move in moves for path in move.paths})
-    units = []
+    units, unit_guesses = [], {}
     if pool:
         pool += _with_unnamed_documents(loaded, pool) if follows else []
         resources = sources.map(lambda source: [r for p in pool for r in resources_of(source, p)])
@@ -62,11 +67,18 @@ def match(loaded: Loaded) -> Matched:
             setters=setters.around,
             config_paths=setters.files(pool),
             sources=sources,
+            renames="position" if loaded.policy.refinements.follows_contents else "none",
         )
         units = matching.units
+        if matching.guesses:
+            from pkgupdate.package.match.guesses import review
+
+            reviewed = [*review(matching, loaded)]
+            units = [unit for unit, _ in reviewed]
+            unit_guesses = {i: guess for i, (_, guess) in enumerate(reviewed) if guess}
         notes += matching.notes
-    successors = (Successors(sources, side, finder, loaded.is_plain) for side in sources[1:])
-    return Matched(files, moves, units, notes, *successors)
+    in_upstream, in_local = (Successors(loaded, side) for side in sources[1:])
+    return Matched(files, moves, units, notes, in_upstream, in_local, unit_guesses, file_guesses)
 
 
 def _partition(loaded: Loaded, moved: set[str]) -> tuple[list[str], list[str]]:
@@ -96,13 +108,15 @@ def _with_unnamed_documents(loaded: Loaded, pool: list[str]) -> list[str]:
 
 def align_subpackages(
     trees: Sides[Tree], policy: Policy
-) -> tuple[Sides[Tree], Sides[dict[str, str]], list[Decision]]:
-    """Give each renamed subpackage one path. Return the new trees, renames and decisions."""
+) -> tuple[Sides[Tree], Sides[dict[str, str]], dict[str, MatchedBy], list[Decision]]:
+    """Give each renamed subpackage one path. Return the trees, renames, guesses and decisions."""
     renamed: Sides[dict[str, str]] = Sides({}, {}, {})
-    decisions = []
-    for paths, verdict in judge_renamed(find_renamed(trees), policy, trees.local):
+    decisions, guesses, found = [], {}, find_renamed(trees, policy)
+    for paths, verdict in judge_renamed(found, policy, trees.local):
         is_followed = verdict.winner == "upstream"
         end = paths.upstream if is_followed else paths.local
+        if guess := found[paths]:
+            guesses[end] = guess
         for names, path in zip(renamed, paths, strict=True):
             if path != end:
                 names[path] = end
@@ -113,7 +127,7 @@ def align_subpackages(
             decisions.append(verdict.decision(new_path=end if is_followed else "", note=note))
     if any(renamed):
         trees = Sides(*map(RenamedTree, trees, renamed))
-    return trees, renamed, decisions
+    return trees, renamed, guesses, decisions
 
 
 def align_directories(loaded: Loaded) -> Loaded:
@@ -121,10 +135,12 @@ def align_directories(loaded: Loaded) -> Loaded:
     trees, policy = loaded.trees, loaded.policy
     if not policy.refinements.follows_files:
         return loaded
-    folders = find_renamed_here(loaded.sources, loaded.finder, loaded.is_plain)
+    folders, guesses = find_local_renames(loaded)
     if not folders:
         return loaded
     original, upstream = (RenamedTree(tree, folders) for tree in trees[:2])
     policy = with_new_paths(policy, {*trees.original.entries, *trees.upstream.entries}, folders)
-    options = loaded.options._replace(folders=folders)
+    options = loaded.options._replace(
+        folders=folders, guesses={**loaded.options.guesses, **guesses}
+    )
     return load(Sides(original, upstream, trees.local), policy, options)

@@ -16,8 +16,9 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.matching.engine import Matcher, Pairs, Pass
 from pkgupdate.matching.thresholds import MAJORITY
-from pkgupdate.merge.decisions import Kind, Place, Rule, Subject
+from pkgupdate.merge.decisions import Kind, MatchedBy, Place, Rule, Subject
 from pkgupdate.merge.judge import UNRESTRICTED, Case, Verdict, judge, restriction_at
+from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide
@@ -26,23 +27,25 @@ from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.identity import identity_of_part
 from pkgupdate.package.load.sources import ancestors, files_of, folders_of, new_path
 from pkgupdate.package.load.subpackages import kptfile_dirs, package_name
+from pkgupdate.package.match.files import guess_of
 from pkgupdate.package.match.paths import suffixes
 from pkgupdate.package.tree import Entries, FileEntry, FileState, Tree, state_in
 
 
-def find_renamed(trees: Sides[Tree]) -> list[Sides[str]]:
-    """Return the three directories of each renamed subpackage whose new path is free."""
+def find_renamed(trees: Sides[Tree], policy: Policy) -> dict[Sides[str], MatchedBy | None]:
+    """Return the directories of each renamed subpackage whose new path is free, with any guess."""
     dirs = trees.map(lambda tree: kptfile_dirs(tree.entries))
     if dirs.original <= dirs.upstream and dirs.original <= dirs.local:
-        return []
+        return {}
     taken = trees.map(lambda tree: folders_of(tree.entries) - {""} | tree.entries.keys())
-    upstream, local = (
-        PackageMatcher(trees.original, tree, dirs.original - occupied, present - taken.original)
-        .run(PACKAGE_PASSES)
-        .pairs
+    theirs, ours = (
+        PackageMatcher(
+            trees.original, tree, dirs.original - occupied, present - taken.original
+        ).run(PACKAGE_PASSES)
         for tree, present, occupied in zip(trees[1:], dirs[1:], taken[1:], strict=True)
     )
-    found = []
+    upstream, local = (m.result(guesses=policy.guesses) for m in (theirs, ours))
+    found = {}
     for old in sorted(upstream.keys() | local.keys()):
         places = Sides(old, upstream.get(old, old), local.get(old, old))
         exists = places.upstream in dirs.upstream and places.local in dirs.local
@@ -51,7 +54,7 @@ def find_renamed(trees: Sides[Tree]) -> list[Sides[str]]:
             and places.local not in taken.upstream - {old}
         )
         if exists and is_free:
-            found.append(places)
+            found[places] = guess_of(theirs, old, UPSTREAM) or guess_of(ours, old, LOCAL)
     return found
 
 

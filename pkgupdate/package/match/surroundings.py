@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import chain
@@ -10,6 +10,7 @@ from posixpath import commonpath
 from typing import Protocol, TypeAlias
 
 from pkgupdate.matching.thresholds import MAX_CANDIDATES
+from pkgupdate.merge.match.item_names import profile
 from pkgupdate.merge.match.same_item import renamed_namespaces
 from pkgupdate.package.load.identity import Identity
 from pkgupdate.package.load.resource import Resource
@@ -109,8 +110,26 @@ class Surroundings:
     @cached_property
     def renamed_namespaces(self) -> Mapping[str, str]:
         """The new name of each namespace that the entire package left."""
-        names = ({r.identity.namespace for r in side if r.identity} for side in self._versions)
-        return renamed_namespaces(*names)
+        return renamed_namespaces(
+            self._objects, {r.identity.namespace for r in self._after if r.identity}
+        )
+
+    def is_per_tenant(self, old: Resource) -> bool:
+        """Return whether the original has this kind and name in several namespaces."""
+        return (
+            old.identity is not None
+            and self._tenants[old.identity.renamed("", old.identity.name)] > 1
+        )
+
+    @cached_property
+    def _tenants(self) -> Counter[Identity]:
+        return Counter(
+            name for space, name in self._objects if space not in profile("system_namespace")
+        )
+
+    @cached_property
+    def _objects(self) -> set[tuple[str, Identity]]:
+        return {(i.namespace, i.renamed("", i.name)) for r in self._before if (i := r.identity)}
 
     @cached_property
     def by_token(self) -> list[Mapping[str, list[Resource]]]:

@@ -774,11 +774,12 @@ def test_a_list_of_which_something_stays_merges_by_its_items(
     assert not merged.collisions
 
 
-BINDING = """\
-apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-subjects:
-- {kind: ServiceAccount, name: %s, namespace: %s}
+REFERENCE = """\
+apiVersion: batch/v1
+kind: CronJob
+status:
+  active:
+  - {kind: Job, name: %s, namespace: %s}
 """
 
 
@@ -794,10 +795,10 @@ def test_the_only_item_of_a_list_may_have_another_name(
     theirs: tuple[str, str], ours: tuple[str, str], expected: tuple[str, str] | None
 ) -> None:
     """If all the rest is the same. Else it is another one, and nothing is put together of both."""
-    sides = BINDING % theirs, BINDING % ours
+    sides = REFERENCE % theirs, REFERENCE % ours
     for upstream, local in (sides, sides[::-1]):
-        merged = merge(BINDING % ("web", "prod"), upstream, local)
-        assert merged.text == (BINDING % expected if expected else upstream)
+        merged = merge(REFERENCE % ("web", "prod"), upstream, local)
+        assert merged.text == (REFERENCE % expected if expected else upstream)
         assert [str(d.rule) for d in merged.collisions] == ([] if expected else ["list-replaced"])
 
 

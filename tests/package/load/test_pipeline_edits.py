@@ -1,13 +1,29 @@
-"""What most resources of a package got here keeps none that upstream deleted."""
+"""Only changes made by the package's own functions let upstream delete an edited resource."""
 
 from __future__ import annotations
 
 import pytest
 
 from pkgupdate.merge.policy import Policy
-from tests.package.support import Files, collisions, merge, resource, texts
+from tests.package import support
+from tests.package.support import Files, collisions, resource, texts
 
 NAMES = ("a", "b", "c", "gone")
+KPTFILE = """\
+apiVersion: kpt.dev/v1
+kind: Kptfile
+metadata: {name: shop}
+pipeline:
+  mutators:
+    - {image: example.com/set-namespace:v0.4, configMap: {namespace: shop}}
+    - {image: example.com/set-labels:v0.2, configPath: labels.yaml}
+"""
+LABELS = resource("labels", "labels: {team: shop}\n", kind="SetLabels", version="fn.kpt.dev/v1")
+
+
+def merge(original: Files, upstream: Files, local: Files, policy: Policy | None = None):
+    pipeline = {"Kptfile": KPTFILE, "labels.yaml": LABELS}
+    return support.merge(original | pipeline, upstream | pipeline, local | pipeline, policy)
 
 
 def package(*names: str, space: str = "example", labels: str = "", body: str = "") -> Files:
@@ -27,7 +43,7 @@ EDITS = {
 
 
 @pytest.mark.parametrize("name", EDITS)
-def test_a_resource_goes_if_only_what_all_got_changed_in_it(name: str) -> None:
+def test_a_rendered_resource_is_deleted(name: str) -> None:
     body = "image: k.io/x:1\n" if "body" in EDITS[name] else ""
     original, upstream = package(*NAMES, body=body), package(*NAMES[:-1])
     local = package(*NAMES, **EDITS[name])
@@ -36,7 +52,7 @@ def test_a_resource_goes_if_only_what_all_got_changed_in_it(name: str) -> None:
     assert not collisions(result)
 
 
-def test_a_label_that_all_have() -> None:
+def test_a_rendered_label_is_not_an_edit() -> None:
     original = {f"{name}.yaml": resource(name) for name in NAMES}
     upstream = {path: text for path, text in original.items() if path != "gone.yaml"}
     labels = "\n  labels: {team: shop}\ndata:"
@@ -59,7 +75,7 @@ def test_an_edit_of_a_few_keeps_what_upstream_deleted(others: int) -> None:
 
 
 @pytest.mark.parametrize("edit", ["", "  x: z\n"])
-def test_a_package_inside_goes_in_the_same_way(edit: str) -> None:
+def test_a_rendered_subpackage_is_deleted(edit: str) -> None:
     def version(space: str, edit: str = "") -> Files:
         files = {f"in/{path}": text for path, text in package("a", "b", space=space).items()}
         kptfile = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata: {name: in}\n"
@@ -89,7 +105,7 @@ def test_an_item_of_a_list_of_which_only_the_namespace_changed(edit: str) -> Non
     assert bool(collisions(result)) is bool(edit)
 
 
-def test_a_resource_in_a_list_that_got_what_all_got() -> None:
+def test_a_rendered_list_item_is_deleted() -> None:
     def files(space: str, labels: str, names: str) -> Files:
         text = "apiVersion: v1\nkind: ConfigMapList\nitems:\n"
         for name in names.split():
@@ -98,9 +114,9 @@ def test_a_resource_in_a_list_that_got_what_all_got() -> None:
         body = f"  namespace: {space}\n" + (f"  {labels[2:]}\n" if labels else "")
         return {"list.yaml": text, "web.yaml": resource("web", body)}
 
-    local = files("shop", ", labels: {team: blue}", "a b")
+    local = files("shop", ", labels: {team: shop}", "a b")
     result = merge(files("example", "", "a b"), files("example", "", "a"), local)
-    assert texts(local, result) == files("shop", ", labels: {team: blue}", "a")
+    assert texts(local, result) == files("shop", ", labels: {team: shop}", "a")
     assert not collisions(result)
 
 
@@ -114,7 +130,7 @@ def test_few_or_no_other_resources_stay(names: tuple[str, ...]) -> None:
     assert not collisions(result)
 
 
-def test_what_only_the_deleted_ones_got_is_no_common_edit() -> None:
+def test_other_labels_are_edits() -> None:
     original = {f"{name}.yaml": resource(name, "  labels: {at: noon}\n") for name in NAMES}
     upstream = {"a.yaml": original["a.yaml"]}
     local = {path: text.replace("noon", "night") for path, text in original.items()} | upstream
@@ -125,7 +141,7 @@ def test_what_only_the_deleted_ones_got_is_no_common_edit() -> None:
 
 @pytest.mark.parametrize("field", ["data", "stringData"])
 @pytest.mark.parametrize("before", ["", "{}", "{token: change-me}"])
-def test_contents_that_all_got_keep_a_secret(field: str, before: str) -> None:
+def test_edited_data_keeps_a_secret(field: str, before: str) -> None:
     def secrets(value: str) -> Files:
         body = f"{field}: {value}\n" if value else ""
         return {f"{name}.yaml": resource(name, body, kind="Secret") for name in NAMES}
@@ -137,27 +153,33 @@ def test_contents_that_all_got_keep_a_secret(field: str, before: str) -> None:
     assert [d.file for d in collisions(result)] == ["gone.yaml"]
 
 
-@pytest.mark.parametrize(("own", "is_common"), [("LEVEL", True), ("MAINTENANCE", False)])
-def test_variables_are_told_by_their_names(own: str, is_common: bool) -> None:
-    """`"true"` for a variable that only one has is no edit that others got, too."""
+@pytest.mark.parametrize(
+    ("run", "body"),
+    [
+        (support.merge, "  namespace: shop\n"),
+        (support.merge, "  labels: {team: shop}\n"),
+        (merge, "  namespace: other\n"),
+        (merge, "  annotations: {team: shop}\n"),
+        (merge, "data: {namespace: shop}\n"),
+        (merge, "env: [{name: LEVEL, value: debug}]\n"),
+    ],
+)
+def test_an_edit_of_all_resources_is_an_edit_unless_a_function_made_it(run, body: str) -> None:
+    def version(names: tuple[str, ...], body: str) -> Files:
+        return {f"{name}.yaml": resource(name, body) for name in names}
 
-    def version(names: tuple[str, ...], value: str) -> Files:
-        env = 'env:\n  - name: {}\n    value: "{}"\n'
-        bodies = {name: env.format(own if name == "gone" else "LEVEL", value) for name in names}
-        return {f"{name}.yaml": resource(name, body) for name, body in bodies.items()}
-
-    local = version(NAMES, "true")
-    result = merge(version(NAMES, "false"), version(NAMES[:-1], "false"), local)
-    assert ("gone.yaml" not in texts(local, result)) is is_common
-    assert bool(collisions(result)) is not is_common
+    local = version(NAMES, body)
+    result = run(version(NAMES, ""), version(NAMES[:-1], ""), local)
+    assert texts(local, result) == local
+    assert [d.file for d in collisions(result)] == ["gone.yaml"]
 
 
-def test_what_all_got_counts_in_renamed_files_too() -> None:
+def test_a_rendered_resource_in_a_renamed_file_is_deleted() -> None:
     def version(names: tuple[str, ...], space: str, prefix: str) -> Files:
         body = f"  namespace: {space}\ndata:\n  x: y\n"
         return {f"{prefix}{name}.yaml": resource(name, body) for name in names}
 
-    local = version(NAMES, "team", "our-")
-    result = merge(version(NAMES, "shop", ""), version(NAMES[:-1], "shop", ""), local)
-    assert texts(local, result) == version(NAMES[:-1], "team", "our-")
+    local = version(NAMES, "shop", "our-")
+    result = merge(version(NAMES, "example", ""), version(NAMES[:-1], "example", ""), local)
+    assert texts(local, result) == version(NAMES[:-1], "shop", "our-")
     assert not collisions(result)

@@ -1,0 +1,161 @@
+"""Find the heuristic matches that would carry one side's change to the other side's item.
+
+Such a match is either followed and reported, or refused so that the changes collide. It is refused
+under exact matching, and if the two items are different principals or tenants.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
+from pkgupdate.matching.engine import Evidence
+from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Rule
+from pkgupdate.merge.match.item_names import by_identity, fields_of, profile
+from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, Matching, Row
+from pkgupdate.merge.match.similarity import similarity
+from pkgupdate.merge.sides import Sides
+from pkgupdate.paths import Foreign, Path
+
+
+class Guesses(NamedTuple):
+    """The followed matches in one document, and the refused ones that must merge atomically."""
+
+    is_allowed: bool
+    followed: dict[Path, MatchedBy]
+    atomic: set[Path]
+
+    def review_items(self, matching: Matching, items: Items, path: Path) -> Matching:
+        """Record a list's heuristic matches, and split refused ones into removal and addition."""
+        rows = dict(zip(matching.segments, matching.rows, strict=True))
+        for segment, row in [*rows.items()]:
+            if not (guessed := guessed_sides(matching, items, row)):
+                continue
+            old = items.original[row.original or 0]
+            new = {side: items[side][row[side] or 0] for side in guessed}
+            refused = [
+                s for s in guessed if not self.is_allowed or _is_other_principal(old, new[s], path)
+            ]
+            if not refused:
+                side = max(guessed, key=lambda s: len({*describe(old, new[s])}))
+                found = matched_by(guessed[side], side, *describe(old, new[side]))
+                score = round(similarity(old, new[side]), 2)
+                self.followed[*path, segment] = found._replace(score=score)
+            elif row.upstream is None or row.local is None or len(refused) == 2:
+                self.atomic.add((*path, segment))
+            else:
+                ours, theirs = (
+                    (row.original, None) if refused == [UPSTREAM] else (None, row.original)
+                )
+                rows[segment] = Sides(ours, None, row.local)
+                rows[Foreign("+", row.upstream)] = Sides(theirs, row.upstream, None)
+        return matching._replace(rows=[*rows.values()], segments=[*rows])
+
+    def review_key(
+        self, keys: Sides[Value], values: Sides[Value], path: Path, by: Evidence
+    ) -> bool:
+        """Record a renamed map key, and return whether to follow it."""
+        entries = [*zip(keys, values, strict=True)]
+        if entries[0] in entries[1:] or entries[UPSTREAM] == entries[LOCAL]:
+            return True
+        side = LOCAL if keys.upstream == keys.original else UPSTREAM
+        place = (*path, key_text(keys.local))
+        if self.is_allowed and not _holds_principals(path):
+            found = matched_by(by, side, key_text(keys.original), key_text(keys[side]))
+            score = round(similarity(values.original, values[side]), 2)
+            self.followed[place] = found._replace(score=score)
+        elif keys.original in keys[1:]:
+            return False
+        else:
+            self.atomic.add(place)
+        return True
+
+    def review_regrouped(self, values: Sides[MaybeValue], path: Path) -> bool:
+        """Record an entry that one side moved between items, and return whether to follow it."""
+        side = LOCAL if values.upstream is MISSING else UPSTREAM
+        if self.is_allowed and not isinstance(entry := values[side], Missing):
+            name = describe(entry, entry)[0] if isinstance(entry, dict | list) else key_text(entry)
+            self.followed[path] = matched_by(
+                Evidence("item-joined", "heuristic", 1.0), side, name, name
+            )
+        return self.is_allowed
+
+    def mark(self, decision: Decision) -> Decision:
+        """Attach the innermost followed match around a decision."""
+        for end in range(len(decision.path), 0, -1) if self.followed else ():
+            if match := self.followed.get(decision.path[:end]):
+                return marked([decision], match._replace(path=decision.path[:end]))[0]
+        return decision
+
+
+def guessed_sides(matching: Matching, items: Items, row: Row) -> dict[int, Evidence]:
+    """Return the heuristic matches of a row whose item both sides changed differently.
+
+    Single-line scalars are left out: two changes of one always collide.
+    """
+    found = {
+        side: evidence
+        for side in (UPSTREAM, LOCAL)
+        if (evidence := matching.evidence.get((side, row[side]))) and evidence.basis == "heuristic"
+    }
+    if not found or row.original is None:
+        return {}
+    old, upstream, local = (MISSING if i is None else s[i] for s, i in zip(items, row, strict=True))
+    has_parts = isinstance(old, dict | list) or (isinstance(old, str) and "\n" in old)
+    return found if has_parts and old not in (upstream, local) and upstream != local else {}
+
+
+def matched_by(evidence: Evidence, side: int, old: str, new: str) -> MatchedBy:
+    """Describe a match between the original's `old` and one side's `new`."""
+    score = None if evidence.score is None else round(evidence.score, 2)
+    return MatchedBy(evidence.name, evidence.basis, score, Sides._fields[side], old, new)
+
+
+def marked(decisions: Iterable[Decision], match: MatchedBy) -> list[Decision]:
+    """Attach a match to the decisions that depend on it. An inner match takes precedence."""
+    return [
+        d if d.matched_by or d.kind is Kind.AGREED else d._replace(matched_by=match)
+        for d in decisions
+    ]
+
+
+def refused(decisions: Iterable[Decision], match: MatchedBy) -> list[Decision]:
+    """Name a refused match in the decisions about a file or resource.
+
+    An upstream change that is withheld from a seemingly deleted one becomes a collision.
+    """
+    note = f"the {match.side} {match.new} may be the original {match.old}, but matching is exact"
+    return [
+        d._replace(kind=Kind.COLLISION, note=note)
+        if d.kind is Kind.COLLISION or d.rule is Rule.EDIT_DELETE
+        else d
+        for d in decisions
+    ]
+
+
+def describe(old: Value, new: Value) -> tuple[str, str]:
+    """Name two versions of an item by a label or string field, preferably one that differs."""
+    a, b = (dict((by_identity(item) or fields_of(item)).pairs) for item in (old, new))
+    fields = [f for f in (*profile("label"), *a) if f in a and f in b and "\n" not in a[f] + b[f]]
+    if not fields:
+        return "", ""
+    field = next((f for f in fields if a[f] != b[f] and not _is_typed(old, f)), fields[0])
+    return f"{field}={a[field]}", f"{field}={b[field]}"
+
+
+def _is_typed(item: Value, field: str) -> bool:
+    return isinstance(item, dict) and not isinstance(item.get(field, ""), str)
+
+
+def _holds_principals(path: Path) -> bool:
+    return bool(path) and path[-1] in profile("principal_list")
+
+
+def _is_other_principal(old: Value, new: Value, path: Path) -> bool:
+    if not isinstance(old, dict) or not isinstance(new, dict):
+        return False
+    fields = profile("principal")
+    if _holds_principals(path) or old.get("kind") in profile("principal_kind"):
+        fields = (*fields, "kind", "name", "id")
+    return any(field in old and field in new and old[field] != new[field] for field in fields)

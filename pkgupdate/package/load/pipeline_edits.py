@@ -1,0 +1,78 @@
+"""Recognize local changes that the package's own functions made: namespace, labels, annotations.
+
+They are derived from the Kptfile, so they do not keep a resource that upstream deleted.
+"""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator, Set
+from contextlib import suppress
+from typing import Any, Final, TypeAlias
+
+from pkgupdate import profiles
+from pkgupdate.document.values import MISSING, MaybeValue, Value, key_text
+from pkgupdate.errors import DocumentError
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.package.load.sources import Source, ancestors, path_in
+from pkgupdate.references.fields import get
+from pkgupdate.references.image_ref import image_name
+
+Edits: TypeAlias = Set[tuple[str, str, str]]
+"""The entries that functions write: the key of the enclosing map (or `ANY`), a key and a value."""
+ANY: Final = "*"
+_PAYLOAD: Final = ("data", "stringData", "binaryData")
+
+
+def pipeline_edits(local: Source, path: str) -> Edits:
+    """Return the entries that the mutators of the packages around a file write."""
+    edits: set[tuple[str, str, str]] = set()
+    for directory in (*ancestors(path), ""):
+        mutators = get(_data(local, path_in(directory, KPTFILE)), "pipeline.mutators")
+        for function in mutators if isinstance(mutators, list) else ():
+            config = {"data": get(function, "configMap")}
+            if isinstance(file := get(function, "configPath"), str):
+                config = _data(local, posixpath.normpath(path_in(directory, file)))
+            edits.update(
+                _written(posixpath.basename(image_name(str(get(function, "image")))), config)
+            )
+    return edits
+
+
+def _written(function: str, config: Any) -> Iterator[tuple[str, str, str]]:
+    if function == "set-namespace":
+        name = get(config, "namespace") or get(config, "data.namespace") or get(config, "data.name")
+        if name:
+            yield ANY, "namespace", key_text(name)
+    for row in profiles.rows("pipeline_edits", "function"):
+        entries = get(config, row["field"]) or get(config, "data")
+        if row["image"] == function and isinstance(entries, dict):
+            for key, value in entries.items():
+                yield from ((parent, key_text(key), key_text(value)) for parent in row["names"])
+
+
+def _data(source: Source, path: str) -> Any:
+    with suppress(DocumentError):
+        if (stream := source.stream(path)) and stream.parts:
+            return stream.parts[0].document.data
+    return None
+
+
+def without_edits(edits: Edits, original: MaybeValue, local: Value, parent: str = "") -> Value:
+    """Return the local value with the pipeline's entries reverted to the original."""
+    if isinstance(local, list) and isinstance(original, list) and len(original) == len(local):
+        return [without_edits(edits, *pair, parent) for pair in zip(original, local, strict=True)]
+    if not edits or not isinstance(local, dict) or parent in _PAYLOAD:
+        return local
+    before = original if isinstance(original, dict) else {}
+    result = {}
+    for key, value in local.items():
+        name = key_text(key)
+        if isinstance(value, str) and edits & {(parent, name, value), (ANY, name, value)}:
+            if key in before:
+                result[key] = before[key]
+            continue
+        rest = without_edits(edits, before.get(key, MISSING), value, name)
+        if key in before or rest or not value:  # otherwise a function created the entire map
+            result[key] = rest
+    return result

@@ -1,0 +1,117 @@
+"""Convert between a `kind: List` and separate documents where the versions use different forms.
+
+The conversion changes only the text that the merge sees. It is skipped unless it preserves the
+data exactly, which rules out flow-style items and anchors shared between items.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from contextlib import suppress
+
+from pkgupdate.document.stream import Part, Stream, cut_header, without_marker
+from pkgupdate.document.values import Value
+from pkgupdate.errors import DocumentError
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.identity import Identity, identity_of, identity_of_part
+from pkgupdate.package.load.sources import Source, Sources
+from pkgupdate.regex import regex
+
+_ITEMS = regex(r"(?m)^items:[ \t]*\r?\n((?:[ \t]*(?:#.*)?\r?\n)*( *- +).*\n(?:[ #\r-].*\n|\n)*)")
+"""The block of items, and the prefix of each item's first line."""
+
+
+def align_lists(sources: Sources, paths: Iterable[str]) -> None:
+    """Give the resources of these files one form in all versions, preferably the local one."""
+    original, upstream, local = sources
+    for path in paths:
+        with suppress(DocumentError):
+            items = (item for s in sources for part in _parts(s, path) for item in _items(part))
+            files = _files_with(sources, {*map(identity_of, items)} - {None})
+            if not files or all(original.entry(p) == local.entry(p) for p in (path, *files)):
+                continue
+            if all(original.entry(p) == upstream.entry(p) for p in (path, *files)):
+                continue
+            own = _parts(local, path)
+            if files == {path} and len(own) == 1 and _items(own[0]):
+                for source in (original, upstream):
+                    _wrap(source, path, own[0])
+            else:
+                texts = [(source, _unwrapped(source, path)) for source in sources]
+                for source, text in texts if all(t is not None for _, t in texts) else ():
+                    if text:
+                        source.replace_text(path, text)
+
+
+def _parts(source: Source, path: str) -> list[Part]:
+    stream = source.stream(path)
+    return [part for part in stream.parts if not part.is_empty] if stream else []
+
+
+def _items(part: Part) -> list[Value]:
+    """Return the items of a List, or none for any other document."""
+    identity = identity_of_part(part)
+    if not identity or identity.is_named or not identity.kind.endswith("List"):
+        return []
+    data = part.document.data
+    items = data.get("items") if isinstance(data, dict) else None
+    return items if isinstance(items, list) and all(map(identity_of, items)) else []
+
+
+def _files_with(sources: Sources, identities: set[Identity | None]) -> set[str]:
+    """Return the files in which some versions, but not all, have one of these as a document."""
+    found = set()
+    for path in set().union(*(source.paths for source in sources)) if identities else ():
+        if route_of(path) is Route.RESOURCES and len({s.entry(path) for s in sources}) > 1:
+            a, b, c = (identities & {*map(identity_of_part, _parts(s, path))} for s in sources)
+            if not a == b == c:
+                found.add(path)
+    return found
+
+
+def _terminated(text: str) -> str:
+    return text if text.endswith("\n") else text + "\n"
+
+
+def _wrap(source: Source, path: str, model: Part) -> None:
+    """Put a file's documents into a List that is laid out like `model`."""
+    parts, frame = _parts(source, path), _terminated(cut_header(model.text)[1])
+    if not parts or any(map(_items, parts)) or not (block := _ITEMS.search(frame)):
+        return
+    header, first = cut_header(parts[0].text)
+    dash, items = block[2], ""
+    for text in (first, *(part.text for part in parts[1:])):
+        comments, body = cut_header(without_marker(_terminated(text)))
+        items += _indent(comments, dash.index("-")) + dash + _indent(body, len(dash)).lstrip(" ")
+    text = header + frame[: block.start(1)] + items + frame[block.end(1) :]
+    if _items(Stream(text).parts[0]) == [part.document.data for part in parts]:
+        source.replace_text(path, text)
+
+
+def _indent(text: str, width: int) -> str:
+    return re.sub(r"(?m)^(?=[^\r\n])", " " * width, text)
+
+
+def _unwrapped(source: Source, path: str) -> str | None:
+    """Return a file's text with each List replaced by its items, or None if that fails."""
+    stream = source.stream(path)
+    parts = stream.parts if stream else []
+    text = "".join(_as_documents(part) if _items(part) else part.text for part in parts)
+    expected = [v for part in _parts(source, path) for v in _items(part) or [part.document.data]]
+    found = [part.document.data for part in Stream(text).parts if not part.is_empty]
+    return text if found == expected else None
+
+
+def _as_documents(part: Part) -> str:
+    text = _terminated(part.text)
+    if not (block := _ITEMS.search(text)):
+        return text
+    header, frame = cut_header(text[: block.start()])
+    if "#" in frame + text[block.end() :]:
+        return text  # a comment on the List itself would be lost
+    dash, separator = block[2], "---\r\n" if "\r\n" in text else "---\n"
+    start = rf"(?m)((?:^ {{0,{dash.index('-')}}}#.*\n)*)^{dash}"
+    items = re.sub(start, lambda m: separator + m[1] + " " * len(dash), block[1])
+    items = re.sub(rf"(?m)^ {{1,{len(dash)}}}", "", items)
+    return header + (items if frame.startswith("---") else items.replace(separator, "", 1))

@@ -1,0 +1,106 @@
+"""Match a renamed resource by its position in the file, as a line merge would.
+
+This is the weakest evidence, so it runs last, and only where a change would otherwise be lost.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import Final
+
+from pkgupdate.matching.engine import Pairs, Pass
+from pkgupdate.matching.scores import Features, similarity
+from pkgupdate.matching.thresholds import MAX_RENAME_PAIRS, SIMILAR_IN_PLACE
+from pkgupdate.merge.match.item_names import fits_pattern, profile
+from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.match.rename_evidence import contradicts_rename, name_of
+from pkgupdate.package.match.resource_passes import ResourceMatcher, ResourcePass
+from pkgupdate.package.match.surroundings import kind_of
+
+POSITION: Final[ResourcePass] = Pass("resource-position", "heuristic")
+
+
+def match_by_position(upstream: ResourceMatcher, local: ResourceMatcher) -> None:
+    """Match resources that were replaced in place by a similar one of their kind.
+
+    If both sides replaced a resource, it is enough that the replacements have the same name or
+    are similar to each other. A local deletion never suppresses an upstream resource this way.
+    """
+    candidates = {m: dict(_in_place(m)) for m in (upstream, local)}
+    for m, other in ((local, upstream), (upstream, local)):
+        pairs = []
+        for old, new in candidates[m].items():
+            twin = other.pairs.get(old) or candidates[other].get(old)
+            score = m.scores[old, new] = _score(old, new)
+            if twin and old in candidates[other]:
+                score = max(score, _score(twin, new))
+            is_similar = score >= SIMILAR_IN_PLACE and not _must_not_follow(old, new)
+            agrees = twin is not None and twin.identity == new.identity
+            if agrees or (is_similar and not _is_contradicted(m, other, old, new)):
+                pairs.append((old, new))
+        m.accept(POSITION, (pair for pair in pairs if m is local or pair[0] in local.pairs))
+
+
+def _in_place(m: ResourceMatcher) -> Pairs[Resource]:
+    """Pair equally many resources of one kind that follow the same matched one of that kind."""
+    if m.edited.isdisjoint(m.removed()):
+        return
+    slots = {}
+    for side, origins in (
+        (m.old, {r: r for r in m.pairs}),
+        (m.new, {n: o for o, n in m.pairs.items()}),
+    ):
+        previous: dict[object, Resource] = {}
+        for r in side:
+            if r in origins:
+                previous[r.path, kind_of(r)] = origins[r]
+            elif r.is_named:
+                slots[r] = r.path, kind_of(r), previous.get((r.path, kind_of(r)))
+    for olds, news in m.groups(slots.get):
+        if len(olds) == len(news) and len(olds) ** 2 <= MAX_RENAME_PAIRS:
+            for old, new in zip(olds, news, strict=True):
+                rivals = (_score(old, rival) for rival in news if rival is not new)
+                if old in m.edited and all(rival < _score(old, new) for rival in rivals):
+                    yield old, new
+
+
+def _content(resource: Resource) -> Features:
+    """Return the features without the location and the name."""
+    features = resource.features.items()
+    return Counter(
+        {f: n for f, n in features if f[0][:1] != ("",) and f[0] != ("metadata", "name")}
+    )
+
+
+def _score(old: Resource, new: Resource) -> float:
+    return similarity(_content(old), _content(new))
+
+
+def _must_not_follow(old: Resource, new: Resource) -> bool:
+    """Return whether the new name means a different principal, target or store of data."""
+    assert old.identity
+    kind, fields = old.identity.kind, {*profile("attachment"), *profile("principal")}
+    return (
+        name_of(old) == name_of(new)
+        or old.role != new.role
+        or (old.is_named_by_setters and new.is_named_by_setters)
+        or kind in profile("principal_kind")
+        or fits_pattern("stateful_pattern", kind)
+        or any(fields.intersection(path) for path, _ in old.strings - new.strings)
+    )
+
+
+def _is_contradicted(
+    m: ResourceMatcher, other: ResourceMatcher, old: Resource, new: Resource
+) -> bool:
+    """Return whether the rest of the package shows that the two are different resources."""
+    assert old.identity and new.identity
+    before, after = old.identity.namespace, new.identity.namespace
+    is_moved = bool(before and after) and before != after
+    if is_moved and (m.is_upstream or m.around.renamed_namespaces.get(before) != after):
+        return True
+    if m.is_upstream and _content(old) - _content(new) and contradicts_rename(m.around, old, new):
+        return True
+    known = [*other.new, *m.around.namesakes(new, new)]
+    known += m.finder.find(new.identity, new.directory) if m.is_upstream else ()
+    return any((r.identity, r.directory) == (new.identity, new.directory) for r in known)

@@ -1,0 +1,77 @@
+"""An item that both sides added or changed appears once, whatever form its key has."""
+
+from itertools import product
+
+import pytest
+import yaml
+
+from pkgupdate import Policy
+from tests.merge.helpers import merge
+
+LEVELS = [f"--level{sign}{value}" for sign in ("=", ", ") for value in ("info", "warn", "debug")]
+
+
+@pytest.mark.parametrize("winner", ["upstream", "local"])
+@pytest.mark.parametrize("original", ["", "--level=info", "--level, info"])
+def test_a_flag_keeps_one_value_in_either_form(original: str, winner: str) -> None:
+    for upstream, local in product(LEVELS, LEVELS):
+        lists = f"[run, {original}]", f"[run, {upstream}, --up]", f"[run, {local}, --own]"
+        merged = merge(*(f"args: {items}\n" for items in lists), Policy(on_conflict=winner))
+        old, theirs, ours = (flag[8:].strip() for flag in (original, upstream, local))
+        collides = len({old, theirs, ours}) == 3
+        if ("=" in upstream) == ("=" in local) != ("=" in original):  # both rewrote the flag
+            collides = theirs != ours
+        value = theirs if (winner == "upstream" if collides else ours == old) else ours
+        words = " ".join(yaml.safe_load(merged.text)["args"]).replace("=", " ").split()
+        assert words[:3] == ["run", "--level", value], lists
+        assert sorted(words[3:]) == ["--own", "--up"]
+        assert len(merged.collisions) == collides
+
+
+@pytest.mark.parametrize(
+    ("old", "upstream", "local", "is_one"),
+    [
+        ("A=1", "OPTS=-Da=1", "OPTS=-Da=2", True),
+        ("A=1", "B=1", "C=1", False),
+        ("--set, a=1", "--set, b=1", "--set, c=1", False),
+        ("{name: a}", "{name: b, id: x}", "{name: c, id: x}", True),
+        ("{run: a}", "{name: b, run: x}", "{name: b, run: z}", True),
+        ("{name: a}", "{name: b, alias: x}", "{name: b}", False),
+        ("{name: a, port: 1}", "{name: a, port: 2}", "{name: a, port: 3}", False),
+        ("{alert: a}", "{alert: b, for: 1m}", "{alert: b, for: 2m}", True),
+        ("{alert: a}", "{alert: b, labels: {s: 1}}", "{alert: b, labels: {s: 2}}", False),
+        ("{A: {}}, {B: {}}", "{C: {x: 1}}", "{C: {x: 2}}", True),
+        ("{configMapRef: {}}", "{secretRef: {name: a}}", "{secretRef: {name: b}}", False),
+        (
+            "{verbs: [x]}",
+            "{verbs: [get], resources: [a, b]}",
+            "{verbs: [get], resources: [a]}",
+            True,
+        ),
+    ],
+)
+def test_additions_with_one_key_collide(old: str, upstream: str, local: str, is_one: bool) -> None:
+    merged = merge(f"[{old}]\n", f"[{old}, {upstream}]\n", f"[{old}, {local}]\n")
+    expected = f"[{old}, {upstream}]" if is_one else f"[{old}, {local}, {upstream}]"
+    assert yaml.safe_load(merged.text) == yaml.safe_load(expected)
+    assert bool(merged.collisions) is is_one
+
+
+def test_a_moved_and_edited_item_without_a_key_collides_with_its_deletion() -> None:
+    rest, item = "{a: 1}, {b: 2}", "{size: 1, zone: 2}"
+    merged = merge(f"[{item}, {rest}]", f"[{rest}]", f"[{rest}, {item[:-1]}, more: 3}}]")
+    assert [d.rule for d in merged.collisions] == ["delete-edit"]
+
+
+@pytest.mark.parametrize("tagged", ["!If [a, {b: [c]}]", "!Sub {a: [b]}"])
+@pytest.mark.parametrize(
+    "form",
+    [
+        "{%s: {x: %s, url: a/b, n: %d}}",
+        "[{name: %s, x: %s, url: a/b, n: %d}]",
+        "[{host: %s, x: [%s], url: a/b, n: %d}]",
+    ],
+)
+def test_rename_detection_accepts_tagged_collections(form: str, tagged: str) -> None:
+    sides = (form % (name, tagged, n) for name, n in (("Old", 1), ("New", 1), ("Old", 2)))
+    assert merge(*sides).text == form % ("New", tagged, 2)
