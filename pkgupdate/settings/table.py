@@ -11,7 +11,7 @@ from pkgupdate.errors import Location, PolicyError
 from pkgupdate.limits import Limits
 
 Where = Literal["policy", "user"]
-Kind = Literal["choice", "bool", "seconds", "path", "number", "size"]
+Kind = Literal["choice", "bool", "seconds", "path", "number", "size", "list"]
 
 
 class Setting(NamedTuple):
@@ -103,6 +103,8 @@ def checked(setting: Setting, value: object, where: Location) -> Any:
         return text
     if setting.kind == "path" and isinstance(value, str) and text:
         return text
+    if setting.kind == "list" and (items := _strings(value)) is not None:
+        return items
     if setting.kind == "seconds" and not isinstance(value, bool):
         try:
             if (seconds := float(text)) > 0:
@@ -122,6 +124,14 @@ def checked(setting: Setting, value: object, where: Location) -> Any:
     )
 
 
+def _strings(value: object) -> tuple[str, ...] | None:
+    """Read a list of strings, or one comma-separated string."""
+    items = value.split(",") if isinstance(value, str) else value
+    if isinstance(items, list) and all(isinstance(item, str) for item in items):
+        return tuple(filter(None, map(str.strip, items)))
+    return None
+
+
 def near_match(word: str, words: tuple[str, ...]) -> str:
     """``did you mean "x"?``, or nothing if no word is like it."""
     found = get_close_matches(word, words, n=1)
@@ -134,6 +144,7 @@ def _expected(setting: Setting) -> str:
         "choice": "one of " + ", ".join(setting.choices),
         "seconds": "a number of seconds",
         "path": "a path",
+        "list": "a list of strings",
         "number": "a whole number",
         "size": "a number of bytes, as Git's settings have it: 500k, 100m, 2g",
     }[setting.kind]

@@ -138,4 +138,6 @@ def schema(
 
 
 def _shown(value: object) -> str:
+    if isinstance(value, tuple):
+        return ",".join(value) or "-"
     return "-" if value is None else str(value).lower() if isinstance(value, bool) else str(value)
