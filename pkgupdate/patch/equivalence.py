@@ -11,8 +11,9 @@ from dataclasses import dataclass, replace
 
 from pkgupdate.patch.ignore_options import Operands, Option
 from pkgupdate.patch.json_values import Data, Map, same, text
-from pkgupdate.patch.server import NEVER_FILLED, QUANTITIES, ZERO_IS_ABSENT, is_zero, quantity
+from pkgupdate.patch.server import NEVER_FILLED, QUANTITIES, ZERO_IS_ABSENT, is_zero
 from pkgupdate.schema import ListRule, Schema
+from pkgupdate.schema.quantity import quantity
 
 
 def ignore_server_changes() -> Option:

@@ -7,11 +7,9 @@ tables name them: (type, field). Sources: the Go types of Kubernetes 1.32 (`reso
 
 from __future__ import annotations
 
-from fractions import Fraction
 from typing import Final
 
 from pkgupdate.patch.json_values import Data
-from pkgupdate.regex import regex
 
 QUANTITIES: Final = frozenset(
     {
@@ -81,31 +79,6 @@ zero is a value (`maxUnavailable: 0`), it counts."""
 
 NEVER_FILLED: Final = frozenset({"LabelSelector"})
 """Types to which the server adds nothing: what only the live object has in them is a change."""
-
-_QUANTITY = regex(r"([+-]?(?:\d+\.?\d*|\.\d+))(?:([eE][+-]?\d+)|(m|u|n|k|[MGTPE]|[KMGTPE]i)?)\Z")
-_DECIMAL = {"n": -9, "u": -6, "m": -3, "k": 3, "M": 6, "G": 9, "T": 12, "P": 15, "E": 18}
-_BINARY = {"Ki": 10, "Mi": 20, "Gi": 30, "Ti": 40, "Pi": 50, "Ei": 60}
-_LARGEST_EXPONENT = 100
-
-
-def quantity(value: Data) -> Fraction | None:
-    """The amount that a Kubernetes quantity stands for (`1000m` is 1, `1Gi` is 2^30).
-
-    None for what is no quantity.
-    """
-    if isinstance(value, bool) or not isinstance(value, str | int | float):
-        return None
-    match = _QUANTITY.match(str(value))
-    if match is None:
-        return None
-    number, exponent, suffix = match.groups()
-    amount = Fraction(number)
-    if suffix in _BINARY:
-        return amount * (1 << _BINARY[suffix])
-    power = int(exponent[1:]) if exponent else _DECIMAL.get(suffix, 0)
-    if abs(power) > _LARGEST_EXPONENT:
-        return None
-    return amount * Fraction(10**power) if power >= 0 else amount / 10**-power
 
 
 def is_zero(value: Data) -> bool:

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from pkgupdate.paths import ANY, ANY_DEPTH, Keyed, Path, Pattern, Segment, parse_pattern
+from pkgupdate.profiles import Row
 
 
 def get(data: Any, path: str) -> Any:
@@ -23,6 +24,28 @@ def select(data: Any, pattern: str, at: Path = ()) -> Iterator[tuple[Path, Any]]
 def values(data: Any, *patterns: str) -> list[Any]:
     """Return the non-null values that match any of the patterns."""
     return [value for pattern in patterns for _, value in select(data, pattern)]
+
+
+def holds(data: Any, condition: str) -> bool:
+    """Evaluate a profile condition.
+
+    `path` holds if a value there is not null, false, `""` or `[]`. `path=a|b` holds if a value is
+    one of the alternatives; an empty alternative stands for an unset field. `!` negates.
+    """
+    if condition.startswith("!"):
+        return not holds(data, condition[1:])
+    path, has_values, wanted = condition.partition("=")
+    found = values(data, path)
+    if not has_values:
+        return any(value is not False and value not in ("", []) for value in found)
+    texts = {str(v).lower() if isinstance(v, bool) else str(v) for v in found or [""]}
+    return not texts.isdisjoint(wanted.split("|"))
+
+
+def paths_of(row: Row) -> list[str]:
+    """Return a row's `at`, which may be one path or several."""
+    at = row.get("at", "")
+    return [at] if isinstance(at, str) else list(at)
 
 
 def _select(data: Any, pattern: Pattern, at: Path) -> Iterator[tuple[Path, Any]]:

@@ -6,7 +6,9 @@ and a document is parsed only if its kind and text show that a row may apply.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
+from contextlib import suppress
 from functools import cached_property
 from typing import Any, NamedTuple, TypeAlias
 
@@ -16,8 +18,10 @@ from pkgupdate.document.values import NULL, Value, to_plain
 from pkgupdate.errors import DocumentError
 from pkgupdate.paths import Path, parse_pattern
 from pkgupdate.profiles import Row
-from pkgupdate.references.fields import get, select, values
+from pkgupdate.references.fields import get, holds, paths_of, select, values
+from pkgupdate.references.mentions import tokens
 
+_YAML = (".yaml", ".yml", "Kustomization")
 Labels: TypeAlias = frozenset[tuple[str, str]]
 
 
@@ -32,12 +36,9 @@ class Manifest:
     @cached_property
     def value(self) -> Value:
         """The canonical value; null if the document is not valid YAML."""
-        try:
-            return self.part.document.data
-        except DocumentError:
-            return NULL
-        finally:
-            self.part.forget_document()  # syntax trees take many times the memory of the data
+        with suppress(DocumentError):  # keep no syntax tree: it is many times the data's size
+            return Part(self.text, self.file, 1).document.data
+        return NULL
 
     @cached_property
     def data(self) -> Any:
@@ -50,21 +51,40 @@ class Manifest:
             applies = self.kind in row["kinds"]
         else:
             applies = bool(self.kind) and not self.is_opaque
-        if applies and row.get("group", self.group) == self.group:
-            at = row.get("at", "")
-            if all(key in self.text for key in parse_pattern(at) if isinstance(key, str)):
-                yield from select(self.data, at)
+        if applies and row.get("group", self.group) == self.group and self.may_satisfy(row):
+            for at in filter(self._may_have, paths_of(row)):
+                for path, found in select(self.data, at):
+                    if all(holds(found, condition) for condition in row.get("when", ())):
+                        yield path, found
+
+    def may_satisfy(self, row: Row) -> bool:
+        """Return whether the text has the keys that a row's `when` requires."""
+        return all(c[0] == "!" or self._may_have(c.partition("=")[0]) for c in row.get("when", ()))
+
+    def _may_have(self, path: str) -> bool:
+        return all(key in self.text for key in parse_pattern(path) if isinstance(key, str))
+
+    @property
+    def is_built_in(self) -> bool:
+        """Whether the API group is part of Kubernetes."""
+        return "." not in self.group or self.group.endswith(".k8s.io")
+
+    @property
+    def cluster_key(self) -> tuple[str, str, str, str]:
+        """The identity in a cluster, where `extensions` and `apps` serve the same Deployment."""
+        return "" if self.is_built_in else self.group, self.kind, self.namespace, self.name
 
     @property
     def is_opaque(self) -> bool:
         """Whether the kind holds arbitrary data, in which field names have no meaning."""
-        return self.kind in profiles.names("references", "opaque")
+        is_list = self.kind.endswith("List") and not self.name  # its items are indexed instead
+        return is_list or self.kind in profiles.names("references", "opaque")
 
 
 class Reference(NamedTuple):
     """A field of the resource `owner` that references a `kind` by name or by labels.
 
-    namespace: empty matches any namespace. port: the port that the target must have, if any.
+    namespace: empty matches any namespace. port, key: a port or data key that it must have.
     """
 
     owner: str
@@ -74,6 +94,7 @@ class Reference(NamedTuple):
     name: str = ""
     labels: Labels = frozenset()
     port: str = ""
+    key: str = ""
 
 
 class Target(NamedTuple):
@@ -101,20 +122,41 @@ class ReferenceIndex:
         """Return a file's text; empty if it is missing or binary."""
         return self._read(path) or ""
 
+    def documents(self, path: str) -> Sequence[Manifest]:
+        """Return the documents of a YAML file."""
+        return (
+            self._split(path, self.text(path))
+            if path in self.paths and path.endswith(_YAML)
+            else ()
+        )
+
     def only(self, paths: Iterable[str]) -> ReferenceIndex:
         """Return the index of some of the files."""
         return ReferenceIndex({p for p in paths if p in self.paths}, self._read, self._split)
 
+    def mentioning(self, words: Set[str]) -> ReferenceIndex:
+        """Return the index of the YAML files that contain one of the words."""
+        paths = (path for path in self.paths if words and path.endswith(_YAML))
+        return self.only(path for path in paths if not words.isdisjoint(tokens(self.text(path))))
+
     @cached_property
     def manifests(self) -> Sequence[Manifest]:
         """All documents, in path order."""
-        return [m for path in sorted(self.paths) for m in self._split(path, self.text(path))]
+        return [manifest for path in sorted(self.paths) for manifest in self.documents(path)]
 
     @cached_property
     def references(self) -> dict[Reference, Manifest]:
-        """All references, with the documents that hold them."""
-        rows = profiles.rows("references", "reference")
-        return {ref: m for m in self.manifests for row in rows for ref in references_in(m, row)}
+        """The references to ports and labels, with the documents that hold them."""
+        rows = [
+            r for r in profiles.rows("references", "reference") if "port" in r or "selector" in r
+        ]
+        return {
+            ref: m
+            for m in self.manifests
+            for row in rows
+            for ref in references_in(m, row)
+            if ref.port or ref.labels
+        }
 
     @cached_property
     def targets(self) -> Sequence[Target]:
@@ -133,6 +175,26 @@ class ReferenceIndex:
             if get(found, row["with"])
         ]
 
+    @cached_property
+    def generated(self) -> Set[tuple[str, str]]:
+        """The kinds and names of the resources that generators and controllers create."""
+        rows = profiles.rows("references", "generated")
+        return {
+            (r["is"], str(name)) for m in self.manifests for r in rows for _, name in m.matches(r)
+        }
+
+    @cached_property
+    def _by_name(self) -> dict[tuple[str, str], list[Manifest]]:
+        found = defaultdict(list)
+        for manifest in self.manifests:
+            found[manifest.kind, manifest.name].append(manifest)
+        return found
+
+    def named(self, kind: str, name: str, namespace: str = "") -> list[Manifest]:
+        """Return the resources of a kind and name. An unset namespace matches any."""
+        found = self._by_name.get((kind, name), ())
+        return [m for m in found if not namespace or m.namespace in ("", namespace)]
+
     def resolve(self, ref: Reference) -> list[Target]:
         """Return the targets of a reference, whether or not they have its port."""
         return [
@@ -148,18 +210,23 @@ def references_in(manifest: Manifest, row: Row) -> Iterator[Reference]:
     """Yield the references that one profile row finds in a document."""
     namespace = "" if row.get("any_namespace") else manifest.namespace
     for path, found in manifest.matches(row):
-        ref = Reference(manifest.id, path, row["to"], namespace)
+        ref = Reference(manifest.id, path, str(row.get("to") or get(found, "kind")), namespace)
         if "selector" in row:
             ref = ref._replace(labels=labels_at(found, row["selector"]))
             if ref.labels:
                 yield ref._replace(path=(*path, row["selector"].partition(".")[0]))
-            elif not row.get("empty_selects_all"):
-                continue
-        elif isinstance(name := get(found, row["name"]), str):
-            ref = ref._replace(name=name)
-        else:
-            continue
-        yield from _port_references(ref, found, row)
+            if ref.labels or row.get("empty_selects_all"):
+                yield from _port_references(ref, found, row)
+        elif get(found, "optional") is not True:
+            yield from _name_references(ref, found, row)
+
+
+def _name_references(ref: Reference, data: Any, row: Row) -> Iterator[Reference]:
+    for name in values(data, row.get("name", "")):
+        if isinstance(name, str) and name:
+            ref = ref._replace(name=name, namespace=str(get(data, "namespace") or ref.namespace))
+            yield from list(_port_references(ref, data, row)) or [ref]
+            yield from (ref._replace(key=str(key)) for key in values(data, *row.get("keys", ())))
 
 
 def _port_references(ref: Reference, data: Any, row: Row) -> Iterator[Reference]:

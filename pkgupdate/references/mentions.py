@@ -13,11 +13,16 @@ T = TypeVar("T")
 _TOKEN: Final = regex(r"""[^\s"',\[\]{}]+""")
 
 
+def tokens(text: str) -> set[str]:
+    """Return the words of a YAML text that may be whole scalars."""
+    return set(_TOKEN.findall(text))
+
+
 def index_by_token(documents: Iterable[T], text_of: Callable[[T], str]) -> Mapping[str, list[T]]:
     """Map each token to the documents that contain it, without parsing them."""
     index: dict[str, list[T]] = defaultdict(list)
     for document in documents:
-        for token in set(_TOKEN.findall(text_of(document))):
+        for token in tokens(text_of(document)):
             index[token].append(document)
     return index
 

@@ -130,3 +130,10 @@ def test_the_hook_warns_about_a_git_merge(stale, monkeypatch):
     assert f"p/more.yaml: warning: {CHECK}" in stale.ok("hook", "run", "pre-commit")
     monkeypatch.setenv("PKGUPDATE_FAIL_ON_WARNING", "true")
     assert stale.run("hook", "run", "pre-commit").code == 3
+
+
+def test_check_warns_without_failing(stale):
+    stale.edit({"own.yaml": SERVICE.replace("port: 80", "port: 80, nodePort: 30080")})
+    (found,) = json.loads(stale.ok("check", "--format", "sarif"))["runs"][0]["results"]
+    assert (found["level"], found["ruleId"]) == ("warning", "invalid-combination")
+    assert stale.run("check", "--fail-on-warning").code == 3

@@ -12,8 +12,8 @@ from pkgupdate.patch.ignore_options import ignore_path
 from pkgupdate.patch.kubernetes_data import resources_of
 from pkgupdate.patch.last_applied import Annotator
 from pkgupdate.patch.maker import PatchMaker
-from pkgupdate.patch.server import quantity
 from pkgupdate.paths import format_path
+from pkgupdate.schema.quantity import quantity
 
 LIVE = Path(__file__).parents[2] / "testdata" / "live"
 KINDS = sorted(folder.name for folder in LIVE.iterdir())

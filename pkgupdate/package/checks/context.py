@@ -2,19 +2,26 @@
 
 from __future__ import annotations
 
+import json
 from collections import Counter
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from functools import cache, cached_property
+from itertools import islice
 from re import Pattern
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.document.encoding import decode
-from pkgupdate.document.stream import Stream
+from pkgupdate.document.stream import Part, Stream
+from pkgupdate.document.values import to_plain
 from pkgupdate.merge.decisions import Decision, Place
-from pkgupdate.package.load.file_types import Route, is_kustomization, route_of
-from pkgupdate.package.load.identity import identity_of_part
+from pkgupdate.package.checks.excerpts import abridged, essence
+from pkgupdate.package.checks.resources import ResourceChanges, resource_changes
+from pkgupdate.package.load.file_types import is_kustomization
+from pkgupdate.package.load.identity import identity_of, identity_of_part
 from pkgupdate.paths import Path
+from pkgupdate.profiles import Row
+from pkgupdate.references.fields import values
 from pkgupdate.references.index import Manifest, ReferenceIndex
 
 if TYPE_CHECKING:
@@ -26,6 +33,9 @@ if TYPE_CHECKING:
     from pkgupdate.package.load.sources import Sources
     from pkgupdate.package.match.directories import Successors
     from pkgupdate.package.tree import FileState
+
+MAX_VERSIONS = 8
+"""Compare a resource with at most this many candidates per side."""
 
 
 class Finding(NamedTuple):
@@ -66,17 +76,25 @@ class CheckContext:
     reported: set[tuple[str, str]] = field(default_factory=set)
 
     def __post_init__(self) -> None:
-        shared = cache(split)  # most files are the same in several versions
-        self.original, self.upstream, self.local = (
-            ReferenceIndex(source.paths, source.text, shared) for source in self.sources
-        )
-        paths = {p for p in self.local.paths | self.results.keys() if self.results.get(p, True)}
-        self.result = ReferenceIndex(paths, cache(self._result_text), shared)
+        abridge, documents = cache(abridged), cache(split)  # versions share most of their files
 
-    def _result_text(self, path: str) -> str | None:
+        def index(paths: Set[str], read: Callable[[str], str | None]) -> ReferenceIndex:
+            return ReferenceIndex(paths, cache(lambda path: abridge(read(path) or "")), documents)
+
+        self.original, self.upstream, self.local = (index(s.paths, s.text) for s in self.sources)
+        paths = {p for p in self.local.paths | self.results.keys() if self.results.get(p, True)}
+        self.result = index(paths, self.full_text)
+        # The changed files as they were. Unlike `local`, this includes deleted subpackages.
+        old = {c.path: c.before for c in self.changes if c.before and not self.is_ignored(c.path)}
+        self.before = index(
+            old.keys(), lambda p: self.sources.local.text(p) or decode(old[p].content)
+        )
+
+    def full_text(self, path: str) -> str:
+        """Return a file of the result. The indexes hold `abridged` texts."""
         if path not in self.results:
-            return self.local.text(path)
-        return decode(state.content) if (state := self.results[path]) else None
+            return self.sources.local.text(path) or ""
+        return decode(state.content) or "" if (state := self.results[path]) else ""
 
     @cached_property
     def changed(self) -> Sequence[str]:
@@ -88,6 +106,39 @@ class CheckContext:
         """The changed files whose result also differs from upstream's version."""
         return [p for p in self.changed if self.result.text(p) not in ("", self.upstream.text(p))]
 
+    @cached_property
+    def resources(self) -> ResourceChanges:
+        """The resources that the update changes."""
+        after = self.result.only(c.path for c in self.changes if not self.is_ignored(c.path))
+        return resource_changes(self.before.manifests, after.manifests)
+
+    @cached_property
+    def restructured(self) -> Sequence[tuple[Manifest | None, Manifest]]:
+        """The written resources that changed in more than metadata, images and replicas."""
+        return [
+            (old, new)
+            for old, new in self.resources.written
+            if not old or essence(old.text) != essence(new.text)
+        ]
+
+    @cached_property
+    def blended(self) -> Sequence[tuple[Manifest, Sequence[Manifest]]]:
+        """The resources that differ from both sides, each with its versions on those sides."""
+        combined, found = set(self.combined), []
+        upstream = self.upstream.only(
+            {*self.results, *(r.path for m in self.merged if (r := m.unit.upstream))}
+        )
+        for old, new in self.restructured:
+            if new.file in combined:
+                sides = _versions(new, upstream)
+                if all(essence(side.text) != essence(new.text) for side in sides):
+                    found.append((new, sides + ([old] if old else _versions(new, self.before))))
+        return found
+
+    def rows(self, table: str) -> list[Row]:
+        """Return the profile rows that the policy adds to a table."""
+        return [row for row in self.policy.check_rows if row["table"] == table]
+
     def removes(self, pattern: Pattern[str], paths: Iterable[str]) -> bool:
         """Return whether the update removes a match of the pattern from one of the files."""
         return any(
@@ -97,11 +148,25 @@ class CheckContext:
         )
 
 
+def _versions(manifest: Manifest, index: ReferenceIndex) -> list[Manifest]:
+    """Find a resource in a different version: by name, or else by kind in the same file."""
+    named = index.named(manifest.kind, manifest.name)
+    in_file = [other for other in named if other.file == manifest.file]
+    of_kind = (other for other in index.documents(manifest.file) if other.kind == manifest.kind)
+    return list(islice(in_file or named or of_kind, MAX_VERSIONS))
+
+
 def split(path: str, text: str) -> Sequence[Manifest]:
-    """Return the documents of a YAML file."""
-    if route_of(path) is not Route.RESOURCES and not is_kustomization(path):
-        return ()
-    return [Manifest(part, identity_of_part(part)) for part in Stream(text, name=path).parts]
+    """Return the documents of a YAML file. A `List` is followed by its items."""
+    found = []
+    for part in Stream(text, name=path).parts:
+        manifest = Manifest(part, identity_of_part(part))
+        found.append(manifest)
+        for item in values(manifest.value, "items.*") if manifest.kind.endswith("List") else ():
+            source = json.dumps(to_plain(item), default=str)
+            found.append(Manifest(Part(source, path, part.first_line), identity_of(item)))
+            found[-1].value = item
+    return found
 
 
 def kustomizations(index: ReferenceIndex) -> ReferenceIndex:

@@ -41,6 +41,26 @@ def stale_overrides(ctx: CheckContext) -> Iterator[Finding]:
     yield from _unmatched(own, ctx.local, ctx.result, "the image is now")
 
 
+def unused_overrides(ctx: CheckContext) -> Iterator[Finding]:
+    """Report local `images` entries whose image is removed without an obvious successor."""
+    removed = _running(ctx.local.only(ctx.changed)) - _running(ctx.result.only(ctx.changed))
+    if not removed:
+        return
+    upstream, after = _overrides(ctx.upstream), _running(ctx.result)
+    added = after - _running(ctx.local)
+    for (place, name), entry in _overrides(ctx.result).items():
+        if (
+            name in removed - after
+            and upstream.get((place, name)) != entry
+            and not _closest(name, added)
+        ):
+            yield Finding(
+                place,
+                f"has no effect: no container runs {name} after this update",
+                ("images", Keyed((("name", name),))),
+            )
+
+
 def _unmatched(
     entries: list[tuple[Place, str]], side: ReferenceIndex, result: ReferenceIndex, words: str
 ) -> Iterator[Finding]:

@@ -1,24 +1,137 @@
-"""Find the patches of kustomizations."""
+"""Find the patches of kustomizations, and report those that the update makes stale."""
 
 from __future__ import annotations
 
 import posixpath
 from collections.abc import Iterator
-from typing import Any
+from fnmatch import fnmatchcase
+from typing import Any, Final
 
-from pkgupdate.package.checks.context import kustomizations, split
+from pkgupdate.merge.decisions import Place
+from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations, split
+from pkgupdate.package.load.sources import ancestors, path_in
 from pkgupdate.references.fields import get, values
 from pkgupdate.references.index import Manifest, ReferenceIndex
+from pkgupdate.regex import regex
+
+_FIELDS: Final = ("patches.*", "patchesStrategicMerge.*", "patchesJson6902.*")
+_BY_INDEX: Final = regex(r"(?:path|from)\W{1,6}/\S*/\d")
 
 
-def patches_in(index: ReferenceIndex) -> Iterator[tuple[Manifest, Any]]:
+def patches_in(
+    index: ReferenceIndex, owners: ReferenceIndex | None = None
+) -> Iterator[tuple[Manifest, Any]]:
     """Yield each patch, inline or in a file, with the `target` of its entry."""
-    for owner in kustomizations(index).manifests:
-        for entry in values(owner.data, "patches.*", "patchesStrategicMerge.*"):
+    for owner in kustomizations(owners or index).manifests:
+        for entry in values(owner.data, *_FIELDS) if "patches" in owner.text else ():
             text = str(get(entry, "patch") or get(entry, "path") or entry)
             if get(entry, "patch") or "\n" in text:
                 patches = split(owner.file, text)
             else:
                 path = posixpath.normpath(posixpath.join(posixpath.dirname(owner.file), text))
-                patches = index.only([path]).manifests
+                patches = split(path, index.text(path)) if path in index.paths else ()
             yield from ((patch, get(entry, "target")) for patch in patches)
+
+
+def is_patch(manifest: Manifest, index: ReferenceIndex) -> bool:
+    """Return whether a kustomization in an enclosing folder uses a document's file as a patch."""
+    folders, name = (*ancestors(manifest.file), ""), posixpath.basename(manifest.file)
+    near = index.only(path_in(f, f"kustomization.{e}") for f in folders for e in ("yaml", "yml"))
+    owners = near.only(path for path in near.paths if name in near.text(path))
+    return any(patch.file == manifest.file for patch, _ in patches_in(index, owners))
+
+
+def _selects(target: Any, manifest: Manifest) -> bool:
+    """Match a patch target. Of regular expressions, only `.*` and `|` are understood."""
+    return all(
+        any(
+            fnmatchcase(value, p)
+            for p in str(get(target, key) or "*").replace(".*", "*").split("|")
+        )
+        for key, value in (("kind", manifest.kind), ("name", manifest.name))
+    ) and not (get(target, "labelSelector") or get(target, "annotationSelector"))
+
+
+def _own_patches(ctx: CheckContext) -> Iterator[tuple[Manifest, Any]]:
+    """Yield the patches of the result that upstream does not have."""
+    upstream = {(patch.text, str(target)) for patch, target in patches_in(ctx.upstream)}
+    return (
+        (p, target) for p, target in patches_in(ctx.result) if (p.text, str(target)) not in upstream
+    )
+
+
+def removed_targets(ctx: CheckContext) -> Iterator[Finding]:
+    """Report local patches whose target the update removes or renames."""
+    for patch, target in _own_patches(ctx):
+        target = target or {"kind": patch.kind, "name": patch.name}
+        removed = [old for old in ctx.resources.removed if _selects(target, old)]
+        remaining = (m for m in ctx.result.manifests if m.name and _selects(target, m))
+        if (
+            removed
+            and not is_patch(removed[0], ctx.local)
+            and all(is_patch(m, ctx.result) for m in remaining)
+        ):
+            yield Finding(
+                Place(patch.file),
+                f"the patch targets {removed[0].kind} `{removed[0].name}`, which is removed",
+            )
+
+
+def shifted_indexes(ctx: CheckContext) -> Iterator[Finding]:
+    """Report local JSON patches whose list index addresses a different item after the update."""
+    original, _, local = ctx.sources
+    edited = [(old, new) for old, new in ctx.restructured if old]
+    own = (p for p in local.paths if original.entry(p) != local.entry(p))
+    if not edited or not any(_BY_INDEX.search(ctx.local.text(path)) for path in own):
+        return
+    for patch, target in _own_patches(ctx):
+        for old, new in (pair for pair in edited if _selects(target, pair[1])):
+            for operation in values(patch.data, "*"):
+                for pointer in map(str, values(operation, "path", "from")):
+                    steps = [
+                        s.replace("~1", "/").replace("~0", "~") for s in pointer.split("/")[1:]
+                    ]
+                    is_insertion = get(operation, "op") == "add"
+                    if problem := _shift(old.data, new.data, steps[:-1] if is_insertion else steps):
+                        yield Finding(
+                            Place(patch.file),
+                            f"the patch of {new.kind} `{new.name}` at {pointer}: {problem}",
+                        )
+
+
+def _shift(old: Any, new: Any, steps: list[str]) -> str:
+    for step in steps:
+        if isinstance(old, dict):
+            old, new = old.get(step), new.get(step) if isinstance(new, dict) else None
+        elif isinstance(old, list) and step in map(str, range(len(old))):
+            index = int(step)
+            now = _position(old, index, new if isinstance(new, list) else [])
+            if now != index:
+                return f"item {index} is " + ("removed" if now is None else f"now at index {now}")
+            old, new = old[index], new[index]
+        else:
+            break
+    return ""
+
+
+def _position(old: list[Any], index: int, new: list[Any]) -> int | None:
+    """Locate an item in the new list. Heuristic: by equality, then name, then shared scalars."""
+    item, features = old[index], _features(old[index])
+    scores = {
+        n: (
+            other == item,
+            get(other, "name") == get(item, "name"),
+            len(features & _features(other)),
+            n == index,
+        )
+        for n, other in enumerate(new)
+        if other == item or other not in old
+    }
+    best = max(scores, key=scores.__getitem__, default=None)
+    return best if best is not None and (best == index or scores[best][2]) else None
+
+
+def _features(item: Any) -> set[str]:
+    if isinstance(item, str):
+        return {item.partition("=")[0]}
+    return {str(value) for value in values(item, "**") if not isinstance(value, dict | list)}

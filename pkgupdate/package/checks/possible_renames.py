@@ -11,12 +11,15 @@ from pkgupdate.matching.engine import Matcher
 from pkgupdate.matching.scores import Features, by_score, similarity
 from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.merge.decisions import Place, Rule
+from pkgupdate.merge.match.same_item import shares_words
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.similarity import line_features
 
 MAX_NEW_IN_FILE: Final = 3
 """A shared file is no evidence of a rename if it gained more resources of the kind than this."""
+MAX_PAIRS: Final = 10_000
+"""Skip a kind if its deleted resources times its added ones exceed this."""
 
 _Groups = dict[tuple[str, ...] | str, list[Resource]]
 
@@ -43,6 +46,33 @@ def returning_files(ctx: CheckContext) -> Iterator[Finding]:
             yield Finding(
                 Place(old.path), f"{path} may be upstream's new name for this locally deleted file"
             )
+
+
+def returning_resources(ctx: CheckContext) -> Iterator[Finding]:
+    """Report new resources that resemble one that was deleted locally and removed upstream.
+
+    Heuristic: the same kind and similar content, and a related name or the same file.
+    """
+    deleted = _by_kind(_only_in(ctx, "original"))
+    added = {(new.file, new.id) for new in ctx.resources.added} if deleted else set()
+    upstream = [*_only_in(ctx, "upstream"), *ctx.finder.added_there()] if added else []
+    for kind, new in _by_kind(r for r in upstream if (r.path, str(r.identity)) in added).items():
+        for resource in new if len(new) * len(deleted[kind]) <= MAX_PAIRS else ():
+            related = (
+                old
+                for old in deleted[kind]
+                if shares_words(_name(old), _name(resource))
+                or (old.path == resource.path and len(new) <= MAX_NEW_IN_FILE)
+                if similarity(old.features, resource.features) >= SIMILAR_CONTENT
+            )
+            if (old := next(related, None)) and (
+                "possible-rename",
+                resource.path,
+            ) not in ctx.reported:
+                yield Finding(
+                    Place(resource.path, str(resource.identity)),
+                    f"is added, and resembles `{_name(old)}`, which was deleted locally",
+                )
 
 
 def _only_in(ctx: CheckContext, side: str) -> list[Resource]:

@@ -10,7 +10,7 @@ from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.judge import Case, remark
 from pkgupdate.merge.warnings import MergeWarning, under_policy
 from pkgupdate.package.changes import PackageMerge, Stats
-from pkgupdate.package.checks.context import CheckContext, Finding
+from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations
 from pkgupdate.package.load.links import outside_links
 
 
@@ -77,6 +77,23 @@ def _local_files(ctx: CheckContext) -> bool:
     return not ctx.local.paths <= ctx.original.paths & ctx.upstream.paths
 
 
+def _kustomizes(word: str) -> Callable[[CheckContext], bool]:
+    """Require a local kustomization that contains the word."""
+    return lambda ctx: any(word in ctx.local.text(path) for path in kustomizations(ctx.local).paths)
+
+
+def _edits(*kinds: str) -> Callable[[CheckContext], bool]:
+    return lambda ctx: any(new.kind in kinds for _, new in ctx.resources.edited)
+
+
+def _removes(ctx: CheckContext) -> bool:
+    return bool(ctx.resources.removed) or _changes("Generator:")(ctx)
+
+
+def _non_krm(ctx: CheckContext) -> bool:
+    return any(not m.kind for m in ctx.local.only(ctx.results).manifests)
+
+
 _ACCESS = Note("follows_contents", Rule.EXCLUSIVE)
 _RENAME = Note("follows_contents", Rule.AMBIGUOUS, Subject.RESOURCE, leads=True)
 _COPY = Note("follows_files", Rule.AMBIGUOUS, Subject.RESOURCE)
@@ -98,6 +115,22 @@ CHECKS: Final = (
     Check("dangling-reference", "dangling.ports_and_selectors", _changes("spec"), _DANGLING),
     Check("dangling-reference", "dangling_items.items", lambda ctx: ctx.combined, _DANGLING),
     Check("dangling-reference", "dangling_items.containers", _changes("ontainer"), _DANGLING),
+    Check("dangling-reference", "dangling_names.removed_resources", _removes),
+    Check("dangling-reference", "dangling_names.removed_keys", _edits("ConfigMap", "Secret")),
+    Check("dangling-reference", "dangling_names.new_references", lambda ctx: ctx.restructured),
+    Check("dangling-reference", "dangling_names.variables", lambda ctx: ctx.blended),
+    Check("immutable-field", "lifecycle.immutable_fields", lambda ctx: ctx.resources.edited),
+    Check("destructive-removal", "lifecycle.destructive_removals", _removes),
+    Check("destructive-removal", "lifecycle.dropped_versions", _edits("CustomResourceDefinition")),
+    Check("invalid-combination", "combinations.invalid_combinations", lambda ctx: ctx.blended),
+    Check("stale-override", "images.unused_overrides", _kustomizes("images")),
+    Check("stale-override", "patches.shifted_indexes", _kustomizes("target")),
+    Check("stale-override", "patches.removed_targets", lambda ctx: ctx.resources.removed),
+    Check("stale-override", "helm_values.moved_values", _non_krm),
+    Check("stale-override", "helm_values.unused_values", _non_krm),
+    Check("deleted-returns", "possible_renames.returning_resources", _unmatched),
+    Check("broken-file", "syntax.duplicate_keys", lambda ctx: ctx.changed),
+    Check("broken-file", "syntax.unbalanced_templates", _changes("{{")),
     Check("unlisted-file", "files.unlisted_files", _local_files, _UNLISTED),
     Check("render-pending", "functions.pending_setters", lambda ctx: ctx.changed, _SETTERS),
     Check("render-pending", "functions.pending_namespace", _changes("name"), _NAMESPACE),

@@ -1,0 +1,210 @@
+"""Report fields that are valid on each side but not together. See `profiles/validation.toml`."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import Any, Final
+
+from pkgupdate import profiles
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate.package.checks.patches import is_patch
+from pkgupdate.paths import Path
+from pkgupdate.profiles import Row
+from pkgupdate.references.fields import get, holds, paths_of, select, values
+from pkgupdate.references.index import Manifest, labels_at
+from pkgupdate.schema.quantity import quantity
+
+
+def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
+    """Report violations in the result that neither the local nor the upstream version has."""
+    custom = ({**row, "unions": [row["fields"]]} for row in ctx.rows("unions"))
+    rows = [*profiles.rows("validation", "rules"), *custom]
+    for new, sides in ctx.blended:
+        found = dict.fromkeys(_violations(new, rows))
+        if not found or is_patch(new, ctx.result):
+            continue
+        known: Counter[str] = Counter()
+        for side in sides:
+            known |= Counter(_rule_of(message) for _, message in set(_violations(side, rows)))
+        introduced = Counter(_rule_of(message) for _, message in found) - known
+        yield from (
+            Finding(place_of(new), text, at) for at, text in found if _rule_of(text) in introduced
+        )
+
+
+def _rule_of(message: str) -> str:
+    """Drop the quantities from a message: a violation with different amounts is not new."""
+    return re.sub(r" \([^()]*\)", "", message)
+
+
+def _violations(manifest: Manifest, rows: Sequence[Row]) -> Iterator[tuple[Path, str]]:
+    types: dict[str, list[tuple[Path, Any]]] = {}
+    for row in rows:
+        if "within" in row:
+            parents = types.get(row["within"], ())
+            found = [x for at, data in parents for p in paths_of(row) for x in select(data, p, at)]
+        elif manifest.is_built_in or "group" in row or "table" in row:
+            found = list(manifest.matches(row))
+        else:
+            continue
+        for path, data in found:
+            if isinstance(data, dict) and all(holds(data, c) for c in row.get("when", ())):
+                types.setdefault(row.get("type", ""), []).append((path, data))
+                yield from ((path, message) for message in _apply(row, data))
+
+
+def _apply(row: Row, data: Any) -> Iterator[str]:
+    for group in (*row.get("unions", ()), *row.get("choices", ())):
+        present = [field for field in group if holds(data, field)]
+        if len(present) > 1:
+            yield f"{' and '.join(map(_quoted, present))} exclude each other"
+        elif not present and group in row.get("choices", ()):
+            yield f"one of {', '.join(map(_quoted, group))} is required"
+    for group in row.get("forbidden", ()):
+        if all(holds(data, condition) for condition in group):
+            context = () if "type" in row else row.get("when", ())
+            facts = dict.fromkeys(_fact(data, condition) for condition in (*group, *context))
+            yield f"not allowed: {' while '.join(facts)}"
+    for column, rule in (("ordered", _ordered), ("unique", _unique), ("members", _members)):
+        for entry in row.get(column, ()):
+            yield from rule(data, entry)
+    for name in row.get("code", ()):
+        yield from _CODE[name](data)
+
+
+def _quoted(path: str) -> str:
+    return f"`{path.strip('*.').replace('.*', '[]')}`"
+
+
+def _fact(data: Any, condition: str) -> str:
+    """Describe the field that a condition is about."""
+    path, _, wanted = condition.lstrip("!").partition("=")
+    found = [str(v).lower() if isinstance(v, bool) else v for v in values(data, path)]
+    value = next((v for v in found if v in wanted.split("|")), found[0] if found else "unset")
+    return f"{_quoted(path)} is {'set' if isinstance(value, dict | list) else value}"
+
+
+def _exceeds(low: Any, high: Any) -> bool:
+    one, other = quantity(low), quantity(high)
+    return one is not None and other is not None and one > other
+
+
+def _or_default(data: Any, field: str) -> Any:
+    path, has_default, default = field.partition("=")
+    return default if (value := get(data, path)) is None and has_default else value
+
+
+def _ordered(data: Any, fields: Any) -> Iterator[str]:
+    high, name = _or_default(data, fields[1]), fields[1].partition("=")[0]
+    for low in values(data, fields[0]):
+        if _exceeds(low, high):
+            yield f"{_quoted(fields[0])} ({low}) exceeds `{name}` ({high})"
+
+
+def _unique(data: Any, rule: Any) -> Iterator[str]:
+    items = (item for item in values(data, *rule["items"]) if get(item, rule["keys"][0]))
+    counts = Counter(tuple(str(_or_default(item, key)) for key in rule["keys"]) for item in items)
+    for key, count in counts.items():
+        if count > 1:
+            yield f"{count} {_quoted(rule['items'][0])} have the {rule['keys'][0]} {key[0]}"
+
+
+def _members(data: Any, rule: Any) -> Iterator[str]:
+    used = values(data, rule["use"])
+    defined = values(data, *rule["of"]) if used else []
+    for name in used:
+        if name not in defined:
+            yield f"{_quoted(rule['use'])} is {name}, which is not in {_quoted(rule['of'][0])}"
+
+
+def _requests(container: Any) -> Iterator[str]:
+    limits = dict(labels_at(container, "resources.limits"))
+    for name, request in sorted(labels_at(container, "resources.requests")):
+        limit = limits.get(name)
+        if _exceeds(request, limit):
+            yield f"the {name} request ({request}) exceeds its limit ({limit})"
+        elif ("/" in name or name.startswith("hugepages-")) and (
+            not limit or _exceeds(limit, request)
+        ):
+            yield f"the {name} request ({request}) needs an equal limit"
+
+
+def _pod_resources(pod: Any) -> Iterator[str]:
+    yield from _requests(pod)
+    for name in ("cpu", "memory") if "resources" in pod else ():
+        limit, request = f"resources.limits.{name}", f"resources.requests.{name}"
+        yield from _ordered(pod, (f"containers.*.{limit}", limit))
+        total = sum(quantity(amount) or 0 for amount in values(pod, f"containers.*.{request}"))
+        if total > (quantity(get(pod, request)) or total):
+            yield f"the containers request more {name} than the pod"
+
+
+def _host_network(pod: Any) -> Iterator[str]:
+    if not holds(pod, "hostNetwork"):
+        return
+    for port in values(pod, "containers.*.ports.*"):
+        if (host := get(port, "hostPort")) and host != get(port, "containerPort"):
+            yield f"with `hostNetwork`, hostPort {host} must equal its containerPort"
+
+
+def _sysctls(pod: Any) -> Iterator[str]:
+    for name in values(pod, "securityContext.sysctls.*.name"):
+        for row in profiles.rows("validation", "sysctls"):
+            if str(name).startswith(tuple(row["prefixes"])) and holds(pod, row["not_with"]):
+                yield f"the sysctl {name} is not allowed with `{row['not_with']}`"
+
+
+def _devices(container: Any) -> Iterator[str]:
+    mounted = values(container, "volumeMounts.*.name", "volumeMounts.*.mountPath")
+    for used in values(container, "volumeDevices.*.name", "volumeDevices.*.devicePath"):
+        if used in mounted:
+            yield f"{used} is in both `volumeMounts` and `volumeDevices`"
+
+
+def _selector(spec: Any) -> Iterator[str]:
+    labels = dict(labels_at(spec, "template.metadata.labels"))
+    unmet = [
+        key for key, value in labels_at(spec, "selector.matchLabels") if labels.get(key) != value
+    ]
+    for term in values(spec, "selector.matchExpressions.*"):
+        key, operator = str(get(term, "key")), get(term, "operator")
+        found = (
+            labels.get(key) in values(term, "values.*") if get(term, "values") else key in labels
+        )
+        if found != (operator in ("In", "Exists")):
+            unmet.append(key)
+    for key in sorted(unmet):
+        yield f"`selector` does not match the template's label `{key}`"
+
+
+def _progress_deadline(spec: Any) -> Iterator[str]:
+    ready, deadline = get(spec, "minReadySeconds"), _or_default(spec, "progressDeadlineSeconds=600")
+    if _exceeds(ready, deadline) or str(ready) == str(deadline):
+        yield f"`progressDeadlineSeconds` ({deadline}) must exceed `minReadySeconds` ({ready})"
+
+
+def _port_names(spec: Any) -> Iterator[str]:
+    ports = values(spec, "ports.*")
+    if len(ports) > 1 and not all(get(port, "name") for port in ports):
+        yield "with several `ports`, each needs a name"
+
+
+def _data_keys(config_map: Any) -> Iterator[str]:
+    text, binary = (dict(labels_at(config_map, field)) for field in ("data", "binaryData"))
+    for key in sorted(text.keys() & binary.keys()):
+        yield f"the key `{key}` is in both `data` and `binaryData`"
+
+
+_CODE: Final[Mapping[str, Callable[[Any], Iterator[str]]]] = {
+    "requests": _requests,
+    "pod_resources": _pod_resources,
+    "host_network": _host_network,
+    "sysctls": _sysctls,
+    "devices": _devices,
+    "selector": _selector,
+    "progress_deadline": _progress_deadline,
+    "port_names": _port_names,
+    "data_keys": _data_keys,
+}

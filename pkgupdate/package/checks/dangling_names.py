@@ -1,0 +1,136 @@
+"""Report references by name whose resource, data key or variable is missing after the update."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Set
+from typing import Final
+
+from pkgupdate import profiles
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate.package.checks.patches import is_patch
+from pkgupdate.paths import Path
+from pkgupdate.references.fields import get, select
+from pkgupdate.references.index import Manifest, Reference, ReferenceIndex, references_in
+from pkgupdate.references.mentions import tokens
+from pkgupdate.regex import regex
+
+_KEY: Final = regex(r"(?:\n {1,4}|[{,] ?)[\"']?([\w.-]+)[\"']?:")
+_NAME: Final = regex(r"(?:[nN]ame|secret|configmap)\W*:.*")
+_VARIABLE: Final = regex(r"\$\$|\$\(([\w.-]+)\)")
+
+
+def _references(ctx: CheckContext, owner: Manifest) -> Iterator[Reference]:
+    for row in (*profiles.rows("references", "reference"), *ctx.rows("references")):
+        if "selector" not in row:
+            yield from references_in(owner, row)
+
+
+def _referrers(ctx: CheckContext, names: Set[str]) -> Iterator[tuple[Manifest, Reference]]:
+    """Yield the result's references to any of the names. Parses only documents that mention one."""
+    for owner in ctx.result.mentioning(names).manifests:
+        if not (
+            owner.is_opaque or ctx.is_ignored(owner.file) or names.isdisjoint(tokens(owner.text))
+        ):
+            yield from ((owner, ref) for ref in _references(ctx, owner) if ref.name in names)
+
+
+def _exists(ref: Reference, index: ReferenceIndex) -> bool:
+    return (
+        not all(is_patch(found, index) for found in index.named(ref.kind, ref.name, ref.namespace))
+        or (ref.kind, ref.name) in index.generated
+        or (ref.kind, ref.name) == ("ServiceAccount", "default")  # every namespace has one
+    )
+
+
+def removed_resources(ctx: CheckContext) -> Iterator[Finding]:
+    """Report references to resources that the update removes or renames."""
+    generated = ctx.before.generated - ctx.result.only(ctx.changed).generated
+    names = {old.name for old in ctx.resources.removed} | {name for _, name in generated}
+    for owner, ref in _referrers(ctx, names):
+        if ref.key or (ref.port and ("dangling-reference", owner.file) in ctx.reported):
+            continue
+        if _exists(ref, ctx.before) and not _exists(ref, ctx.result):
+            yield Finding(
+                place_of(owner),
+                f"references {ref.kind} `{ref.name}`, which this update removes",
+                ref.path,
+            )
+
+
+def removed_keys(ctx: CheckContext) -> Iterator[Finding]:
+    """Report references to keys that the update removes from a ConfigMap or Secret."""
+    names = {
+        new.name
+        for old, new in ctx.resources.edited
+        if new.kind in ("ConfigMap", "Secret")
+        if set(_KEY.findall(old.text)) - set(_KEY.findall(new.text)) and _keys([old]) - _keys([new])
+    }
+    for owner, ref in _referrers(ctx, names):
+        if ref.key and _has_key(ref, ctx.before) and not _has_key(ref, ctx.result):
+            yield Finding(
+                place_of(owner),
+                f"this update removes the key `{ref.key}` from {ref.kind} `{ref.name}`",
+                ref.path,
+            )
+
+
+def _keys(manifests: Iterable[Manifest]) -> set[object]:
+    fields = ("data.*", "stringData.*", "binaryData.*")
+    return {path[-1] for m in manifests for field in fields for path, _ in select(m.data, field)}
+
+
+def _has_key(ref: Reference, index: ReferenceIndex) -> bool:
+    return ref.key in _keys(index.named(ref.kind, ref.name, ref.namespace))
+
+
+def new_references(ctx: CheckContext) -> Iterator[Finding]:
+    """Report references that upstream adds to a resource that was removed or renamed locally."""
+    original, _, local = ctx.sources
+    edited = [path for path in original.paths if original.entry(path) != local.entry(path)]
+    added = [found for pair in ctx.restructured if edited for found in _added(ctx, *pair)]
+    result = ctx.result.mentioning({ref.name for _, ref in added})
+    # Namespaces are ignored: a fork often moves everything to its own when it renders.
+    added = [(m, ref) for m, ref in added if not _exists(ref._replace(namespace=""), result)]
+    before = ctx.original.only(edited).mentioning({ref.name for _, ref in added})
+    for owner, ref in added:
+        if before.named(ref.kind, ref.name) and not ctx.before.named(ref.kind, ref.name):
+            message = f"references {ref.kind} `{ref.name}`, which was removed or renamed locally"
+            yield Finding(place_of(owner), message, ref.path)
+
+
+def _added(
+    ctx: CheckContext, old: Manifest | None, new: Manifest
+) -> Iterator[tuple[Manifest, Reference]]:
+    if old and not ctx.rows("references") and _NAME.findall(old.text) == _NAME.findall(new.text):
+        return
+    known = {(ref.kind, ref.name) for ref in _references(ctx, old)} if old else set()
+    yield from (
+        (new, r) for r in _references(ctx, new) if not r.key and (r.kind, r.name) not in known
+    )
+
+
+def variables(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a `$(VAR)` that expands on every side that has it, but not in the result."""
+    for new, sides in ctx.blended:
+        if sides and "$(" in new.text and not new.is_opaque:
+            for path, name, problem in _unexpanded(new):
+                if all(name != other for side in sides for _, other, _ in _unexpanded(side)):
+                    hint = "Define the variable in `env`, above the entries that use it."
+                    yield Finding(
+                        place_of(new), f"uses $({name}), which {problem}", path, hint=hint
+                    )
+
+
+def _unexpanded(manifest: Manifest) -> Iterator[tuple[Path, str, str]]:
+    for field in ("**.containers.*", "**.initContainers.*"):
+        for at, container in select(manifest.data, field):
+            env = list(select(container, "env.*", at))
+            names = [get(entry, "name") for _, entry in env]
+            uses = [(path, get(entry, "value"), n) for n, (path, entry) in enumerate(env)]
+            uses += (((*at, key), get(container, key), len(env)) for key in ("command", "args"))
+            for path, text, position in uses:
+                for name in filter(None, _VARIABLE.findall(str(text))):
+                    if name in names and names.index(name) >= position:
+                        yield path, name, "is defined only later"
+                    elif name not in names and not get(container, "envFrom"):
+                        yield path, name, "is no longer defined"

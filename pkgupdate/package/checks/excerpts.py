@@ -1,0 +1,71 @@
+"""Inspect block-style YAML as text, so that the checks can skip parsing most documents.
+
+Each function errs towards "may differ" for any other style.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from typing import Final
+
+from pkgupdate.paths import parse_pattern
+from pkgupdate.regex import regex
+
+MAX_EMBEDDED_JSON: Final = 4096
+_KEY_START: Final = regex(r"\n( +)[\w.-]*")
+_FIRST_KEY: Final = regex(r"(?:[ \t\r]*(?:#.*)?\n(?:---)?)+( *)\w")
+_INDIRECT: Final = regex(r"""[-:,\[] *\*\w|\n *(?:["']\w+["']|\w+ +):""")
+"""An alias, or a key that a search for `key:` would miss."""
+_INERT: Final = regex(r"(image|replicas): .*")
+
+
+def _block_end(text: str, start: int, indent: int) -> int:
+    end = re.compile(rf"\n(?! {{{indent}}}[ -]) *[^\s#]").search(text, start)
+    return end.start() if end else len(text)
+
+
+def excerpt(text: str, path: str) -> str:
+    """Return a part of the text that determines the value at a path."""
+    if _INDIRECT.search(text):
+        return text
+    text = f"\n{text}"
+    for key in parse_pattern(path):
+        first = _FIRST_KEY.match(text)
+        if not first or not isinstance(key, str) or not key.isalnum():
+            break
+        _, found, rest = text.partition(f"\n{first[1]}{key}:")
+        text = rest[: _block_end(rest, 0, len(first[1]))] if found else ""
+    return text
+
+
+def abridged(text: str) -> str:
+    """Drop CRD schemas and replace long embedded JSON files with a hash.
+
+    They are most of the text of many packages, and no check looks into them.
+    """
+    text = _replace_blocks(text, "openAPIV3Schema:", lambda _: "")
+    return _replace_blocks(text, ".json:", _hashed)
+
+
+def _hashed(block: str) -> str:
+    return f" {hash(block)}" if len(block) > MAX_EMBEDDED_JSON and block[:2] == " |" else block
+
+
+def _replace_blocks(text: str, key_end: str, replace: Callable[[str], str]) -> str:
+    kept, position = [], 0
+    while (start := text.find(key_end, position)) >= 0:
+        key = _KEY_START.fullmatch(text, max(text.rfind("\n", position, start), position), start)
+        start += len(key_end)
+        kept.append(text[position:start])
+        position = _block_end(text, start, len(key[1])) if key else start
+        kept.append(replace(text[start:position]))
+    return "".join(kept) + text[position:]
+
+
+def essence(text: str) -> str:
+    """Remove what no cross-field rule depends on: top-level metadata, images and replicas."""
+    head, _, rest = text.partition("\nmetadata:")
+    if "&" not in rest[: (end := _block_end(rest, 0, 0))]:
+        text = head + rest[end:]
+    return _INERT.sub(lambda line: line[0] if "," in line[0] else line[1], text).strip("-\r\n")

@@ -1,0 +1,112 @@
+"""Report local Helm values that upstream no longer reads."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator, Mapping
+from typing import Any, Final, TypeAlias
+
+from pkgupdate.merge.decisions import Place
+from pkgupdate.package.checks.context import CheckContext, Finding
+from pkgupdate.package.load.sources import below, path_in
+from pkgupdate.paths import format_path
+from pkgupdate.references.index import ReferenceIndex
+from pkgupdate.regex import regex
+
+_Keys: TypeAlias = tuple[str, ...]
+_USE: Final = regex(r"\.Values((?:\.\w+)+)")
+_DEFAULTS: Final = "values.yaml"
+
+
+def _leaves(data: Any, path: _Keys = ()) -> Iterator[tuple[_Keys, Any]]:
+    if isinstance(data, dict) and data:
+        for key, value in data.items():
+            yield from _leaves(value, (*path, key))
+    elif path:
+        yield path, data
+
+
+def _values(index: ReferenceIndex, file: str) -> Mapping[_Keys, Any]:
+    documents = (m.data for m in index.only([file]).manifests if not m.kind)
+    return dict(leaf for data in documents for leaf in _leaves(data))
+
+
+def moved_values(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a locally changed value whose default upstream moved to a new key.
+
+    Heuristic: exactly one new key has the old default, and one key name contains the other.
+    """
+    for file in ctx.combined:
+        if not (original := _values(ctx.original, file)):
+            continue
+        upstream = _values(ctx.upstream, file)
+        if not (removed := original.keys() - upstream.keys()):
+            continue
+        local, result = _values(ctx.local, file), _values(ctx.result, file)
+        added = upstream.keys() - original.keys()
+        for old in sorted(key for key in removed & local.keys() if local[key] != original[key]):
+            new = [key for key in added if upstream[key] == original[old] and _is_related(key, old)]
+            if len(new) == 1 and result.get(new[0]) == original[old]:
+                yield Finding(
+                    Place(file),
+                    f"upstream moved it to `{format_path(new[0])}`, which lacks the local change",
+                    old,
+                )
+
+
+def _is_related(one: _Keys, other: _Keys) -> bool:
+    short, long = sorted((one[-1].lower(), other[-1].lower()), key=len)
+    return short in long
+
+
+def unused_values(ctx: CheckContext) -> Iterator[Finding]:
+    """Report local values that a chart's defaults and templates both stop mentioning."""
+    for defaults in ctx.results:
+        chart, name = posixpath.split(defaults)
+        if name != _DEFAULTS or defaults not in ctx.upstream.paths:
+            continue
+        before, after = _values(ctx.original, defaults), _values(ctx.upstream, defaults)
+        if not after or not (removed := before.keys() - after.keys()):
+            continue
+        # A key below an empty default, or below a map that a template uses whole, is still read.
+        read = after.keys() | _used(ctx.result, chart)
+        for file, prefix in _override_files(ctx, chart):
+            original = _values(ctx.original, file)
+            for path, value in _values(ctx.result, file).items():
+                key = path[len(prefix) :] if path[: len(prefix)] == prefix else ()
+                parents = {key[:n] for n in range(1, len(key) + 1)}
+                if (
+                    parents & removed
+                    and original.get(path) != value
+                    and not any(k in parents or k[: len(key)] == key for k in read)
+                ):
+                    yield Finding(
+                        Place(file),
+                        f"has no effect: upstream removed this value from {defaults}",
+                        path,
+                    )
+
+
+def _used(index: ReferenceIndex, chart: str) -> set[_Keys]:
+    templates = (index.text(p) for p in index.paths if below(p, path_in(chart, "templates")))
+    return {tuple(use.split(".")[1:]) for text in templates for use in _USE.findall(text)}
+
+
+def _override_files(ctx: CheckContext, chart: str) -> Iterator[tuple[str, _Keys]]:
+    """Yield the locally changed values files of a chart, each with the key of the chart in it."""
+    original, _, local = ctx.sources
+    charts = {
+        posixpath.dirname(p) for p in ctx.upstream.paths if posixpath.basename(p) == _DEFAULTS
+    }
+    for file in sorted(local.paths):
+        if (
+            "values" not in file
+            or original.entry(file) == local.entry(file)
+            or ("stale-override", file) in ctx.reported
+        ):
+            continue
+        owner = max((c for c in charts if below(file, c)), key=len, default=None)
+        if path_in(posixpath.dirname(file), "charts") == posixpath.dirname(chart):
+            yield file, (posixpath.basename(chart),)
+        elif owner == chart or len(charts) == 1:
+            yield file, ()

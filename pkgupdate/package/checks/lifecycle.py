@@ -1,0 +1,137 @@
+"""Report changes that the API server refuses on a running resource, or that destroy data."""
+
+from __future__ import annotations
+
+from base64 import b64encode
+from collections.abc import Iterator
+from typing import Any
+
+from pkgupdate import profiles
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate.package.checks.excerpts import excerpt
+from pkgupdate.package.checks.patches import is_patch
+from pkgupdate.paths import Path, covers, parse_pattern
+from pkgupdate.profiles import Row
+from pkgupdate.references.fields import get, holds, select, values
+from pkgupdate.references.index import Manifest
+from pkgupdate.schema.quantity import quantity
+
+
+def immutable_fields(ctx: CheckContext) -> Iterator[Finding]:
+    """Report immutable fields that differ between the local version and the result."""
+    built_in, custom = profiles.rows("lifecycle", "immutable"), ctx.rows("immutable")
+    for old, new in ctx.resources.edited:
+        for row in (*(built_in if new.is_built_in else ()), *custom):
+            if new.kind in row["kinds"] and old.may_satisfy(row):
+                for path, message in _violations(old, new, row):
+                    yield Finding(place_of(new), message, path, hint=row.get("hint", ""))
+
+
+def _violations(old: Manifest, new: Manifest, row: Row) -> Iterator[tuple[Path, str]]:
+    for mode in ("fields", "settable", "removable", "grow_only"):
+        for field in row.get(mode, ()):
+            if "stringData" not in old.text + new.text and excerpt(old.text, field) == excerpt(
+                new.text, field
+            ):
+                continue
+            if not _applies(old, new, row):
+                return
+            before, after = (
+                {at: _normalized(value, at, row) for at, value in select(_stored(side), field)}
+                for side in (old, new)
+            )
+            for path in before | after:
+                # Adding or removing a list item does not change a field of that item.
+                is_comparable = "*" not in field or (path in before and path in after)
+                if is_comparable and (problem := _problem(mode, before.get(path), after.get(path))):
+                    yield path, problem
+
+
+def _applies(old: Manifest, new: Manifest, row: Row) -> bool:
+    return (
+        bool(old.data and new.data)
+        and all(holds(old.data, condition) for condition in row.get("when", ()))
+        and not any(holds(side.data, c) for side in (old, new) for c in row.get("unless", ()))
+        and not any(holds(new.data, c) for c in profiles.names("lifecycle", "recreated"))
+    )
+
+
+def _problem(mode: str, before: Any, after: Any) -> str:
+    if mode == "grow_only":
+        old, new = quantity(before), quantity(after)
+        return (
+            "the update lowers this value, which can only grow" if old and new and new < old else ""
+        )
+    is_allowed = (after is None and mode != "fields") or (before is None and mode == "settable")
+    return "" if before == after or is_allowed else "the update changes this immutable field"
+
+
+def _stored(manifest: Manifest) -> Any:
+    """Return the data with a Secret's `stringData` folded into `data`, as the server does."""
+    if manifest.kind != "Secret":
+        return manifest.data
+    data = {path[-1]: value for path, value in select(manifest.data, "data.*")}
+    for path, value in select(manifest.data, "stringData.*"):
+        data[path[-1]] = b64encode(str(value).encode(errors="replace")).decode()
+    return manifest.data | {"data": data}
+
+
+def _normalized(value: Any, path: Path, row: Row) -> Any:
+    """Remove defaults, empty values and the row's exceptions; None if nothing remains."""
+    key = path[-1] if path else ""
+    if "table" in row or key in profiles.names("lifecycle", "user_keys"):
+        return None if value == {} else value  # the defaults of a user's CRD are unknown
+    if value in ("", profiles.rows("lifecycle", "defaults")[0]["values"].get(key)) or any(
+        covers(parse_pattern(pattern), path) for pattern in row.get("except", ())
+    ):
+        return None
+    if isinstance(value, list):
+        return [_normalized(item, (*path, i), row) for i, item in enumerate(value)] or None
+    return _normalized_map(value, path, row) or None if isinstance(value, dict) else value
+
+
+def _normalized_map(value: dict[str, Any], path: Path, row: Row) -> dict[str, Any]:
+    if path[-1] in profiles.names("lifecycle", "quantities"):
+        return {name: quantity(amount) or amount for name, amount in value.items()}
+    fields = {key: _normalized(child, (*path, key), row) for key, child in value.items()}
+    tag = str(value.get("image")).rpartition("/")[2].partition(":")[2]
+    if fields.get("imagePullPolicy") == ("Always" if tag in ("", "latest") else "IfNotPresent"):
+        del fields["imagePullPolicy"]
+    return {key: child for key, child in fields.items() if child is not None}
+
+
+def destructive_removals(ctx: CheckContext) -> Iterator[Finding]:
+    """Report removed or renamed resources that hold data."""
+    effects = profiles.rows("lifecycle", "destructive")[0]["effects"]
+    for old in ctx.resources.removed:
+        if old.kind in effects and old.is_built_in and not is_patch(old, ctx.local):
+            remaining = ctx.result.named(old.kind, old.name, old.cluster_key[2])
+            if all(is_patch(manifest, ctx.result) for manifest in remaining):
+                yield Finding(
+                    place_of(old),
+                    f"the update removes or renames it; pruning it {effects[old.kind]}",
+                )
+
+
+def dropped_versions(ctx: CheckContext) -> Iterator[Finding]:
+    """Report CRD versions that are no longer served."""
+    for old, new in ctx.resources.edited:
+        if (
+            new.kind == "CustomResourceDefinition"
+            and excerpt(old.text, "spec") != excerpt(new.text, "spec")
+            and new.data
+        ):
+            for version in sorted(_served(old.data) - _served(new.data)):
+                hint = "Migrate stored objects, manifests and clients to a served version first."
+                yield Finding(
+                    place_of(new),
+                    f"version {version} is no longer served",
+                    ("spec", "versions"),
+                    hint=hint,
+                )
+
+
+def _served(crd: Any) -> set[str]:
+    if versions := values(crd, "spec.versions.*"):
+        return {str(get(version, "name")) for version in versions if get(version, "served")}
+    return set(map(str, values(crd, "spec.version")))

@@ -1,0 +1,104 @@
+"""Report files that the update leaves with a duplicate key or an unbalanced template."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import suppress
+from re import Match
+from typing import Final
+
+from pkgupdate.errors import DocumentError
+from pkgupdate.merge.decisions import Place
+from pkgupdate.package.checks.context import CheckContext, Finding, split
+from pkgupdate.references.index import Manifest
+from pkgupdate.regex import regex
+
+_KEY: Final = regex(
+    r"\n( *+)((?:- +)*+)([\w./-]++|\"[\w./-]++\"):(?=\s)(?: +[|>].*(?:\n\1  .*|\n(?=\n))*+)?"
+)
+_ACTION: Final = regex(
+    r"(?s)\{\{-?\s*(?:/\*.*?(?:\*/|\Z)|`[^`]*|(if|range|with|define|block|end)\b)"
+)
+_TEMPLATES: Final = (".yaml", ".yml", ".tpl", ".tmpl", ".gotmpl", "NOTES.txt")
+
+
+def duplicate_keys(ctx: CheckContext) -> Iterator[Finding]:
+    """Report keys that a file repeats more often than before, once per document."""
+    suspects = {
+        m.file
+        for m in ctx.result.only(ctx.changed).manifests
+        if _may_repeat_key(m.text) and not ctx.is_ignored(m.file)
+    }
+    if not suspects:
+        return
+    before = (
+        m
+        for p in ctx.before.paths
+        if ctx.before.documents(p)
+        for m in split(p, ctx.sources.local.text(p) or "")
+    )
+    known = Counter((m.kind, key) for m in before for key, _ in _duplicates(m))
+    for manifest in (m for path in sorted(suspects) for m in split(path, ctx.full_text(path))):
+        new = []
+        for key, line in _duplicates(manifest):
+            known[manifest.kind, key] -= 1
+            if known[manifest.kind, key] < 0:
+                new.append((key, line))
+        if new:
+            message = "duplicate key " + ", ".join(f"`{key}` (line {line})" for key, line in new)
+            yield Finding(
+                Place(manifest.file), message + "; a `---` may be missing" * ("kind" in dict(new))
+            )
+
+
+def _duplicates(manifest: Manifest) -> list[tuple[str, int]]:
+    if _may_repeat_key(manifest.text):
+        with suppress(DocumentError):
+            return list(manifest.part.document.duplicate_keys)
+    return []
+
+
+def _may_repeat_key(text: str) -> bool:
+    """Scan the keys of block-style maps by their indentation."""
+    maps: list[tuple[int, set[str]]] = [(-1, set())]
+    for indent, dashes, key in _KEY.findall(f"\n{text}"):
+        while maps[-1][0] > len(indent):
+            maps.pop()
+        if maps[-1][0] < (column := len(indent) + len(dashes)):
+            maps.append((column, set()))
+        if key.strip('"') in maps[-1][1]:
+            return True
+        maps[-1][1].add(key.strip('"'))
+    return False
+
+
+def unbalanced_templates(ctx: CheckContext) -> Iterator[Finding]:
+    """Report Go templates whose blocks were balanced before the update."""
+    for path in ctx.changed:
+        if (
+            path.endswith(_TEMPLATES)
+            and "{{" in ctx.result.text(path)
+            and (problem := _imbalance(ctx.full_text(path)))
+        ):
+            before = ctx.sources.local.text(path) or ""
+            is_template = "templates" in path.split("/") or _ACTION.search(before)
+            if is_template and not _imbalance(before):
+                yield Finding(Place(path), problem)
+
+
+def _imbalance(text: str) -> str:
+    unmatched: list[Match[str]] = []
+    for action in _ACTION.finditer(text):
+        if action[1] == "end" and unmatched:
+            unmatched.pop()
+        elif action[1]:
+            unmatched.append(action)
+            if action[1] == "end":
+                break
+    if not unmatched:
+        return ""
+    word, line = unmatched[-1][1], text.count("\n", 0, unmatched[-1].start()) + 1
+    return f"`{{{{ {word} }}}}` at line {line} " + (
+        "closes nothing" if word == "end" else "has no `{{ end }}`"
+    )

@@ -1,0 +1,82 @@
+"""Merge pairs of valid edits, and compare the warnings with the verdict of a real API server."""
+
+import json
+import os
+import random
+from collections import defaultdict
+from itertools import permutations
+from pathlib import Path
+
+import pytest
+import yaml
+
+from pkgupdate import Kind, merge_yaml
+
+EDITS = Path(__file__).parents[2] / "testdata" / "valid-edits.yaml"
+PAIRS = int(os.environ.get("API_SERVER_PAIRS", "1000"))
+
+
+def edited(topic, edit):
+    """Apply `{path: value}` to a topic's resource. Null deletes; the step `+` appends."""
+    resource = json.loads(json.dumps({"metadata": {"name": "web"}} | topic["base"]))
+    for path, value in json.loads(json.dumps([*topic.get("with", {}).items(), *edit.items()])):
+        *steps, last = f"{topic.get('at', '')}.{path}".strip(".").split(".")
+        node = resource
+        for step in steps:
+            node = node[int(step)] if isinstance(node, list) else node.setdefault(step, {})
+        key = int(last) if last.isdigit() else last
+        if key == "+":
+            node.append(value)
+        elif value is None:
+            del node[key]
+        else:
+            node[key] = value
+    return resource
+
+
+def dump(resource):
+    return yaml.dump(resource, Dumper=getattr(yaml, "CSafeDumper", yaml.SafeDumper))
+
+
+def verdicts(server, topics):
+    pairs = [
+        (t, *pair)
+        for t, topic in enumerate(topics)
+        for pair in permutations(range(len(topic["edits"])), 2)
+    ]
+    by_local = defaultdict(list)
+    for t, local, upstream in random.Random(1).sample(pairs, min(PAIRS, len(pairs))):
+        by_local[t, local].append(topics[t]["edits"][upstream])
+    for (t, number), edits in by_local.items():
+        topic, name = topics[t], f"web-{t}-{number}"
+        own = topic["edits"][number]
+        original, local = edited(topic, {}), edited(topic, own)
+        merges = [merge_yaml(*map(dump, (original, edited(topic, edit), local))) for edit in edits]
+        results = [yaml.safe_load(merge.text) for merge in merges]
+        as_new = [server.validate(result) for result in results]
+        assert not server.apply(local, name)
+        for edit, merge, result, reason in zip(edits, merges, results, as_new, strict=True):
+            yield merge, reason or server.apply(result, name, dry_run=True), f"{own} + {edit}"
+        assert not server.delete(local, name)
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(600)
+def test_warnings_agree_with_the_api_server(api_server):
+    topics = yaml.safe_load(EDITS.read_text())
+    reasons = (api_server.validate(edited(t, edit)) for t in topics for edit in ({}, *t["edits"]))
+    assert not "\n".join(filter(None, reasons))
+    rejected, accepted, missed, false = 0, 0, [], []
+    for merge, reason, case in verdicts(api_server, topics):
+        warned = [
+            w.text for w in merge.warnings if w.check in ("invalid-combination", "immutable-field")
+        ]
+        rejected, accepted = rejected + bool(reason), accepted + (not reason)
+        if reason and not warned and all(d.kind is not Kind.COLLISION for d in merge.decisions):
+            missed.append(f"missed: {reason[-150:]} <- {case}")
+        elif warned and not reason:
+            false.append(f"false: {warned[0]} <- {case}")
+    print(*missed, *false, sep="\n")
+    print(f"{rejected} rejected, {len(missed)} missed; {accepted} accepted, {len(false)} false")
+    assert min(rejected, accepted) > 100
+    assert len(missed) <= 0.05 * rejected and len(false) <= 0.01 * accepted

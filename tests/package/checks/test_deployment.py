@@ -1,0 +1,256 @@
+"""Warnings about results that will not deploy. tests/cluster checks the API server's rules."""
+
+import json
+import textwrap
+
+import pytest
+
+from pkgupdate import Policy, merge_package, merge_yaml
+from pkgupdate.document.document import Document
+from pkgupdate.merge.warnings import HINTS
+from pkgupdate.package.checks.registry import CHECKS
+from pkgupdate.settings.policy_file import parse_policy
+from tests.cli.forks import POLICY
+from tests.package.support import CASES, merge, resource
+
+SIDES = ("original", "upstream", "local")
+
+
+def of(kind, name="web", body=""):
+    return resource(name, f"{body}\n", kind=kind)
+
+
+def pod(spec):
+    return of("Pod", "own", f"spec: {{{spec}}}")
+
+
+def listed(text):
+    return "apiVersion: v1\nkind: List\nitems:\n- " + textwrap.indent(text, "  ")[2:]
+
+
+def warned(original, upstream, local=None, policy=None):
+    sides = (original, upstream, original if local is None else local)
+    files = (side if isinstance(side, dict) else {"a.yaml": side} for side in sides)
+    return [f"{w.check} {w.text}" for w in merge(*files, policy).warnings]
+
+
+def test_every_check_has_a_hint():
+    assert {check.id for check in CHECKS} <= HINTS.keys()
+
+
+@pytest.mark.parametrize(
+    "case", sorted((CASES.parent / "warnings").iterdir()), ids=lambda p: p.name
+)
+def test_case(case):
+    if (case / "local").is_dir():
+        result = merge_package(*(case / side for side in SIDES))
+    else:
+        result = merge_yaml(*((case / f"{side}.yaml").read_text() for side in SIDES))
+    words = json.loads((case / "case.json").read_text())["or_warns"]
+    assert any(word in warning.text for warning in result.warnings for word in words)
+
+
+SELECTOR = of("Deployment", body="spec:\n  selector:\n\n# why\n    matchLabels:\n      app: old")
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        SELECTOR,
+        listed(SELECTOR),
+        "\ufeff---\r\n" + SELECTOR.replace("\n", "\r\n"),
+        SELECTOR.replace("  ", "    ").replace("selector:", '"selector":'),
+        of("Deployment", body="spec: {selector: {matchLabels: {app: old}}}"),
+        of("Deployment", body="  labels: &l {app: old}\nspec:\n  selector:\n    matchLabels: *l"),
+    ],
+)
+@pytest.mark.parametrize("kpt_compat", [False, True])
+def test_immutable_field_in_any_style(text, kpt_compat):
+    (warning,) = warned(
+        text, {"b.yaml": text.replace("old", "new")}, policy=Policy(kpt_compat=kpt_compat)
+    )
+    assert warning.startswith("immutable-field Deployment/web spec.selector:")
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        SELECTOR.replace("v1", "example.com/v1"),
+        of("Job", body="  annotations: {helm.sh/hook: pre-install}\nspec: {template: {a: old}}"),
+        of("ConfigMap", body="data: {immutable: old}"),
+    ],
+)
+def test_mutable_lookalikes(text):
+    assert not warned(text, text.replace("old", "new"))
+
+
+def test_secret_values_are_not_shown():
+    text = of("Secret", body="immutable: true\nstringData: {a: hunter2}")
+    (warning,) = warned(text, text.replace("2", "3"))
+    assert "immutable-field" in warning and "hunter" not in warning
+
+
+@pytest.mark.parametrize("kind", ["Namespace", "StatefulSet", "PersistentVolumeClaim"])
+def test_destructive_removal(kind):
+    for upstream in ({}, of(kind, "web-2")):
+        assert [w for w in warned(of(kind), upstream) if f"destructive-removal {kind}/web:" in w]
+    assert not warned(of(kind), {"moved.yaml": of(kind)})
+    assert not warned(of(kind), {}, {})
+    assert warned(
+        {
+            "sub/Kptfile": resource("sub", "", kind="Kptfile", version="kpt.dev/v1"),
+            "sub/a.yaml": of(kind),
+        },
+        {},
+    )
+
+
+def test_removing_a_patch_removes_no_resource():
+    files = {"kustomization.yaml": "patches: [{path: p.yaml}]\n", "p.yaml": of("StatefulSet")}
+    assert not warned(files, {"kustomization.yaml": "patches: []\n"})
+
+
+def test_dropped_crd_version():
+    body = "spec:\n  versions:\n  - name: v1\n    schema:\n      openAPIV3Schema:\n        a: b\n"
+    crd = of("CustomResourceDefinition", body=body + "    served: true")
+    assert "v1 is no longer served" in warned(crd, crd.replace("true", "false"))[0]
+    assert not warned(crd, crd.replace("a: b", "a: c"))
+
+
+VOLUME = pod("volumes: [{name: v, configMap: {name: web}}]")
+
+
+@pytest.mark.parametrize(
+    ("kind", "user"),
+    [
+        ("ConfigMap", VOLUME),
+        ("ConfigMap", listed(VOLUME)),
+        ("Secret", pod("containers: [{envFrom: [{secretRef: {name: web}}]}]")),
+        ("Secret", of("Ingress", "own", "spec: {tls: [{secretName: web}]}")),
+        ("Service", of("APIService", "own", "spec: {service: {name: web}}")),
+        ("ServiceAccount", pod("serviceAccountName: web")),
+        ("PersistentVolumeClaim", pod("volumes: [{persistentVolumeClaim: {claimName: web}}]")),
+        ("Role", of("RoleBinding", "own", "roleRef: {kind: Role, name: web}")),
+        (
+            "Deployment",
+            of("Autoscaler", "own", "spec: {scaleTargetRef: {kind: Deployment, name: web}}"),
+        ),
+    ],
+)
+def test_reference_to_a_removed_resource(kind, user):
+    original = {"a.yaml": of(kind)}
+    using = original | {"own.yaml": user}
+    for sides in (({}, using), (of(kind, "shop"), using), (using, {})):
+        assert sum(f"references {kind} `web`" in w for w in warned(original, *sides)) == 1
+    assert not warned(of("Widget"), {}, {"a.yaml": of("Widget"), "own.yaml": user})
+
+
+@pytest.mark.parametrize(
+    ("upstream", "user"),
+    [
+        ({"kustomization.yaml": "configMapGenerator: [{name: web}]\n"}, VOLUME),
+        ({}, VOLUME.replace("web", "web, optional: true")),
+        ({}, VOLUME.replace("own", "own\n  namespace: other")),
+    ],
+)
+def test_references_that_do_not_dangle(upstream, user):
+    original = {"a.yaml": of("ConfigMap", body="  namespace: shop")}
+    assert not warned(original, upstream, original | {"own.yaml": user})
+
+
+def test_reference_to_a_removed_key():
+    text = of("ConfigMap", body="data:\n  old: x\n  other: y")
+    local = {"a.yaml": text, "own.yaml": VOLUME.replace("web", "web, items: [{key: old}]")}
+    assert "the key `old`" in warned(text, text.replace("old", "new"), local)[0]
+    assert not warned(text, text.replace("other", "new"), local)
+
+
+@pytest.mark.parametrize(
+    ("args", "expected"),
+    [
+        ("-n, -a, -b=1", "now at index 2"),
+        ("-b=2", "now at index 0"),
+        ("-a", "removed"),
+        ("-a, -b=2, -c", ""),
+    ],
+)
+def test_patch_by_index(args, expected):
+    text = of("Widget", body="args: [-a, -b=1]")
+    local = {
+        "a.yaml": text,
+        "kustomization.yaml": "patchesJson6902: [{path: p.json, target: {kind: Widget}}]\n",
+        "p.json": '[{"op": "remove", "path": "/args/1"}]\n',
+    }
+    found = warned(text, of("Widget", body=f"args: [{args}]"), local)
+    assert "".join(found).rpartition("item 1 is ")[2] == expected
+    assert "targets Widget `web`" in warned(text, {}, local)[0]
+
+
+@pytest.mark.parametrize(
+    ("use", "is_stale"), [("web.count", True), ("web", False), ("web.size", False)]
+)
+def test_helm_override_of_a_removed_value(use, is_stale):
+    original = {"values.yaml": "web: {size: 1}\n", "templates/a.tpl": "{{ .Values.web.size }}\n"}
+    upstream = {"values.yaml": "web: {count: 1}\n", "templates/a.tpl": f"{{{{ .Values.{use} }}}}\n"}
+    found = warned(original, upstream, original | {"values-prod.yaml": "web: {size: 3}\n"})
+    assert [w.partition(":")[0] for w in found] == ["stale-override web.size"] * is_stale
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "expected"),
+    [
+        (of("A"), of("A") + of("B"), "a `---` may be missing"),
+        ("a:\n- b: 1\n", "a:\n- b: 1\n  c: |\n    x\n  b: 2\n", "duplicate key `b` (line 5)"),
+        ("a: 1\na: 2\n", "a: 1\na: 3\n", ""),
+        ("a: 1\n", "a: |\n b: 1\n b: 2\n", ""),
+        ("{{ if a }}\n{{ end }}\n", "{{- if a }}\n", "`{{ if }}` at line 1 has no"),
+        ("{{ if a }}\n{{ end }}\n", "x\n{{ end }}\n", "line 2 closes nothing"),
+        ("{{ if a }}\n{{ end }}\n", "{{/* {{ if a }} */}}\n", ""),
+    ],
+)
+def test_broken_file(before, after, expected):
+    found = "".join(warned(before, after))
+    assert expected in found if expected else not found
+
+
+def test_rows_from_the_policy():
+    rows = """references: [{kind: Backup, path: spec.login, to: Secret}]
+unions: [{kind: Backup, path: spec, fields: [s3, gcs]}]
+immutable: [{kind: Backup, path: spec.region}]
+"""
+    backup = resource("b", "spec:\n  region: eu\n", kind="Backup", version="example.com/v1")
+    secret = {"s.yaml": of("Secret")}
+    sides = (
+        secret | {"a.yaml": backup},
+        backup.replace("eu", "us") + "  s3: {}\n",
+        secret | {"a.yaml": backup + "  gcs: {}\n  login: web\n"},
+    )
+    found = warned(*sides, Policy(check_rows=parse_policy(POLICY + rows).check_rows))
+    assert [w.split()[0] for w in found] == [
+        "dangling-reference",
+        "immutable-field",
+        "invalid-combination",
+    ]
+    assert not warned(*sides)
+
+
+def test_an_existing_problem_is_not_reported():
+    text = of("HorizontalPodAutoscaler", body="spec:\n  maxReplicas: 5")
+    upstream = text.replace("5", "2")
+    assert "(3) exceeds" in warned(text, upstream, text + "  minReplicas: 3\n")[0]
+    assert not warned(text, upstream, text + "  minReplicas: 9\n")
+
+
+def test_unchanged_files_are_not_parsed(monkeypatch):
+    parsed, parse = set(), Document.__init__
+
+    def recording(self, text, **options):
+        parsed.add(options.get("name"))
+        parse(self, text, **options)
+
+    monkeypatch.setattr(Document, "__init__", recording)
+    text = of("Deployment", body="spec:\n  template:\n    spec:\n      hostPID: false")
+    others = {"b.yaml": VOLUME, "c.yaml": listed(of("Role")), "d.yaml": of("ServiceAccount")}
+    sides = (text, text + "      serviceAccountName: web\n", text + "  paused: true\n")
+    assert not warned(*(others | {"a.yaml": side} for side in sides))
+    assert "a.yaml" in parsed and parsed.isdisjoint(others)
