@@ -32,6 +32,7 @@ class Manifest:
         self.part, self.file, self.text = part, part.name, part.text
         self.group, self.kind, self.namespace, self.name = self.key = key or ("", "", "", "")
         self.id = "/".join(filter(None, self.key))
+        self.is_list_item = False
 
     @cached_property
     def value(self) -> Value:

@@ -3,22 +3,20 @@
 from __future__ import annotations
 
 import json
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from functools import cache, cached_property
-from itertools import islice
 from re import Pattern
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
-from pkgupdate.document.values import to_plain
 from pkgupdate.merge.decisions import Decision, Place
-from pkgupdate.package.checks.excerpts import abridged, essence
+from pkgupdate.package.checks.excerpts import abridged, essence, list_items
 from pkgupdate.package.checks.resources import ResourceChanges, resource_changes
 from pkgupdate.package.load.file_types import is_kustomization
-from pkgupdate.package.load.identity import identity_of, identity_of_part
+from pkgupdate.package.load.identity import identity_of_part
 from pkgupdate.paths import Path
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import values
@@ -128,11 +126,12 @@ class CheckContext:
         upstream = self.upstream.only(
             {*self.results, *(r.path for m in self.merged if (r := m.unit.upstream))}
         )
+        in_upstream, in_local = _version_finder(upstream), _version_finder(self.before)
         for old, new in self.restructured:
             if new.file in combined:
-                sides = _versions(new, upstream)
+                sides = in_upstream(new)
                 if all(essence(side.text) != essence(new.text) for side in sides):
-                    found.append((new, sides + ([old] if old else _versions(new, self.before))))
+                    found.append((new, sides + ([old] if old else in_local(new))))
         return found
 
     def rows(self, table: str) -> list[Row]:
@@ -148,12 +147,17 @@ class CheckContext:
         )
 
 
-def _versions(manifest: Manifest, index: ReferenceIndex) -> list[Manifest]:
-    """Find a resource in a different version: by name, or else by kind in the same file."""
-    named = index.named(manifest.kind, manifest.name)
-    in_file = [other for other in named if other.file == manifest.file]
-    of_kind = (other for other in index.documents(manifest.file) if other.kind == manifest.kind)
-    return list(islice(in_file or named or of_kind, MAX_VERSIONS))
+def _version_finder(index: ReferenceIndex) -> Callable[[Manifest], list[Manifest]]:
+    """Index a version's resources by file and name, then by name, then by file and kind."""
+
+    def keys(m: Manifest) -> list[tuple[str, str, str]]:
+        return [(m.kind, m.file, m.name), (m.kind, "", m.name), (m.kind, m.file, "")]
+
+    groups = defaultdict(list)
+    for manifest in index.manifests:
+        for key in keys(manifest):
+            groups[key].append(manifest)
+    return lambda m: next((groups[key][:MAX_VERSIONS] for key in keys(m) if key in groups), [])
 
 
 def split(path: str, text: str) -> Sequence[Manifest]:
@@ -162,10 +166,11 @@ def split(path: str, text: str) -> Sequence[Manifest]:
     for part in Stream(text, name=path).parts:
         manifest = Manifest(part, identity_of_part(part))
         found.append(manifest)
-        for item in values(manifest.value, "items.*") if manifest.kind.endswith("List") else ():
-            source = json.dumps(to_plain(item), default=str)
-            found.append(Manifest(Part(source, path, part.first_line), identity_of(item)))
-            found[-1].value = item
+        if manifest.kind.endswith("List"):
+            items = list_items(part.text) or map(json.dumps, values(manifest.data, "items.*"))
+            for item in (Part(source, path, part.first_line) for source in items):
+                found.append(Manifest(item, identity_of_part(item)))
+                found[-1].is_list_item = True
     return found
 
 

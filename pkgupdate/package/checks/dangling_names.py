@@ -86,11 +86,13 @@ def _has_key(ref: Reference, index: ReferenceIndex) -> bool:
 def new_references(ctx: CheckContext) -> Iterator[Finding]:
     """Report references that upstream adds to a resource that was removed or renamed locally."""
     original, _, local = ctx.sources
-    edited = [path for path in original.paths if original.entry(path) != local.entry(path)]
-    added = [found for pair in ctx.restructured if edited for found in _added(ctx, *pair)]
+    added = [found for pair in ctx.restructured if local.paths for found in _added(ctx, *pair)]
     result = ctx.result.mentioning({ref.name for _, ref in added})
     # Namespaces are ignored: a fork often moves everything to its own when it renders.
     added = [(m, ref) for m, ref in added if not _exists(ref._replace(namespace=""), result)]
+    edited = [
+        path for path in original.paths if added and original.entry(path) != local.entry(path)
+    ]
     before = ctx.original.only(edited).mentioning({ref.name for _, ref in added})
     for owner, ref in added:
         if before.named(ref.kind, ref.name) and not ctx.before.named(ref.kind, ref.name):

@@ -39,6 +39,15 @@ def excerpt(text: str, path: str) -> str:
     return text
 
 
+def list_items(text: str) -> list[str] | None:
+    """Return the items of a `List` as documents; None if that takes a parser."""
+    block = excerpt(text, "items")
+    if block is text or not (first := re.match(r"\r?\n( *)- \w", block)):
+        return None
+    items = block.rstrip().split(f"\n{first[1]}- ")[1:]
+    return [item.replace(f"\n{first[1]}  ", "\n") + "\n" for item in items]
+
+
 def abridged(text: str) -> str:
     """Drop CRD schemas and replace long embedded JSON files with a hash.
 

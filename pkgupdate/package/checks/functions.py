@@ -31,7 +31,11 @@ def pending_setters(ctx: CheckContext) -> Iterator[Finding]:
     ]
     paths = (path for folder in folders for path in ctx.local.paths if below(path, folder))
     for manifest in ctx.result.only(paths).manifests:
-        if MARK in manifest.text and (runs := ctx.setters().around(manifest.file)):
+        if (
+            MARK in manifest.text
+            and not manifest.is_list_item
+            and (runs := ctx.setters().around(manifest.file))
+        ):
             with suppress(DocumentError):
                 if count := _count_pending(manifest.part.document, runs[0]):
                     what = f"{count} values are" if count > 1 else "a value is"

@@ -53,7 +53,7 @@ def duplicate_keys(ctx: CheckContext) -> Iterator[Finding]:
 
 
 def _duplicates(manifest: Manifest) -> list[tuple[str, int]]:
-    if _may_repeat_key(manifest.text):
+    if not manifest.is_list_item and _may_repeat_key(manifest.text):
         with suppress(DocumentError):
             return list(manifest.part.document.duplicate_keys)
     return []

@@ -10,9 +10,9 @@ from pkgupdate.document.document import Document
 from pkgupdate.merge.warnings import HINTS
 from pkgupdate.package.checks.registry import CHECKS
 from pkgupdate.settings.policy_file import parse_policy
-from tests.cli.forks import POLICY
 from tests.package.support import CASES, merge, resource
 
+POLICY = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\n"
 SIDES = ("original", "upstream", "local")
 
 
