@@ -196,6 +196,15 @@ class ReferenceIndex:
         found = self._by_name.get((kind, name), ())
         return [m for m in found if not namespace or m.namespace in ("", namespace)]
 
+    def may_hide(self, kind: str, name: str) -> bool:
+        """Return whether a template or broken document may define a resource."""
+        return any(kind in words and name in words for words in self._unidentified)
+
+    @cached_property
+    def _unidentified(self) -> list[set[str]]:
+        counted = ((m, f"\n{m.text}".count("\nkind:")) for m in self.manifests)
+        return [tokens(m.text) for m, kinds in counted if kinds > bool(m.kind)]
+
     def resolve(self, ref: Reference) -> list[Target]:
         """Return the targets of a reference, whether or not they have its port."""
         return [

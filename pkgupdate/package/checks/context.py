@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.merge.decisions import Decision, Place
-from pkgupdate.package.checks.excerpts import abridged, essence, list_items
+from pkgupdate.package.checks.excerpts import abridged, essence, excerpt, list_items
 from pkgupdate.package.checks.resources import ResourceChanges, resource_changes
 from pkgupdate.package.load.file_types import is_kustomization
 from pkgupdate.package.load.identity import identity_of_part
@@ -164,10 +164,12 @@ def split(path: str, text: str) -> Sequence[Manifest]:
     """Return the documents of a YAML file. A `List` is followed by its items."""
     found = []
     for part in Stream(text, name=path).parts:
-        manifest = Manifest(part, identity_of_part(part))
+        blocks = list_items(part.text) if "List" in part.text else None
+        head = Part(part.text.replace(excerpt(part.text, "items"), ""), path, 1) if blocks else part
+        manifest = Manifest(part, identity_of_part(head))
         found.append(manifest)
         if manifest.kind.endswith("List"):
-            items = list_items(part.text) or map(json.dumps, values(manifest.data, "items.*"))
+            items = blocks or map(json.dumps, values(manifest.data, "items.*"))
             for item in (Part(source, path, part.first_line) for source in items):
                 found.append(Manifest(item, identity_of_part(item)))
                 found[-1].is_list_item = True

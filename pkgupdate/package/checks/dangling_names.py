@@ -38,6 +38,7 @@ def _exists(ref: Reference, index: ReferenceIndex) -> bool:
     return (
         not all(is_patch(found, index) for found in index.named(ref.kind, ref.name, ref.namespace))
         or (ref.kind, ref.name) in index.generated
+        or index.may_hide(ref.kind, ref.name)
         or (ref.kind, ref.name) == ("ServiceAccount", "default")  # every namespace has one
     )
 
@@ -86,7 +87,7 @@ def _has_key(ref: Reference, index: ReferenceIndex) -> bool:
 def new_references(ctx: CheckContext) -> Iterator[Finding]:
     """Report references that upstream adds to a resource that was removed or renamed locally."""
     original, _, local = ctx.sources
-    added = [found for pair in ctx.restructured if local.paths for found in _added(ctx, *pair)]
+    added = [found for pair in ctx.restructured if original.paths for found in _added(ctx, *pair)]
     result = ctx.result.mentioning({ref.name for _, ref in added})
     # Namespaces are ignored: a fork often moves everything to its own when it renders.
     added = [(m, ref) for m, ref in added if not _exists(ref._replace(namespace=""), result)]

@@ -106,7 +106,9 @@ def destructive_removals(ctx: CheckContext) -> Iterator[Finding]:
     for old in ctx.resources.removed:
         if old.kind in effects and old.is_built_in and not is_patch(old, ctx.local):
             remaining = ctx.result.named(old.kind, old.name, old.cluster_key[2])
-            if all(is_patch(manifest, ctx.result) for manifest in remaining):
+            if all(
+                is_patch(manifest, ctx.result) for manifest in remaining
+            ) and not ctx.result.may_hide(old.kind, old.name):
                 yield Finding(
                     place_of(old),
                     f"the update removes or renames it; pruning it {effects[old.kind]}",

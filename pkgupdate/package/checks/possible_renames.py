@@ -61,6 +61,7 @@ def returning_resources(ctx: CheckContext) -> Iterator[Finding]:
             related = (
                 old
                 for old in deleted[kind]
+                if not ctx.local.may_hide(kind[1], _name(old))
                 if shares_words(_name(old), _name(resource))
                 or (old.path == resource.path and len(new) <= MAX_NEW_IN_FILE)
                 if similarity(old.features, resource.features) >= SIMILAR_CONTENT

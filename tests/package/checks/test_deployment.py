@@ -1,16 +1,21 @@
 """Warnings about results that will not deploy. tests/cluster checks the API server's rules."""
 
 import json
+import random
 import textwrap
 
 import pytest
+import yaml
 
 from pkgupdate import Policy, merge_package, merge_yaml
 from pkgupdate.document.document import Document
+from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import HINTS
 from pkgupdate.package.checks.registry import CHECKS
+from pkgupdate.package.package_merge import check_result
 from pkgupdate.settings.policy_file import parse_policy
-from tests.package.support import CASES, merge, resource
+from tests.cluster.test_against_api_server import EDITS, dump, edited
+from tests.package.support import CASES, merge, resource, tree
 
 POLICY = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\n"
 SIDES = ("original", "upstream", "local")
@@ -108,6 +113,28 @@ def test_destructive_removal(kind):
 def test_removing_a_patch_removes_no_resource():
     files = {"kustomization.yaml": "patches: [{path: p.yaml}]\n", "p.yaml": of("StatefulSet")}
     assert not warned(files, {"kustomization.yaml": "patches: []\n"})
+
+
+def test_a_resource_that_becomes_a_template_is_not_removed():
+    assert not warned(of("Namespace"), of("Namespace", body="  {{- include 'labels' . }}"))
+
+
+def test_fields_of_the_wrong_type_break_no_check():
+    rng = random.Random(1)
+
+    def damaged(value):
+        if rng.random() < 0.06:
+            return rng.choice([None, 0, True, "x", [], [[1]], {}, {"a": {"b": []}}])
+        if isinstance(value, dict):
+            return {key: damaged(child) for key, child in value.items()}
+        return list(map(damaged, value)) if isinstance(value, list) else value
+
+    checks = set()
+    for topic in yaml.safe_load(EDITS.read_text()) * 10:
+        versions = (damaged(edited(topic, rng.choice(topic["edits"]))) for _ in range(4))
+        *sides, result = (tree({"a.yaml": dump(version)}) for version in versions)
+        checks |= {warning.check for warning in check_result(Sides(*sides), result, Policy())}
+    assert {"immutable-field", "invalid-combination"} <= checks
 
 
 def test_dropped_crd_version():
