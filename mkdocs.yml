@@ -37,6 +37,7 @@ nav:
   - Home: index.md
   - First minutes: first-minutes.md
   - Adopting a copy: adopt.md
+  - Generators, URLs, charts and OCI: sources.md
   - Coming from kpt: coming-from-kpt.md
   - Guide:
       - Merge rules: merge-rules.md

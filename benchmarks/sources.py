@@ -12,15 +12,15 @@ import shutil
 import statistics
 import subprocess
 import sys
-import time
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 
 def run(*words):
-    start = time.perf_counter()
+    """Return the CPU time of a command and its children."""
+    start = sum(os.times()[2:4])
     subprocess.run(words, check=True, stdout=subprocess.DEVNULL)
-    return time.perf_counter() - start
+    return sum(os.times()[2:4]) - start
 
 
 def compare(old, new):

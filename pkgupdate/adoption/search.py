@@ -21,6 +21,7 @@ MAX_EXHAUSTIVE_BYTES: Final = 40 << 20
 """Read every version if their distinct files are estimated to stay within both limits."""
 SHORTLIST: Final = 20
 """Versions read per round of a larger search."""
+JUMPS: Final = (1, 2, 4, 8, 16, 32)
 MAX_ROUNDS: Final = 8
 SHOWN: Final = 4
 REFORMATTED_GAIN: Final = 0.02
@@ -140,8 +141,13 @@ def _spread(revisions: Sequence[Revision]) -> Sequence[Revision]:
 
 
 def _neighbours(best: Revision, revisions: Sequence[Revision]) -> list[Revision]:
-    """Return the revisions that differ from `best` in the fewest files, then in time."""
-    blobs = set(best.blobs.values())
-    return sorted(
+    """Return the revisions most similar to `best`, and some at growing distances in history.
+
+    A version bump changes every file, so similarity alone would never cross it.
+    """
+    blobs, index = set(best.blobs.values()), revisions.index(best)
+    similar = sorted(
         revisions, key=lambda r: (len(blobs ^ set(r.blobs.values())), abs(r.time - best.time))
-    )[:SHORTLIST]
+    )
+    jumps = (index + sign * step for step in JUMPS for sign in (-1, 1))
+    return similar[:SHORTLIST] + [revisions[i] for i in jumps if 0 <= i < len(revisions)]

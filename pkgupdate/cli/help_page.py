@@ -14,6 +14,8 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
     "get": (
         ("get https://git.example.com/catalog.git/shop@v1", "into the new folder shop"),
         ("get https://git.example.com/catalog.git/shop@latest apps/web", "the newest, as apps/web"),
+        ("get --chart https://example.com/app@1.0.0 app --values app.yaml", "a rendered chart"),
+        ("get --from - app", "the output of a generator"),
     ),
     "adopt": (
         ("adopt copy https://git.example.com/catalog.git/shop", "find its base"),

@@ -77,7 +77,9 @@ def check_manifest(content: bytes, name: str) -> None:
             except DocumentError as error:
                 if error.code == "too-large":
                     raise
-                raise bad_content(name, f"is not valid YAML at line {error.where.line}") from error
+                raise bad_content(
+                    name, f"is not valid YAML at line {error.where.line}", error.why or error.what
+                ) from error
             if not isinstance(data, dict | list) and (data != NULL or len(parts) == 1):
                 raise bad_content(name, f"has no manifest at line {part.first_line}")
 

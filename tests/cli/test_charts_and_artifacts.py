@@ -1,6 +1,8 @@
 """Helm charts and OCI artifacts, with the real programs and a registry on loopback."""
 
 import os
+import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -226,3 +228,17 @@ def test_missing_program(fork, host, tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path))
     assert "program-missing" in fork.run("get", f"oci://{host}/app:v1", "p").err
     assert "program-missing" in fork.run("get", f"--chart=oci://{host}/app@1.0.0", "p").err
+
+
+def test_the_examples_in_the_manual(fork, charts, host, tmp_path):
+    for version in ("v1", "v2"):
+        charts.answers[f"/{version}/install.yaml"] = 200, {}, manifests(version).encode()
+        push(tmp_path, f"{host}/bundle:{version}", "deploy", manifests(version))
+    page = (Path(__file__).parents[2] / "docs/sources.md").read_text()
+    page = page.replace("https://example.com", charts.url).replace("registry.example.com", host)
+    commands = "".join(re.findall(r"```sh\n(.*?)```", page, re.S)).splitlines()
+    assert len(commands) == 6
+    for command in commands:
+        assert "127.0.0.1" in command or "://" not in command
+        assert "files changed" in fork.ok(*shlex.split(command)[1:])
+        fork.edit({})

@@ -67,7 +67,7 @@ def test_many_files_in_one_child(up: Repo) -> None:
     [
         ("/pkgs/web", "/packages/web"),
         ("/package", "/packages"),
-        ("/packages/web/f", "/packages/web"),
+        ("/packages/web/f/x", "/packages/web"),
     ],
 )
 def test_missing_directory_lists_near_matches(up: Repo, directory: str, hint: str) -> None:
