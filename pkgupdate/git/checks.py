@@ -38,6 +38,7 @@ from pkgupdate.settings.policy_file import folders_with
 _CONFIGS = ("config", "configMap", "configPath")
 _PIPELINE_SECTIONS = ("mutators", "validators")
 _UPSTREAM_FIELDS = ("repo", "directory", "ref")
+_SINGLE_VERSION_CHECKS = ("invalid-combination", "broken-file")
 _TEMPLATE = "{{"
 
 
@@ -264,7 +265,9 @@ def package_warnings(root: Path, start: Path, fail: bool | None) -> list[MergeWa
     with readable(root):
         tree, directory = _own_files(root, start)
         found = merge_warnings(root, Sides(EMPTY_TREE, EMPTY_TREE, EMPTY_TREE), tree, fail)
-    return [warning.below(directory) for warning in found]
+    return [
+        warning.below(directory) for warning in found if warning.check in _SINGLE_VERSION_CHECKS
+    ]
 
 
 def merge_warnings(

@@ -6,7 +6,13 @@ import pytest
 from example import git
 
 import pkgupdate
+from pkgupdate.krm.results import report_results
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.package_merge import merge_trees
+from pkgupdate.report.report import report_plan
+from pkgupdate.review.deciding import Review
 from tests.cli.forks import POLICY
+from tests.package.support import tree
 
 POD = """apiVersion: apps/v1
 kind: Deployment
@@ -137,3 +143,25 @@ def test_check_warns_without_failing(stale):
     (found,) = json.loads(stale.ok("check", "--format", "sarif"))["runs"][0]["results"]
     assert (found["level"], found["ruleId"]) == ("warning", "invalid-combination")
     assert stale.run("check", "--fail-on-warning").code == 3
+
+
+@pytest.mark.parametrize(("fail", "severity"), [(False, "warning"), (True, "error")])
+def test_krm_results(stale, fail, severity):
+    plan = pkgupdate.plan("p", "v2", policy=pkgupdate.Policy(fail_on_warning=fail))
+    first, *_ = report_results(report_plan("fn", plan), lambda *_: None, collisions_fail=False)
+    assert (first["severity"], first["tags"]) == (severity, {"check": CHECK})
+
+
+def test_an_answer_in_a_review_updates_the_warnings():
+    text = "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\ntype: %s\n"
+    sides = Sides(*(tree({"a.yaml": text % word}) for word in "abc"))
+
+    def merge(trees, choices):
+        return merge_trees(trees, policy=pkgupdate.Policy(choices=choices))
+
+    versions = {"original": sides.original, "upstream": sides.upstream}
+    review = Review(sides.local, versions, lambda choices: merge(sides, choices), merge)
+    review.answer(review.decisions[0], "local")
+    assert not review.warnings
+    review.undo()
+    assert [warning.check for warning in review.warnings] == ["immutable-field"]

@@ -5,6 +5,7 @@ Example: upstream points a RoleBinding at a stronger role while a subject is add
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence, Set
 from itertools import chain, islice, product
@@ -88,7 +89,7 @@ def _granted(data: Any, locations: profiles.Row) -> Iterator[_Permission]:
 def _items(value: Any, field: str, name: str = "") -> Iterator[str]:
     """Expand a value into alternatives. Map fields and `when` conditions must all hold."""
     if isinstance(value, dict) or (isinstance(value, list) and field == "when"):
-        entries = value.items() if isinstance(value, dict) else enumerate(value)
+        entries = sorted(value.items()) if isinstance(value, dict) else enumerate(value)
         parts = ([*_items(each, str(key), str(key))] for key, each in entries if key != "apiGroup")
         start = [[name]] if name.endswith("Selector") else []
         yield from (" ".join(part) or _ALL for part in product(*start, *filter(None, parts)))
@@ -134,4 +135,8 @@ def _summary(granted: Iterable[_Permission]) -> str:
     objects = defaultdict(list)
     for target, allowed in sorted(verbs.items()):
         objects[", ".join(sorted(allowed))].append(target)
-    return "; ".join(f"{allowed} {', '.join(on)}".rstrip() for allowed, on in objects.items())
+    text = "; ".join(f"{allowed} {', '.join(on)}".rstrip() for allowed, on in objects.items())
+    # In a binding, a role is followed by its subjects.
+    return re.sub(
+        r"kind=(\w+) name=(\S+)", lambda m: f"{m[1]} {m[2]}" + " to" * m[1].endswith("Role"), text
+    )

@@ -88,10 +88,7 @@ WIDE, NARROW = (f"{{ipBlock: {{cidr: {cidr}}}}}" for cidr in ("0.0.0.0/0", "10.0
     [
         (
             (bound("view", "ops"), bound("edit", "ops"), bound("view", "ops", "guests")),
-            [
-                "grants permissions that neither side did: "
-                "kind=ClusterRole name=edit kind=Group name=guests"
-            ],
+            ["grants permissions that neither side did: ClusterRole edit to Group guests"],
         ),
         ((bound("view", "ops"), bound("edit", "ops"), bound("view", "ops")), []),
         (
