@@ -37,7 +37,7 @@ from pkgupdate.planning.update import Merge, run_update
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
 from pkgupdate.report.display import count
-from pkgupdate.report.report import Report, package_line, package_lines, report_plan
+from pkgupdate.report.report import Report, package_line, package_lines, report_plan, summary
 from pkgupdate.review.answers import draft_of_result, place_to_protect
 from pkgupdate.review.deciding import FirstFiles, Review
 from pkgupdate.review.git_conflicts import GitConflicts
@@ -60,6 +60,7 @@ def review_update(
 ) -> Report | None:
     """Plan an update and let the user apply or store it. Return a report if it was applied."""
     config = ui.config(root)
+    needs_answers = config["on_conflict"] in ("fail", "ask")
     recorded = changed_tree(DiskTree(root), stored.changes) if stored else None
 
     def options(choices: Choices) -> UpdateOptions:
@@ -68,7 +69,6 @@ def review_update(
             root=root, recorded=recorded, tells_all=not choices
         )
 
-    done: list[Plan] = []
     with Repositories(options({})) as repositories:
         made: tuple[str, Choices, Plan] | None = None
 
@@ -103,14 +103,28 @@ def review_update(
             is_part=bool(few.left_out),
         )
 
+        def preview() -> Report:
+            """Report the initial plan with the same counts as `update --dry-run`."""
+            plan = as_told(first, settings._replace(tells_all=False), repositories)
+            return report_plan("plan", plan, dry_run=True)
+
+        report = None if few.left_out else preview()
+
+        def heading() -> tuple[str, str]:
+            is_planned = report is None or report.dry_run
+            prefix = "Before your answers: " if is_planned and decided.can_undo else ""
+            title = package_line(package_lines(first)[0], dry_run=is_planned)
+            return title, prefix + summary(report) if report else ""
+
         def plan_remaining() -> Callable[[], None]:
-            nonlocal first
+            nonlocal first, report
             first = merge(start)
+            report = preview()
             versions = upstream_versions(first, repositories)
             return lambda: decided.extend(first, versions)
 
         def answered(merge: Merge, protected: list[Target]) -> Plan:
-            if config["on_conflict"] in ("fail", "ask") and decided.open:
+            if needs_answers and decided.open:
                 raise PkgUpdateError("collisions", f"{decided.open} collisions are still open")
             plan = merge(decided.choices)
             decided.check(plan)
@@ -127,8 +141,9 @@ def review_update(
             return plan
 
         def apply() -> str:
+            nonlocal report
             plan = finish(dry_run=False)
-            done.append(plan)
+            report = report_plan("update", plan)
             return f"The update is written: {count(len(plan.changes), 'file')}."
 
         def save() -> str:
@@ -138,12 +153,12 @@ def review_update(
             return f"The plan is stored: {command_for(output)}"
 
         rest = Rest(few.left_out, plan_remaining) if few.left_out else None
-        title = package_line(package_lines(first)[0], dry_run=True)
-        serve(decided, title, apply, save, rest=rest)
-    if not done:
+        fate = "required" if needs_answers else "defaults apply"
+        serve(decided, heading()[0], apply, save, fate=fate, rest=rest, heading=heading)
+    if report is None or report.dry_run:
         return None
-    steps = next_steps({root: done[0].changes}) if done[0].changes else ()
-    return report_plan("update", done[0], next_steps=steps)
+    steps = next_steps({root: report.changes}) if report.changes else ()
+    return report._replace(next_steps=tuple(steps))
 
 
 def review_last(settings: UpdateOptions, root: Path, serve: Serve, *, shows_secrets: bool) -> str:
@@ -239,6 +254,6 @@ def review_conflicts(
         state = f"{left} left open" if decided.open else "all is resolved"
         return f"The files are written; {state}."
 
-    options = {"can_protect": False, "previews": False, "fate": "and stay marked"}
+    options = {"can_protect": False, "previews": False, "fate": "conflict markers stay"}
     said = serve(decided, f"Conflicts: {about_sides(found[0].names)}", apply, None, **options)
     return said, bool(said) and not broken and not decided.open

@@ -45,6 +45,8 @@ _SHORT: Final = 15
 """A report with up to this many lines has no topic headings."""
 _MAX_PER_RESOURCE: Final = 10
 """The most "other changes" that a long report lists for one resource."""
+_LONG_TEXT: Final = 200
+"""Edits to a string with more lines, such as a dashboard, are routine."""
 _MAX_FIELDS: Final = 3
 
 
@@ -121,9 +123,7 @@ def _entry(item: Item, names: Names) -> _Entry:
         return _Entry(topic, name, Change(sign, what), decision)
     if _is_move(decision):
         return _Entry(Topic.MOVED, name, _directory_move(decision) or change_of(item), decision)
-    change = change_of(item)
-    topic = Topic.ROUTINE if is_line_count(change.new) else _topic(decision, sign)
-    return _Entry(topic, name, change, decision)
+    return _Entry(_topic(decision, sign), name, change_of(item), decision)
 
 
 def _topic(decision: Decision, sign: str) -> Topic:
@@ -137,7 +137,9 @@ def _topic(decision: Decision, sign: str) -> Topic:
         return Topic.VERSIONS
     if kind in profiles.names("reports", "permission") or _has("permission", decision):
         return Topic.PERMISSIONS
-    return Topic.ROUTINE if sign == CHANGED and is_prometheus_rule(decision) else Topic.OTHER
+    is_long = isinstance(decision.result, str) and decision.result.count("\n") > _LONG_TEXT
+    is_routine = sign == CHANGED and (is_long or is_prometheus_rule(decision))
+    return Topic.ROUTINE if is_routine else Topic.OTHER
 
 
 def _has(table: str, decision: Decision) -> bool:

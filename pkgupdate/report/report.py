@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import chain
 from operator import is_
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 
-from pkgupdate.document.values import MaybeValue, Missing
+from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.journal.state import place_in_repository
-from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule
+from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.sides import Sides
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.display import WHOLE, count, one_line
-from pkgupdate.report.message import message, winner_of
+from pkgupdate.report.message import DOCUMENT, FIELDS_REMOVED, message, winner_of
 from pkgupdate.secrets import HIDDEN
 from pkgupdate.upstream.refs import is_commit_id
 
@@ -267,30 +268,56 @@ class ToldItems:
 
 
 def over_steps(items: Iterable[Item]) -> tuple[Item, ...]:
-    """What a walk changed: a value that arrived step by step once, from its first to its last.
+    """Reduce the items of a walk's steps to their net effect. Every collision is kept.
 
-    One that ends as it was is left out.
+    Successive changes to one value or file count once, or not at all if they cancel out. Edits to a
+    resource that the walk adds or removes are part of that addition or removal.
     """
-    found: dict[int, Item] = {}
-    last: dict[DecisionKey, int] = {}
+    by_resource: dict[tuple[str, str], list[Item]] = defaultdict(list)
+    others: dict[object, Item] = {}
     for number, item in enumerate(items):
         decision = item.decision
-        is_value = decision.kind is Kind.APPLIED and not decision.is_whole
-        place = last.get(decision.key) if is_value else None
-        if place is not None and _goes_on(before := found[place].decision, decision):
-            told = decision._replace(original=before.original, local=before.local)
-            found[place] = item._replace(decision=told)
-            if told.result == told.local:
-                del found[place], last[decision.key]
-            continue
-        found[number] = item
-        if is_value:
-            last[decision.key] = number
-    return tuple(found.values())
+        if decision.kind is Kind.APPLIED:
+            _add_step(by_resource[decision.file, decision.resource], item)
+        else:  # each step repeats the local changes
+            is_collision = decision.kind is Kind.COLLISION
+            others[number if is_collision else (decision.kind, decision.key, decision.note)] = item
+    return (*chain(*by_resource.values()), *others.values())
 
 
-def _goes_on(before: Decision, after: Decision) -> bool:
-    """Did the second step change what came with the first? What is hidden looks alike."""
+def _add_step(net: list[Item], item: Item) -> None:
+    """Fold an applied change into the net changes of its resource or file."""
+    decision = item.decision
+    was_added = bool(net) and _is_entire(net[0].decision) and net[0].decision.local is MISSING
+    if _is_entire(decision) and decision.result is MISSING:
+        net[:] = [] if was_added else [item]
+        return
+    if was_added and not decision.new_path:
+        return
+    for index, before in enumerate(each.decision for each in net):
+        if _continues(before, decision):
+            decision = decision._replace(original=before.original, local=before.local)
+            if decision.is_whole:  # line counts of single steps no longer apply
+                removals = [note for note in (before.note, decision.note) if FIELDS_REMOVED in note]
+                decision = decision._replace(note="; ".join(removals))
+            is_undone = decision.result == decision.local
+            net[index : index + 1] = [] if is_undone else [item._replace(decision=decision)]
+            return
+    net.append(item)
+
+
+def _is_entire(decision: Decision) -> bool:
+    """Return whether a decision is about the content of a whole resource or file."""
+    is_content = decision.subject in (Subject.RESOURCE, Subject.FILE) and not decision.new_path
+    return decision.is_whole and is_content and decision.note != DOCUMENT
+
+
+def _continues(before: Decision, after: Decision) -> bool:
+    """Return whether `after` changes the result of `before`. Hidden values cannot be compared."""
+    if (before.path, before.subject) != (after.path, after.subject):
+        return False
+    if after.is_whole:
+        return _is_entire(before) and _is_entire(after)
     return before.result == after.local != after.result and before.local != before.result
 
 

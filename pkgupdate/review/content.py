@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 from markupsafe import Markup
 
 from pkgupdate.lines import bare_lines
-from pkgupdate.merge.decisions import Decision, DecisionKey, Kind
+from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule
 from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.report.brief import resource_of, short_place
 from pkgupdate.report.display import count
@@ -22,7 +22,9 @@ from pkgupdate.review.package_texts import MOST_LINES, RESULT, PackageTexts
 from pkgupdate.review.places import rows_of
 from pkgupdate.review.sections import Section
 
-_COLUMNS: Final = ("upstream", "original", "local")
+_COLUMNS: Final = ("original", "local", "upstream", RESULT)
+_OBVIOUS_RULES: Final = (Rule.UPSTREAM_ONLY, Rule.LOCAL_ONLY, Rule.SAME_CHANGE)
+"""Rules that would only repeat the label of a line."""
 _AROUND: Final = 3
 """Unchanged lines that are shown before and after a change."""
 _WORTH_FOLDING: Final = 3
@@ -65,34 +67,33 @@ def id_of(key: DecisionKey) -> str:
 
 
 class Cell(NamedTuple):
-    """A line as some versions have it.
-
-    sides: their names. stands: is it what the file has in the end? why: rules and commits.
-    """
+    """One text of a line, and the versions (`sides`) that have it. `why`: rules and commits."""
 
     sides: tuple[str, ...]
     code: Markup
-    stands: bool
     why: str = ""
 
     @property
-    def whose(self) -> str:
-        """The versions that have it."""
-        return ", ".join(name for name in self.sides if name != RESULT) or RESULT
+    def label(self) -> str:
+        """The versions that have this text; for the result, where it came from."""
+        sources = [name for name in _COLUMNS[:-1] if name in self.sides]
+        if RESULT not in self.sides:
+            return " and ".join(sources)
+        source = " and ".join(name for name in sources if name != "original")
+        return f"result, from {source}" if source else RESULT
 
     @property
-    def fate(self) -> str:
-        """What becomes of the line in the local file; `other`: it never was there, nor will be."""
-        is_here = "local" in self.sides
-        if self.stands:
-            return "stays" if is_here else "comes"
-        return "goes" if is_here else "other"
+    def effect(self) -> str:
+        """The effect on the local file: `kept`, `added`, `removed` or `unused`."""
+        is_local = "local" in self.sides
+        if RESULT in self.sides:
+            return "kept" if is_local else "added"
+        return "removed" if is_local else "unused"
 
     @property
-    def columns(self) -> tuple[str, ...]:
-        """Where it is if the versions are side by side: `u`, `o`, `l`, or over several of them."""
-        letters = "".join(name[0] for name in _COLUMNS if name in self.sides)
-        return tuple(letters) if letters == "ul" else (letters,)
+    def columns(self) -> list[int]:
+        """The columns in which the text appears side by side, counted from 1."""
+        return [number for number, name in enumerate(_COLUMNS, 1) if name in self.sides]
 
 
 class Row(NamedTuple):
@@ -226,16 +227,16 @@ class Content:
         marks: list[list[tuple[int, int]]] = [[] for _ in by_text]
         if len(by_text) > 1 and sum(map(len, by_text)) < _AROUND * 2_000:
             marks = differing_words(*by_text)
-        stands = texts.get(RESULT)
         cells = [
-            Cell(tuple(names), colored(text, spans, is_yaml=self._is_yaml), text == stands)
+            Cell(tuple(names), colored(text, spans, is_yaml=self._is_yaml))
             for (text, names), spans in zip(by_text.items(), marks, strict=True)
         ]
-        cells.sort(key=lambda cell: cell.stands)
-        rules = dict.fromkeys(self._rules.get(number, ()))
+        cells.sort(key=lambda cell: (RESULT in cell.sides, cell.columns))
+        rules = dict.fromkeys(f"rule: {rule}" for rule in self._rules.get(number, ()) if rule)
         people = dict.fromkeys(note.who for note in notes if note.who and not note.collides)
         for index, cell in enumerate(cells):
-            is_last, is_local = index == len(cells) - 1, "local" in cell.sides
+            is_last = index == len(cells) - 1
+            is_local = "local" in cell.sides and "original" not in cell.sides
             reasons = [*(rules if is_last else ()), *(people if is_local else ())]
             cells[index] = cell._replace(why=" · ".join(reasons))
         line = row[RESULT] + 1 if RESULT in row else None
@@ -253,12 +254,13 @@ def _in_resource(decision: Decision) -> Decision:
 
 def _note(item: Item) -> Note:
     decision = item.decision
+    rule = "" if decision.rule in _OBVIOUS_RULES else decision.rule.value
     return Note(
         decision.key,
         short_place(decision) if decision.path else "",
         outcome(decision, item.winner),
         NAMES[decision.kind],
-        decision.ruling.name if decision.ruling else decision.rule.value,
+        decision.ruling.name if decision.ruling else rule,
         origin_text(decision.origin) if decision.is_question else "",  # that of a text as a whole
         decision.is_question,
     )

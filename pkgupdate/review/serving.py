@@ -93,14 +93,16 @@ class ReviewServer:
         *,
         can_protect: bool = True,
         previews: bool = True,
-        fate: str = "as the rules decide",
+        fate: str = "defaults apply",
+        heading: Callable[[], tuple[str, str]] | None = None,
         rest: Rest | None = None,
         timeout: float,
     ) -> None:
         self._rest, self._is_seen = rest, asyncio.Event()
         self._is_whole: asyncio.Task[None] | None = None
         self._can_protect, self._previews, self._fate = can_protect, previews, fate
-        self._review, self._title, self._apply, self._save = review, title, apply, save
+        self._review, self._apply, self._save = review, apply, save
+        self._heading = heading or (lambda: (title, ""))
         self._timeout = timeout
         self._token, self._key = secrets.token_urlsafe(32), secrets.token_urlsafe(32)
         self._socket = socket.socket()
@@ -220,9 +222,7 @@ class ReviewServer:
                 await asyncio.wait_for(self._is_seen.wait(), _GRACE)
             usual = sys.getswitchinterval()
             sys.setswitchinterval(_TURN)
-            with ThreadPoolExecutor(
-                1
-            ) as thread:  # which ends: beside it nothing could be shared out
+            with ThreadPoolExecutor(1) as thread:  # must end, or workers could not be forked
                 show = await asyncio.get_running_loop().run_in_executor(thread, self._rest.work_out)
             sys.setswitchinterval(usual)
             show()
@@ -362,8 +362,10 @@ class ReviewServer:
         """
         name = "parts_only.html" if request.headers.get("x-parts") else "review.html"
         template = templates().get_template(name)
+        title, summary = self._heading()
         text = template.render(
-            title=self._title,
+            title=title,
+            summary=summary,
             review=self._review,
             **self._document(section),
             undone=undone,

@@ -63,7 +63,7 @@ def test_an_update_is_decided_by_mouse(browser: Browser, shop: Path) -> None:
         page.get_by_role("link", name="Deployment web").click()
         page.get_by_role("heading", name="Deployment web").wait_for()
         page.get_by_text("Side by side").click()
-        places = [page.locator(f".changed .at-{side}").first.bounding_box() for side in "uol"]
+        places = [page.locator(f".changed .at-{side}").first.bounding_box() for side in "1234"]
         assert [place["x"] for place in places if place] == sorted(p["x"] for p in places if p)
         memory = page.locator(".card:not(.decided)")
         page.emulate_media(media="print")
@@ -76,11 +76,11 @@ def test_an_update_is_decided_by_mouse(browser: Browser, shop: Path) -> None:
         page.get_by_text("the sides have a single value").wait_for()
         memory.get_by_role("textbox").fill("512Mi")
         memory.get_by_text("Take this value").click()
-        page.get_by_text("1 open").wait_for()
+        page.get_by_text("1 to review").wait_for()
         page.get_by_role("button", name="Undo").click()
-        page.get_by_text("2 open").wait_for()
-        memory.get_by_text("Keep local for good").click()
-        page.get_by_text("1 open").wait_for()
+        page.get_by_text("2 to review").wait_for()
+        memory.get_by_text("Always keep local").click()
+        page.get_by_text("1 to review").wait_for()
         assert page.locator("button[value=protect][aria-pressed=true]").count() == 1
         page.get_by_role("link", name="ConfigMap web-config").click()
         page.get_by_role("heading", name="ConfigMap web-config").wait_for()
@@ -88,6 +88,8 @@ def test_an_update_is_decided_by_mouse(browser: Browser, shop: Path) -> None:
         shown = page.evaluate("async (link) => (await fetch(link)).text()", link)
         page.get_by_role("button", name="Apply").click()
         page.get_by_text("The update is written").wait_for()
+        assert page.title().startswith("Update shop v1 → v2")
+        assert " files changed: " in page.locator("#heading").inner_text()
         page.goto("about:blank")
         out, _ = process.communicate(timeout=20)
     assert (shop / "config.yaml").read_text() == shown
@@ -112,9 +114,9 @@ def test_an_update_is_decided_by_keyboard(browser: Browser, shop: Path) -> None:
             assert name in page.locator("#list a:focus").inner_text()
         page.keyboard.press("u")
         asked.wait_for()
-        assert page.get_by_text("2 open").is_visible()  # nobody decides what is not marked
+        assert page.get_by_text("2 to review").is_visible()  # nobody decides what is not marked
         page.keyboard.press("u")
-        page.get_by_text("1 open").wait_for()
+        page.get_by_text("1 to review").wait_for()
         page.keyboard.press("n")
         page.get_by_role("heading", name="Deployment web").wait_for()
         asked.wait_for()
@@ -123,14 +125,14 @@ def test_an_update_is_decided_by_keyboard(browser: Browser, shop: Path) -> None:
             assert place and place["y"] > 0 and place["y"] + place["height"] < 400
             page.evaluate("scrollTo(0, 0)")
             page.keyboard.press("l")
-        assert page.get_by_text("1 open").is_visible()
+        assert page.get_by_text("1 to review").is_visible()
         page.keyboard.press("l")
-        page.get_by_text("Nothing is open").wait_for()
+        page.get_by_text("No collisions to review").wait_for()
         page.keyboard.press("k")
         page.get_by_role("heading", name="Secret web-session").wait_for()
         page.keyboard.press("z")
         page.get_by_role("heading", name="Deployment web").wait_for()  # where that was
-        page.get_by_text("1 open").wait_for()
+        page.get_by_text("1 to review").wait_for()
         page.keyboard.press("e")
         page.keyboard.press("Control+a")
         page.keyboard.type("768Mi")
@@ -140,7 +142,7 @@ def test_an_update_is_decided_by_keyboard(browser: Browser, shop: Path) -> None:
         assert "not taken yet" in asked.value.message and faults.pop() == asked.value.message
         page.keyboard.press("Tab")
         page.keyboard.press("Enter")
-        page.get_by_text("Nothing is open").wait_for()
+        page.get_by_text("No collisions to review").wait_for()
         assert page.locator("textarea:visible").input_value() == "768Mi\n"
         page.keyboard.press("/")
         page.keyboard.type("web-config")
@@ -173,7 +175,7 @@ def test_it_works_without_scripts_and_for_everybody(browser: Browser, shop: Path
         plain.locator(".card:not(.decided)").get_by_role(
             "button", name="Keep local", exact=True
         ).click()
-        plain.get_by_text("1 open").wait_for()
+        plain.get_by_text("1 to review").wait_for()
         size = {"width": 390, "height": 800}
         page, faults = watched(browser, bypass_csp=True, viewport=size, reduced_motion="reduce")
         page.goto(address)
@@ -225,18 +227,18 @@ def test_the_first_files_of_a_large_update_do_not_wait_for_the_rest(
         page.get_by_text("110 more files are being merged").wait_for()
         assert page.locator(".card").count() == 1
         held.pop().continue_()
-        page.get_by_text("120 open").wait_for()
+        page.get_by_text("120 to review").wait_for()
         assert page.locator("#list a[aria-current]").count() == 1
         page.get_by_text("all 120 of this kind").click()
         page.get_by_role("button", name="Keep local", exact=True).first.click()
-        page.get_by_text("Nothing is open").wait_for()
+        page.get_by_text("No collisions to review").wait_for()
         page.get_by_role("button", name="Undo").click()
-        page.get_by_text("120 open").wait_for()
+        page.get_by_text("120 to review").wait_for()
         assert faults == []
         process.terminate()
         process.wait(20)
         page.get_by_role("button", name="Apply").click()
-        page.get_by_text("pkgupdate has ended").wait_for()
+        page.get_by_text("pkgupdate has exited").wait_for()
 
 
 class Visitor:
@@ -333,8 +335,8 @@ def test_nothing_is_written_that_was_not_shown(shop: Path) -> None:
     with reviewing("shop@v2", "--on-conflict", "ask", cwd=shop.parent) as (_, address):
         visitor = Visitor(address)
         assert "2 collisions are still open" in visitor.send("/apply")
-        assert "<strong>1</strong> open" in visitor.decide("protect", alike="1")
-        assert "Nothing is open" in visitor.decide("upstream", "Secret web-session")
+        assert "<strong>1</strong> to review" in visitor.decide("protect", alike="1")
+        assert "No collisions to review" in visitor.decide("upstream", "Secret web-session")
         (shop / "cache.yaml").write_text((shop / "cache.yaml").read_text() + "# new\n")
         git(shop.parent, "commit", "-qam", "meanwhile")
         assert "changed since you looked at it" in visitor.send("/apply")
@@ -342,7 +344,7 @@ def test_nothing_is_written_that_was_not_shown(shop: Path) -> None:
         assert "The plan is stored" in visitor.send("/save")
     with reviewing("plan.json", cwd=shop.parent) as (_, address):
         visitor = Visitor(address)
-        assert "Nothing is open" in visitor.read()
+        assert "No collisions to review" in visitor.read()
         assert "The update is written" in visitor.send("/apply")
     assert "memory: 1Gi" in (shop / "web.yaml").read_text()
     assert "resources.limits.memory" in (shop / "pkgupdate.yaml").read_text()
@@ -464,3 +466,12 @@ def test_it_is_a_mergetool_of_git(shop: Path, run: Run) -> None:
         assert process.wait(20) == 0
     assert "              memory: 4Gi\n" in web.read_text()
     assert git(yours, "ls-files", "-u") == ""
+
+
+def test_page_shows_the_counts_of_a_dry_run(shop: Path, run: Run) -> None:
+    summary = run("update", "shop@v2", "--dry-run", "-q").out.strip()
+    assert " applied, " in summary
+    with reviewing("shop@v2", cwd=shop.parent) as (_, address):
+        page = Visitor(address).read()
+    assert summary in page
+    assert "upstream-only" not in page

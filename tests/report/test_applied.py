@@ -13,7 +13,7 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
 from pkgupdate.paths import parse_pattern
 from pkgupdate.report.markdown import render_markdown
-from pkgupdate.report.report import Report, make_report
+from pkgupdate.report.report import Report, make_report, over_steps
 from pkgupdate.report.text import render_text
 
 CONTAINER = "spec.template.spec.containers[name={}]"
@@ -246,3 +246,24 @@ def test_template_that_both_sides_edited_is_called_a_template(body: str) -> None
     merged = merge_trees(Sides(*sides), policy=Policy())
     report = render_text(make_report("update", merged.decisions, merged.changes))
     assert "a.yaml  ~ +1 -1 lines; it is a template\n" in report
+
+
+def test_walk_has_the_counts_of_a_single_update() -> None:
+    def version(text: str, local: int = 0, **jobs: int) -> MemoryTree:
+        job = "apiVersion: v1\nkind: {0}\nmetadata: {{name: {0}}}\n{0}: {1}\nlocal: {2}\n"
+        files = {f"{k}.yaml": job.format(k, n, local * (k == "Stays")) for k, n in jobs.items()}
+        return MemoryTree({k: v.encode() for k, v in {**files, "README": text}.items()})
+
+    releases = [
+        {"Stays": 1, "Removed": 1},
+        {"Stays": 2, "Removed": 2, "Added": 1, "Temporary": 1},
+        {"Stays": 3, "Added": 2},
+    ]
+
+    def update(old: int, new: int) -> Report:
+        sides = (version(f"{n}\n", own, **releases[n]) for n, own in ((old, 0), (new, 0), (old, 1)))
+        merged = merge_trees(Sides(*sides), policy=Policy())
+        return make_report("update", merged.decisions, merged.changes)
+
+    walked = Report("update", items=over_steps(update(0, 1).items + update(1, 2).items))
+    assert walked.counts == update(0, 2).counts == {Kind.APPLIED: 4, Kind.KEPT: 1}

@@ -1,5 +1,5 @@
 "use strict";
-// Makes answers quick: only what changes is loaded. Every link and form works without this script.
+// Reloads only the changed fragments after an answer. Every link and form works without this script.
 const parser = new DOMParser();
 
 async function show(address, options = {}) {
@@ -11,11 +11,12 @@ async function show(address, options = {}) {
   visit(document.getElementById(document.getElementById("document").dataset.undone));
 }
 
-// Parts of the page in place of those that are there; what has the focus keeps it.
+// Replace fragments of the page, keeping the focus.
 function put(parts) {
   const focused = document.activeElement;
   const [form, name, value] = [focused?.form?.elements.d?.value, focused?.name, focused?.value];
   for (const part of parts) document.getElementById(part.id)?.replaceWith(part);
+  document.title = document.querySelector("#heading h1").textContent;
   const same = [...document.querySelectorAll("form.ask")].find((each) => each.elements.d.value === form);
   const button = same?.querySelector(`button[name="${name}"][value="${value}"]`);
   const place = document.getElementById(focused?.id || focused?.parentElement?.id);
@@ -23,14 +24,14 @@ function put(parts) {
   window.refresh();
 }
 
-// What was written elsewhere and not taken would be lost with the document.
-function mayGoOn(form) {
+// Replacing the document would discard unsubmitted edits in other forms.
+function confirmDiscard(form) {
   const isLost = [...document.querySelectorAll("textarea")].some((each) => each.form !== form && each.value !== each.defaultValue);
-  return !isLost || confirm("A value that you wrote is not taken yet. Go on without it?");
+  return !isLost || confirm("You have an unsaved value. Discard it?");
 }
 
 async function send(form, button) {
-  if (!mayGoOn(form)) return;
+  if (!confirmDiscard(form)) return;
   await show(form.action, { method: "POST", body: new URLSearchParams(new FormData(form, button)) });
 }
 
@@ -44,7 +45,7 @@ document.addEventListener("click", (event) => {
   const link = event.target.closest("#list li a");
   if (!link || event.ctrlKey || event.metaKey || event.shiftKey || event.button) return;
   event.preventDefault();
-  if (!mayGoOn()) return;
+  if (!confirmDiscard()) return;
   goTo(link).then(() => scrollTo(0, 0));
 });
 
@@ -54,7 +55,7 @@ function goTo(link) {
 }
 addEventListener("popstate", () => show(location.href));
 
-// Folded lines come when they are unfolded.
+// Load collapsed lines when they are expanded.
 document.addEventListener("toggle", async ({ target }) => {
   const link = target.open && target.querySelector(":scope > .more a");
   if (!link) return;
@@ -62,23 +63,23 @@ document.addEventListener("toggle", async ({ target }) => {
   link.parentElement.replaceWith(...page.querySelectorAll(".text > :not(.heads)"));
 }, true);
 
-// Of a large update, the first files are there at once, and all when they are merged.
+// A large update starts with a few files; load the rest once they are merged.
 async function complete() {
   const merged = await fetch("/whole");
   if (!merged.ok) throw new Error(merged.statusText);
   const page = parser.parseFromString(await (await fetch(location.href)).text(), "text/html");
   const isWriting = document.activeElement.matches("textarea");
-  put(page.querySelectorAll(`#status, #resources${isWriting ? "" : ", #document"}`));
+  put(page.querySelectorAll(`#heading, #status, #resources${isWriting ? "" : ", #document"}`));
 }
 if (document.querySelector("#list li[data-state=waiting]")) complete();
 
-// Nobody answers any more: nothing that is pressed now is done.
+// The server is gone, so the buttons no longer work.
 addEventListener("unhandledrejection", () => {
   const open = document.querySelector("#status .open");
-  if (open) open.textContent = "pkgupdate has ended; its terminal says why";
+  if (open) open.textContent = "pkgupdate has exited; see its terminal";
 });
 
-// A value is checked while it is written.
+// Validate a value as the user types.
 let typed;
 document.addEventListener("input", ({ target }) => {
   if (target.name !== "value") return;
@@ -91,7 +92,7 @@ document.addEventListener("input", ({ target }) => {
   }, 150);
 });
 
-// Keys decide only what has the focus and is in view: they go there first.
+// Shortcuts act only on a focused, visible collision; otherwise they scroll to it.
 const asked = () => document.activeElement.closest?.("form.ask");
 
 function visit(form) {
@@ -118,7 +119,7 @@ async function visitNext() {
   const here = others.findIndex((link) => link.hasAttribute("aria-current"));
   const link = others[(here + 1) % others.length];
   if (after.length || !link || link.hasAttribute("aria-current")) return visit(all[0]);
-  if (!mayGoOn()) return;
+  if (!confirmDiscard()) return;
   await goTo(link);
   visit(stillOpen().all[0]);
 }
