@@ -42,7 +42,7 @@ from pkgupdate.report.collided import ALIKE, has_values, looks_alike
 from pkgupdate.report.display import as_yaml, count
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.message import place
-from pkgupdate.report.report import Item, ToldItems
+from pkgupdate.report.report import Item, ItemCache
 from pkgupdate.report.text import VALUES, collision_block, decision_lines
 from pkgupdate.review.answers import (
     NOTHING_TELLS,
@@ -182,7 +182,7 @@ def ask(
     is_done: was the update carried out? See `answer_to`.
     Raises PkgUpdateError `stopped` when the person quits.
     """
-    questions = _questions(decisions, ToldItems())
+    questions = _questions(decisions, ItemCache())
     items = {decision.key: item for decision, item in questions}
     names = Names(items.values())
     decisions = [decision for decision, _ in questions]
@@ -223,7 +223,7 @@ def ask(
     return found
 
 
-def _questions(decisions: Iterable[Decision], told: ToldItems) -> list[tuple[Decision, Item]]:
+def _questions(decisions: Iterable[Decision], told: ItemCache) -> list[tuple[Decision, Item]]:
     """What a person can decide, and how it is shown."""
     return [
         (place, item)
@@ -253,7 +253,7 @@ def flip(
     outcome = merge(answers)
     words, has_all = "", all(d.kind is not Kind.COLLISION for d in outcome.decisions)
     shown: list[str] = []
-    start, told = 0, ToldItems()
+    start, told = 0, ItemCache()
     page = Page(dialog.page.width - len(_NUMBER), dialog.page.color)
     while True:
         questions = _questions(outcome.decisions, told)

@@ -1,7 +1,6 @@
-"""Each change that arrived in a few words, the same ones for text, Markdown and commit messages.
+"""Short names and descriptions of changes, shared by text, Markdown and commit messages.
 
-Names are as short as a reader needs them: `Deployment web`, `image`, `env METRICS_PORT`. Complete
-places are in the messages of the decisions (`-v`) and in the JSON report.
+Examples: `Deployment web`, `image`, `env METRICS_PORT`. Full paths appear with `-v` and in JSON.
 """
 
 from __future__ import annotations
@@ -40,14 +39,14 @@ ADDED: Final = "+"
 DELETED: Final = "-"
 CHANGED: Final = "~"
 
-_STARTS: Final[tuple[Path, ...]] = (
+_OMITTED_PREFIXES: Final[tuple[Path, ...]] = (
     ("spec", "jobTemplate", "spec", "template", "spec"),
     ("spec", "template", "spec"),
     ("spec",),
 )
-"""What leads to the fields that matter, and is dropped."""
+"""Path prefixes that short names omit."""
 _ALERTS: Final = ("groups", "rules")
-"""The outer one of these lists only sorts the items of the inner one."""
+"""The nested lists of a PrometheusRule; short names omit the group."""
 ENTRIES: Final = {"labels": "label", "annotations": "annotation"}
 DEFINITION: Final = "CustomResourceDefinition"
 VERSIONED: Final = (
@@ -59,7 +58,7 @@ VERSIONED: Final = (
     "appVersion",
     "targetRevision",
 )
-"""Fields that say which version of something runs."""
+"""Fields that hold an image or a version."""
 
 
 class Change(NamedTuple):
@@ -77,7 +76,7 @@ class Change(NamedTuple):
 
 
 class Names:
-    """Short names of files and resources, longer where they would mean several."""
+    """Short names for files and resources, qualified where they would be ambiguous."""
 
     def __init__(self, items: Iterable[Item]) -> None:
         places = {resource_of(item.decision)[:2] for item in items}
@@ -99,7 +98,7 @@ class Names:
 
 
 def resource_of(decision: Decision) -> tuple[str, str, Path]:
-    """File, resource and the path in it; the items of a List are resources."""
+    """Return the file, resource and path, treating the items of a List as resources."""
     file, resource, path = decision.file, decision.resource, decision.path
     if len(path) > 2 and (listed := listed_resource(path)):
         return file, listed, path[2:]
@@ -107,7 +106,7 @@ def resource_of(decision: Decision) -> tuple[str, str, Path]:
 
 
 def listed_resource(path: Path) -> str:
-    """The resource in a List that the path leads to, or into; empty if there is none."""
+    """Return the List item that the path leads into, or an empty string."""
     if len(path) > 1 and path[0] == "items" and isinstance(path[1], Keyed):
         keys = dict(path[1].pairs)
         return "/".join(keys.values()) if "kind" in keys else ""
@@ -115,7 +114,7 @@ def listed_resource(path: Path) -> str:
 
 
 def short_name(resource: str) -> str:
-    """``apps/Deployment/shop/web`` is ``Deployment web``."""
+    """Shorten ``apps/Deployment/shop/web`` to ``Deployment web``."""
     kind, _, name = kind_and_name(resource)
     if kind == DEFINITION:
         return f"CRD {name.partition('.')[0]}"
@@ -123,10 +122,7 @@ def short_name(resource: str) -> str:
 
 
 def kind_and_name(resource: str) -> tuple[str, str, str]:
-    """Kind, namespace and name, fit to be shown.
-
-    A group, which begins with a small letter, comes before them.
-    """
+    """Return the printable kind, namespace and name, skipping the lowercase API group."""
     parts = printable(resource).split("/")
     start = 1 if len(parts) > 1 and parts[0][:1].islower() else 0
     rest = parts[start + 1 :]
@@ -134,7 +130,7 @@ def kind_and_name(resource: str) -> tuple[str, str, str]:
 
 
 def short_place(decision: Decision) -> str:
-    """The place in a resource: ``image``, ``sidecar image``, ``label app``, ``data[app.yaml]``."""
+    """Return a short field name: ``sidecar image``, ``label app``, ``data[app.yaml]``."""
     if decision.function:
         return printable(redact(in_pipeline(decision).removeprefix("pipeline.")))
     if decision.is_about_lines:
@@ -149,7 +145,7 @@ def short_place(decision: Decision) -> str:
     if _SCHEMA in path:
         version = next((key.pairs[0][1] for key in path if isinstance(key, Keyed)), "")
         return " ".join(filter(None, (printable(version), *_in_schema(path))))
-    start = next((s for s in _STARTS if path[: len(s)] == s and len(path) > len(s)), ())
+    start = next((s for s in _OMITTED_PREFIXES if path[: len(s)] == s and len(path) > len(s)), ())
     path = path[len(start) :]
     names = decision.names
     if path[:1] + path[2:3] == _ALERTS:
@@ -159,7 +155,7 @@ def short_place(decision: Decision) -> str:
 
 
 def _in_schema(path: Path) -> tuple[str, str]:
-    """The field that a path in a schema leads to, and what of its description is meant."""
+    """Split a path in a CRD schema into the field described and the schema keyword."""
     fields: list[str] = []
     rest: list[Segment] = []
     keys = iter(path[path.index(_SCHEMA) + 1 :])
@@ -174,7 +170,7 @@ def _in_schema(path: Path) -> tuple[str, str]:
 
 
 def _words(path: Path, name: str, item_names: Sequence[str]) -> list[str]:
-    """name: of the resource. item_names: see `Decision.names`."""
+    """Convert a path in resource `name` to words. For `item_names`, see `Decision.names`."""
     words: list[str] = []
     names = iter(item_names)
     before: Segment | None = None
@@ -183,7 +179,7 @@ def _words(path: Path, name: str, item_names: Sequence[str]) -> list[str]:
         if isinstance(segment, int | Foreign) and (item_name := next(names, "")):
             words.append(item_name)
         elif isinstance(segment, Foreign):
-            pass  # the value says which one it is
+            pass  # the value identifies the item
         elif isinstance(segment, int):
             words[-1:] = [f"{words[-1] if words else ''}[{segment}]"]
         elif isinstance(segment, Keyed):
@@ -214,12 +210,12 @@ _MAX_TEXT_LINES: Final = 8
 
 
 def is_prometheus_rule(decision: Decision) -> bool:
-    """Is it about rules for Prometheus, which warn and measure?"""
+    """Return whether the decision is about a Prometheus alerting or recording rule."""
     return resource_of(decision)[2][:2] == ("spec", _ALERTS[0])
 
 
 def field_name(path: Path) -> str:
-    """The last name on the way that is not the one of an item or entry."""
+    """Return the last field name in a path, skipping user-defined keys such as label names."""
     field = ""
     for segment in path:
         if field in ENTRIES:
@@ -260,7 +256,7 @@ def change_of(item: Item) -> Change:
     if decision.subject is Subject.MODE:
         return Change(CHANGED, "mode", str(old), str(new))
     if sign == ADDED:
-        return Change(sign, what, "", _inner(decision, new))
+        return Change(sign, what, "", _added_value(decision, new))
     if sign == DELETED:
         return Change(sign, what, "" if isinstance(old, dict | list) else one_line(old, WHOLE))
     if texts := as_texts(old, new):
@@ -271,14 +267,14 @@ def change_of(item: Item) -> Change:
 
 
 def sign_of(old: MaybeValue, new: MaybeValue) -> str:
-    """Was it added, deleted or changed?"""
+    """Return the sign for an addition, a deletion or a change."""
     if isinstance(old, Missing):
         return ADDED
     return DELETED if isinstance(new, Missing) else CHANGED
 
 
-def _inner(decision: Decision, value: MaybeValue) -> str:
-    """A new value without what its name says already."""
+def _added_value(decision: Decision, value: MaybeValue) -> str:
+    """Format an added value without the keys that its name already shows."""
     end = decision.path[-1] if decision.path else ""
     if isinstance(value, dict) and isinstance(end, Keyed | Foreign):
         keys = {key for key, _ in end.pairs} if isinstance(end, Keyed) else set()
@@ -287,7 +283,7 @@ def _inner(decision: Decision, value: MaybeValue) -> str:
         if not rest:
             return ""
         value = rest["value"] if list(rest) == ["value"] else rest
-        if "verbs" in rest:  # what matters most about a permission
+        if "verbs" in rest:  # show an RBAC rule's verbs first
             value = {"verbs": rest["verbs"], **rest}
     if isinstance(value, dict | list):
         with suppress(SpliceError):  # a map with a repeated key, say
@@ -296,7 +292,7 @@ def _inner(decision: Decision, value: MaybeValue) -> str:
 
 
 def as_texts(old: MaybeValue, new: MaybeValue) -> tuple[str, str] | None:
-    """Two values as texts of several lines, if they are some; JSON has a line for each value."""
+    """Return both values as multi-line text if possible, pretty-printing JSON strings."""
     if not (isinstance(old, str) and isinstance(new, str)):
         return None
     if "\n" in old + new:
@@ -310,7 +306,7 @@ def as_texts(old: MaybeValue, new: MaybeValue) -> tuple[str, str] | None:
 
 
 def text_changes(what: str, old: str, new: str) -> Iterator[Change]:
-    """What became of a text of several lines: each line, or how many if they are many."""
+    """Yield each changed line of a multi-line string, or one count if there are many."""
     before, after = (Counter(bare_lines(side)) for side in (old, new))
     is_many = max((after - before).total(), (before - after).total()) > _MAX_TEXT_LINES
     changes = [] if is_many else changed_lines(old, new)
@@ -325,7 +321,7 @@ def text_changes(what: str, old: str, new: str) -> Iterator[Change]:
 
 
 def sentence(item: Item) -> str:
-    """What happened inside a resource, in words."""
+    """Describe a decision without naming its resource."""
     decision = item.decision
     is_inside = decision.path and not decision.is_whole
     what = outcome(decision, item.winner)
@@ -333,9 +329,9 @@ def sentence(item: Item) -> str:
 
 
 def remarks(report: Report) -> Iterator[Item]:
-    """What is to be said beside what changed; of a deletion, what went with it.
+    """Yield the items for the Notes section.
 
-    A comment that somebody wrote here beside a value may not be true of upstream's new one.
+    These include local comments that were lost, or that now sit beside a new upstream value.
     """
     decisions = [item.decision for item in report.items]
     replaced = {
@@ -348,12 +344,12 @@ def remarks(report: Report) -> Iterator[Item]:
         is_deletion = isinstance(decision.result, Missing) and decision.kind is Kind.APPLIED
         stays = decision.kind in (Kind.KEPT, Kind.AGREED)
         value = decision._replace(subject=Subject.VALUE)
-        is_left = decision.subject is Subject.COMMENT_LINE and value.key in replaced
+        is_stale = decision.subject is Subject.COMMENT_LINE and value.key in replaced
         is_left_out = decision.subject in COMMENTS and decision.upstream != decision.original
         has_note = decision.note not in ("", DOCUMENT) and not decision.check
-        is_told = (is_left or is_left_out) and decision.kind is Kind.KEPT
-        if is_left and is_told:
+        is_reported = (is_stale or is_left_out) and decision.kind is Kind.KEPT
+        if is_stale and is_reported:
             note = decision.note or "beside a new value"
             yield item._replace(decision=decision._replace(note=note))
-        elif is_told or replaces_own_comment(decision) or (has_note and (is_deletion or stays)):
+        elif is_reported or replaces_own_comment(decision) or (has_note and (is_deletion or stays)):
             yield item

@@ -1,4 +1,4 @@
-"""Places where both sides changed the same thing: their values, cut to what differs."""
+"""Prepare the values of a collision for display, trimmed to their differences."""
 
 from __future__ import annotations
 
@@ -31,42 +31,42 @@ from pkgupdate.report.message import COMMENTS, PLAIN, outcome, shown
 from pkgupdate.report.report import Item, Report
 from pkgupdate.secrets import HIDDEN
 
-_SOME: Final = 10
-"""So many lines of a text are shown that nobody loses."""
-_MANY: Final = 30
-"""Of a text that somebody loses, so many lines are shown, or else all that they edited."""
+_CONTEXT_LINES: Final = 10
+"""Lines shown of the original or winning text."""
+_MAX_LINES: Final = 30
+"""A losing text with more lines is reduced to its edits."""
 _LONG_VALUE: Final = 250
-"""Characters of a value that is told on one line."""
+"""The longest value shown on one line, in characters."""
 LONG_VALUES: Final = 3 * _LONG_VALUE
-"""Characters of all sides of a collision together, where they are no texts of several lines."""
+"""The character budget for all single-line values of a collision."""
 
 _LONG_WORDS: Final = 300
-"""Of sides that are longer together, only words that differ are shown, with some beside them."""
+"""Above this combined length, only differing words and their context are shown."""
 
 _PART = regex(r"[\w.+-]+|[^\w\s]")
-"""What is marked as different within a word, such as a label's value in a query."""
+"""The unit highlighted within a word, such as a label value in a query."""
 
-ALIKE: Final = "only what is hidden differs"
+ALIKE: Final = "only hidden values differ"
 
 Marks: TypeAlias = "Mapping[str, Sequence[tuple[int, int]]]"
-"""Spans in the texts of values, by their names."""
+"""Highlighted spans, by side."""
 
 
 class Compared(NamedTuple):
-    """A place where sides collide: their values by name, and the name of what stands."""
+    """The values of a collision by side, and the winning side."""
 
     winner: str
     values: dict[str, MaybeValue]
 
 
 def compared(item: Item) -> Compared:
-    """What collided, value beside value; of texts the lines that did."""
+    """Return the values of a collision, reducing multi-line strings to the colliding lines."""
     decision = item.decision
     sides = {"original": decision.original, "upstream": decision.upstream, "local": decision.local}
     if item.winner == "merged":
         sides["result"] = decision.result
     winner = "result" if item.winner == "merged" else item.winner
-    if decision.ruling and decision.ruling.is_open:  # nothing stands yet
+    if decision.ruling and decision.ruling.is_open:  # no winner yet
         winner = ""
     values = list(sides.values())
     lost = [sides[name] for name in ("upstream", "local") if name != winner]
@@ -82,34 +82,32 @@ def compared(item: Item) -> Compared:
 
 
 def _is_long(value: MaybeValue) -> bool:
-    """Is it a map or a list that no line can show?"""
+    """Return whether a map or list is too long for one line."""
     return isinstance(value, dict | list) and len(one_line(value, WHOLE)) > _LONG_VALUE
 
 
 def _as_lines(values: Iterable[MaybeValue]) -> list[MaybeValue]:
-    """The values as texts of YAML."""
+    """Return the values as texts of YAML."""
     return [v if isinstance(v, Missing) else as_yaml(v).removesuffix("\n") for v in values]
 
 
 def value_lines(
-    decision: Decision, stretch: Compared, room: int = LONG_VALUES
+    decision: Decision, collision: Compared, room: int = LONG_VALUES
 ) -> dict[str, list[str]]:
-    """What each side has there, by its name: the lines of a text, or a value on one line.
+    """Return the display lines of each side.
 
-    Of what is lost, all edits are there. Of long texts that stand, or that both sides left behind,
-    some lines are.
-    Other values are cut at the same places if together they have more characters than there is room
-    for: to the words that differ, or else to where they begin to differ.
+    A losing text shows all its edits; other long texts are abridged. Single-line values that
+    together exceed `room` are cut at the same positions, around their differences.
     """
-    whole = {name: shown(decision, value, WHOLE) for name, value in stretch.values.items()}
+    whole = {name: shown(decision, value, WHOLE) for name, value in collision.values.items()}
     present = {name: text for name, text in whole.items() if text != ABSENT}
-    lost = present.keys() - {"original", stretch.winner}
+    lost = present.keys() - {"original", collision.winner}
     is_cut = False
     if sum(map(len, whole.values())) > min(room, _LONG_WORDS) and len(present) > 1:
         words = around_words(list(present.values()), room)
         if is_cut := bool(words) and sum(map(len, words)) <= max(room, _LONG_WORDS):
             whole |= zip(present, words, strict=True)
-    listed = {name: text_lines(value) for name, value in stretch.values.items()}
+    listed = {name: text_lines(value) for name, value in collision.values.items()}
     if not is_cut and sum(map(len, whole.values())) > room:
         widths = shares(list(map(len, present.values())), room)
         wide = {
@@ -121,29 +119,29 @@ def value_lines(
     found = {}
     for name, lines in listed.items():
         lines = lines or [whole[name]]
-        if len(lines) > (_MANY if name in lost else _SOME + 1):
-            before = listed["original" if name != "original" else stretch.winner]
+        if len(lines) > (_MAX_LINES if name in lost else _CONTEXT_LINES + 1):
+            before = listed["original" if name != "original" else collision.winner]
             lines = _edits(lines, before or [])
-            if name not in lost and len(lines) > _MANY:
-                lines = [*lines[:_SOME], f"… and {len(lines) - _SOME} more lines"]
+            if name not in lost and len(lines) > _MAX_LINES:
+                lines = [*lines[:_CONTEXT_LINES], f"… and {len(lines) - _CONTEXT_LINES} more lines"]
         found[name] = lines
     return found
 
 
-def tags_alone(decision: Decision, stretch: Compared) -> dict[str, list[str]]:
-    """The tags and digests of each side, by its name, if nothing else of an image differs."""
-    images = [value for value in stretch.values.values() if isinstance(value, str)]
-    if field_name(decision.path) not in VERSIONED or len(images) < len(stretch.values):
+def tags_alone(decision: Decision, collision: Compared) -> dict[str, list[str]]:
+    """Return each side's tag or digest if the images differ in nothing else."""
+    images = [value for value in collision.values.values() if isinstance(value, str)]
+    if field_name(decision.path) not in VERSIONED or len(images) < len(collision.values):
         return {}
     start = images[0][: common_start(images)]
     name = start[: max(start.rfind(":"), start.rfind("@")) + 1]
     if not name or any("/" in image[len(name) :] for image in images):
         return {}
-    return {side: [printable(str(v)[len(name) :])] for side, v in stretch.values.items()}
+    return {side: [printable(str(v)[len(name) :])] for side, v in collision.values.items()}
 
 
 def _edits(lines: Sequence[str], before: Sequence[str]) -> list[str]:
-    """The lines that are new in a text, each with its neighbours; others are counted."""
+    """Return the new lines with one line of context, counting the omitted lines."""
     known = {place for _, place in align(before, lines)}
     near = {i + beside for i in range(len(lines)) if i not in known for beside in (-1, 0, 1)}
     shown: list[str] = []
@@ -156,7 +154,7 @@ def _edits(lines: Sequence[str], before: Sequence[str]) -> list[str]:
 def marked_words(
     decision: Decision, values: Mapping[str, MaybeValue], shown: Mapping[str, Sequence[str]]
 ) -> Marks:
-    """Which words, or parts of them, differ in texts of one line, by the names of the values."""
+    """Return the differing spans of single-line strings, by side."""
     sides = ("original", "upstream", "local")
     if decision.rule is Rule.EDIT_EDIT or not all(
         isinstance(values[side], str) and len(shown[side]) == 1 for side in sides
@@ -170,7 +168,7 @@ def marked_words(
 
 
 def _joined(text: str, spans: Iterable[tuple[int, int]]) -> list[tuple[int, int]]:
-    """The spans, as one where only a sign like `=` is between them."""
+    """Join spans that are separated only by punctuation such as `=`."""
     found: list[tuple[int, int]] = []
     for start, end in spans:
         if found and start - found[-1][1] < 2 and text[start - 1 : start].strip():
@@ -180,7 +178,7 @@ def _joined(text: str, spans: Iterable[tuple[int, int]]) -> list[tuple[int, int]
 
 
 def urgency(item: Item) -> int:
-    """Which collisions are shown first if there is no room for all: images, fields, then texts."""
+    """Return a sort key that puts images first, then other fields, then text."""
     decision = item.decision
     if field_name(decision.path) in VERSIONED:
         return 0
@@ -189,25 +187,25 @@ def urgency(item: Item) -> int:
 
 
 def values_elsewhere(report: Report) -> str:
-    """What to say of collisions that a report has no room for: who shows their values now."""
+    """Explain where to find the collisions that a report omits."""
     is_done = report.packages and not report.dry_run
-    shown_by = "`pkgupdate choose` shows" if is_done else "-v, --format json and `review` show"
-    return f"more, whose values {shown_by}"
+    shown_by = "`pkgupdate choose`" if is_done else "-v, --format json or `review`"
+    return f"more (see {shown_by})"
 
 
 def has_values(decision: Decision) -> bool:
-    """Are there values of a collision to be shown, and not stand-ins or secrets alone?"""
+    """Return whether a collision has values to show, rather than hashes or only secrets."""
     return not decision.is_whole and not decision.upstream == decision.local == HIDDEN
 
 
 def looks_alike(decision: Decision) -> bool:
-    """Do the values of the sides differ in nothing that is shown, but in a password, say?"""
+    """Return whether the sides differ only in hidden values."""
     is_same = has_values(decision) and decision.upstream == decision.local
     return is_same and HIDDEN in str(decision.local)
 
 
 def beside_values(item: Item) -> str:
-    """What is to be said of a collision beside its values; nothing where they tell it."""
+    """Return the explanation for a collision; empty if its values make the outcome clear."""
     words = outcome(item.decision, item.winner)
     if not has_values(item.decision):
         return words if item.decision.is_whole else f"{words}; hidden"

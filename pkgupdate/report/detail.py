@@ -1,4 +1,4 @@
-"""Which fields changed where upstream's version of a resource was taken as a whole."""
+"""Break a resource that was replaced by upstream's version down into changed fields."""
 
 from __future__ import annotations
 
@@ -25,22 +25,22 @@ from pkgupdate.report.schema_fields import new_fields, schema_fields
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
 
-_LONGEST: Final = 200_000
-"""Characters of a file that is still compared field by field; of a longer one, lines are counted.
+_MAX_FILE_SIZE: Final = 200_000
+"""Files with more characters are reported as line counts instead of fields.
 
-Lines of JSON do not count: dashboards in ConfigMaps are long, but strings to YAML.
+Embedded JSON lines are excluded: dashboards in ConfigMaps are long, but cheap to parse.
 """
 _JSON_LINE: Final = regex(r"\n *[\"{}\[\],][^\n]*")
-_ALL: Final = 3_000_000
-"""The same for all files together."""
+_MAX_TOTAL_SIZE: Final = 3_000_000
+"""The same limit for all files together."""
 _MOVED: Final = (Rule.MOVED, Rule.FILE_MOVED)
 _DEFINITION: Final = "/CustomResourceDefinition/"
 
 
 def in_detail(decisions: Iterable[Decision], changes: Iterable[FileChange]) -> list[Decision]:
-    """The decisions, with one for every field in place of one for a resource that was replaced.
+    """Expand each decision that replaces a resource into one decision per field.
 
-    What was added or deleted as a whole stays one decision, and so does a file that is no YAML.
+    Added and deleted resources and non-YAML files remain single decisions.
     """
     decisions = tuple(decisions)
     by_path = _by_path(decisions, changes)
@@ -48,7 +48,7 @@ def in_detail(decisions: Iterable[Decision], changes: Iterable[FileChange]) -> l
     known: dict[tuple[str, str], Sequence[Decision] | None] = {}
     counted: set[tuple[str, str]] = set()
     schemas: dict[tuple[str, str], str] = {}
-    left = _ALL
+    left = _MAX_TOTAL_SIZE
     found: list[Decision] = []
     for decision in decisions:
         new_path = decision.new_path or moved.get((decision.file, decision.resource))
@@ -71,14 +71,14 @@ def in_detail(decisions: Iterable[Decision], changes: Iterable[FileChange]) -> l
         if places not in known:
             change = _of_changed_resources(change, has_schemas=not decision.resource)
             size = sum(_size(state) for state in change[1:] if state)
-            is_short = size <= min(2 * _LONGEST, left)
+            is_short = size <= min(2 * _MAX_FILE_SIZE, left)
             left -= size if is_short else 0
             known[places] = _field_decisions(change) if is_short else None
         all_fields = known[places]
-        if all_fields is None:  # several documents without names are told as one
-            if (told_of := (decision.file, decision.resource)) not in counted:
+        if all_fields is None:  # unnamed documents of one file are reported together
+            if (key := (decision.file, decision.resource)) not in counted:
                 found.append(decision._replace(note=_lines(change, decision.resource)))
-            counted.add(told_of)
+            counted.add(key)
             continue
         fields = [
             d
@@ -87,18 +87,15 @@ def in_detail(decisions: Iterable[Decision], changes: Iterable[FileChange]) -> l
             if not is_new_mark(d)
         ]
         fields = _without(fields, [d for d in decisions if d.file == decision.file])
-        told = [d._replace(file=decision.file) for d in fields]
-        found += told or [decision._replace(note="" if new_path else LAYOUT)]
+        expanded = [d._replace(file=decision.file) for d in fields]
+        found += expanded or [decision._replace(note="" if new_path else LAYOUT)]
     return list(_with_documents(found, by_path))
 
 
 def _with_documents(
     decisions: Iterable[Decision], by_path: Mapping[str, FileChange]
 ) -> Iterator[Decision]:
-    """The decisions, those about documents without a name called so, unless the file came or went.
-
-    That is told once, however many such documents it has.
-    """
+    """Label added or removed unnamed documents, reporting an added or removed file once."""
     files: set[tuple[str, bool]] = set()
     for decision in decisions:
         change = by_path.get(decision.file)
@@ -114,23 +111,25 @@ def _with_documents(
 def _size(state: FileState) -> int:
     text = decode(state.content) or ""
     return (
-        len(text) - sum(map(len, _JSON_LINE.findall(text))) if len(text) > _LONGEST else len(text)
+        len(text) - sum(map(len, _JSON_LINE.findall(text)))
+        if len(text) > _MAX_FILE_SIZE
+        else len(text)
     )
 
 
 def _without(fields: list[Decision], others: list[Decision]) -> list[Decision]:
-    """The decisions about fields without as many as there are others that say the same.
+    """Drop the field decisions that duplicate one of `others`, matching one to one.
 
     These are about the file's header, or about one of several plain documents.
     """
 
-    def said(decision: Decision) -> tuple[object, ...]:
+    def signature(decision: Decision) -> tuple[object, ...]:
         resource, path = decision.resource, decision.path
         return decision.subject, resource, path, decision.local, decision.result
 
     found = []
     for field in fields:
-        same = [i for i, other in enumerate(others) if said(other) == said(field)]
+        same = [i for i, other in enumerate(others) if signature(other) == signature(field)]
         if same:
             del others[same[0]]
         else:
@@ -139,7 +138,7 @@ def _without(fields: list[Decision], others: list[Decision]) -> list[Decision]:
 
 
 def _by_path(decisions: Iterable[Decision], changes: Iterable[FileChange]) -> dict[str, FileChange]:
-    """The changes by path; what moved with its folder is compared with what it was there."""
+    """Index changes by path, comparing the files of a moved package with their old content."""
     by_path = {change.path: change for change in changes}
     for decision in decisions:
         if decision.rule is Rule.MOVED and decision.subject is Subject.PACKAGE:
@@ -161,13 +160,13 @@ def _is_replaced(decision: Decision) -> bool:
 
 
 def _is_document(decision: Decision) -> bool:
-    """Is it about a document without a name, or about a file, that came or went?"""
+    """Return whether the decision adds or removes a file or an unnamed document."""
     is_whole = decision.subject is Subject.FILE and decision.is_whole and not decision.new_path
     return is_whole and MISSING in (decision.original, decision.upstream)
 
 
 def _is_changed_text(decision: Decision, change: FileChange) -> bool:
-    """Did the text of a file change, with nothing else to say of it but why lines were merged?"""
+    """Return whether the decision is a plain edit of a text file."""
     is_plain = decision.kind is Kind.APPLIED and decision.subject is Subject.FILE
     return (
         is_plain
@@ -178,7 +177,7 @@ def _is_changed_text(decision: Decision, change: FileChange) -> bool:
 
 
 def _of_changed_resources(change: FileChange, *, has_schemas: bool) -> FileChange:
-    """The change of a file, without resources that are the same on both sides, or are schemas."""
+    """Remove unchanged resources from a file change, and CRDs unless `has_schemas`."""
     files = [Stream(decode(state.content) or "" if state else "") for state in change[1:]]
     same = set.intersection(*({part.text for part in file.parts} for file in files))
     states = []
@@ -193,16 +192,13 @@ def _of_changed_resources(change: FileChange, *, has_schemas: bool) -> FileChang
 
 
 def _field_decisions(change: FileChange) -> list[Decision] | None:
-    """What a merge of the new content into the old one does; None if it takes the text as a whole.
-
-    So it does with the templates of a chart, which are no YAML yet.
-    """
+    """Diff a file by field; return None if it only merges as text, like a Helm template."""
     from pkgupdate.package.package_merge import merge_trees
     from pkgupdate.package.tree import MemoryTree
 
     if change.before is None or change.after is None:
         return []
-    before, after = (  # a file of which nothing is left to compare is none
+    before, after = (  # treat an emptied file as absent
         MemoryTree({change.path: state} if state.content.strip() else {})
         for state in (change.before, change.after)
     )
@@ -215,7 +211,7 @@ def _field_decisions(change: FileChange) -> list[Decision] | None:
 
 
 def _lines(change: FileChange, resource: str = "") -> str:
-    """How many lines changed, in one resource of the file or in all of it."""
+    """Return how many lines changed, in one resource of the file or in all of it."""
     if resource:
         return line_changes(*(_text(state, resource) for state in change[1:]))
     before, after = (decode(state.content) or "" if state else "" for state in change[1:])
@@ -223,7 +219,9 @@ def _lines(change: FileChange, resource: str = "") -> str:
 
 
 def _definition(decision: Decision, change: FileChange) -> str:
-    """The CustomResourceDefinition that was replaced, alone or with its file; else nothing."""
+    """Return the CustomResourceDefinition that was replaced, alone or with its file; else
+    nothing.
+    """
     resource = decision.resource
     if not resource and change.after:
         parts = Stream(decode(change.after.content) or "").parts
@@ -236,11 +234,9 @@ def _is_definition(part: Part) -> bool:
 
 
 def _schema_changes(change: FileChange, resource: str, known: dict[tuple[str, str], str]) -> str:
-    """What a new version of a schema brings and takes away, in one short line.
+    """Summarize a CRD change: its outermost removed and added fields, and a line count.
 
-    Named are the outermost fields that came or went; the number of lines tells the rest.
-
-    known: the answers for what other files hold, too.
+    known: cached summaries, since several files may contain the same CRD.
     """
     texts = _text(change.before, resource), _text(change.after, resource)
     if texts not in known:
@@ -259,6 +255,6 @@ def _names(names: list[str]) -> str:
 
 
 def _text(state: FileState | None, resource: str) -> str:
-    """The text of a resource in a file."""
+    """Return the text of a resource in a file."""
     parts = Stream(decode(state.content) or "").parts if state else ()
     return next((part.text for part in parts if str(identity_of_part(part)) == resource), "")

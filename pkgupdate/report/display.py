@@ -1,4 +1,4 @@
-"""Values and names as one harmless line: nothing from a package reaches a terminal raw."""
+"""Format and abridge values for display. Package content never reaches a terminal unescaped."""
 
 from __future__ import annotations
 
@@ -27,35 +27,35 @@ from pkgupdate.printable import printable
 from pkgupdate.regex import regex
 
 Style = Callable[[str, str], str]
-"""Takes a text and what it is (`title`, `winner`, `warning`, `added`, …); returns it painted."""
+"""Colours a text according to its role (`title`, `winner`, `warning`, `added`, …)."""
 
 ABSENT = "(absent)"
 _PLAIN = regex(
     r"(?:-+(?=[\w]))?[^\s\"'#{}\[\],&*!|>%@`:-][^\x00-\x1f\"# ]*(?: [^\x00-\x1f\"# ]+)*\Z"
 )
-"""What needs no quotes to be read as it is: spaces are seen only between words."""
+"""Strings that are unambiguous without quotes."""
 _KEY = regex(r"(?:- )?[\w./-]+(?:: |=)")
-"""How a line of settings begins: its key is said once, and not cut away."""
+"""The key of a config line, which is shown once and never cut."""
 _IMAGE = regex(r"[\w.:-]+(?:/[\w.-]+)+:[\w.-]+\Z")
-_WHOLE = regex(r"(?<![\w.-])v?\d+(?:(?:\.\d+)+[\w.+-]*|\b)")
-"""Versions and other numbers, which would be other ones if they were cut."""
+_NUMBER = regex(r"(?<![\w.-])v?\d+(?:(?:\.\d+)+[\w.+-]*|\b)")
+"""Versions and numbers, which would be misleading if cut."""
 _LINE_COUNT = regex(r"\+\d+ -\d+ lines")
 WIDTH = 72
-_MOST_BESIDE = 4
-"""Words that are shown on each side of one that differs."""
-_LONG = 2_000
-"""Lines of two texts that are still aligned to be counted."""
+_CONTEXT_WORDS = 4
+"""Words of context on each side of a difference."""
+_MAX_ALIGNED_LINES = 2_000
+"""Texts with more lines in total are counted without being aligned."""
 WHOLE = 1_000_000
 """The width of a value that is not cut."""
 
 
 def plain(text: str, _what: str) -> str:
-    """The style that paints nothing."""
+    """Return the text without colour."""
     return text
 
 
 def shortened(text: str, width: int = WIDTH) -> str:
-    """The text in `width` characters: where it is longer, an ellipsis stands for its middle."""
+    """Shorten the text to `width` by replacing its middle with an ellipsis."""
     if len(text) <= width:
         return text
     tail = (width - 1) // 2
@@ -63,9 +63,9 @@ def shortened(text: str, width: int = WIDTH) -> str:
 
 
 def around(old: str, new: str, room: int) -> tuple[str, str]:
-    """Two values that fit into so many characters together, cut around their first difference.
+    """Cut two values around their first difference so that both fit in `room`.
 
-    The name of an image is said once: ``example.com/web:1.15``, ``1.17``.
+    A shared image name appears once: ``example.com/web:1.15``, ``1.17``.
     """
     name = old[: old.rfind(":") + 1]
     if "/" in name and " " not in old and new.startswith(name) and "/" not in new[len(name) :]:
@@ -74,7 +74,7 @@ def around(old: str, new: str, room: int) -> tuple[str, str]:
         return cut(old, len(old), max(room - len(new), room // 2)), cut(new, start, room // 2)
     if len(old) + len(new) <= room:
         return old, new
-    if _IMAGE.match(old) and _IMAGE.match(new):  # another registry, and the version at the end
+    if _IMAGE.match(old) and _IMAGE.match(new):  # keep both the registry and the tag
         before, after = shortened(old, room // 2), shortened(new, room // 2)
         if before != after:
             return before, after
@@ -91,7 +91,7 @@ def around(old: str, new: str, room: int) -> tuple[str, str]:
 
 
 def shares(lengths: Sequence[int], room: int) -> list[int]:
-    """How much of the room each gets: all that it needs, or as much as others that need more."""
+    """Divide `room`: short values get their full length, and long ones share the rest equally."""
     found = dict(enumerate(lengths))
     order = sorted(found, key=found.__getitem__)
     for number, place in enumerate(order):
@@ -101,13 +101,10 @@ def shares(lengths: Sequence[int], room: int) -> list[int]:
 
 
 def cut(text: str, position: int, room: int) -> str:
-    """So many characters of the text, with those at the position among them.
-
-    Names in a list, which commas end, stay whole where there are several, and so do numbers.
-    """
+    """Return about `room` characters around `position`, without splitting numbers or list items."""
     if len(text) <= room:
         return text
-    whole = [found.span() for found in _WHOLE.finditer(text) if len(found[0]) <= room - 2]
+    whole = [found.span() for found in _NUMBER.finditer(text) if len(found[0]) <= room - 2]
     number = (span for span in whole if span[0] < position <= span[1])
     position, stop = next(number, (position, position))
     before = min(room // 3, room - 1 - (stop - position))
@@ -122,9 +119,9 @@ def cut(text: str, position: int, room: int) -> str:
 
 
 def cut_alike(texts: Sequence[str], widths: Sequence[int]) -> list[str]:
-    """So many characters of each text, from the same places of all: where some begin to differ.
+    """Cut all texts at the same positions, where they begin to differ.
 
-    Of images, whose names begin with a registry and end with the version, both ends are there.
+    Image references keep both ends, the registry and the tag.
     """
     if all(map(_IMAGE.match, texts)):
         return [shortened(text, width) for text, width in zip(texts, widths, strict=True)]
@@ -146,20 +143,19 @@ def cut_alike(texts: Sequence[str], widths: Sequence[int]) -> list[str]:
 
 
 def around_words(texts: Sequence[str], room: int) -> list[str]:
-    """The words in which texts differ, and those beside them that there is room for.
+    """Reduce the texts to their differing words and as much context as fits in `room`.
 
-    They are the same places of all texts, and may need more characters than the room. Nothing if
-    the texts have no word in common.
+    The result may still exceed `room`. It is empty if the texts share no word.
     """
     spans = [[match.span() for match in WORD.finditer(text)] for text in texts]
     first, *others = (WORD.findall(text) for text in texts)
     pairs = [dict(align(first, words)) for words in others]
     common = set(range(len(first))).intersection(*pairs)
     places = {*range(len(first))} - common
-    for found in pairs:  # between two words that others have side by side, something is new
+    for found in pairs:  # insertions between adjacent words
         places |= {i for i in found if found.get(i + 1, found[i] + 1) > found[i] + 1}
     shown: list[str] = []
-    for beside in range(_MOST_BESIDE, -1, -1) if common else ():
+    for beside in range(_CONTEXT_WORDS, -1, -1) if common else ():
         near = {i + distance for i in places for distance in range(-beside, beside + 1)}
         kept = [near]
         for words, found in zip(others, pairs, strict=True):
@@ -172,7 +168,7 @@ def around_words(texts: Sequence[str], room: int) -> list[str]:
 
 
 def _excerpt(text: str, words: Sequence[tuple[int, int]], kept: Set[int]) -> str:
-    """The text with an ellipsis for each row of words that are not kept."""
+    """Return the text with an ellipsis for each row of words that are not kept."""
     shown = ""
     for is_kept, group in groupby(range(len(words)), kept.__contains__):
         row = list(group)
@@ -183,25 +179,25 @@ def _excerpt(text: str, words: Sequence[tuple[int, int]], kept: Set[int]) -> str
 
 
 def comment_text(value: MaybeValue, width: int = WIDTH) -> str:
-    """A comment (a list of lines) on one line."""
+    """Return a comment (a list of lines) on one line."""
     if not isinstance(value, list):
         return one_line(value, width)
     return shortened(printable(" ".join(map(str, value))), width) if value else ABSENT
 
 
 def one_line(value: MaybeValue, width: int = WIDTH) -> str:
-    """A value for people: short, on one line, strings quoted only where they need it."""
+    """Format a value on one line, quoting strings only where necessary."""
     if isinstance(value, Missing):
         return ABSENT
     if isinstance(value, str):
         if not (_PLAIN.match(value) and isinstance(resolve_plain(value.rstrip()), str)):
             value = _quoted(value)
-        return shortened(_accents_apart(printable(value)), width)
+        return shortened(_escape_combining(printable(value)), width)
     return shortened(printable(_as_written(value)), width)
 
 
-def _accents_apart(text: str) -> str:
-    """The text with escapes for accents of their own that look like parts of their letters."""
+def _escape_combining(text: str) -> str:
+    """Escape combining accents, which look identical to precomposed letters."""
     if text.isascii() or is_normalized("NFC", text):
         return text
     return "".join(
@@ -210,7 +206,7 @@ def _accents_apart(text: str) -> str:
 
 
 def _as_written(value: Value) -> str:
-    """A value in YAML's flow style, which is JSON where no tag or alias is in it."""
+    """Return a value in YAML's flow style, which is JSON where no tag or alias is in it."""
     value = _with_templates(value)
     try:
         text = flow_text(value, json_style=not isinstance(value, Typed))
@@ -222,7 +218,7 @@ def _as_written(value: Value) -> str:
 
 
 def _with_templates(value: Value) -> Value:
-    """The value with ``{{x}}`` as it is written: that reads as a map which is another one's key."""
+    """Display ``{{x}}`` as written, although YAML parses it as a map used as a key."""
     if isinstance(value, list):
         return [*map(_with_templates, value)]
     if not isinstance(value, dict):
@@ -234,21 +230,21 @@ def _with_templates(value: Value) -> Value:
 
 
 def text_lines(value: MaybeValue) -> list[str]:
-    """The lines of a text, for people; empty for other values, and where a line hides something."""
+    """Split a multi-line string; return nothing if that would hide whitespace or controls."""
     lines = value.split("\n") if isinstance(value, str) else []
     is_open = all(line.isprintable() and not line.endswith(" ") for line in lines)
     return lines if len(lines) > 1 and lines[-1] and is_open else []
 
 
 def _quoted(text: str) -> str:
-    """The text in the quotes that need fewer escapes within."""
+    """Return the text in the quotes that need fewer escapes within."""
     if any(char in text for char in '"\\') and "'" not in text and text.isprintable():
         return f"'{text}'"
     return json.dumps(text, ensure_ascii=False)
 
 
 def as_yaml(value: MaybeValue) -> str:
-    """The value as YAML of several lines; nothing for one that is absent."""
+    """Return the value as YAML of several lines; nothing for one that is absent."""
     if isinstance(value, Missing):
         return ""
     value = _with_templates(value)
@@ -261,7 +257,7 @@ def as_yaml(value: MaybeValue) -> str:
 
 
 def changed_lines(old: str, new: str) -> list[tuple[str | None, str | None]]:
-    """What became of each line of a text that is not as it was; None: there was, or is, none."""
+    """Return (old, new) for each changed line; None marks an addition or deletion."""
     before, after = bare_lines(old), bare_lines(new)
     pairs: list[tuple[int, int]] = []
     i = j = 0
@@ -285,28 +281,24 @@ def is_line_count(text: str) -> bool:
 
 
 def line_changes(old: str, new: str) -> str:
-    """How much a text of several lines changed: ``+2 -1 lines``.
-
-    Of long texts, lines that are only at another place do not count.
-    """
+    """Summarize a text change as ``+2 -1 lines``. In long texts, moved lines do not count."""
     before, after = bare_lines(old), bare_lines(new)
     if before == after:
-        return "line ends"
-    is_long = len(before) + len(after) > _LONG
+        return "line endings"
+    is_long = len(before) + len(after) > _MAX_ALIGNED_LINES
     common = (Counter(before) & Counter(after)).total() if is_long else len(align(before, after))
     return f"+{len(after) - common} -{len(before) - common} lines"
 
 
 def without_common_lines(values: Sequence[MaybeValue]) -> list[MaybeValue]:
-    """The values, with the lines cut that all of them begin and end with.
+    """Strip the leading and trailing lines that all strings share; the original comes first.
 
-    So the difference is what remains of long texts. Values that are no texts stay as they are, and
-    so do all where a side has nothing, which differs in every line. values: the original first.
+    Non-strings are unchanged. If a side is absent, every line differs and nothing is stripped.
     """
     texts = [value.split("\n") for value in values if isinstance(value, str)]
     if not any(len(lines) > 1 for lines in texts) or len(texts) < 2:
         return list(values)
-    if texts.count(texts[0]) == len(texts):  # what differs in them is secret
+    if texts.count(texts[0]) == len(texts):  # they differ only in hidden values
         from pkgupdate.secrets import HIDDEN
 
         return [HIDDEN if isinstance(value, str) else value for value in values]
@@ -323,7 +315,7 @@ def without_common_lines(values: Sequence[MaybeValue]) -> list[MaybeValue]:
 
 
 def without_common_indent(values: Sequence[MaybeValue]) -> list[MaybeValue]:
-    """Single lines of a text, without the spaces that all of them begin with; others as is."""
+    """Strip the indentation that single-line values share."""
     lines = [value for value in values if not isinstance(value, Missing)]
     if not all(isinstance(line, str) and line.strip() and "\n" not in line for line in lines):
         return list(values)
@@ -332,7 +324,7 @@ def without_common_indent(values: Sequence[MaybeValue]) -> list[MaybeValue]:
 
 
 def without_common_comment(values: Sequence[MaybeValue]) -> list[MaybeValue]:
-    """Lines of YAML, without the comment at the end that all of them have; other values as is."""
+    """Strip a trailing YAML comment that all values share."""
     lines = [str(value) for value in values if not isinstance(value, Missing)]
     comments = {"".join(line.partition(" # ")[1:]) for line in lines}
     if len(comments) > 1 or len(lines) < 2 or not (comment := comments.pop()):
@@ -341,7 +333,7 @@ def without_common_comment(values: Sequence[MaybeValue]) -> list[MaybeValue]:
 
 
 def common_start(texts: Sequence[Sequence[str]]) -> int:
-    """How many lines, or characters, all of these begin with."""
+    """Return the length of the common prefix."""
     return sum(1 for _ in takewhile(lambda lines: len(set(lines)) == 1, zip(*texts, strict=False)))
 
 
@@ -351,7 +343,7 @@ def count(number: int, noun: str, plural: str = "") -> str:
 
 
 def some(names: Sequence[str], *, everybody: bool = False, most: int = 2) -> str:
-    """The first names, and how many more there are."""
+    """Return the first names, and how many more there are."""
     more = len(names) - most
     if everybody or more <= 0:
         return ", ".join(names)
@@ -361,10 +353,9 @@ def some(names: Sequence[str], *, everybody: bool = False, most: int = 2) -> str
 def table_in(
     width: int | None, head: Sequence[str], rows: Sequence[Sequence[str]]
 ) -> tuple[str, list[str]]:
-    """The head of a table and its rows.
+    """Return a table's header and rows. Columns that exceed `width` move below their row.
 
-    width: None for a reader that is no terminal, and gets a table however wide.
-    Columns that it has no room for stand below their row, with their names, if they say something.
+    width: None for no limit, as when the output is not a terminal.
     """
     from textwrap import wrap
 
@@ -376,7 +367,7 @@ def table_in(
             number = 1
             break
     first, *lines = columns([row[:number] for row in table])
-    told = []
+    formatted = []
     for line, row in zip(lines, rows, strict=True):
         named = zip(head[number:], row[number:], strict=True)
         text = ", ".join(f"{label.lower()}: {c}" for label, c in named if c not in ("", "-"))
@@ -387,12 +378,12 @@ def table_in(
             subsequent_indent="  ",
             break_on_hyphens=False,
         )
-        told.append("\n".join([line, *inner]))
-    return first if number > 1 else "", told
+        formatted.append("\n".join([line, *inner]))
+    return first if number > 1 else "", formatted
 
 
 def columns(rows: Sequence[Sequence[str]]) -> list[str]:
-    """Rows of a table as lines, their cells below each other."""
+    """Format rows as aligned columns."""
     from rich.cells import cell_len
 
     widths = [max(map(cell_len, column)) for column in zip(*rows, strict=True)]

@@ -1,4 +1,4 @@
-"""Lines for a terminal: as wide as it is, and painted where it has colour."""
+"""Wrap and colour lines for a terminal."""
 
 from __future__ import annotations
 
@@ -18,23 +18,22 @@ if TYPE_CHECKING:
     from rich.console import Console
 
 WIDTH: Final = 100
-"""Columns where nobody says how many there are."""
+"""The width used when the terminal's is unknown."""
 
 _WORD = regex(r"(?:\d+ × )?\S+")
 COPIED = regex(
     r"((?:(?<=: )|(?<= or )|^ *)(?:pkgupdate|git|pip|pipx|rm) (?:'[^']*'|[,;](?=\S)|[^,;])*[,;]?"
     r"|`[^`]+`\S*|\S*://\S+)|\S+"
 )
-"""The same, and what somebody may copy: an address, a command in backticks, or one that ends with
-the sentence or before the next part of it."""
+"""A word, or a URL or command that must not be wrapped because users copy it."""
 _JOINT = regex(r"(?<=[/:,._-])(?=[^\W\d])|(?=\[)|(?<=\])")
-"""Where a word that is too long for a line may go on in the next one."""
+"""The positions at which an overlong word may break."""
 _SHORTEST: Final = 8
-"""Columns that a line has, however deep it is indented."""
+"""The minimum width of an indented line."""
 
 
 class Page:
-    """Lays lines out in a width, and paints them if there is colour."""
+    """Wraps lines to a width and optionally colours them."""
 
     def __init__(self, width: int = WIDTH, color: bool = False) -> None:
         self.width = width
@@ -42,7 +41,7 @@ class Page:
 
     @cached_property
     def _console(self) -> Console:
-        """Made where lines are wrapped or painted: loading it takes a third of a short run."""
+        """The Rich console. It is lazy because importing it takes a third of a short run."""
         from rich.console import Console
 
         return Console(
@@ -55,10 +54,7 @@ class Page:
         )
 
     def wrap(self, line: Text, indent: int = 0, words: re.Pattern[str] = _WORD) -> Iterator[Text]:
-        """The line in as many lines as it needs, those after the first one indented.
-
-        words: what stays whole where it fits into a line.
-        """
+        """Wrap a line with a hanging indent, keeping matches of `words` together if they fit."""
         if "\n" not in line.plain and cell_len(line.plain) <= self.width:
             yield line
             return
@@ -69,7 +65,7 @@ class Page:
             yield Text(" " * indent) + part if number else part
 
     def paint(self, line: Text) -> str:
-        """The line for a terminal."""
+        """Render a line, with colour codes if enabled."""
         if not self.color:
             return line.plain
         with self._console.capture() as capture:
@@ -77,10 +73,7 @@ class Page:
         return capture.get()
 
     def fitted(self, text: str) -> str:
-        """Painted lines, of which those that are too long go on in the next ones, indented.
-
-        Commands and addresses to be copied stay whole.
-        """
+        """Wrap already coloured text, without breaking commands or URLs."""
         lines: list[str] = []
         for line in text.split("\n"):
             if len(line) <= self.width or line.startswith("next: "):
@@ -91,21 +84,21 @@ class Page:
         return "\n".join(lines)
 
     def title(self, text: str) -> str:
-        """A line, or several, that stand out."""
+        """Render text in bold."""
         return self.paint(Text(text, "bold"))
 
     def render(self, blocks: Iterable[Iterable[Text]]) -> str:
-        """Blocks of lines with a blank line between them."""
+        """Join blocks of lines, separated by blank lines."""
         listed = [list(block) for block in blocks]
         text = Text("\n\n").join(Text("\n").join(block) for block in listed if block)
         return self.paint(text) + "\n"
 
 
 def _cuts(text: str, words: re.Pattern[str], room: int, rest: int) -> Iterator[int]:
-    """Where to cut the text, so that the first line has so many columns, and the others the rest.
+    """Yield the break offsets for a first line of `room` columns and later lines of `rest`.
 
-    A word goes on in the next line only if it is too long for that one, too, or stands behind a
-    sign alone. What `words` has in a group stays whole however long it is.
+    A word is split only if it exceeds a whole line or follows a lone sign. Text captured by a group
+    of `words` is never split.
     """
     start = 0
     for word in words.finditer(text):

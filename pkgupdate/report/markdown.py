@@ -1,4 +1,4 @@
-"""The report for a pull request: warnings first, then what arrived, details folded away."""
+"""The Markdown report for pull requests: collisions, warnings, changes, then collapsed details."""
 
 from __future__ import annotations
 
@@ -46,44 +46,40 @@ from pkgupdate.report.report import (
 from pkgupdate.report.warnings import grouped
 from pkgupdate.upstream.remote import Remote, parse_remote
 
-_ROOM: Final = 120
-"""Characters of the two values of a change, and of a line."""
-_MOST: Final = 28_000
-"""Characters of a description: hosts take little more."""
-_LONGEST: Final = 10_000
-"""Characters of what arrived beside much else. If collisions take more, their values are cut."""
+_VALUES_WIDTH: Final = 120
+"""The character budget for the two values of a change."""
+_MAX_SIZE: Final = 28_000
+"""The size budget of a report; Git hosts limit pull request descriptions."""
+_SECTION_SIZE: Final = 10_000
+"""The minimum budget for applied changes. Collisions that exceed it get shorter values."""
 _SHORT_VALUES: Final = 120
-"""Characters of the three values of a collision, if there are many."""
-_NAMED: Final = 50
-"""So many of the other ones are named."""
-_COMMITS: Final = 30
-_FILES: Final = 100
-"""So many are listed."""
-_FIRST: Final = 3
-"""So many names are listed of resources that changed alike."""
+"""The character budget for a collision's values when there are many collisions."""
+_MAX_NAMED: Final = 50
+"""How many omitted collisions are still named."""
+_MAX_COMMITS: Final = 30
+_MAX_FILES: Final = 100
+_MAX_MEMBERS: Final = 3
+"""How many members of a group are named."""
 _MARKUP = regex(r"[\\`*_~\[\]<>|#&$]")
 _LINKS = regex(r"[@#]|\bGH-|:(?=//)|\bwww(?=\.)")
-"""What makes a mention, the number of an issue (which a commit may close) or an address."""
+"""Text that would become a mention, a link or an issue reference (which may close the issue)."""
 
 
 def render_markdown(report: Report) -> str:
-    """The report as GitHub-flavoured Markdown, with the words and counts of the text."""
+    """Return the report as GitHub-flavoured Markdown, with the words and counts of the text."""
     blocks = [
         f"## {_title(report)}",
         f"**{escape(summary(report))}**",
         "\n".join(_packages(report.packages)),
         "\n".join(f"> **Note:** {escape(note)}" for note in report.notes),
         "\n".join(_steps(report)),
-        details(report, _MOST),
+        details(report, _MAX_SIZE),
     ]
     return "\n\n".join(filter(None, blocks)) + "\n"
 
 
-def details(report: Report, most: int = _LONGEST) -> str:
-    """What happened, without what is said of the package as a whole.
-
-    most: so many characters may be in it, if what is not shortened leaves room.
-    """
+def details(report: Report, most: int = _SECTION_SIZE) -> str:
+    """Render the report without its title and summary, in about `most` characters."""
     names = Names(report.items)
     collisions, warnings, *others = (
         "\n".join(block)
@@ -95,7 +91,7 @@ def details(report: Report, most: int = _LONGEST) -> str:
             _files(report),
         )
     )
-    room = max(most - len(collisions + warnings) - sum(map(len, others)), _LONGEST)
+    room = max(most - len(collisions + warnings) - sum(map(len, others)), _SECTION_SIZE)
     return "\n\n".join(filter(None, (collisions, warnings, _applied(report, room), *others)))
 
 
@@ -127,8 +123,7 @@ def _steps(report: Report) -> Iterator[str]:
 
 
 def _collisions(report: Report, names: Names, most: int) -> Iterator[str]:
-    """Those that are alike as one, values shorter if they are many. What goes over so many
-    characters is only named: images and fields come first, long texts last."""
+    """Render the collision table. Beyond `most` characters, the least urgent are only named."""
     items = report.of_kind(Kind.COLLISION)
     if not items:
         return
@@ -138,7 +133,7 @@ def _collisions(report: Report, names: Names, most: int) -> Iterator[str]:
     for room in (LONG_VALUES, _SHORT_VALUES):
         cells = [_collision(group, names, room) for group in groups]
         head, rule, *rows = table(("where", "original", "upstream", "local"), cells)
-        if sum(map(len, rows)) <= _LONGEST:
+        if sum(map(len, rows)) <= _SECTION_SIZE:
             break
     order = sorted(range(len(rows)), key=lambda n: (urgency(groups[n][0]), len(rows[n])))
     fitting = bisect_right(list(accumulate(len(rows[n]) for n in order)), most)
@@ -146,13 +141,13 @@ def _collisions(report: Report, names: Names, most: int) -> Iterator[str]:
     left = [item.decision for n in sorted(order[fitting:]) for item in groups[n]]
     if left:
         places = Counter(_place(d._replace(path=d.text or d.path, text=None), names) for d in left)
-        told = [f"{place} ({n})" if n > 1 else place for place, n in places.items()]
+        listed = [f"{place} ({n})" if n > 1 else place for place, n in places.items()]
         yield ""
-        yield f"{len(left)} {values_elsewhere(report)}: {some(told, most=_NAMED)}"
+        yield f"{len(left)} {values_elsewhere(report)}: {some(listed, most=_MAX_NAMED)}"
 
 
 def _marked(line: str, spans: Sequence[tuple[int, int]]) -> str:
-    """A line as code, some words of it underlined."""
+    """Return a line as code, some words of it underlined."""
     if not spans:
         return code(line)
     pieces, end = [], 0
@@ -166,16 +161,16 @@ def _marked(line: str, spans: Sequence[tuple[int, int]]) -> str:
 
 
 def _place(decision: Decision, names: Names) -> str:
-    """The resource or file, and what of it collided."""
+    """Format the resource and field of a collision."""
     name = f"**{escape(names.of(decision))}**"
     return f"{name} {code(short_place(decision))}" if decision.path else name
 
 
-def _collision(alike: Sequence[Item], names: Names, room: int) -> tuple[str, ...]:
-    """The place with what is to be said about it, and the three values, of so many characters."""
-    item = alike[0]
+def _collision(group: Sequence[Item], names: Names, room: int) -> tuple[str, ...]:
+    """Return the cells for a group of collisions: its location and three values."""
+    item = group[0]
     decision = item.decision
-    members = tuple(names.of(each.decision) for each in alike)
+    members = tuple(names.of(each.decision) for each in group)
     where = f"**{escape(group_title(members))}**"
     where += f" {code(short_place(decision))}" if decision.path else ""
     if len(members) > 1:
@@ -221,7 +216,7 @@ def _section(section: Section, level: str) -> Iterator[str]:
 def _row(row: Row) -> tuple[str, str]:
     where = f"**{escape(group_title(row.names))}**"
     if len(row.names) > 1:
-        where += f"<br>{escape(some(member_names(row.names), most=_FIRST))}"
+        where += f"<br>{escape(some(member_names(row.names), most=_MAX_MEMBERS))}"
     lines = (escape(line) if isinstance(line, str) else _change(line) for line in row.lines)
     return where, "<br>".join(lines)
 
@@ -236,12 +231,12 @@ def _change(change: Change) -> str:
 
 
 def _values(change: Change) -> str:
-    values = around(change.old, change.new, _ROOM)
+    values = around(change.old, change.new, _VALUES_WIDTH)
     return " → ".join(code(value) for value in values if value)
 
 
 def _changelog(report: Report) -> Iterator[str]:
-    """Upstream's commits of each package, with links where its host is known."""
+    """List each package's upstream commits, with links if the host is known."""
     for package in report.packages:
         commits = report.changelog.get(package.directory, ())
         if not commits:
@@ -255,12 +250,12 @@ def _changelog(report: Report) -> Iterator[str]:
         if page := comparison_page(package.repo, old, new):
             yield f"[{span}]({page})"
             yield ""
-        for commit in commits[:_COMMITS]:
+        for commit in commits[:_MAX_COMMITS]:
             page = commit_page(package.repo, commit.commit)
             short = f"`{commit.commit[:7]}`"
             link = f"[{short}]({page})" if page else short
             yield f"- {link} {escape(commit.subject)} ({escape(commit.author)}, {commit.date[:10]})"
-        yield from _more(len(commits) - _COMMITS)
+        yield from _more(len(commits) - _MAX_COMMITS)
         yield ""
         yield "</details>"
 
@@ -271,9 +266,9 @@ def _files(report: Report) -> Iterator[str]:
     yield "<details>"
     yield f"<summary>Files ({len(report.changes)})</summary>"
     yield ""
-    for change in report.changes[:_FILES]:
+    for change in report.changes[:_MAX_FILES]:
         yield f"- {action(change)} {code(change.path)}"
-    yield from _more(len(report.changes) - _FILES)
+    yield from _more(len(report.changes) - _MAX_FILES)
     yield ""
     yield "</details>"
 
@@ -284,7 +279,7 @@ def _more(number: int) -> Iterator[str]:
 
 
 def code(text: str) -> str:
-    """Inline code, also in a table cell, that nothing in the text can end."""
+    """Format arbitrary text as inline code that is also safe in a table cell."""
     text = printable(text)
     if "`" not in text and "|" not in text:
         return f"`{text}`"
@@ -293,7 +288,7 @@ def code(text: str) -> str:
 
 
 def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> Iterator[str]:
-    """The lines of a table; cells are Markdown already."""
+    """Yield the lines of a table; cells are Markdown already."""
     yield f"| {' | '.join(head)} |"
     yield "|---" * len(head) + "|"
     for row in rows:
@@ -301,7 +296,7 @@ def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> Iterator[str]:
 
 
 def escape(text: str) -> str:
-    """Text with nothing that Markdown, HTML, or a host's links and mentions would act on."""
+    """Escape Markdown, HTML, automatic links and mentions."""
     return _LINKS.sub(r"\g<0>&#8203;", _MARKUP.sub(r"\\\g<0>", printable(text)))
 
 
@@ -311,7 +306,7 @@ def escape_html(text: str) -> str:
 
 
 class Host(NamedTuple):
-    """How a host writes the pages of a commit and of a comparison, after the repository's own."""
+    """A Git host's URL patterns, relative to the repository."""
 
     commit: str
     comparison: str
@@ -330,17 +325,19 @@ _FAMILIES: Final = {
     "gitea": _GITHUB,
     "forgejo": _GITHUB,
 }
-"""Own servers, told by the first word of their name (`gitlab.example.com`)."""
+"""Self-hosted servers, recognized by their first DNS label (`gitlab.example.com`)."""
 _PATH = regex(r"[A-Za-z0-9._~-]+(/[A-Za-z0-9._~-]+)+")
 
 
 def commit_page(repo: str, commit: str) -> str:
-    """The page of a commit, empty where the host is not known."""
+    """Return the page of a commit, empty where the host is not known."""
     return _page(repo, lambda host: host.commit.format(new=commit))
 
 
 def comparison_page(repo: str, old: str, new: str) -> str:
-    """The page of all changes from one commit to another, empty where the host is not known."""
+    """Return the page of all changes from one commit to another, empty where the host is not
+    known.
+    """
     return _page(repo, lambda host: host.comparison.format(old=old, new=new))
 
 
@@ -358,5 +355,5 @@ def _page(repo: str, below: Callable[[Host], str]) -> str:
 
 
 def _host_name(remote: Remote) -> str:
-    """The host without port: pages are not served where Git is."""
+    """Return the host without its port, since the Git port does not serve web pages."""
     return remote.host.partition(":")[0].lower() if remote.scheme != "file" else ""

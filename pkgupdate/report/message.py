@@ -1,4 +1,4 @@
-"""The one line that says what a decision is about and how it ended."""
+"""Describe the location and outcome of a decision in one line."""
 
 from __future__ import annotations
 
@@ -29,29 +29,29 @@ _SUBJECTS = {
     Subject.MODE: "mode",
 }
 VALUE_WIDTH = 48
-_TWO: Final = (VALUE_WIDTH, VALUE_WIDTH)
+_PAIR_WIDTHS: Final = (VALUE_WIDTH, VALUE_WIDTH)
 _COMMIT = 7
 _SUBJECT = 40
-_FEW = 6
-"""So many changed lines of a text are named."""
+_MAX_QUOTED_LINES = 6
+"""The most changed lines that a message quotes."""
 PLAIN: Final = {f"changed on both sides; {side} wins" for side in ("upstream", "local")}
-"""Outcomes that need no words where the values are shown, the winner marked."""
+"""Outcomes that need no explanation when the values are shown with the winner marked."""
 DOCUMENT: Final = "a document of the file"
-"""What a document without a name is called that came or went."""
+"""The note for an added or removed unnamed document."""
 FIELDS_REMOVED: Final = " removed: "
 """Introduces the fields that a CRD lost, in the note of its decision."""
 LAYOUT: Final = "layout"
-"""What changed where no data and no comment did."""
+"""The note for a change that affects only formatting."""
 COMMENTS = (Subject.COMMENT_HEAD, Subject.COMMENT_LINE, Subject.COMMENT_FOOT)
 
 
 def path_text(path: Path) -> str:
-    """A path as reports show it: a key of a map or of a list may be an address with a password."""
+    """Format a path, redacting it because a key may be a URL with a password."""
     return redact(format_path(path))
 
 
 def place(decision: Decision) -> str:
-    """Where the decision lies: file, resource and path, or file and pipeline function."""
+    """Format a decision's location: file, resource and path, or file and pipeline function."""
     if decision.function:
         return _join(decision.file, in_pipeline(decision))
     path, subject = decision.path, _SUBJECTS.get(decision.subject, "")
@@ -62,18 +62,18 @@ def place(decision: Decision) -> str:
 
 
 def where(file: str, resource: str, path: Path) -> str:
-    """File, resource and path of a value; a Kptfile is known by its name."""
+    """Format a file, resource and path; a Kptfile needs no resource name."""
     return _join(file, "" if is_kptfile(file) else resource, path_text(path))
 
 
 def message(decision: Decision, winner: str) -> str:
-    """One line for people that begins with the place."""
+    """Describe a decision in one line, starting with its location."""
     who = f" ({by})" if (by := origin_text(decision.origin)) else ""
     return f"{place(decision)}: {outcome(decision, winner)}{who}"
 
 
 def outcome(decision: Decision, winner: str) -> str:
-    """What happened at the place, without naming it."""
+    """Describe the outcome of a decision, without its location."""
     if is_note(decision):
         return printable(decision.note)
     if decision.ruling and decision.ruling.is_open:
@@ -98,8 +98,8 @@ def outcome(decision: Decision, winner: str) -> str:
 
 
 def rule_text(ruling: Ruling) -> str:
-    """Which rule of the policy decided, and why it had no answer."""
-    why = f", which has no answer: {ruling.why}" if ruling.why else ""
+    """Name the policy rule that decided, with the reason if it could not be evaluated."""
+    why = f", which could not be evaluated: {ruling.why}" if ruling.why else ""
     return printable(f"{ruling.name}{why}")
 
 
@@ -110,7 +110,7 @@ def source_text(origin: Origin) -> str:
 
 
 def origin_text(origin: Origin | None) -> str:
-    """``4f2c1aa, "Black Friday"``: the commit that set a value here; empty if nobody looked."""
+    """Format the commit that set a local value, if known: ``4f2c1aa, "Black Friday"``."""
     if origin is None:
         return ""
     if not origin.commit:
@@ -128,23 +128,23 @@ def in_pipeline(decision: Decision) -> str:
 
 
 _UNEDITED: Final = {
-    Rule.DERIVED: "; nothing but its setters had changed it here",
-    Rule.IMAGE_PARTS: "; nothing but a registry was changed here",
+    Rule.DERIVED: "; only setters had changed it locally",
+    Rule.IMAGE_PARTS: "; only the registry was changed locally",
 }
 """Why upstream may delete what differs from the original."""
 _REASONS: Final = {
     Rule.TYPE: "; only the type was changed on one side",
-    Rule.IMAGE_PARTS: "; name, tag and digest merge on their own",
+    Rule.IMAGE_PARTS: "; name, tag and digest merged separately",
     Rule.TEXT: "; merged by lines",
     Rule.KEYS: "; merged by key",
     Rule.JSON: "; merged as data",
     Rule.YAML: "; merged by its fields",
     Rule.COMMENT_LINES: "; merged by lines",
     Rule.ITEM_RENAMED: "; it is the same item under a new name",
-    Rule.FREE_KEYS: "; each entry counts alone here",
-    Rule.ORDER: "; nobody else moved anything",
+    Rule.FREE_KEYS: "; entries merged separately",
+    Rule.ORDER: "; only one side changed the order",
 }
-"""What a rule saw where others would see a collision."""
+"""Why a rule could combine changes that would otherwise collide."""
 
 
 def _reason(decision: Decision) -> str:
@@ -154,7 +154,7 @@ def _reason(decision: Decision) -> str:
 
 
 def replaces_own_comment(decision: Decision) -> bool:
-    """Did upstream's comment take the place of one that somebody wrote or changed here?"""
+    """Return whether an upstream comment replaced a locally written or edited one."""
     return (
         decision.subject in COMMENTS
         and (decision.kind, decision.rule) == (Kind.APPLIED, Rule.COMMENT)
@@ -167,11 +167,11 @@ def _applied(decision: Decision) -> str:
         new, own = shown(decision, decision.result), shown(decision, decision.local)
         return f"upstream's comment {new} replaces {own}"
     if isinstance(decision.upstream, Missing) and not isinstance(decision.original, Missing):
-        return "deleted, as upstream"
+        return "deleted upstream"
     if isinstance(decision.original, Missing):
         return f"added {shown(decision, decision.result)}" if _is_value(decision) else "added"
     if not _is_value(decision):
-        return "changes of both sides" if decision.rule is Rule.TEXT else "changed, as upstream"
+        return "changed on both sides" if decision.rule is Rule.TEXT else "changed upstream"
     before, after = decision.local, decision.result
     if isinstance(before, str) and isinstance(after, str) and "\n" in before + after:
         return f"text changed, {line_changes(before, after)}"
@@ -202,7 +202,7 @@ def _collision(decision: Decision, winner: str) -> str:
 
 
 def _dispute(decision: Decision) -> str:
-    """What each side did."""
+    """Describe what each side did."""
     if decision.rule in _DISPUTES:
         return _DISPUTES[decision.rule]
     versions = (decision.original, decision.upstream, decision.local)
@@ -234,24 +234,24 @@ def _withheld(decision: Decision) -> str:
         new, own = shown(decision, upstream), shown(decision, local)
     else:
         whole = [shown(decision, value, WHOLE) for value in (upstream, local)]
-        new, own = whole if max(map(len, whole)) <= VALUE_WIDTH else cut_alike(whole, _TWO)
+        new, own = whole if max(map(len, whole)) <= VALUE_WIDTH else cut_alike(whole, _PAIR_WIDTHS)
     return f"upstream's {what if what == 'deletion' else new} withheld, local {own} kept"
 
 
 def _lines(old: str, new: str) -> str:
-    """What changed in a text: each line, if those are few."""
+    """Describe a text change line by line, or as a count if many lines changed."""
     changes = changed_lines(old, new)
-    if not 0 < len(changes) <= _FEW:
+    if not 0 < len(changes) <= _MAX_QUOTED_LINES:
         return line_changes(old, new)
     signs = {(True, False): "new ", (False, True): "deletion of "}
 
-    def told(*lines: str | None) -> str:
+    def describe(*lines: str | None) -> str:
         texts = [printable(line.strip()) for line in lines if line is not None]
         if len(texts) > 1 and texts[0] == texts[1]:
             return f"white space in {texts[0]}" if texts[0] else "a blank line"
         return " → ".join(texts)
 
-    return ", ".join(signs.get((x is None, y is None), "") + told(x, y) for x, y in changes)
+    return ", ".join(signs.get((x is None, y is None), "") + describe(x, y) for x, y in changes)
 
 
 _DISPUTES: Final = {
@@ -263,13 +263,13 @@ _DELETED: Final[dict[tuple[bool, ...], str]] = {
     (True, False): "deleted upstream, changed locally",
     (True, True, False): "changed upstream, deleted locally",
 }
-"""By which of the original, upstream's and the local version are there."""
+"""Keyed by the presence of the original, upstream and local versions."""
 _ALONE: Final[dict[tuple[bool, ...], str]] = {
     (True, False, False): "deleted on both sides",
     (False, True, False): "only upstream has it",
     (False, False, True): "only the local side has it",
 }
-"""Of what one version alone has, as Git leaves a file that both sides renamed."""
+"""For files in only one version, as Git leaves them when both sides renamed a file."""
 _COMBINED = (Rule.TEXT, Rule.JSON, Rule.YAML, Rule.KEYS, Rule.IMAGE_PARTS)
 _OUTCOMES = {
     Kind.APPLIED: _applied,
@@ -282,8 +282,8 @@ _OUTCOMES = {
 _WINNERS = {
     "upstream": "upstream wins",
     "local": "local wins",
-    "both": "both end the same",
-    "merged": "a value of its own was taken",
+    "both": "both give the same result",
+    "merged": "a different value is used",
 }
 
 
@@ -300,7 +300,7 @@ def winner_of(decision: Decision) -> str:
 
 
 def shown(decision: Decision, value: MaybeValue, width: int = VALUE_WIDTH) -> str:
-    """One of the decision's values on one line."""
+    """Return one of the decision's values on one line."""
     return (comment_text if decision.subject in COMMENTS else one_line)(value, width)
 
 
@@ -311,7 +311,7 @@ def change_text(decision: Decision, before: MaybeValue, after: MaybeValue) -> st
 
 
 def is_note(decision: Decision) -> bool:
-    """Is there nothing to it but the note, no value on any side?"""
+    """Return whether the decision is only a note, without values."""
     sides = (decision.original, decision.upstream, decision.local)
     has_value = not all(isinstance(side, Missing) for side in sides)
     return decision.kind is Kind.KEPT and bool(decision.note) and not has_value

@@ -1,4 +1,4 @@
-"""The report path by path: what touches it, who owns it, and whether upstream may change it."""
+"""The per-path report: who changed each path, and whether the policy lets upstream change it."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ _COMMIT = 7
 
 
 def render_mutations(report: Report, policy: Policy, *, style: Style = plain) -> str:
-    """One line for each path that a side changed, and below it the changes that meet there.
+    """Render one line per changed path, followed by each side's change.
 
     Columns: owner is `upstream`, `local` or `both`, by who changed the place since the original;
     policy is `protected`, `no-scope` (the scope leaves it out), `ruled` (by a rule of the policy),
     `chosen` (by a person) or `eligible`; rule is the merge rule or the one of the policy that
-    decided; then comes who set the local value, as `pkgupdate blame` tells it.
+    decided; then comes who set the local value, as `pkgupdate blame` reports it.
     """
     blocks = [[package_line(package, report.dry_run) for package in report.packages]]
     items = [item for item in report.items if item.changed_by]
@@ -38,8 +38,8 @@ def render_mutations(report: Report, policy: Policy, *, style: Style = plain) ->
     return "\n\n".join("\n".join(block) for block in blocks if block) + "\n"
 
 
-def standing(decision: Decision, policy: Policy) -> str:
-    """What the policy says about upstream's changes at the place."""
+def _policy_status(decision: Decision, policy: Policy) -> str:
+    """Return the POLICY column for a decision."""
     if decision.rule is Rule.CHOICE:
         return "chosen"
     if decision.rule is Rule.POLICY_RULE:
@@ -61,7 +61,7 @@ def _cells(item: Item, policy: Policy) -> tuple[str, ...]:
         since += f" {origin.commit[:_COMMIT]}" if origin.commit else ""
     return (
         "both" if len(item.changed_by) > 1 else item.changed_by[0],
-        standing(decision, policy),
+        _policy_status(decision, policy),
         decision.kind.value,
         printable(decision.ruling.name) if decision.ruling else decision.rule.value,
         since,

@@ -1,4 +1,4 @@
-"""What every report shows, whatever its form: one model, already free of secrets."""
+"""The redacted report model shared by all output formats."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ NAMES: Final = {
 }
 
 UP_TO_DATE: Final = "the package is up to date."
-FORM_UNKNOWN: Final = "tags of this form are not understood, so there may be newer ones."
+FORM_UNKNOWN: Final = "this tag format is not recognized, so newer versions may exist."
 
 
 class PackageLine(NamedTuple):
@@ -67,7 +67,7 @@ class PackageLine(NamedTuple):
 class StepLine(NamedTuple):
     """One step of a walk through upstream's history.
 
-    outcome: what became of it. commit, subject, author, date: upstream's, not escaped. ref: what
+    outcome: the step's result. commit, subject, author, date: upstream's, not escaped. ref: what
     names that commit. made: the local commit; empty if there is none.
     """
 
@@ -95,12 +95,12 @@ class Item(NamedTuple):
 
     @property
     def message(self) -> str:
-        """One line for people."""
+        """The one-line description."""
         return message(self.decision, self.winner)
 
     @classmethod
     def of(cls, decision: Decision) -> Item:
-        """The item of a decision that may still hold secrets."""
+        """Build an item from an unredacted decision."""
         sides = {"upstream": decision.upstream, "local": decision.local}
         changed_by = tuple(name for name, side in sides.items() if side != decision.original)
         return cls(redact_decision(decision), winner_of(decision), changed_by)
@@ -113,12 +113,11 @@ class Report(NamedTuple):
     items: the decisions; file paths are relative to the root package.
     changes: the files that change. Their contents may be secret; only `unified` shows them, masked.
     next_steps: commands or sentences for the reader.
-    changelog: upstream's commits, where somebody asked for them.
-    standing: where the package stands if there is nothing to do; empty if there is, and it failed.
+    changelog: upstream's commits, if requested.
+    standing: the status to print if there is nothing to do; empty after a failure.
     directory: where the package is in its repository.
-    steps: if a walk led here, the oldest first.
-    versions: of upstream, by name, for the one form that shows their texts; and the local one,
-        where that is not on disk.
+    steps: the steps of a walk, oldest first.
+    versions: upstream's trees for the HTML format, and the local tree if it is not on disk.
     """
 
     command: str
@@ -141,15 +140,12 @@ class Report(NamedTuple):
         return Counter(item.decision.kind for item in self.items if not item.decision.check)
 
     def of_kind(self, kind: Kind) -> list[Item]:
-        """The items of one kind, in the order of the merge."""
+        """Return the items of one kind, in the order of the merge."""
         return [item for item in self.items if item.decision.kind is kind]
 
 
 class PackageReport(NamedTuple):
-    """What happened in one package.
-
-    report: None if nothing was worked out. error: what failed. policy: what counts in the package.
-    """
+    """The report, error and effective policy of one package; no report if planning failed."""
 
     folder: str
     report: Report | None = None
@@ -174,12 +170,12 @@ def package_line(package: PackageLine, dry_run: bool = False) -> str:
 
 
 def short_ref(ref: str) -> str:
-    """The ref as people read it: of the id of a commit, the beginning."""
+    """Abbreviate a ref if it is a commit id."""
     return ref[:_COMMIT] if is_commit_id(ref) else ref
 
 
 def summary(report: Report) -> str:
-    """The whole in one line."""
+    """Summarize the report in one line."""
     if report.standing and not report.changes and not report.items:
         return printable(f"Nothing to do: {report.standing}")
     return counted(
@@ -188,7 +184,7 @@ def summary(report: Report) -> str:
 
 
 def step_text(step: StepLine) -> str:
-    """What upstream says of a step, and what it did here: ``Add a service: 1 applied``."""
+    """Return a step's commit subject and counts: ``Add a service: 1 applied``."""
     parts = [f"{step.counts[kind]} {name}" for kind, name in NAMES.items() if step.counts[kind]]
     return printable(step.subject) + (f": {', '.join(parts)}" if parts else "")
 
@@ -203,7 +199,7 @@ def counted(files: int, counts: Mapping[Kind, int], *, dry_run: bool, warnings: 
 
 
 def redact_decision(decision: Decision) -> Decision:
-    """The decision with nothing secret in its values and note."""
+    """Redact the values and note of a decision."""
     from pkgupdate.secrets import Mask, hidden, places_of_kind
 
     path, places = decision.path, places_of_kind(*decision.resource.split("/")[:2])
@@ -216,15 +212,15 @@ def redact_decision(decision: Decision) -> Decision:
         found = hidden(value, path, places)
         if found is value or not isinstance(found, str) or "\n" not in found:
             return found
-        return mask.text(str(value))  # lines are compared: those that differ have to look different
+        return mask.text(str(value))  # numbered labels keep differing lines distinct
 
     shown = list(map(safe, values))
     note = redact(decision.note)
     is_hidden = not all(map(is_, shown, values))
-    if is_hidden or decision.is_secret:  # what a comment beside it says may be as secret
+    if is_hidden or decision.is_secret:  # a quoted comment may be secret too
         note = note.partition(" with it: ")[0] + " with it" if " with it: " in note else note
         is_named = decision.rule in (Rule.JSON, Rule.YAML) and not decision.is_secret
-        if is_named:  # places in a text are named by values in it
+        if is_named:  # paths into embedded data may contain secret values
             note = ""
     if note is decision.note and not is_hidden:
         return decision  # by far the most common
@@ -235,7 +231,7 @@ def redact_decision(decision: Decision) -> Decision:
 
 
 def items_of(decisions: Iterable[Decision]) -> Iterator[Item]:
-    """The items of decisions that may still hold secrets (see `Decision.places`)."""
+    """Yield a redacted item for each part of each decision (see `Decision.places`)."""
     for decision in decisions:
         if decision.parts:
             shown = redact_decision(decision)
@@ -244,26 +240,25 @@ def items_of(decisions: Iterable[Decision]) -> Iterator[Item]:
             yield Item.of(decision)
 
 
-class ToldItems:
-    """The items of the decisions of one merge after the other. To look for secrets takes long: what
-    was told before is told the same way.
+class ItemCache:
+    """Caches items across repeated merges, because redaction is slow.
 
-    shows_secrets: look for none.
+    shows_secrets: skip redaction.
     """
 
     def __init__(self, *, shows_secrets: bool = False) -> None:
         self._shows_secrets = shows_secrets
-        self._told: dict[DecisionKey, tuple[Decision, tuple[Item, ...]]] = {}
+        self._cache: dict[DecisionKey, tuple[Decision, tuple[Item, ...]]] = {}
 
     def of(self, decision: Decision) -> tuple[Item, ...]:
-        """An item for each place of the decision."""
-        known, items = self._told.get(decision.key, (None, ()))
+        """Return an item for each place of the decision."""
+        known, items = self._cache.get(decision.key, (None, ()))
         if known != decision:
             if self._shows_secrets:
                 items = tuple(Item(place, winner_of(place)) for place in decision.places)
             else:
                 items = tuple(items_of([decision]))
-            self._told[decision.key] = decision, items
+            self._cache[decision.key] = decision, items
         return items
 
 
@@ -322,7 +317,7 @@ def _continues(before: Decision, after: Decision) -> bool:
 
 
 def _part(item: Item, whole: Decision, shown: Decision) -> Item:
-    """The item with no more of its values than is shown of the text that it is a part of."""
+    """Redact a part of a text so that it reveals no more than the redacted whole."""
     part = item.decision
     known = Sides(shown.original, shown.upstream, shown.local)
     if all(map(is_, known, (whole.original, whole.upstream, whole.local))):
@@ -331,7 +326,7 @@ def _part(item: Item, whole: Decision, shown: Decision) -> Item:
     lines = {line.strip() for line in text.split("\n")}
 
     def safe(value: MaybeValue) -> MaybeValue:
-        """Of lines, those that stand in the text; any other value if it stands there."""
+        """Hide the lines or values that do not appear in the redacted text."""
         if not part.is_about_lines or not isinstance(value, str):
             return value if isinstance(value, Missing) or one_line(value, WHOLE) in text else HIDDEN
         return "\n".join(line if line.strip() in lines else HIDDEN for line in value.split("\n"))
@@ -347,7 +342,7 @@ def _part(item: Item, whole: Decision, shown: Decision) -> Item:
 
 
 def _to_mirror(items: Iterable[Item]) -> Iterator[str]:
-    """The images that neither side named before: upstream's new tags under names that are yours."""
+    """Yield a note about images that combine a local registry with a new upstream tag."""
     images: dict[str, None] = {}
     for decision in (item.decision for item in items):
         known = (decision.original, decision.upstream, decision.local)
@@ -355,7 +350,7 @@ def _to_mirror(items: Iterable[Item]) -> Iterator[str]:
         if is_new and isinstance(decision.result, str):
             images[decision.result] = None
     if images:
-        yield f"your registry has to have {', '.join(images)}"
+        yield f"make sure that your registry has {', '.join(images)}"
 
 
 def make_report(
@@ -372,10 +367,7 @@ def make_report(
     directory: str = "",
     warnings: Iterable[MergeWarning] = (),
 ) -> Report:
-    """A report with everything secret taken out of its decisions and notes.
-
-    Where upstream's version of a resource was taken whole, its fields are told one by one.
-    """
+    """Build a redacted report, expanding replaced resources into their changed fields."""
     changes, decisions = tuple(changes), tuple(decisions)
     if decisions:
         from pkgupdate.report.detail import in_detail
@@ -398,7 +390,7 @@ def make_report(
 
 
 def package_lines(plan: Plan) -> list[PackageLine]:
-    """The packages of an update."""
+    """Return the packages of an update."""
     return [
         PackageLine(
             package.directory,
@@ -424,7 +416,7 @@ def report_plan(
     changelog: Changelog | None = None,
     versions: Mapping[str, Tree] | None = None,
 ) -> Report:
-    """The report of an update, its decisions placed relative to the root package."""
+    """Return the report of an update, its decisions placed relative to the root package."""
     report = make_report(
         command,
         plan.decisions,
@@ -442,7 +434,7 @@ def report_plan(
 
 
 def _standing(plan: Plan) -> str:
-    """Where the package stands if there is nothing to do, and how it gets to a newer version."""
+    """Describe an up-to-date package, with the command to reach a newer version if any."""
     package = plan.packages[0]
     if package.newer is None:
         return f"the package is at {package.to_ref}; {FORM_UNKNOWN}"

@@ -1,4 +1,4 @@
-"""Which fields the schemas of a CustomResourceDefinition have, and which of them came or went."""
+"""Find the fields that a CustomResourceDefinition adds or removes."""
 
 from __future__ import annotations
 
@@ -11,19 +11,19 @@ from pkgupdate.lines import bare_lines
 from pkgupdate.regex import regex
 
 FieldPath = tuple[str, ...]
-"""The names of a field and of those around it; items and values of a map have no part in it."""
+"""The names of a field and its ancestors, skipping list items and map values."""
 Fields = Mapping[str, set[FieldPath]]
 """The fields of each version of the resource."""
 
 _KEY: Final = regex(r"(\"[^\"]*\"|'[^']*'|[^\s#\"'{}\[\]-][^\s:]*):(?: +(.*)|\Z)")
 _SCHEMA: Final = "openAPIV3Schema"
 _INNER: Final = ("items", "additionalProperties")
-"""Below these a schema goes on."""
+"""Keywords that introduce a nested schema."""
 _FLOW: Final = regex(r"properties\"?: *\{ *[^\s}]")
 
 
 class _Holds(Enum):
-    """What the names below a line are."""
+    """The meaning of the keys nested under a line."""
 
     OTHER = auto()
     SCHEMA = auto()
@@ -31,10 +31,10 @@ class _Holds(Enum):
 
 
 def schema_fields(text: str) -> Fields:
-    """The fields that a CustomResourceDefinition describes; none if they stand in flow style.
+    """Return the fields of a CRD; none if it uses flow style.
 
-    Read off the indentation, as schemas are too large to be parsed for a report. Only what stands
-    below `properties` is a field, whatever descriptions and rules of validation say.
+    Schemas are too large to parse for a report, so this scans the indentation. Only keys under
+    `properties` count as fields.
     """
     if _FLOW.search(text):
         return {}
@@ -43,7 +43,7 @@ def schema_fields(text: str) -> Fields:
     names: dict[int, str] = {}  # the last `name` in each column: that beside `schema` is a version
     beside = 0
     levels: list[tuple[int, FieldPath, _Holds]] = [(-1, (), _Holds.OTHER)]
-    skipped = maxsize  # what is further to the right says nothing of fields
+    skipped = maxsize  # deeper lines cannot define fields
     for line in bare_lines(text):
         bare = line.lstrip(" ")
         column = len(line) - len(bare)
@@ -80,10 +80,10 @@ def schema_fields(text: str) -> Fields:
 
 
 def new_fields(before: Fields, after: Fields) -> list[str]:
-    """The names of the outermost fields that only `after` has; none if one side has no fields.
+    """Return the outermost fields that only `after` has; none if either side has no fields.
 
-    A version that is new is compared with all that were there. A name that fields have which stay
-    is told with that of the field around it: ``prober.noProxy``. Names may be there several times.
+    A new API version is compared with all old versions. Ambiguous names get their parent's name, as
+    in ``prober.noProxy``. Names may repeat.
     """
     known = set[FieldPath]().union(*before.values())
     every = set[FieldPath]().union(*after.values())

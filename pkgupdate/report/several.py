@@ -1,6 +1,6 @@
-"""One report of many packages: what happened in each, a table of all, and the whole in one line.
+"""The report for several packages: their changes, a table and a summary.
 
-What is the same in packages of one upstream is told once, and then what differs in each.
+Changes shared by forks of one upstream appear once, followed by each fork's remaining changes.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ from pkgupdate.report.text import BY_VERBOSE, details
 
 KIND: Final = "ReportList"
 _NONE: Final = "-"
-_REST: Final = ", beside that"
+_REST: Final = ", in addition"
 DecisionPlace: TypeAlias = tuple[str, str, Path]
 """File, resource and path."""
 _COUNTED: Final = (Kind.APPLIED, Kind.COLLISION, Kind.WITHHELD)
@@ -52,19 +52,19 @@ def render_text(
     table_width: int | None = None,
     elsewhere: str = BY_VERBOSE,
 ) -> str:
-    """The report for people; the table comes last, where a terminal ends.
+    """Render the text report, with the table last so that it stays on screen.
 
     table_width: see `table_in`. elsewhere: see `body`.
     """
     page = Page(width, color)
-    told: dict[tuple[str, bool], list[str]] = {}
+    rendered: dict[tuple[str, bool], list[str]] = {}
     for part in parts_of(packages, are_apart=verbose):
-        report = _worth_telling(part.report, verbose=verbose)
+        report = _with_details(part.report, verbose=verbose)
         lines = details(report, page, verbose=verbose, elsewhere=elsewhere) if report else ()
         if text := page.render(lines).strip():
-            told.setdefault((text, part.is_rest), []).extend(part.folders)
+            rendered.setdefault((text, part.is_rest), []).extend(part.folders)
     blocks: list[str] = []
-    for (text, is_rest), folders in told.items():
+    for (text, is_rest), folders in rendered.items():
         title = heading(folders, is_rest=is_rest)
         head = "\n".join(line.plain for line in page.wrap(Text(title), 4))
         blocks += [page.title(head), text]
@@ -80,15 +80,12 @@ def render_text(
 
 
 def heading(folders: Sequence[str], *, is_rest: bool = False) -> str:
-    """What stands above that which is told of these packages.
-
-    is_rest: only what is not told with other packages already.
-    """
+    """Return the heading for some packages; `is_rest` marks changes beyond the shared ones."""
     return f"==> {printable(', '.join(folders))}{_REST * is_rest} <=="
 
 
 class Part(NamedTuple):
-    """What is told of some packages: all that happened in them, or what differs from others."""
+    """The changes of some packages or, with `is_rest`, those beyond the shared changes."""
 
     folders: tuple[str, ...]
     report: Report | None
@@ -96,10 +93,7 @@ class Part(NamedTuple):
 
 
 def parts_of(packages: Sequence[PackageReport], *, are_apart: bool = False) -> list[Part]:
-    """What to tell of each package; what happened in several forks of one upstream only once.
-
-    are_apart: tell all of each package.
-    """
+    """Split the reports into shared and individual parts, unless `are_apart`."""
     forks: dict[object, list[PackageReport]] = {}
     for number, package in enumerate(packages):
         line = package.report.packages[0] if package.report and package.report.packages else None
@@ -110,22 +104,22 @@ def parts_of(packages: Sequence[PackageReport], *, are_apart: bool = False) -> l
 
 
 def _parts_of_forks(members: Sequence[PackageReport]) -> Iterator[Part]:
-    """What happened in all of these, and the rest of each; all of each if that is not less to read.
+    """Yield the changes common to all forks, then the rest of each, if that is shorter.
 
-    What is said of one place stays together. Who made the local edits there may be different.
+    Decisions about one path stay together. The authors of local edits may differ.
     """
     reports = [member.report for member in members if member.report]
-    said = [_by_place(report) for report in reports]
+    indexed = [_by_place(report) for report in reports]
     common = {
         place: items
-        for place, items in (said[0] if len(said) > 1 else {}).items()
-        if all(_alike(items, other.get(place, [])) for other in said[1:])
+        for place, items in (indexed[0] if len(indexed) > 1 else {}).items()
+        if all(_are_equal(items, other.get(place, [])) for other in indexed[1:])
     }
-    if 2 * sum(map(len, common.values())) < max(map(len, said), default=1):
+    if 2 * sum(map(len, common.values())) < max(map(len, indexed), default=1):
         yield from (Part((member.folder,), member.report) for member in members)
         return
     shared = [
-        item if all(item in other[place] for other in said) else _anonymous(item)
+        item if all(item in other[place] for other in indexed) else _anonymous(item)
         for place, items in common.items()
         for item in items
     ]
@@ -162,41 +156,43 @@ def _place(item: Item) -> DecisionPlace:
     return decision.file, decision.resource, decision.path
 
 
-def _alike(some: Sequence[Item], others: Sequence[Item]) -> bool:
+def _are_equal(some: Sequence[Item], others: Sequence[Item]) -> bool:
     return [*map(_anonymous, some)] == [*map(_anonymous, others)]
 
 
 def _anonymous(item: Item) -> Item:
-    """What there is to say of a place, without the name of the package and who set its value."""
+    """Remove the package name and local author, so that items of forks can be compared."""
     decision = item.decision
     resource = "" if is_kptfile(decision.file) else decision.resource
     return item._replace(decision=decision._replace(origin=None, resource=resource, edits=()))
 
 
 def render_markdown(packages: Sequence[PackageReport]) -> str:
-    """The report for a pull request; the table comes first, packages with collisions unfolded."""
+    """Return the report for a pull request; the table comes first, packages with collisions
+    unfolded.
+    """
     rows = [[code(row[0]), *map(escape, row[1:])] for row in map(_row, packages)]
     blocks = [
         f"**{escape(summary(packages))}**",
         "\n".join(table([cell.lower() for cell in _HEAD], rows)),
         "\n".join(f"> **Note:** {escape(note)}" for note in _notes(packages)),
     ]
-    alike: dict[str, list[Part]] = {}
+    by_text: dict[str, list[Part]] = {}
     for part in parts_of(packages):
-        if part.report and (told := markdown_details(part.report)):
-            alike.setdefault(told, []).append(part)
-    for told, parts in alike.items():
+        if part.report and (rendered := markdown_details(part.report)):
+            by_text.setdefault(rendered, []).append(part)
+    for rendered, parts in by_text.items():
         report = parts[0].report
         is_urgent = report and (report.counts[Kind.COLLISION] or report.warnings)
         names = ", ".join(escape_html(folder) for part in parts for folder in part.folders)
         names += _REST * parts[0].is_rest
         start = "<details open>" if is_urgent else "<details>"
-        blocks.append(f"{start}\n<summary>{names}</summary>\n\n{told}\n\n</details>")
+        blocks.append(f"{start}\n<summary>{names}</summary>\n\n{rendered}\n\n</details>")
     return "\n\n".join(filter(None, blocks)) + "\n"
 
 
 def render_json(packages: Sequence[PackageReport]) -> str:
-    """The reports for machines, one after the other."""
+    """Return the reports for machines, one after the other."""
     found = [
         (package.folder, report_data(package.report) if package.report else None, package.error)
         for package in packages
@@ -207,7 +203,7 @@ def render_json(packages: Sequence[PackageReport]) -> str:
 def list_data(
     packages: Sequence[tuple[str, dict[str, Any] | None, PkgUpdateError | None]],
 ) -> str:
-    """One document for the documents (or the errors) of many packages."""
+    """Return one document for the documents (or the errors) of many packages."""
     data = {
         "apiVersion": API_VERSION,
         "kind": KIND,
@@ -220,7 +216,7 @@ def list_data(
 
 
 def summary(packages: Sequence[PackageReport]) -> str:
-    """The whole in one line: ``3 packages: 2 updated, 1 up to date; 5 files changed: …``."""
+    """Summarize in one line: ``3 packages: 2 updated, 1 up to date; 5 files changed: …``."""
     results = Counter(_state(package) for package in packages)
     parts = ", ".join(f"{number} {state}" for state, number in results.items())
     reports = [package.report for package in packages if package.report]
@@ -234,8 +230,8 @@ def summary(packages: Sequence[PackageReport]) -> str:
     return f"{count(len(packages), 'package')}: {parts}{rest}"
 
 
-def _worth_telling(report: Report | None, *, verbose: bool) -> Report | None:
-    """The report, if there is more to tell than a new version, which is in the table."""
+def _with_details(report: Report | None, *, verbose: bool) -> Report | None:
+    """Return the report if it has more than the new version, which the table shows."""
     if report is None or verbose or report.items or report.warnings:
         return report
     return report if any(not is_kptfile(change.path) for change in report.changes) else None
@@ -256,8 +252,8 @@ def _row(package: PackageReport) -> tuple[str, ...]:
     if report is None:
         return (printable(folder), *[_NONE] * (len(_HEAD) - 2), result)
     if not result:
-        is_told = report.changes or report.standing == UP_TO_DATE
-        result = _state(package) if is_told else report.standing.partition(": ")[0]
+        is_plain = report.changes or report.standing == UP_TO_DATE
+        result = _state(package) if is_plain else report.standing.partition(": ")[0]
     numbers = (len(report.changes), *(report.counts[kind] for kind in _COUNTED))
     old, new = _refs(report.packages[0]) if report.packages else (_NONE, _NONE)
     cells = (folder, old, new, *(str(number or _NONE) for number in numbers), result)
@@ -265,7 +261,7 @@ def _row(package: PackageReport) -> tuple[str, ...]:
 
 
 def _refs(package: PackageLine) -> tuple[str, str]:
-    """From where to where a package went; commits, where a ref alone does not tell."""
+    """Return the old and new refs, or the commits if the ref is unchanged."""
     if package.from_ref == package.to_ref and package.from_commit != package.to_commit:
         return package.from_commit[:7], package.to_commit[:7]
     folder, slash, version = package.from_ref.rpartition("/")

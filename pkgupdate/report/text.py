@@ -1,4 +1,4 @@
-"""The report for people: collisions, what arrived, what did not, and the whole in one line."""
+"""The terminal report: collisions, warnings, applied and withheld changes, and a summary."""
 
 from __future__ import annotations
 
@@ -62,26 +62,23 @@ _STYLES: Final = {
 BY_VERBOSE: Final = "-v lists them"
 _BELOW: Final = "see below"
 VALUES: Final = "original | upstream | local, > marks the value used"
-"""What explains values that are beside each other."""
+"""The legend for values shown side by side."""
 _COMMIT: Final = 7
 _LABEL: Final = 14
-_LEAST: Final = 24
-"""A value that is cut goes on in the next line, or is left out, rather than to be shorter."""
+_MIN_VALUE_WIDTH: Final = 24
+"""A value wraps rather than being cut below this length."""
 _INDENT: Final = 6
-"""What the next line of a change may lose."""
-_MANY: Final = 30
-"""With so many lines beside it, what arrived has a page of its own."""
+"""The indent reserved for a continuation line."""
+_COMPACT_FROM: Final = 30
+"""Collisions that need this many lines switch to the side-by-side layout."""
 _NARROW: Final = 72
-"""Below this width, changes stand below the name of their resource, else beside it."""
+"""Below this width, changes are not aligned in a column beside their resource."""
 
 
 def render_text(
     report: Report, *, color: bool = False, verbose: bool = False, width: int = WIDTH
 ) -> str:
-    """The report as text that ends with a line end.
-
-    verbose: explain every decision, with its complete place and the rule, and list the files.
-    """
+    """Render the report. `verbose` lists every change, decision and file."""
     page = Page(width, color)
     blocks: list[Iterable[Text]] = [
         _wrapped((package_line(p, report.dry_run) for p in report.packages), "bold", page),
@@ -97,7 +94,7 @@ def render_text(
 def details(
     report: Report, page: Page, *, verbose: bool, elsewhere: str = BY_VERBOSE
 ) -> Iterator[Iterable[Text]]:
-    """What happened, as `render_text` tells it, without what is said of the package as a whole."""
+    """Yield the blocks of `render_text` between the title and the summary."""
     yield from body(report, page, verbose=verbose, elsewhere=_BELOW if verbose else elsewhere)
     yield _explained(report, page) if verbose else ()
     yield _files(report) if verbose or not report.items else ()
@@ -106,9 +103,10 @@ def details(
 def body(
     report: Report, page: Page, *, verbose: bool = False, elsewhere: str = BY_VERBOSE
 ) -> Iterator[Iterable[Text]]:
-    """What happened, the most urgent first: blocks of lines.
+    """Yield the report's sections, most important first.
 
-    verbose: show each collision. elsewhere: who tells what has no room.
+    verbose: list every collision and change.
+    elsewhere: says where to find omitted changes.
     """
     names = Names(report.items)
     yield _collisions(report, names, page, verbose=verbose)
@@ -145,17 +143,16 @@ def _steps(report: Report, page: Page) -> Iterator[Text]:
 
 
 def _collisions(report: Report, names: Names, page: Page, *, verbose: bool) -> Iterator[Text]:
-    """Those that are alike as one. Where they would take more than half a page, the values of each
-    are beside each other, images come first, and texts last."""
+    """Render collisions, grouping identical ones. Many are shown compactly, images first."""
     groups = [[item] for item in report.of_kind(Kind.COLLISION)]
     if not groups:
         return
     title = f"Collisions ({len(groups)}): both sides changed these; "
     if not verbose:
         groups = group_collisions(item for group in groups for item in group)
-    is_short = verbose or len(groups) < _MANY
+    is_short = verbose or len(groups) < _COMPACT_FROM
     blocks = [list(collision_block(group, page, names)) for group in groups] if is_short else []
-    if is_short and (verbose or sum(map(len, blocks)) < _MANY):
+    if is_short and (verbose or sum(map(len, blocks)) < _COMPACT_FROM):
         yield from _wrapped([f"{title}> marks the value used"], "bold", page)
         yield from chain(*blocks)
         return
@@ -165,19 +162,19 @@ def _collisions(report: Report, names: Names, page: Page, *, verbose: bool) -> I
         yield from row or collision_block(group, page, names, is_brief=True)
 
 
-def _collision_row(alike: Sequence[Item], page: Page, names: Names) -> list[Text]:
-    """The place and the three values in a line, or in two; nothing for longer texts."""
-    decision = alike[0].decision
-    is_told = has_values(decision) and not looks_alike(decision)
-    if not is_told or decision.rule is Rule.PIPELINE_REPLACED:
+def _collision_row(group: Sequence[Item], page: Page, names: Names) -> list[Text]:
+    """Render a collision in one or two lines; return nothing for multi-line values."""
+    decision = group[0].decision
+    is_visible = has_values(decision) and not looks_alike(decision)
+    if not is_visible or decision.rule is Rule.PIPELINE_REPLACED:
         return []
-    found = compared(alike[0])
+    found = compared(group[0])
     texts = value_lines(decision, found)
     if len(texts) > 3 or any(len(lines) > 1 for lines in texts.values()):
         return []
     if tags := tags_alone(decision, found):
         texts = tags
-    where = _where(alike, page, names)
+    where = _where(group, page, names)
     room = page.width - len(" | > | ") - 1
     is_beside = (
         cell_len(where.plain) + 2 + sum(cell_len(lines[0]) for lines in texts.values()) <= room
@@ -192,10 +189,10 @@ def _collision_row(alike: Sequence[Item], page: Page, names: Names) -> list[Text
     return [where + row] if is_beside else [*page.wrap(where, 4), *page.wrap(row, 6)]
 
 
-def _where(alike: Sequence[Item], page: Page, names: Names) -> Text:
-    """The place of a collision, or of several that are alike."""
-    decision = alike[0].decision
-    members = tuple(names.of(each.decision) for each in alike) if len(alike) > 1 else ()
+def _where(group: Sequence[Item], page: Page, names: Names) -> Text:
+    """Format the location of a group of collisions."""
+    decision = group[0].decision
+    members = tuple(names.of(each.decision) for each in group) if len(group) > 1 else ()
     name = group_title(members) if members else names.of(decision)
     where = Text.assemble("  ", (name, "bold"))
     if decision.path:
@@ -206,17 +203,16 @@ def _where(alike: Sequence[Item], page: Page, names: Names) -> Text:
 
 
 def collision_block(
-    alike: Sequence[Item], page: Page, names: Names, *, is_brief: bool = False
+    group: Sequence[Item], page: Page, names: Names, *, is_brief: bool = False
 ) -> Iterator[Text]:
-    """The place and the three values below each other, the winner marked; of those alike as one.
+    """Render a group of collisions with one value below the other and the winner marked.
 
-    Of texts only the lines that collide are shown. is_brief: leave out the file, and who set the
-    local value.
+    is_brief: omit the file and the commit that set the local value.
     """
-    item = alike[0]
+    item = group[0]
     decision = item.decision
-    where = _where(alike, page, names)
-    if len(alike) == 1 and not is_brief and printable(decision.file) not in names.of(decision):
+    where = _where(group, page, names)
+    if len(group) == 1 and not is_brief and printable(decision.file) not in names.of(decision):
         where.append(f"  {printable(decision.file)}", "dim")
     if words := beside_values(item):
         where.append(f": {words}")
@@ -226,7 +222,7 @@ def collision_block(
         yield from page.wrap(where + Text(who), 4)
         return
     yield from page.wrap(where, 4)
-    if decision.rule is Rule.PIPELINE_REPLACED:  # what is lost, or back, is shown whole
+    if decision.rule is Rule.PIPELINE_REPLACED:  # show the whole function
         function = decision.upstream if decision.local is MISSING else decision.local
         yield from (Text(f"    {printable(line)}") for line in bare_lines(as_yaml(function)))
         return
@@ -250,7 +246,7 @@ def collision_block(
 
 
 def _followed(lines: Iterable[Text], words: Text, page: Page) -> list[Text]:
-    """The lines, with more words behind the last one, or below it where that has no room."""
+    """Append words to the last line, or below it if they do not fit."""
     *others, last = lines
     if cell_len(last.plain) + cell_len(words.plain) <= page.width:
         return [*others, last + words]
@@ -258,26 +254,23 @@ def _followed(lines: Iterable[Text], words: Text, page: Page) -> list[Text]:
 
 
 def decision_lines(item: Item, names: Names, page: Page, *, is_dense: bool) -> Iterator[Text]:
-    """A decision in a list: a collision with its values, anything else in a few words.
-
-    is_dense: the values are beside each other where that is possible (see `VALUES`).
-    """
+    """Render one decision for a list; `is_dense` puts collision values side by side."""
     decision = item.decision
     if decision.kind is Kind.COLLISION:
         row = _collision_row([item], page, names) if is_dense else []
         yield from row or collision_block([item], page, names)
         return
     is_change = decision.kind is Kind.APPLIED and decision.rule is not Rule.CHOICE
-    told = change_of(item) if is_change and not decision.is_whole else sentence(item)
+    change = change_of(item) if is_change and not decision.is_whole else sentence(item)
     text = Text.assemble("  ", (names.of(decision), "bold"), "  ")
-    first, *others = _texts(told, page.width - cell_len(text.plain))
+    first, *others = _texts(change, page.width - cell_len(text.plain))
     yield from page.wrap(text + first, 4)
     for line in others:
         yield from page.wrap(Text("    ") + line, 6)
 
 
 def _carets(line: Text) -> str:
-    """What marks the words below a line where they cannot be underlined."""
+    """Return carets for the underlined spans, for output without colour."""
     marked = {
         i for span in line.spans if span.style == "underline" for i in range(span.start, span.end)
     }
@@ -353,8 +346,8 @@ def _with_values(text: Text, change: Change, room: int) -> Text:
     left = room - cell_len(text.plain) - (4 if old and new else 1)
     is_whole = not old and new.startswith("{verbs: ")  # never cut an RBAC rule
     values = ("", new) if is_whole else around(old, new, left)
-    if any("…" in v and len(v) < _LEAST for v in values):
-        are_words = " " in old + new  # else they go on in the next line as a whole
+    if any("…" in v and len(v) < _MIN_VALUE_WIDTH for v in values):
+        are_words = " " in old + new  # otherwise they wrap as a unit
         values = around(old, new, room - _INDENT + (left if are_words else -len(" → ")))
     old, new = values
     if old or new:
@@ -367,7 +360,7 @@ def _with_values(text: Text, change: Change, room: int) -> Text:
 
 
 def _append(text: Text, value: str, other: str, color: str) -> None:
-    """Add a value; what the other one has, too, at its start and end is not in bold."""
+    """Append a value, with the part that differs from `other` in bold."""
     start = common_start([value, other])
     end = len(value) - common_start([value[start:][::-1], other[start:][::-1]])
     text.append(value[:start], color)
@@ -376,7 +369,7 @@ def _append(text: Text, value: str, other: str, color: str) -> None:
 
 
 def _listed(names: Sequence[str], room: int) -> Text:
-    """As many of the names as one line holds, without what all begin with, and how many more."""
+    """List as many group members as fit in `room`, and count the rest."""
     first, *others = member_names(names)
     text = f"in {first}"
     for number, name in enumerate(others, 1):
@@ -388,7 +381,7 @@ def _listed(names: Sequence[str], room: int) -> Text:
 
 
 def _explained(report: Report, page: Page) -> Iterator[Text]:
-    """Every decision with its complete place and the rule that made it."""
+    """List every decision with its full path and rule."""
     if report.items:
         yield Text("Every decision, and the rule behind it", "bold")
     for item in report.items:

@@ -52,10 +52,10 @@ _STYLES = {
 def render_diff(
     changes: Iterable[FileChange], directory: str = "", *, is_update: bool = False
 ) -> str:
-    """The changes as one diff; empty if there are none.
+    """Return the changes as one diff; empty if there are none.
 
     directory: where the package is in its repository. `git apply` counts paths from the top.
-    is_update: what binary files hold afterwards is upstream's, and comes along for `git apply`.
+    is_update: include new binary content, which is upstream's and so holds no local secrets.
     """
     start = f"{directory}/" if directory else ""
     placed = (change.as_stored._replace(path=start + change.path) for change in changes)
@@ -63,12 +63,12 @@ def render_diff(
 
 
 def is_refused(diff: str) -> bool:
-    """Does `git apply` refuse this diff, since it would write what stands for hidden values?"""
+    """Return whether the diff has hunks that were invalidated because they mask values."""
     return f" @@ {_NOT_TO_APPLY}\n" in diff
 
 
 def painted(diff: str, style: Style) -> str:
-    """A diff with the style of each line: of a head, a hunk, an addition, a deletion."""
+    """Colour the headers, hunk markers, additions and deletions of a diff."""
     return "".join(_painted(line, style) for line in lines_of(diff))
 
 
@@ -101,7 +101,7 @@ def _file(change: FileChange, is_update: bool) -> Iterator[str]:
         return
     contents = (decode(state.content) or "" for state in (before, after) if state)
     known = {line for content in contents for line in lines_of(content)}
-    for line in _refusing(list(unified_diff(old, new, old_name, new_name)), known):
+    for line in _invalidate_masked(list(unified_diff(old, new, old_name, new_name)), known):
         yield line if line.endswith("\n") else line + "\n\\ No newline at end of file\n"
 
 
@@ -116,11 +116,10 @@ def _quoted(path: str) -> str:
     return f'"{"".join(escaped)}"'
 
 
-def _refusing(diff: list[str], known: Set[str]) -> Iterator[str]:
-    """The diff of a file; `git apply` takes no hunk with a line that is masked or escaped.
+def _invalidate_masked(diff: list[str], known: Set[str]) -> Iterator[str]:
+    """Invalidate hunks with masked or escaped lines, so that `git apply` cannot write the mask.
 
-    It would write the mask. So the hunk says that it has a line more than it has. known: the lines
-    as they are in the file.
+    Such a hunk declares one line too many. `known` has the file's real lines.
     """
     is_masked = False
     lines = []
@@ -136,7 +135,9 @@ def _refusing(diff: list[str], known: Set[str]) -> Iterator[str]:
 
 
 def _binary_patch(content: bytes) -> Iterator[str]:
-    """The content as `git diff --binary` writes it: each line begins with how many bytes it has."""
+    """Yield the content as `git diff --binary` writes it: each line begins with how many bytes it
+    has.
+    """
     yield f"GIT binary patch\nliteral {len(content)}\n"
     packed = zlib.compress(content)
     for start in range(0, len(packed), len(_LENGTHS)):
@@ -161,7 +162,7 @@ def _mode_lines(before: FileState | None, after: FileState | None) -> Iterator[s
 
 
 def _lines(state: FileState | None, mask: Mask) -> list[str] | None:
-    """The masked lines; None for a binary file."""
+    """Return the masked lines; None for a binary file."""
     if state is None:
         return []
     text = decode_utf8(state.content)
@@ -169,7 +170,9 @@ def _lines(state: FileState | None, mask: Mask) -> list[str] | None:
 
 
 def _shown(line: str) -> str:
-    """The line with its end and blanks kept, and every other invisible character as an escape."""
+    """Return the line with its end and blanks kept, and every other invisible character as an
+    escape.
+    """
     text = line.removesuffix("\n").removesuffix("\r")
     parts = re.split(f"({BLANKS})", text)
     parts[::2] = map(printable, parts[::2])

@@ -1,1 +1,1 @@
-"""What an update does, as pages for a browser: to be read anywhere, or to decide on."""
+"""Browser views of an update: a static HTML report and an interactive review page."""

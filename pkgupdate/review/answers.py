@@ -1,4 +1,4 @@
-"""What people may answer to a collision, at a terminal and in a browser."""
+"""Answers to collisions, shared by the terminal prompt and the review page."""
 
 from __future__ import annotations
 
@@ -13,19 +13,19 @@ from pkgupdate.merge.policy import Target
 from pkgupdate.paths import Path, positions_in
 from pkgupdate.report.message import winner_of
 
-_TEXT_OR_NUMBER: Final = ("port", "targetPort", "maxSurge", "maxUnavailable", "minAvailable")
+_INT_OR_STRING: Final = ("port", "targetPort", "maxSurge", "maxUnavailable", "minAvailable")
 """Fields of a `spec` that have the type IntOrString in Kubernetes, where `"1"` is not `1`."""
 
-NOTHING_TELLS: Final = "nothing but its position tells this item, so protect its list"
+NOTHING_TELLS: Final = "this item has no key other than its position, so protect its list"
 
 
 def are_alike(one: Decision, other: Decision) -> bool:
-    """Are they of one kind, so that one answer may do for both?"""
+    """Return whether two decisions have the same rule and subject, and can share an answer."""
     return (one.rule, one.subject) == (other.rule, other.subject)
 
 
 def to_protect(decision: Decision) -> Decision:
-    """The decision that `protect` is an answer to: of a part of a text, that about all of it."""
+    """Return the decision that `protect` applies to; multi-line strings are protected whole."""
     if decision.text is None or decision.config_format:
         return decision
     subject = Subject.VALUE if decision.text else Subject.FILE
@@ -33,9 +33,9 @@ def to_protect(decision: Decision) -> Decision:
 
 
 def answer_to(decision: Decision, choice: Choice, *, is_done: bool) -> tuple[DecisionKey, Choice]:
-    """What an answer is for a merge. That a text is protected is one to all of it, and to no part.
+    """Convert an answer to a merge choice.
 
-    is_done: was the update carried out? Then all else in the text stays as it is now.
+    is_done: the update is already applied, so protecting a text leaves its other parts unchanged.
     """
     if choice != "protect":
         return decision.key, choice
@@ -43,10 +43,7 @@ def answer_to(decision: Decision, choice: Choice, *, is_done: bool) -> tuple[Dec
 
 
 def place_to_protect(decision: Decision) -> Target:
-    """What is to stay local for good if the answer says so.
-
-    Items of lists go by what tells them, if anything does; see `list_around`.
-    """
+    """Return the target for a `protect` answer, addressing list items by key if possible."""
     path = list(to_protect(decision).path)
     for position, key in zip(positions_in(tuple(path)), decision.keys, strict=False):
         path[position] = key or path[position]
@@ -54,31 +51,28 @@ def place_to_protect(decision: Decision) -> Target:
 
 
 def list_around(target: Target) -> Target | None:
-    """The list that can be protected in place of one of its items; None if the place itself can.
+    """Return the enclosing list if the target addresses an item by position.
 
-    Upstream may put another item where one is that nothing tells but its position.
+    A position cannot be protected, because upstream may put a different item there.
     """
     positions = positions_in(target.path)
     return target._replace(path=target.path[: positions[0]]) if positions else None
 
 
 def draft(decision: Decision) -> MaybeValue:
-    """The value with which a person begins to write another one.
-
-    Where parts of both sides were combined, nothing of that is lost.
-    """
+    """Return the initial value for editing, preferring a result that combines both sides."""
     if winner_of(decision) == "merged":
         return decision.result
     return decision.upstream if isinstance(decision.local, Missing) else decision.local
 
 
 def draft_of_result(decision: Decision) -> MaybeValue:
-    """The same where the merge was carried out: the value that stands in the file, if one does."""
+    """Return the initial value for editing after a merge: the result, if there is one."""
     return draft(decision) if isinstance(decision.result, Missing) else decision.result
 
 
 def can_be_written(decision: Decision) -> bool:
-    """Can a person write a value in place of those of the sides?"""
+    """Return whether the user may enter a custom value."""
     return decision.subject is Subject.VALUE or decision.is_about_lines
 
 
@@ -90,12 +84,14 @@ def read_value(
     known: str = "",
     first_line: int = 1,
 ) -> FreeValue | str:
-    """The value that somebody wrote in place of a decision's, or what is wrong with it.
+    """Parse a value that the user entered, or return an error message.
 
-    It has to be of the kind (map, list, or neither) that one of the sides has, and text where they
-    have text: Kubernetes refuses a number as an annotation. are_lines: the values are lines of a
-    file as they stand there, and so is what was written. known: what stands there now, if it was
-    shown; else a comment beside a single value stays. first_line: its number where it is corrected.
+    The value must have the shape (map, list or scalar) of one side. It must be a string if both
+    sides are: Kubernetes rejects a number as an annotation.
+
+    are_lines: the values and the input are raw lines of a file.
+    known: the current source text, if shown; otherwise a scalar keeps its line comment.
+    first_line: the input's line number in the editor.
     """
     sides = [s for s in (decision.upstream, decision.local) if not isinstance(s, Missing)]
     is_yaml = decision.resource and all(map(_is_yaml, sides)) if are_lines else False
@@ -108,15 +104,15 @@ def read_value(
         values = [_parsed(side) if are_lines else side for side in sides]
     except DocumentError as e:
         line = f", line {e.where.line}" if "\n" in written.strip() else ""
-        return f"this is not YAML{line}: {e.why or e.what}"
+        return f"this is not valid YAML{line}: {e.why or e.what}"
     if document.root is None:
-        return "nothing was written"
+        return "the value is empty"
     kinds = set(map(_kind, values))
     if _kind(document.data) not in kinds:
-        return f"this is {_kind(document.data)}, and the sides have {' or '.join(sorted(kinds))}"
+        return f"this is {_kind(document.data)}, but the field needs {' or '.join(sorted(kinds))}"
     is_text = all(isinstance(value, str) for value in values)
     if is_text and not isinstance(document.data, str) and not _takes_numbers(decision.path):
-        return "the sides have text here, and this is none: put it in quotes"
+        return "this field is a string: put it in quotes"
     if are_lines:
         return FreeValue(written)
     is_value_alone = not (known or document.all_comments or isinstance(document.data, dict | list))
@@ -132,11 +128,11 @@ def _config_value(written: str) -> str:
 
 
 def _takes_numbers(path: Path) -> bool:
-    return path[:1] == ("spec",) and path[-1] in _TEXT_OR_NUMBER and "metadata" not in path
+    return path[:1] == ("spec",) and path[-1] in _INT_OR_STRING and "metadata" not in path
 
 
 def _is_yaml(lines: MaybeValue) -> bool:
-    """Are these lines fields or items, and not some of a text?"""
+    """Return whether the lines parse as a map or list."""
     try:
         return isinstance(_parsed(lines), dict | list)
     except DocumentError:

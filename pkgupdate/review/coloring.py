@@ -1,6 +1,6 @@
-"""Lines of a package as markup: YAML coloured, words marked.
+"""Render package lines as HTML with YAML highlighting.
 
-No other module makes markup out of what a package says, and here every piece of it is escaped.
+This is the only module that builds markup from package content, and it escapes all of it.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from pkgupdate.printable import printable
 from pkgupdate.regex import regex
 
 LONGEST: Final = 2_000
-"""Characters of a line that are shown; a longer one ends with the number of those left out."""
+"""Longer lines are truncated, with a count of the omitted characters."""
 _TOKEN: Final = regex(
     r"""(?P<comment>(?:^|(?<=\s))\#.*)"""
     r"""|(?P<string>"(?:[^"\\]|\\.)*"|'[^']*')"""
@@ -24,7 +24,7 @@ _TOKEN: Final = regex(
 
 
 def colored(line: str, marks: Sequence[tuple[int, int]] = (), *, is_yaml: bool = True) -> Markup:
-    """One line as markup. marks: spans of it that differ from the line's other versions."""
+    """Return one line as markup. marks: spans of it that differ from the line's other versions."""
     rest = len(line) - LONGEST
     line = line[:LONGEST]
     pieces = _pieces(line) if is_yaml else [("", 0, len(line))]
@@ -39,7 +39,7 @@ def colored(line: str, marks: Sequence[tuple[int, int]] = (), *, is_yaml: bool =
 
 
 def _pieces(line: str) -> Iterator[tuple[str, int, int]]:
-    """The tokens of a line, and what is between them: name, start, end."""
+    """Yield the tokens of a line, and what is between them: name, start, end."""
     end = 0
     for token in _TOKEN.finditer(line):
         if token.start() > end:
@@ -52,7 +52,7 @@ def _pieces(line: str) -> Iterator[tuple[str, int, int]]:
 def _split(
     first: int, last: int, marks: Sequence[tuple[int, int]]
 ) -> Iterator[tuple[int, int, bool]]:
-    """The parts of a span that are marked, and those that are not."""
+    """Yield the parts of a span that are marked, and those that are not."""
     for start, end in marks:
         if end <= first or start >= last:
             continue

@@ -1,4 +1,4 @@
-"""The document of a resource, its versions in one: every change in place, and why it is so."""
+"""Combine the versions of a resource into one document, annotated with its decisions."""
 
 from __future__ import annotations
 
@@ -25,21 +25,22 @@ from pkgupdate.review.sections import Section
 _COLUMNS: Final = ("original", "local", "upstream", RESULT)
 _OBVIOUS_RULES: Final = (Rule.UPSTREAM_ONLY, Rule.LOCAL_ONLY, Rule.SAME_CHANGE)
 """Rules that would only repeat the label of a line."""
-_AROUND: Final = 3
+_CONTEXT_LINES: Final = 3
 """Unchanged lines that are shown before and after a change."""
-_WORTH_FOLDING: Final = 3
+_MIN_FOLD: Final = 3
 MOST_UNFOLDED: Final = 200
-"""Lines that are shown when something is unfolded, and then others again."""
-_MOST_AT_ONCE: Final = 60
-"""Changed lines one below the other that are shown at first, and …"""
-_MOST_CHANGED: Final = 300
-"""… in all."""
+"""How many lines one expansion reveals."""
+_MAX_RUN: Final = 60
+"""The most consecutive changed lines shown initially."""
+_MAX_CHANGED: Final = 300
+"""The most changed lines shown initially in one document."""
 
 
 class Note(NamedTuple):
-    """A decision beside the lines that it is about.
+    """A decision shown beside its lines.
 
-    who: set the local value. is_question: can a person decide it?
+    who: the commit that set the local value.
+    is_question: whether the user can override it.
     """
 
     key: DecisionKey
@@ -52,17 +53,17 @@ class Note(NamedTuple):
 
     @property
     def id(self) -> str:
-        """What a page calls the decision."""
+        """The decision's element id."""
         return id_of(self.key)
 
     @property
     def collides(self) -> bool:
-        """Did both sides change the place?"""
+        """Whether the decision is a collision."""
         return self.kind == NAMES[Kind.COLLISION]
 
 
 def id_of(key: DecisionKey) -> str:
-    """What a page calls the decision of this key."""
+    """Return the element id for a decision key."""
     return hashlib.sha256("\0".join(key).encode("utf-8", "surrogateescape")).hexdigest()[:16]
 
 
@@ -97,7 +98,7 @@ class Cell(NamedTuple):
 
 
 class Row(NamedTuple):
-    """A line of the document; one cell if all versions have it alike. number: in the result."""
+    """One line, with a cell for each distinct text. `number` is its line in the result."""
 
     number: int | None
     cells: tuple[Cell, ...]
@@ -106,17 +107,18 @@ class Row(NamedTuple):
 
 
 class Stretch(NamedTuple):
-    """Rows that are shown, or folded away under a title."""
+    """A range of rows, collapsed if it has a title."""
 
     rows: range
     title: str = ""
 
 
 class Content:
-    """What is shown of a section.
+    """The displayed content of a section.
 
-    notes: about it as a whole. why: nothing can be compared. stretches: its document; the rows of
-    each are made when they are asked for.
+    notes: decisions that belong to no particular line.
+    why: the reason if no comparison can be shown.
+    stretches: the document's row ranges; the rows are built on demand.
     """
 
     def __init__(self, section: Section, texts: PackageTexts) -> None:
@@ -124,12 +126,12 @@ class Content:
         versions = texts.of(section.resource, paths)
         notes = [(_in_resource(item.decision), _note(item)) for item in section.items]
         self._lines = {name: bare_lines(text) for name, text in versions.items()}
-        self._is_yaml = section.is_open_to_yaml
+        self._is_yaml = section.is_yaml
         self.why = ""
         self._table: list[TableRow] = []
         longest = max(map(len, self._lines.values()), default=0)
         if not longest:
-            self.why = "It is no text."
+            self.why = "Empty or binary file."
         elif longest > MOST_LINES:
             self.why = f"{longest:,} lines are too many to be compared here."
         else:
@@ -141,16 +143,16 @@ class Content:
         self._is_changed = [is_whole_new or self._differs(row) for row in self._table]
         self._beside: dict[int, list[Note]] = {}
         self._rules: dict[int, list[str]] = {}
-        about_all = self._placed(notes)
+        about_all = self._attach_notes(notes)
         self.notes = tuple(sorted(about_all, key=lambda note: not note.collides))
         self.stretches = tuple(self._stretches())
 
     def rows(self, numbers: range) -> Iterator[Row]:
-        """These rows of the document."""
+        """Build the given rows."""
         return map(self._row, numbers)
 
     def unfolded(self, numbers: range, most: int = MOST_UNFOLDED) -> tuple[Stretch, ...]:
-        """What is shown of rows that were folded: the first ones, and how many are left."""
+        """Expand the first `most` rows of a range, leaving the rest collapsed."""
         numbers = range(len(self._table))[numbers.start : numbers.stop]
         first, rest = numbers[:most], numbers[most:]
         return (Stretch(first), *([Stretch(rest, self._title(rest))] if rest else ()))
@@ -159,11 +161,10 @@ class Content:
         texts = {self._lines[name][index] for name, index in row.items()}
         return len(row) < len(self._lines) or len(texts) > 1
 
-    def _placed(self, notes: Sequence[tuple[Decision, Note]]) -> Iterator[Note]:
-        """Put the notes beside their rows; gives those that have none.
+    def _attach_notes(self, notes: Sequence[tuple[Decision, Note]]) -> Iterator[Note]:
+        """Attach notes to their rows, and yield the notes that have none.
 
-        Collisions are asked about below all lines that they are about, other decisions beside the
-        first line that changes. Of a text, each such line tells the rule.
+        A collision goes below its last line, any other decision at its first changed line.
         """
         decisions = (decision for decision, _ in notes)
         places = rows_of(decisions, self._lines, self._table, is_yaml=self._is_yaml)
@@ -187,28 +188,30 @@ class Content:
                 self._rules.setdefault(row, []).append(note.rule)
 
     def _stretches(self) -> Iterator[Stretch]:
-        """The document, without what is far from any row that is worth a look."""
+        """Split the document into ranges, collapsing those far from a notable row."""
         shown = [False] * len(self._table)
-        for index, is_worth in enumerate(self._worth()):
-            if is_worth:
-                start, end = max(0, index - _AROUND), index + _AROUND + 1
+        for index, is_notable in enumerate(self._notable()):
+            if is_notable:
+                start, end = max(0, index - _CONTEXT_LINES), index + _CONTEXT_LINES + 1
                 shown[start:end] = [True] * len(shown[start:end])
         for is_shown, group in groupby(range(len(shown)), lambda index: shown[index]):
             part = list(group)
             rows = range(part[0], part[-1] + 1)
-            is_folded = not is_shown and len(rows) >= _WORTH_FOLDING
+            is_folded = not is_shown and len(rows) >= _MIN_FOLD
             yield Stretch(rows, self._title(rows) if is_folded else "")
 
-    def _worth(self) -> Iterator[bool]:
-        """Is the row worth a look? Of much that changes, the first rows and each collision are."""
+    def _notable(self) -> Iterator[bool]:
+        """Yield whether each row is notable: a collision, or one of the first changes."""
         in_a_row = in_all = 0
         for number, is_changed in enumerate(self._is_changed):
             notes = self._beside.get(number, ())
             in_a_row = in_a_row + 1 if is_changed else 0
-            has_room = in_a_row <= _MOST_AT_ONCE and in_all < _MOST_CHANGED
-            is_worth = (has_room and (is_changed or bool(notes))) or any(n.collides for n in notes)
-            in_all += is_worth
-            yield is_worth
+            has_room = in_a_row <= _MAX_RUN and in_all < _MAX_CHANGED
+            is_notable = (has_room and (is_changed or bool(notes))) or any(
+                n.collides for n in notes
+            )
+            in_all += is_notable
+            yield is_notable
 
     def _title(self, rows: range) -> str:
         changed = sum(self._is_changed[rows.start : rows.stop])
@@ -225,7 +228,7 @@ class Content:
         for name, text in texts.items():
             by_text.setdefault(text, []).append(name)
         marks: list[list[tuple[int, int]]] = [[] for _ in by_text]
-        if len(by_text) > 1 and sum(map(len, by_text)) < _AROUND * 2_000:
+        if len(by_text) > 1 and sum(map(len, by_text)) < _CONTEXT_LINES * 2_000:
             marks = differing_words(*by_text)
         cells = [
             Cell(tuple(names), colored(text, spans, is_yaml=self._is_yaml))
@@ -244,7 +247,7 @@ class Content:
 
 
 def _in_resource(decision: Decision) -> Decision:
-    """The decision as it is about the item of a List alone, which is a resource."""
+    """Make a decision about a List item relative to that item."""
     _, resource, path = resource_of(decision)
     if resource == decision.resource:
         return decision

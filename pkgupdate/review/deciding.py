@@ -1,10 +1,8 @@
-"""An update while somebody decides on it: answers, and the merge run again with them.
+"""The state of a review: the user's answers, and the merge that results from them.
 
-After an answer, only the files that it concerns are merged again. They count if, before it, a merge
-of them alone gave what the merge of the whole package had given; else the whole is merged again.
-What is written at last is always a merge of the whole, and has to be what was shown.
-
-Of a large update, a few files are merged first, so that there is something to look at.
+After an answer, only the affected files are merged again, provided that merging them alone
+previously matched the full merge. The final write always uses a full merge, which must equal what
+was shown. A large update starts with a few files so that the page opens quickly.
 """
 
 from __future__ import annotations
@@ -25,7 +23,7 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.assemble.manual_values import written_at
 from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
-from pkgupdate.report.report import Item, ToldItems
+from pkgupdate.report.report import Item, ItemCache
 from pkgupdate.review.answers import (
     NOTHING_TELLS,
     answer_to,
@@ -45,34 +43,33 @@ if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
 
 Answer = Literal["upstream", "local", "protect", "edit"]
-_MANY: Final = 100
-"""So many changed files are merged in no time, if they have no more than …"""
-_MUCH: Final = 100_000
-"""… so many bytes."""
-_FIRST: Final = 10
+_MAX_QUICK_FILES: Final = 100
+"""Updates within this file count and the size limit below are merged at once."""
+_MAX_QUICK_BYTES: Final = 100_000
+_FIRST_FILES: Final = 10
 
 
-class NotYet(Exception):
-    """Only the merge of the whole can tell what an answer changes, and that is not there yet."""
+class MergePending(Exception):
+    """The action needs the full merge, which is still running."""
 
 
 class _Answers(NamedTuple):
-    """What was answered so far. protected: places where local wins for good."""
+    """The answers so far, and the targets that they protect."""
 
     choices: Mapping[DecisionKey, Choice] = {}
     protected: tuple[Target, ...] = ()
 
 
 class Outcome(Protocol):
-    """What came out of a merge."""
+    """The result of a merge."""
 
     @property
     def decisions(self) -> list[Decision]:
-        """What was decided."""
+        """The merge decisions."""
 
     @property
     def changes(self) -> list[FileChange]:
-        """What becomes of the local files."""
+        """The changes to local files."""
 
     @property
     def warnings(self) -> Sequence[MergeWarning]:
@@ -80,18 +77,18 @@ class Outcome(Protocol):
 
 
 class Review:
-    """A merge, as it becomes with the answers given.
+    """A merge that is updated as the user answers. Methods raise the errors of `merge`.
 
-    local: the files before it. versions: those that differ upstream, as `original` and `upstream`.
-    merge: gives the whole outcome for some answers. merge_alone: the same for trees in which only
-        some files differ; None where the whole is merged each time.
-    choices, protected: what was answered before.
-    are_lines: values are lines of a file as they stand there.
-    begin_with: gives the value that a person changes to write another one, before any answer.
-    is_done: was the update carried out? See `answer_to`.
-    is_part: there are only the first files until `extend`.
-    touched: the numbers of the sections that the last answer may have changed.
-    Raises what `merge` raises.
+    local: the files before the merge.
+    versions: the `original` and `upstream` versions of the files that upstream changed.
+    merge: runs the full merge with some answers.
+    merge_alone: merges trees that differ in a few files; None always uses the full merge.
+    choices, protected: earlier answers.
+    are_lines: values are raw lines of a file.
+    begin_with: returns the initial value for editing an unanswered decision.
+    is_done: the update is already applied; see `answer_to`.
+    is_part: only the first files are merged until `extend` is called.
+    touched: the sections that the last answer may have changed.
     """
 
     def __init__(
@@ -121,7 +118,7 @@ class Review:
         self._warned_alone: dict[frozenset[str], Sequence[MergeWarning]] = {}
         self.warnings: list[MergeWarning] = []
         self._decisions: dict[str, list[Decision]] = {}
-        self._told = ToldItems(shows_secrets=shows_secrets)
+        self._items = ItemCache(shows_secrets=shows_secrets)
         self._changes: dict[str, FileChange] = {}
         self._sections: dict[tuple[str, str], Section] = {}
         self._contents: dict[int, Content] = {}  # of the section that was looked at last
@@ -130,10 +127,7 @@ class Review:
         self._show(first)
 
     def extend(self, outcome: Outcome, versions: Mapping[str, Tree]) -> None:
-        """Show the whole of a merge of which there were only the first files.
-
-        It was made without what was answered since then, which is merged again.
-        """
+        """Replace the partial merge with the full one, and reapply the answers given meanwhile."""
         given, earlier = self._answers, self._earlier
         self._versions, self._is_part, self._is_alone = versions, False, {}
         self._answers, self._earlier = self._start, []
@@ -144,22 +138,22 @@ class Review:
 
     @property
     def sections(self) -> list[Section]:
-        """The resources and files in which something happens, each always at its place."""
+        """The affected resources and files, in a stable order."""
         return list(self._sections.values())
 
     @property
     def open(self) -> int:
-        """How many collisions nobody has decided yet."""
+        """The number of unanswered collisions."""
         return sum(map(self.open_in, self.sections))
 
     @property
     def can_undo(self) -> bool:
-        """Is there an answer to take back?"""
+        """Whether there is an answer to undo."""
         return bool(self._earlier)
 
     @property
     def decisions(self) -> list[Decision]:
-        """What is decided with the answers so far."""
+        """The decisions, given the answers so far."""
         return [d for decisions in self._decisions.values() for d in decisions]
 
     @property
@@ -169,34 +163,34 @@ class Review:
 
     @property
     def protected(self) -> tuple[Target, ...]:
-        """The places that were protected for good."""
+        """The targets that the user chose to protect."""
         return self._answers.protected
 
     def open_in(self, section: Section) -> int:
-        """The same for one section."""
+        """Count the unanswered collisions in a section."""
         keys = {i.decision.key for i in section.items if i.decision.kind is Kind.COLLISION}
         return len(keys - self._answers.choices.keys())
 
     def choice_of(self, key: DecisionKey) -> Choice | None:
-        """What was answered to a decision."""
+        """Return the answer to a decision, if any."""
         return self._answers.choices.get(key)
 
     def is_protected(self, decision: Decision) -> bool:
-        """Was its place protected for good?"""
+        """Return whether the user protected the decision's field."""
         return place_to_protect(decision) in self._answers.protected
 
     def decision(self, key: DecisionKey) -> Decision | None:
-        """The decision with its true values; of a text that was or will be protected, any in it."""
+        """Return the unredacted decision for a key; for a whole text, any decision within it."""
         found = _questions(self._decisions.get(key[0], ()))
         return next((d for d in found if key in (d.key, to_protect(d).key)), None)
 
     def draft(self, decision: Decision) -> MaybeValue:
-        """The value that a person changes to write another one."""
+        """Return the initial value for editing."""
         is_answered = decision.key in self._answers.choices
         return draft_of_result(decision) if is_answered else self._begin_with(decision)
 
     def written(self, decision: Decision) -> str:
-        """The same as it stands in a file, with its comments; empty if that cannot be told."""
+        """Return the source text of `draft` with its comments, or an empty string if not found."""
         if self.are_lines or decision.is_about_lines:
             return ""
         path = decision.new_path or decision.file
@@ -208,7 +202,7 @@ class Review:
         return next(filter(None, texts), "")
 
     def alike(self, decision: Decision) -> list[Decision]:
-        """The open collisions of the same kind, itself among them."""
+        """Return the open collisions of the same kind, itself among them."""
         found = _questions(self.decisions)
         known = self._answers.choices
         return [
@@ -218,28 +212,30 @@ class Review:
         ]
 
     def content(self, section: Section) -> Content:
-        """The document of a section as it is with the answers."""
+        """Return the document of a section as it is with the answers."""
         if section.number not in self._contents:
             self._contents = {section.number: Content(section, self._texts)}
         return self._contents[section.number]
 
     def has_file(self, section: Section) -> bool:
-        """Will the file of a section be there as text?"""
+        """Return whether the section's file exists as text after the merge."""
         return self._texts.will_be_text(section.new_path or section.file)
 
     def file(self, section: Section) -> str | None:
-        """The file of a section as it will be written; None if it will not be there as text."""
+        """Return the file of a section as it will be written; None if it will not be there as
+        text.
+        """
         return self._texts.result_of(section.new_path or section.file)
 
     def answer(
         self, decision: Decision, answer: Answer, written: str = "", *, for_kind: bool = False
     ) -> str:
-        """Decide a place, or all open ones of its kind; gives what is wrong with `written`.
+        """Answer one decision, or all open ones of its kind. Return an error message, if any.
 
         Raises NotYet, and what `merge` raises.
         """
         if for_kind and self._is_part:
-            raise NotYet
+            raise MergePending
         choice: Choice
         if answer != "edit":
             choice = answer
@@ -262,14 +258,14 @@ class Review:
         return ""
 
     def decide(self, choices: Choices) -> Review:
-        """Itself with these answers, which go on from those before. Raises as `answer`."""
+        """Adopt an extended set of answers and return self. Raises like `answer`."""
         answers = _Answers(choices, self._answers.protected)
         if answered := self._answered(self._answers, answers):
             self._change(answers, answered)
         return self
 
     def undo(self) -> Decision | None:
-        """Take the last answer back; gives a decision that it was about. Raises as `answer`."""
+        """Undo the last answer and return one of its decisions. Raises like `answer`."""
         if not self._earlier:
             return None
         before = self._earlier[-1]
@@ -279,12 +275,12 @@ class Review:
         return next(iter(answered), None)
 
     def section_of(self, decision: Decision) -> Section | None:
-        """The section that tells of a decision."""
+        """Return the section that contains a decision."""
         items = ((section, item) for section in self.sections for item in section.items)
         return next((section for section, i in items if i.decision.key == decision.key), None)
 
     def check(self, outcome: Outcome) -> None:
-        """Look whether what is about to be written is what was shown; else show it.
+        """Verify that the outcome equals what was shown; otherwise display it and raise.
 
         Raises PkgUpdateError `plan-outdated`.
         """
@@ -293,11 +289,11 @@ class Review:
             raise PkgUpdateError(
                 "plan-outdated",
                 "the package or its upstream changed since you looked at it",
-                hint="look at what is shown now, then apply again",
+                hint="review the updated page, then apply again",
             )
 
     def _answered(self, before: _Answers, after: _Answers) -> list[Decision]:
-        """What was decided between two times."""
+        """Return the decisions whose answers differ between two states."""
         old, new = before.choices, after.choices
         keys = (key for key, choice in new.items() if old.get(key) != choice)
         return [d for key in keys if (d := self.decision(key))]
@@ -305,10 +301,10 @@ class Review:
     def _change(self, answers: _Answers, decisions: Sequence[Decision]) -> None:
         """Merge again with other answers, which concern these decisions. Raises NotYet."""
         files = frozenset(path for d in decisions for path in (d.file, d.new_path) if path)
-        are_most = len(files) > _MANY and 2 * len(files) > len(self._changes)
+        are_most = len(files) > _MAX_QUICK_FILES and 2 * len(files) > len(self._changes)
         is_alone = not are_most and self._merges_alone(files)
         if self._is_part and not is_alone:
-            raise NotYet
+            raise MergePending
         earlier, self._answers = self._answers, answers
         try:
             if is_alone:
@@ -323,7 +319,7 @@ class Review:
         self._earlier.append(earlier)
 
     def _merges_alone(self, files: frozenset[str]) -> bool:
-        """Do these files merge alone as they do with all others?"""
+        """Return whether merging these files alone matches the full merge."""
         if self._merge_alone is None:
             return False
         if files not in self._is_alone:
@@ -347,7 +343,7 @@ class Review:
         return self._merge_alone(Sides(original, upstream, local), self._answers.choices)
 
     def _show(self, outcome: Outcome, files: Iterable[str] | None = None) -> None:
-        """Put a merge in place of the one before it. files: those merged; None for all."""
+        """Replace the displayed result for `files`, or for all files if None."""
         decisions, changes = outcome.decisions, outcome.changes
         if files is None:
             self.warnings = list(outcome.warnings)
@@ -367,7 +363,7 @@ class Review:
             if decision.origin is None:
                 decision = decision._replace(origin=origins.get(decision.places[0].key))
             self._decisions.setdefault(decision.file, []).append(decision)
-            items += self._told.of(decision)
+            items += self._items.of(decision)
         self._changes |= changed
         versions = with_results(self._versions, self._changes.values(), self._local)
         self._texts = PackageTexts(versions, shows_secrets=self._shows_secrets)
@@ -377,7 +373,7 @@ class Review:
         }
         for fresh in sections_of(items, changed.values()):
             place = fresh.file, fresh.resource
-            if known := sections.get(place):  # what is on the page stays where it is
+            if known := sections.get(place):  # keep the order of the list stable
                 fresh = replace(fresh, number=known.number, name=known.name)
             else:
                 fresh = replace(fresh, number=len(sections))
@@ -391,37 +387,37 @@ def _questions(decisions: Iterable[Decision]) -> Iterator[Decision]:
 
 
 class FirstFiles:
-    """Narrows an update to a few of the files that upstream changed, if they are many.
+    """Narrows a large update to a few files, preferring those that both sides changed.
 
-    Those come first that both sides changed. left_out: the others; empty if all take part.
+    left_out: the remaining changed files.
     """
 
     def __init__(self) -> None:
         self.left_out: list[str] = []
 
     def narrow(self, directory: str, sides: Sides[Tree]) -> Sides[Tree]:
-        """For `plan_update`."""
+        """Return the narrowed trees; a callback for `plan_update`."""
         original, upstream, local = sides.map(lambda tree: tree.entries)
         changed = [path for path in upstream if upstream[path] != original.get(path)]
         changed += original.keys() - upstream.keys()
-        # What is new or gone may have moved, which only the merge of the whole can tell.
+        # Added and removed files may be moves, which only the full merge can detect.
         known = sorted(p for p in changed if p in original and p in upstream and p in local)
-        edited = list(islice((p for p in known if _is_edited(p, sides)), _FIRST))
+        edited = list(islice((p for p in known if _is_edited(p, sides)), _FIRST_FILES))
         stay = [*edited, *(path for path in known if path not in edited)]
-        light, room = [], _MUCH
-        for path in stay[:_MANY]:
+        light, room = [], _MAX_QUICK_BYTES
+        for path in stay[:_MAX_QUICK_FILES]:
             if (size := len(sides.local.read(path))) <= room:
                 light.append(path)
                 room -= size
-        if len(changed) <= _MANY and light == stay:
+        if len(changed) <= _MAX_QUICK_FILES and light == stay:
             return sides
-        first = frozenset(light[:_FIRST] or stay[:1])
+        first = frozenset(light[:_FIRST_FILES] or stay[:1])
         self.left_out += (path_in(directory, path) for path in sorted(changed) if path not in first)
         return sides.map(lambda tree: _Narrow(sides.local, tree, first))
 
 
 def _is_edited(path: str, sides: Sides[Tree]) -> bool:
-    """Does the local file differ from the original in more than what a fetch writes into it?"""
+    """Return whether the local file differs from the original, ignoring its merge comment."""
     fetched = sides.original.entries[path].oid
     if sides.local.entries[path].oid == fetched:
         return False
@@ -430,9 +426,9 @@ def _is_edited(path: str, sides: Sides[Tree]) -> bool:
 
 
 class _Narrow:
-    """The local package with some files of another version; all others are the same in each.
+    """The local tree, with a few files taken from another version.
 
-    Those are read where a merge looks into them, but need no hash: their paths tell them apart.
+    The remaining files are equal in every version, so their paths serve as hashes.
     """
 
     def __init__(self, local: Tree, other: Tree, files: frozenset[str]) -> None:
@@ -448,7 +444,7 @@ class _Narrow:
         return self._entries
 
     def read(self, path: str) -> bytes:
-        """The content of a file, or the target of a link."""
+        """Return the content of a file, or the target of a link."""
         return (self._tree if path in self._other else self._local).read(path)
 
     def _look_up(self, path: str) -> FileEntry:

@@ -1,4 +1,4 @@
-"""What a merge by Git left open, as a merge that answers change."""
+"""Present the conflicts of a Git merge as a merge that can be reviewed."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree
 
 
 class Resolution(NamedTuple):
-    """The decisions, and what becomes of the files. What is open looks like the local version."""
+    """Decisions and file changes. Unanswered conflicts show the local version."""
 
     decisions: list[Decision]
     changes: list[FileChange]
@@ -25,10 +25,7 @@ class Resolution(NamedTuple):
 
 
 class GitConflicts:
-    """The open files of a repository.
-
-    contents: of the versions that the index has, by their ids.
-    """
+    """The unmerged files of a repository; `contents` has their staged blobs by id."""
 
     def __init__(self, files: Sequence[OpenFile], contents: Mapping[str, bytes]) -> None:
         self._files, self._contents = files, contents
@@ -44,7 +41,7 @@ class GitConflicts:
 
     @property
     def versions(self) -> Mapping[str, Tree]:
-        """The files as each side has them, as far as the merge got."""
+        """Each side's files, including the parts that Git already merged."""
         return {
             name: MemoryTree(
                 {f.path: text for f in self._files if (text := self._version(f, name)) is not None}
@@ -53,7 +50,7 @@ class GitConflicts:
         }
 
     def merge(self, choices: Choices) -> Resolution:
-        """The files with these answers."""
+        """Return the files with these answers."""
         unasked: dict[DecisionKey, Choice] = {d.key: "local" for d in self._decisions}
         answers = self.answers({**unasked, **choices})
         decisions = [_decided(d, choices.get(d.key)) for d in self._decisions]
@@ -70,19 +67,21 @@ class GitConflicts:
         return Resolution(decisions, changes)
 
     def _version(self, file: OpenFile, name: str) -> bytes | None:
-        """A file as one side has it; None if that has none."""
+        """Return a file as one side has it; None if that has none."""
         if file.text is None or name == "original":
             return self._contents.get(getattr(file.version_ids(), name))
         lines, _ = side_lines(file.text, getattr(file.names, name))
         return "".join(lines).encode()
 
     def answers(self, choices: Choices) -> dict[DecisionKey, Choice]:
-        """The answers for each block."""
+        """Return the answers for each block."""
         return {self._blocks[key]: choice for key, choice in choices.items()}
 
 
 def _lines_of_blocks(file: OpenFile) -> Iterator[int]:
-    """Where each block begins in the local version of its document, from 1; 0 for a whole file."""
+    """Yield where each block begins in the local version of its document, from 1; 0 for a whole
+    file.
+    """
     if file.text is None:
         yield 0
         return

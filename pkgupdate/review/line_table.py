@@ -1,4 +1,4 @@
-"""Several versions of a text as one table: the same line, or the same field, in each row."""
+"""Align several versions of a text, so that each row has the same line or field."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ TableRow: TypeAlias = "dict[str, int]"
 
 
 def line_table(versions: Mapping[str, Sequence[str]]) -> list[TableRow]:
-    """The rows of the table, in the order of the lines of every version.
+    """Return the rows of the table, in the order of the lines of every version.
 
-    The others are laid beside the first, so that is to be what matters most.
+    All versions are aligned to the first, which should be the most important.
     """
     sides = {name: lines for name, lines in versions.items() if lines}
     if not sides:
@@ -23,11 +23,11 @@ def line_table(versions: Mapping[str, Sequence[str]]) -> list[TableRow]:
     rows: list[TableRow] = [{first: index} for index in range(len(base))]
     added: dict[int, dict[str, list[int]]] = {}
     for name, lines in others:
-        partners = {j: i for i, j in _partners(base, lines)}
+        matches = {j: i for i, j in _match_lines(base, lines)}
         place = 0
         for index in range(len(lines)):
-            if index in partners:
-                place = partners[index] + 1
+            if index in matches:
+                place = matches[index] + 1
                 rows[place - 1][name] = index
             else:
                 added.setdefault(place, {}).setdefault(name, []).append(index)
@@ -40,8 +40,8 @@ def line_table(versions: Mapping[str, Sequence[str]]) -> list[TableRow]:
     return table
 
 
-def _partners(base: Sequence[str], lines: Sequence[str]) -> list[tuple[int, int]]:
-    """Lines that are equal, and between them those of the same field."""
+def _match_lines(base: Sequence[str], lines: Sequence[str]) -> list[tuple[int, int]]:
+    """Match equal lines, then the lines between them that have the same key."""
     pairs = align(base, lines)
     found = list(pairs)
     i = j = 0
@@ -54,6 +54,6 @@ def _partners(base: Sequence[str], lines: Sequence[str]) -> list[tuple[int, int]
 
 
 def _field(line: str) -> str:
-    """What stands before the value; of a line without a field, its margin."""
+    """Return a line's key, or its indentation if it has none."""
     key, colon, _ = line.partition(":")
     return key if colon else line[: len(line) - len(line.lstrip(" -"))]

@@ -1,4 +1,4 @@
-"""The texts of a package that a review shows: of each resource, and of whole files."""
+"""Load the text of each resource and file that a review shows."""
 
 from __future__ import annotations
 
@@ -33,17 +33,17 @@ if TYPE_CHECKING:
     from pkgupdate.report.report import Report
 
 RESULT: Final = "result"
-"""The name of the version that the others become; more are `original`, `upstream` and `local`."""
+"""The name of the merged version, beside `original`, `upstream` and `local`."""
 MOST_LINES: Final = 20_000
-"""Lines of a text that is still compared with others."""
+"""Longer texts are not compared."""
 
 
 def upstream_versions(
     plan: Plan | Report, repositories: Repositories, left_out: Container[str] = ()
 ) -> Mapping[str, Tree]:
-    """What upstream changed between the versions of an update, as it was and as it is now.
+    """Return the old and new versions of the files that upstream changed.
 
-    left_out: files that nobody looks at. Raises UpstreamError.
+    left_out: files to skip. Raises UpstreamError.
     """
     files: dict[str, dict[str, bytes]] = {"original": {}, "upstream": {}}
     for package in plan.packages:
@@ -74,7 +74,7 @@ def upstream_versions(
 def with_results(
     versions: Mapping[str, Tree], changes: Iterable[FileChange], local: Tree
 ) -> Mapping[str, Tree]:
-    """The versions, with the local one and the result of these changes of it.
+    """Add the local and result trees to `versions`.
 
     local: the package before or after them; it may lack the files that do not change.
     """
@@ -88,9 +88,9 @@ def with_results(
 
 
 class PackageTexts:
-    """The texts of the versions of a package, each read when it is asked for.
+    """The texts of a package's versions, read on demand.
 
-    shows_secrets: else each secret value is a label, equal ones the same in all versions.
+    Unless `shows_secrets`, secrets become labels that are equal across versions for equal values.
     """
 
     def __init__(self, versions: Mapping[str, Tree], *, shows_secrets: bool = False) -> None:
@@ -98,7 +98,8 @@ class PackageTexts:
         self._shows_secrets = shows_secrets
 
     def of(self, resource: str, paths: Sequence[str]) -> dict[str, str]:
-        """The texts of a resource, or of a file (no resource), by version, absent ones left out.
+        """Return the texts of a resource, or of a file (no resource), by version, absent ones left
+        out.
 
         paths: the files that it is in, here or upstream.
         """
@@ -114,17 +115,17 @@ class PackageTexts:
         return {name: shown[text] for name, text in found.items()}
 
     def will_be_text(self, path: str) -> bool:
-        """Will the file be there, as text?"""
+        """Return whether the file exists as text after the merge."""
         return self._sides[RESULT].find("", [path]) is not None
 
     def result_of(self, path: str) -> str | None:
-        """A whole file as it is to be written; None if it is no text, or will not be there."""
+        """Return a merged file; None if it is binary or deleted."""
         text = self._sides[RESULT].find("", [path])
         return text if text is None or self._shows_secrets else Mask().text(text)
 
 
 def _as_fetched(text: str, here: str, path: str) -> str:
-    """Upstream's text with what a fetch has written into the one that is here."""
+    """Add the metadata that fetching wrote to the local text, so that it is not a difference."""
     if text.count("\n") > MOST_LINES:
         return text
     if not is_kptfile(path):
@@ -158,7 +159,7 @@ class _Side:
         return decode(self._tree.read(path))
 
     def _resources(self, path: str) -> list[tuple[str, str]]:
-        """The resources of a file with their texts; those in a List, too."""
+        """Return the resources of a file with their texts; those in a List, too."""
         if path not in self._texts:
             text = self._text(path)
             found = self._texts[path] = []
@@ -176,13 +177,13 @@ class _Side:
 
 
 def _items(part: Part, *, holds_secrets: bool) -> Iterator[tuple[str, str]]:
-    """The resources in a List, each as a text of its own, named as `resource_of` does."""
+    """Yield the resources in a List, each as a text of its own, named as `resource_of` does."""
     with suppress(DocumentError):
         root = part.document.root
         items = root.get("items") if isinstance(root, Map) else None
         for entry in items.entries if isinstance(items, List) else ():
             identity = by_identity(entry.value.data)
-            # What else a SecretList holds would not be known for a Secret on its own.
+            # An item without `kind: Secret` would escape redaction outside its SecretList.
             if identity and (("kind", "Secret") in identity.pairs or not holds_secrets):
                 start, end = entry.value.start, entry.value.end
                 margin = " " * (start - part.text.rfind("\n", 0, start) - 1)

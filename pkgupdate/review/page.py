@@ -1,4 +1,4 @@
-"""Reports as one HTML file that needs nothing else: for the artefacts of a CI job, or to be sent.
+"""Render reports as one self-contained HTML file, for example as a CI artefact.
 
 The file holds its styles and a script of its own, and its content security policy allows no other.
 It works without the script, too.
@@ -29,13 +29,13 @@ if TYPE_CHECKING:
 _HERE: Final = Path(__file__).parent
 _COMMIT: Final = 7
 _MOST_FOLDED: Final = 10_000
-"""So many folded lines are in a file that holds them all, shared out among its folds."""
+"""The total number of collapsed lines in a file, divided among its folds."""
 _LEAST_FOLDED: Final = 10
-"""Each may have so many in any case."""
+"""The minimum for each fold."""
 
 
 class PackagePage(NamedTuple):
-    """What a page shows of one package."""
+    """The page content for one package."""
 
     folder: str
     title: str
@@ -46,13 +46,13 @@ class PackagePage(NamedTuple):
 
 
 def check_available() -> None:
-    """Raises UsageError `review-unavailable` if what makes pages is not installed."""
+    """Raise UsageError `review-unavailable` if the `review` extra is not installed."""
     try:
         import jinja2  # noqa: F401
     except ImportError as error:
         raise UsageError(
             "review-unavailable",
-            "pages need libraries that are not installed",
+            "HTML output needs libraries that are not installed",
             why=error.msg,
             hint="pip install 'pkgupdate[review]'; "
             "with pipx: pipx inject pkgupdate jinja2 starlette uvicorn",
@@ -60,13 +60,13 @@ def check_available() -> None:
 
 
 def asset(name: str) -> str:
-    """The text of a style sheet or script."""
+    """Return the text of a style sheet or script."""
     return (_HERE / "assets" / name).read_text(encoding="utf-8")
 
 
 @cache
 def templates() -> Environment:
-    """The templates, which escape every value."""
+    """Return the templates, which escape every value."""
     from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
     from pkgupdate.printable import printable
@@ -80,7 +80,7 @@ def templates() -> Environment:
 
 
 def report_page(package: PackageReport) -> PackagePage:
-    """What a report tells of a package."""
+    """Build the page for a package's report."""
     from pkgupdate.package.tree import EMPTY_TREE, DiskTree
     from pkgupdate.report.report import package_line, step_text, summary
     from pkgupdate.review.content import Content
@@ -104,7 +104,7 @@ def report_page(package: PackageReport) -> PackagePage:
 
 
 def difference_page(versions: Versions, kind: DiffType) -> PackagePage:
-    """What differs between versions of a package."""
+    """Build the page for a diff between versions of a package."""
     from pkgupdate.inspect.differences import extent, extent_text, title_of
     from pkgupdate.package.comparison import differences
     from pkgupdate.review.content import Content
@@ -127,9 +127,10 @@ def difference_page(versions: Versions, kind: DiffType) -> PackagePage:
 def render_pages(
     pages: Sequence[PackagePage], summary: str = "", *, title: str = "", before: str = ""
 ) -> str:
-    """The packages as one HTML file. summary: of all, if they are several.
+    """Render the packages as one HTML file.
 
-    before: markup that stands before them, if they are some of many, which have this title.
+    summary, title: describe all packages together.
+    before: markup to insert above them.
     """
     from markupsafe import Markup
 
@@ -151,20 +152,20 @@ def render_pages(
         summary=summary or pages[0].summary,
         packages=packages,
         style=Markup(style),
-        style_hash=_source(style),
+        style_hash=_csp_hash(style),
         script=Markup(script),
-        script_hash=_source(script),
+        script_hash=_csp_hash(script),
     )
     return _for_logs(text)
 
 
 def _for_logs(page: str) -> str:
-    """The page without commands to a CI runner: it may go to the log of a job."""
+    """Escape CI workflow commands, since the page may be printed to a job log."""
     from pkgupdate.printable import without_commands
 
     return without_commands(page, "&#35;", "&#58;")
 
 
-def _source(text: str) -> str:
-    """What a content security policy calls this text."""
+def _csp_hash(text: str) -> str:
+    """Return the Content Security Policy hash of a text."""
     return f"sha256-{base64.b64encode(hashlib.sha256(text.encode()).digest()).decode()}"

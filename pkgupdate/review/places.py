@@ -1,4 +1,4 @@
-"""Beside which lines of a document the decisions about it belong."""
+"""Find the lines of a document that each decision applies to."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from pkgupdate.review.line_table import TableRow
 from pkgupdate.review.package_texts import RESULT
 
 _LONGEST: Final = 800_000
-"""Characters of a text in which the places of decisions are still looked for."""
+"""Decisions are not located in texts with more characters."""
 
 
 class _Version(NamedTuple):
@@ -39,13 +39,14 @@ def rows_of(
     *,
     is_yaml: bool,
 ) -> dict[Path, range]:
-    """The rows of the table that each decision is about, by its path; unknown ones are left out.
+    """Return the rows of the table that each decision is about, by its path; unknown ones are left
+    out.
 
     lines: of each version of the document.
     """
     decisions = [decision for decision in decisions if decision.path]
     names = [name for name in (RESULT, "local", "upstream", "original") if name in lines]
-    stretches = _stretches_in_result(decisions)
+    hunks = _hunks_in_result(decisions)
 
     @cache
     def version(name: str) -> _Version | None:
@@ -55,12 +56,12 @@ def rows_of(
     for decision in decisions:
         path = decision.path
         first = "local" if positions_in(path) else RESULT  # they are those of the local list
-        if path in stretches:
+        if path in hunks:
             wanted = [name for name in names if name == RESULT]
         else:
             wanted = sorted(names, key=lambda name: name != first)
         tries = (
-            _rows_in(known, decision, stretches.get(path), len(table))
+            _rows_in(known, decision, hunks.get(path), len(table))
             for known in map(version, wanted)
             if known
         )
@@ -75,7 +76,7 @@ def rows_of(
 def _version(
     name: str, lines: Sequence[str], table: Sequence[TableRow], *, is_yaml: bool
 ) -> _Version | None:
-    """None if the text is too long, or no YAML where it has to be."""
+    """Index one version; return None if it is too long or is invalid YAML."""
     text = "\n".join(lines)
     if len(text) > _LONGEST:
         return None
@@ -86,14 +87,14 @@ def _version(
     return _Version({row[name]: n for n, row in enumerate(table) if name in row}, document, text)
 
 
-def _stretches_in_result(decisions: Iterable[Decision]) -> dict[Path, range]:
-    """Which lines of its text each decided stretch has, once those before it are decided."""
+def _hunks_in_result(decisions: Iterable[Decision]) -> dict[Path, range]:
+    """Return each hunk's line range in the merged text."""
     found: dict[Path, range] = {}
     longer: Counter[Path] = Counter()
     for decision in decisions:
         *text, number = decision.path
-        is_stretch = decision.is_about_lines and tuple(text) == (decision.text or ())
-        if is_stretch and isinstance(number, int):
+        is_hunk = decision.is_about_lines and tuple(text) == (decision.text or ())
+        if is_hunk and isinstance(number, int):
             result, local = (
                 len(lines_of(side)) if isinstance(side, str) else 0
                 for side in (decision.result, decision.local)
@@ -104,27 +105,25 @@ def _stretches_in_result(decisions: Iterable[Decision]) -> dict[Path, range]:
     return found
 
 
-def _rows_in(
-    version: _Version, decision: Decision, stretch: range | None, end: int
-) -> range | None:
-    """The rows that a decision is about, if this version has them.
+def _rows_in(version: _Version, decision: Decision, hunk: range | None, end: int) -> range | None:
+    """Return the rows that a decision is about, if this version has them.
 
-    stretch: of a text, the lines in it. end: the number of all rows.
+    hunk: a line range within a text. end: the number of all rows.
     """
     document = version.document
     if decision.config_format and decision.text is None:
         lines = _key_lines(version.text, decision.config_format).get(decision.path)
         return _around(version, lines, end) if lines else None
-    if document is None or (stretch is not None and decision.text is None):
-        return None if stretch is None else _around(version, stretch, end)
+    if document is None or (hunk is not None and decision.text is None):
+        return None if hunk is None else _around(version, hunk, end)
     entry = entry_at(document.root, decision.text or decision.path)
     if entry is None:
         return None
     first, last = _lines(document, entry)
     if decision.text is not None and document.text[entry.value.start] in "|>":
         start = document.line_of(entry.value.start)
-        if stretch is not None:
-            return _around(version, range(start + stretch.start, start + stretch.stop), end)
+        if hunk is not None:
+            return _around(version, range(start + hunk.start, start + hunk.stop), end)
         if inner := _line_in_text(decision, entry):
             first = last = start + inner - 1
     if first not in version.rows:
@@ -132,20 +131,20 @@ def _rows_in(
     return range(version.rows[first], version.rows.get(last, version.rows[first]) + 1)
 
 
-def _around(version: _Version, stretch: range, end: int) -> range:
-    """The rows of some lines, and of those that other versions have in their place."""
-    before = version.rows.get(stretch.start - 1, -1)
-    return range(before + 1, max(version.rows.get(stretch.stop, end), before + 2))
+def _around(version: _Version, hunk: range, end: int) -> range:
+    """Return the rows of some lines, and of those that other versions have in their place."""
+    before = version.rows.get(hunk.start - 1, -1)
+    return range(before + 1, max(version.rows.get(hunk.stop, end), before + 2))
 
 
 def _lines(document: Document, entry: Entry) -> tuple[int, int]:
-    """The first and the last line of an entry, from 0."""
+    """Return the first and the last line of an entry, from 0."""
     start = (entry.key or entry.value).start
     return document.line_of(start) - 1, document.line_of(max(start, entry.value.end - 1)) - 1
 
 
 def _line_in_text(decision: Decision, text: Entry) -> int:
-    """The line of the YAML in a text at which the decision's place is; 0 if it is none in it."""
+    """Return the decision's line within an embedded document, or 0 if not found."""
     below = decision.path[len(decision.text or ()) :]
     if below and isinstance(text.value, Scalar):
         if decision.config_format:
@@ -166,7 +165,7 @@ def _key_lines(text: str, format: str) -> dict[Path, range]:
 
 @lru_cache(1)
 def _parsed(text: str) -> Document:
-    """The data in a text, about which decisions come one after the other."""
+    """Parse an embedded document, cached for consecutive decisions about it."""
     return Document(text)
 
 
@@ -176,7 +175,7 @@ def _rows_of_added(
     lines: Mapping[str, Sequence[str]],
     table: Sequence[TableRow],
 ) -> range | None:
-    """The row at which an item begins that the local list lacks, among those of that list."""
+    """Return the first row of a list item that is absent locally."""
     if local is None or local.document is None:
         return None
     around = entry_at(local.document.root, decision.path[:-1])
@@ -194,7 +193,7 @@ def _rows_of_added(
 
 
 def _first_words(value: object) -> str:
-    """How an item begins as YAML writes it."""
+    """Return the start of an item's YAML text."""
     while isinstance(value, Typed | dict | list) and value:
         if isinstance(value, Typed):
             value = value.value

@@ -1,4 +1,4 @@
-"""What a review lists: each resource, and each file that is none, in which something happened."""
+"""The sections of a review: one for each affected resource or non-resource file."""
 
 from __future__ import annotations
 
@@ -21,9 +21,10 @@ URGENT: Final = (Kind.COLLISION, Kind.WITHHELD, Kind.APPLIED, Kind.KEPT, Kind.AG
 
 @dataclass(frozen=True, slots=True)
 class Section:
-    """A resource, or a file that is none, in which something happened.
+    """An affected resource or file.
 
-    number: names it on the page. state: of its most urgent decision, in the words of a report.
+    number: its id on the page.
+    state: the name of its most urgent kind of decision.
     """
 
     number: int
@@ -35,13 +36,13 @@ class Section:
     items: tuple[Item, ...] = ()
 
     @property
-    def is_open_to_yaml(self) -> bool:
-        """Is it YAML, and coloured?"""
+    def is_yaml(self) -> bool:
+        """Whether the file is highlighted as YAML."""
         return route_of(self.file) is not Route.PLAIN
 
 
 def sections_of(items: Iterable[Item], changes: Iterable[FileChange]) -> list[Section]:
-    """All that a report tells of, the most urgent first; last, files of which it says no more."""
+    """Return the sections, most urgent first, then changed files without decisions."""
     items = list(items)
     names = Names(items)
     found: list[Section] = []
@@ -60,16 +61,16 @@ def sections_of(items: Iterable[Item], changes: Iterable[FileChange]) -> list[Se
         found.append(Section(len(found), name, file, new_path, resource, state, members))
     urgency = [NAMES[kind] for kind in URGENT]
     found.sort(key=lambda section: urgency.index(section.state))
-    told = {path for section in found for path in (section.file, section.new_path)}
+    covered = {path for section in found for path in (section.file, section.new_path)}
     for change in changes:
-        if change.path not in told:
+        if change.path not in covered:
             name = printable(change.path)
             found.append(Section(len(found), name, change.path, "", "", action(change)))
     return found
 
 
 def sections_of_differences(differences: Sequence[Difference]) -> list[Section]:
-    """The resources and files that differ; what became of them counts, not of their parts."""
+    """Return a section for each resource or file that differs."""
     names = Names([Item.of(difference.place) for difference in differences])
     changes: dict[tuple[str, str], dict[str, Decision]] = {}
     for difference in differences:

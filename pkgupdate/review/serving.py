@@ -1,4 +1,4 @@
-"""The page on which people decide, served to one browser on this machine and to nobody else.
+"""Serve the review page to one local browser.
 
 - It listens on the loopback only. The address holds a random token, which becomes a cookie that no
   script and no other site can use; every other request needs that cookie.
@@ -34,16 +34,16 @@ from pkgupdate.report.display import as_yaml
 from pkgupdate.report.report import Item
 from pkgupdate.review.answers import can_be_written, read_value
 from pkgupdate.review.content import id_of
-from pkgupdate.review.deciding import Answer, NotYet, Review
+from pkgupdate.review.deciding import Answer, MergePending, Review
 from pkgupdate.review.page import asset, templates
 from pkgupdate.review.sections import Section
 from pkgupdate.secrets import HIDDEN
 
 LOOPBACK: Final = "127.0.0.1"
 _GRACE: Final = 2.0
-"""Seconds in which a page that was left may come back, as it does when it is loaded anew."""
-_TURN: Final = 0.0002
-"""Seconds for which the merge of the rest keeps the interpreter to itself."""
+"""Seconds to wait after the page closes, in case it is being reloaded."""
+_SWITCH_INTERVAL: Final = 0.0002
+"""The thread switch interval during the background merge, in seconds."""
 _LONGEST_BODY: Final = 10_000_000
 _LONGEST_EDIT: Final = 20_000
 """Characters of a value that can be edited on the page."""
@@ -60,15 +60,15 @@ _HEADERS: Final = {
 _ENTER: Final = """<!doctype html><html lang="en"><meta charset="utf-8"><title>pkgupdate</title>
 <link rel="icon" href="data:,"><meta http-equiv="refresh" content="0;url=/">
 <p><a href="/">Go to the review</a></p></html>"""
-"""Leads on from the address with the token; after a redirect, no `Strict` cookie may be sent."""
+"""Forwards from the token URL. An HTTP redirect might not send the `Strict` cookie."""
 
 Endpoint = Callable[[Request], Awaitable[Response]]
 
 
 class Rest(NamedTuple):
-    """What a review does not show yet.
+    """The files that are not merged yet.
 
-    files: their names. work_out: merges them, in a thread of its own; gives what then shows them.
+    work_out: merges them in a background thread and returns a callback that displays them.
     """
 
     files: Sequence[str]
@@ -76,12 +76,15 @@ class Rest(NamedTuple):
 
 
 class ReviewServer:
-    """Serves one review until it is applied or left.
+    """Serves one review until it is applied or closed.
 
-    apply, save: write the result, or store it; they give one sentence about that, and raise
-    PkgUpdateError. can_protect: may places be kept for good? previews: does the result of the merge
-    become the file? fate: what becomes of what stays open. rest: comes while people look at the
-    first files. timeout: seconds without any request after which it ends.
+    apply, save: write the result or a plan; they return a message or raise PkgUpdateError.
+    can_protect: offer to protect fields.
+    previews: link to the merged file.
+    fate: says what happens to unanswered collisions.
+    heading: returns the current title and summary, if they can change.
+    rest: the files to merge in the background.
+    timeout: idle seconds before the server stops.
     """
 
     def __init__(
@@ -107,7 +110,7 @@ class ReviewServer:
         self._token, self._key = secrets.token_urlsafe(32), secrets.token_urlsafe(32)
         self._socket = socket.socket()
         self._socket.bind((LOOPBACK, 0))
-        self._socket.listen()  # a browser that is quick waits
+        self._socket.listen()  # queue connections until the server runs
         self.port: int = self._socket.getsockname()[1]
         self._cookie = f"pkgupdate-{self.port}"
         self._last_request = time.monotonic()
@@ -118,13 +121,13 @@ class ReviewServer:
 
     @property
     def address(self) -> str:
-        """Where the page is, with the token."""
+        """The URL of the page, including the token."""
         return f"http://{LOOPBACK}:{self.port}/enter?token={self._token}"
 
     def run(self) -> str:
-        """Serve until the end; gives what was done, if anything.
+        """Serve until finished and return the message of the action taken, if any.
 
-        Raises KeyboardInterrupt, and what working out the rest raises.
+        Raises KeyboardInterrupt and the errors of the background merge.
         """
         config = uvicorn.Config(
             self.application(),
@@ -148,7 +151,7 @@ class ReviewServer:
         return self._done
 
     def application(self) -> Any:
-        """The application, behind its checks."""
+        """Return the ASGI application, wrapped in the access checks."""
         routes = [
             Route("/enter", self._enter),
             Route("/", self._page),
@@ -184,15 +187,15 @@ class ReviewServer:
         return checked
 
     def _refusal(self, request: Request) -> str:
-        """Why a request is not answered; empty if it is."""
+        """Return the reason to reject a request, or an empty string."""
         hosts = [f"{name}:{self.port}" for name in (LOOPBACK, "localhost")]
         host = request.headers.get("host", "")
         if host not in hosts:
-            return "This page has another address."
+            return "Unexpected Host header."
         if request.method not in ("GET", "POST"):
-            return "Only GET and POST are answered."
+            return "Only GET and POST are allowed."
         if request.method == "POST" and request.headers.get("origin") != f"http://{host}":
-            return "The request comes from another page."
+            return "Cross-origin requests are not allowed."
         if request.url.path == "/enter":
             given, wanted = request.query_params.get("token", ""), self._token
         else:
@@ -202,7 +205,7 @@ class ReviewServer:
         return ""
 
     async def _watch(self, server: uvicorn.Server) -> None:
-        """End the server when nobody looks at the page any more."""
+        """Stop the server once the page is closed or idle."""
         while True:
             await asyncio.sleep(0.1)
             now = time.monotonic()
@@ -213,15 +216,15 @@ class ReviewServer:
                 server.should_exit = True
 
     async def _complete(self) -> None:
-        """Merge the rest once the first view is there, with which it would compete.
+        """Merge the remaining files after the first view has loaded.
 
-        Whoever answers meanwhile is served first: threads take turns as often as that needs.
+        A short thread switch interval keeps the page responsive meanwhile.
         """
         if self._rest:
             with suppress(TimeoutError):
                 await asyncio.wait_for(self._is_seen.wait(), _GRACE)
             usual = sys.getswitchinterval()
-            sys.setswitchinterval(_TURN)
+            sys.setswitchinterval(_SWITCH_INTERVAL)
             with ThreadPoolExecutor(1) as thread:  # must end, or workers could not be forked
                 show = await asyncio.get_running_loop().run_in_executor(thread, self._rest.work_out)
             sys.setswitchinterval(usual)
@@ -229,7 +232,7 @@ class ReviewServer:
             self._rest = None
 
     async def _whole(self, request: Request) -> Response:
-        """Answers when nothing is left to be merged."""
+        """Respond once the full merge has finished."""
         if self._is_whole:
             await asyncio.shield(self._is_whole)
         return Response(status_code=204)
@@ -251,7 +254,7 @@ class ReviewServer:
         return self._rendered(request, self._section(request.query_params.get("r", "")))
 
     async def _lines(self, request: Request) -> Response:
-        """Lines of a document that were folded."""
+        """Serve collapsed lines of a document."""
         section, asked = self._section(request.query_params.get("r", "")), request.query_params
         start, end = (asked.get(name, "") for name in ("from", "to"))
         if section is None or not (f"{start}{end}".isdecimal() and max(len(start), len(end)) < 9):
@@ -267,15 +270,17 @@ class ReviewServer:
         section = self._section(request.query_params.get("r", ""))
         text = self._review.file(section) if section else None
         if text is None:
-            return PlainTextResponse("It will not be there as text.", status_code=404)
+            return PlainTextResponse("The merged file is binary or deleted.", status_code=404)
         return Response(text.encode("utf-8", "surrogateescape"), media_type="text/plain")
 
     async def _check(self, request: Request) -> Response:
-        """What is wrong with a value that is being written."""
+        """Validate a value that is being edited."""
         form = await _form(request)
         decision = self._decision(form)
         written, are_lines = form.get("value", ""), self._review.are_lines
-        value = read_value(written, decision, are_lines=are_lines) if decision else "it is gone"
+        value = (
+            read_value(written, decision, are_lines=are_lines) if decision else "reload the page"
+        )
         return PlainTextResponse(value if isinstance(value, str) else "")
 
     async def _arrive(self, request: Request) -> Response:
@@ -284,14 +289,14 @@ class ReviewServer:
         return Response(status_code=204)
 
     async def _leave(self, request: Request) -> Response:
-        """Notes that a page was closed, which may be open in other tabs."""
+        """Record that a tab closed; others may remain open."""
         self._pages -= 1
         if self._pages <= 0:
             self._left_at = time.monotonic()
         return Response(status_code=204)
 
     def _acting(self, act: Callable[[dict[str, str]], None]) -> Endpoint:
-        """An endpoint that does something, and shows the page as it is then."""
+        """Wrap an action in an endpoint that responds with the updated page."""
 
         async def endpoint(request: Request) -> Response:
             form = await _form(request)
@@ -299,7 +304,7 @@ class ReviewServer:
             while not self._done:
                 try:
                     act(form)
-                except NotYet:
+                except MergePending:
                     assert self._is_whole
                     await asyncio.shield(self._is_whole)
                     continue
@@ -326,7 +331,7 @@ class ReviewServer:
             raise UsageError("usage", wrong)
 
     def _undo(self, form: dict[str, str]) -> None:
-        """Take the last answer back, and show where that was."""
+        """Undo the last answer and navigate to its decision."""
         undone = self._review.undo()
         if undone and (section := self._review.section_of(undone)):
             form["r"] = str(section.number)
@@ -341,7 +346,7 @@ class ReviewServer:
 
     def _end(self, write: Callable[[], str]) -> None:
         if self._rest:
-            raise NotYet
+            raise MergePending
         self._done = write()
 
     def _section(self, number: str) -> Section | None:
@@ -356,10 +361,7 @@ class ReviewServer:
         return self._review.decision(key) if key else None
 
     def _rendered(self, request: Request, section: Section | None, undone: str = "") -> Response:
-        """The whole page, or only what changes on it when something is chosen.
-
-        undone: the decision about which an answer was taken back.
-        """
+        """Render the page, or only its changed fragments. `undone` is an undone decision's id."""
         name = "parts_only.html" if request.headers.get("x-parts") else "review.html"
         template = templates().get_template(name)
         title, summary = self._heading()
@@ -381,7 +383,7 @@ class ReviewServer:
         return HTMLResponse(text)
 
     def _document(self, section: Section | None) -> dict[str, Any]:
-        """What templates need to show the document of a section with its questions."""
+        """Return the template context for a section."""
         return {
             "current": section,
             "content": self._review.content(section) if section else None,
@@ -390,7 +392,7 @@ class ReviewServer:
         }
 
     def _value_of(self, items: Sequence[Item], key: Any) -> dict[str, Any]:
-        """What the page needs of the decision of one of the items to ask about it."""
+        """Return the template context for a decision's form."""
         decision = self._review.decision(key)
         assert decision is not None
         choice: Answer | Choice | None = self._review.choice_of(key)
@@ -429,7 +431,7 @@ def _with_headers(send: Any) -> Any:
 
 
 async def _form(request: Request) -> dict[str, str]:
-    """The fields of a form. Of a body that is too long, nothing."""
+    """Parse a form body; an oversized body yields no fields."""
     body = b""
     async for piece in request.stream():
         body += piece

@@ -222,7 +222,7 @@ def test_a_wrong_value_is_asked_for_again() -> None:
     found = collisions({"a.yaml": (A, CONFIG.format("a", 2, 1), CONFIG.format("a", 3, 1))})
     talk = Talk("e", "l", edited="{a: ")
     assert ask.ask(found, talk.dialog) == {found[0].key: "local"}
-    assert any("this is not YAML" in line for line in talk.shown)
+    assert any("this is not valid YAML" in line for line in talk.shown)
 
 
 def test_going_back_skipping_and_looking_closer() -> None:
@@ -240,14 +240,14 @@ def test_an_answer_has_the_kind_of_a_side() -> None:
     found = collisions({"a.yaml": (A, CONFIG.format("a", 2, 1), CONFIG.format("a", 3, 1))})
     talk = Talk("e", "u", edited="{x: 1}\n")
     assert ask.ask(found, talk.dialog) == {found[0].key: "upstream"}
-    assert any("this is a map, and the sides have a single value" in line for line in talk.shown)
+    assert any("this is a map, but the field needs a single value" in line for line in talk.shown)
 
 
 @pytest.mark.parametrize(
     ("slip", "fault"),
     [
-        ("# mine\n{a: \n", "# this is not YAML, line "),
-        ("# mine\n{x: 1}\n", "# this is a map, and the sides have a single value"),
+        ("# mine\n{a: \n", "# this is not valid YAML, line "),
+        ("# mine\n{x: 1}\n", "# this is a map, but the field needs a single value"),
     ],
 )
 def test_after_a_slip_the_editor_opens_with_what_was_written(slip: str, fault: str) -> None:

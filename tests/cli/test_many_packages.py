@@ -43,7 +43,7 @@ def test_one_report_and_one_table(fork: Path, run: Run) -> None:
     assert outcome.code == 0
     assert "==> apps/one, apps/three, apps/two <==\n" in outcome.out
     assert outcome.out.count("+ readinessProbe") == 1
-    rest = outcome.out.index("==> apps/two, beside that <==\n\nCollisions (1)")
+    rest = outcome.out.index("==> apps/two, in addition <==\n\nCollisions (1)")
     assert rest < outcome.out.index("PACKAGE  ")
     assert "apps/two    v1    v2  8      12       1         -         updated\n" in outcome.out
     assert "\n3 packages: 3 updated; 24 files changed: " in outcome.out
@@ -210,7 +210,7 @@ def test_other_forms(form: str, fork: Path, run: Run) -> None:
     assert all(f"apps/{name}" in out for name in ("one", "two", "three"))
     if form == "markdown":
         assert "<details>\n<summary>apps/one, apps/three, apps/two</summary>" in out
-        assert "<details open>\n<summary>apps/two, beside that</summary>" in out
+        assert "<details open>\n<summary>apps/two, in addition</summary>" in out
         assert out.count("readinessProbe") == out.count("<summary>Files") == 1
 
 

@@ -211,7 +211,7 @@ def test_an_answer_of_another_kind_is_refused(in_a_deployment: Repository) -> No
     """`3500Mi` would replace `memory: …`, and still be YAML."""
     person = Person("e", "s", value="3500Mi")
     assert go_through(in_a_deployment, person) == ["web.yaml"]
-    assert any("this is a single value, and the sides have a map" in line for line in person.shown)
+    assert any("this is a single value, but the field needs a map" in line for line in person.shown)
     assert "<<<<<<<" in in_a_deployment.read("web.yaml")
     assert go_through(in_a_deployment, Person("e", value="memory: 3500Mi # enough\n")) == []
     assert in_a_deployment.read("web.yaml") == DEPLOYMENT.format("3500Mi # enough")

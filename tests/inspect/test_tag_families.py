@@ -131,7 +131,7 @@ def test_forms_that_are_not_understood(up: Catalogue, work: Path, run: Run, ref:
     up.release(ref)
     assert run("get", up.address("apps/web", ref), "web").code == 0
     up.release("v9")
-    words = "tags of this form are not understood"
+    words = "this tag format is not recognized"
     outcome = run("update", "web@latest")
     assert outcome.code == 3 and f"error[tag-form-unknown]: {words}: {ref}" in outcome.err
     for command in (["outdated"], ["update", "web"]):
@@ -157,7 +157,7 @@ def test_a_tag_without_a_number_does_not_tell_what_is_newer(
     for command in (["outdated"], ["update", "web"]):
         outcome = run(*command)
         assert outcome.code == 0 and "up to date" not in outcome.out
-        assert "at release_one; tags of this form are not understood" in outcome.out
+        assert "at release_one; this tag format is not recognized" in outcome.out
 
 
 def test_of_equal_versions_the_newer_commit(up: Catalogue, work: Path, run: Run) -> None:

@@ -135,7 +135,7 @@ def test_images_that_neither_side_had_are_to_be_mirrored() -> None:
     )
     merged = merge_trees(Sides(*trees), policy=Policy())
     text = render_text(make_report("update", merged.decisions, merged.changes))
-    assert "note: your registry has to have corp.io/web:2\n" in text
+    assert "note: make sure that your registry has corp.io/web:2\n" in text
 
 
 def test_permissions_are_alike_only_with_the_same_verbs() -> None:

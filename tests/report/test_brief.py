@@ -524,7 +524,7 @@ def test_of_a_long_line_all_sides_show_the_places_that_one_of_them_changed() -> 
 def test_markdown_names_what_a_host_has_no_room_for() -> None:
     text = render_markdown(collided(3_000))
     shown = text.count("| `0` | **`")
-    assert shown > 300 and f"\n{3_000 - shown} more, whose values" in text
+    assert shown > 300 and f"\n{3_000 - shown} more (see" in text
     assert len(text) < 40_000
 
 
@@ -554,10 +554,10 @@ def test_images_that_collided_are_shown_before_lines_of_texts() -> None:
     assert 0 < text.index("image  1 | > 3 | 2") < text.index("b0") < text.index("b999")
     text = render_markdown(report)
     assert "e.org/web:3" in text and "b0" in text and "b999" not in text
-    assert "more, whose values -v, " in text
+    assert "more (see -v, " in text
     package = PackageLine("", "p", "r", "", "resource-merge", "v1", "a", "v2", "b")
     text = render_markdown(report._replace(packages=(package,)))
-    assert "more, whose values `pkgupdate choose` shows" in text
+    assert "more (see `pkgupdate choose`)" in text
 
 
 def test_markdown_lists_no_more_files_and_commits_than_somebody_reads() -> None:

@@ -76,7 +76,7 @@ def test_where_only_passwords_differ_that_is_said(render, number: int) -> None:
         for n in range(number)
     ]
     shown = render(make_report("update", collisions, []))
-    assert shown.count("only what is hidden differs") == number
+    assert shown.count("only hidden values differ") == number
     assert shown.count("(hidden)@example.com/x") == 3 * number
 
 

@@ -272,7 +272,7 @@ MESSAGES = [
             new_path="a/b.yaml",
             **values("x", "x", "x", "x"),
         ),
-        f"web.yaml {WEB}: changed, as upstream; now in a/b.yaml",
+        f"web.yaml {WEB}: changed upstream; now in a/b.yaml",
     ),
 ]
 

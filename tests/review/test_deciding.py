@@ -8,7 +8,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import MemoryTree, Tree
-from pkgupdate.review.deciding import NotYet, Review
+from pkgupdate.review.deciding import MergePending, Review
 
 FIRST = "c0.yaml"
 
@@ -108,7 +108,7 @@ def test_an_answer_outlives_the_merge_of_the_rest() -> None:
     )
     (section,) = review.sections
     (item,) = section.items
-    with pytest.raises(NotYet):
+    with pytest.raises(MergePending):
         review.answer(item.decision, "local", for_kind=True)
     review.answer(item.decision, "local")
     assert review.open == 0
