@@ -1,4 +1,4 @@
-"""The report for machines; `schemas/UpdateReport.json` is its JSON Schema."""
+"""The JSON report; `schemas/UpdateReport.json` is its schema."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ SIDES: Final = ("original", "upstream", "local", "result")
 
 
 def render_json(report: Report, **extra: Any) -> str:
-    """The report as one JSON document; `extra` members are added at the top."""
+    """Return the report as one JSON document; `extra` members are added at the top."""
     return json.dumps(report_data(report) | extra, indent=2, ensure_ascii=True) + "\n"
 
 
 def report_data(report: Report) -> dict[str, Any]:
-    """The report as plain data."""
+    """Return the report as plain data."""
     counts = report.counts
     return {
         "apiVersion": API_VERSION,
@@ -50,7 +50,7 @@ def report_data(report: Report) -> dict[str, Any]:
 
 
 def decision_data(item: Item) -> dict[str, Any]:
-    """One decision as plain data (docs/decision-format.md)."""
+    """Return one decision as plain data (docs/decision-format.md)."""
     decision = item.decision
     data: dict[str, Any] = {
         "file": decision.file,
@@ -91,7 +91,7 @@ def decision_data(item: Item) -> dict[str, Any]:
 
 
 def error_data(error: PkgUpdateError | None) -> dict[str, str] | None:
-    """An error as plain data, with nothing secret in it."""
+    """Return an error as redacted plain data."""
     if error is None:
         return None
     return {
@@ -103,7 +103,7 @@ def error_data(error: PkgUpdateError | None) -> dict[str, str] | None:
 
 
 def commit_data(origin: Origin) -> dict[str, str] | None:
-    """The commit by which a value got as it is, as plain data; None if it is uncommitted."""
+    """Return the commit that set a value as plain data; None if it is uncommitted."""
     if not origin.commit:
         return None
     return {

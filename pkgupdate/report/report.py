@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from itertools import chain
 from operator import is_
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
@@ -268,24 +267,29 @@ def over_steps(items: Iterable[Item]) -> tuple[Item, ...]:
     Successive changes to one value or file count once, or not at all if they cancel out. Edits to a
     resource that the walk adds or removes are part of that addition or removal.
     """
-    by_resource: dict[tuple[str, str], list[Item]] = defaultdict(list)
+    by_file: dict[str, dict[str, list[Item]]] = defaultdict(dict)
     others: dict[object, Item] = {}
     for number, item in enumerate(items):
         decision = item.decision
         if decision.kind is Kind.APPLIED:
-            _add_step(by_resource[decision.file, decision.resource], item)
+            _add_step(by_file[decision.file], item)
         else:  # each step repeats the local changes
             is_collision = decision.kind is Kind.COLLISION
             others[number if is_collision else (decision.kind, decision.key, decision.note)] = item
-    return (*chain(*by_resource.values()), *others.values())
+    applied = (item for file in by_file.values() for net in file.values() for item in net)
+    return (*applied, *others.values())
 
 
-def _add_step(net: list[Item], item: Item) -> None:
-    """Fold an applied change into the net changes of its resource or file."""
+def _add_step(by_resource: dict[str, list[Item]], item: Item) -> None:
+    """Fold an applied change into the net changes of its file."""
     decision = item.decision
-    was_added = bool(net) and _is_entire(net[0].decision) and net[0].decision.local is MISSING
+    net = by_resource.setdefault(decision.resource, [])
+    first = (each.decision for each in (*net[:1], *by_resource.get("", [])[:1]))
+    was_added = any(_is_entire(each) and each.local is MISSING for each in first)
     if _is_entire(decision) and decision.result is MISSING:
-        net[:] = [] if was_added else [item]
+        if not decision.resource:
+            by_resource.clear()
+        by_resource[decision.resource] = [] if was_added else [item]
         return
     if was_added and not decision.new_path:
         return

@@ -1,4 +1,4 @@
-"""Reports that were stored as JSON, read back to be shown again."""
+"""Read reports back from stored plans."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ if TYPE_CHECKING:
 def read_report(
     data: Mapping[str, Any], changes: Sequence[FileChange], *, command: str, directory: str
 ) -> Report:
-    """The report of an update that `report_data` gave, to be shown again as one that may be done.
+    """Rebuild a dry-run report from the output of `report_data`.
 
-    changes: of the files, whose contents are not in the data. directory: see `Report`. Decisions
-    may have a member `yaml` with the values that JSON cannot spell. Raises ValueError, KeyError,
-    TypeError, DocumentError for other data.
+    `changes` supplies the file contents, which the data lacks. A decision's optional `yaml` member
+    has the values that JSON cannot represent. Raises ValueError, KeyError, TypeError or
+    DocumentError for malformed data.
     """
     return Report(
         command,
@@ -43,7 +43,7 @@ def read_report(
 
 
 def odd_values(item: Item) -> dict[str, str]:
-    """As YAML, those values of a decision that are others after a way through JSON, as 0644 is."""
+    """Return as YAML the values that do not survive a JSON round trip, such as 0644."""
     values = ((side, getattr(item.decision, side)) for side in SIDES)
     return {
         side: flow_text(value, json_style=False)

@@ -239,7 +239,7 @@ def test_many_withheld_changes_of_one_resource_are_cut_but_not_hidden() -> None:
     assert "f29: " in text and "… and 5 more" in text
 
 
-@pytest.mark.parametrize("body", ["{{- if .On }}\nb: 1\n{{- end }}"])
+@pytest.mark.parametrize("body", ["{{- if .On }}\nb: 1\n{{- end }}", "b: {{ .A }}:{{ .B }}"])
 def test_template_that_both_sides_edited_is_called_a_template(body: str) -> None:
     text = f"a: %d\n{body}\nc: %d\n"
     sides = (MemoryTree({"a.yaml": (text % n).encode()}) for n in ((1, 1), (2, 1), (1, 2)))

@@ -47,10 +47,11 @@ def test_what_arrives_stands_beside_its_own_line() -> None:
     review = Review(local, versions, lambda choices: merge(sides, choices))
     content = review.content(review.sections[0])
     rows = [row for part in content.stretches for row in content.rows(part.rows) if row.is_changed]
+    assert [note.kind for note in rows[-1].notes] == ["applied"]
     assert [(row.cells[-1].code.striptags().strip(), row.cells[-1].why) for row in rows] == [
         ("2", ""),
-        ("new", "text"),
-        ("- list", "upstream-only"),
+        ("new", "rule: text"),
+        ("- list", ""),
     ]
 
 

@@ -465,7 +465,7 @@ def _documents(unit: Unit, policy: Policy) -> Sides[Document | None]:
         except DocumentError as e:
             if e.code == "too-large":  # as lines it would take even longer
                 raise
-            raise _not_mergeable(unit, Reason.of(e)) from e
+            raise _not_mergeable(unit, Reason.of_part(e, resource.part)) from e
 
     documents = unit.map(parse)
     # A duplicate key means a line merge, but that cannot enforce a policy.
