@@ -139,7 +139,7 @@ def test_an_update_is_decided_by_keyboard(browser: Browser, shop: Path) -> None:
         with page.expect_event("dialog") as asked:
             page.once("dialog", lambda dialog: dialog.dismiss())
             page.evaluate("document.getElementById('apply').click()")
-        assert "not taken yet" in asked.value.message and faults.pop() == asked.value.message
+        assert "unsaved value" in asked.value.message and faults.pop() == asked.value.message
         page.keyboard.press("Tab")
         page.keyboard.press("Enter")
         page.get_by_text("No collisions to review").wait_for()
