@@ -18,6 +18,8 @@ PACKAGES = {
     "etcd": "etcd=3.4",
     "helm": "kubernetes-helm=4",
     "oras": "oras=1",
+    "git": "git=2.56",
+    "kustomize": "kustomize=5.8",
     "kube-apiserver": "kubernetes-server=1.34",
 }
 """The conda-forge package of each program."""

@@ -1,1 +1,1 @@
-"""The functions of a package's pipeline: built-in ones, and others by kpt."""
+"""Render a package: run its pipeline with built-in functions, or through kpt."""

@@ -1,7 +1,4 @@
-"""Running pipelines as the settings say; functions that are not built in are run by kpt.
-
-kpt gets a copy of the package.
-"""
+"""Render with the user's settings, using `kpt fn render` for functions that are not built in."""
 
 from __future__ import annotations
 
@@ -14,38 +11,53 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import PackageError
-from pkgupdate.functions.rendering import Foreign, Rendering, render
+from pkgupdate.functions.external import Renderer
+from pkgupdate.functions.rendering import Rendering, render
 from pkgupdate.package.tree import DiskTree, Tree, write_tree
 from pkgupdate.printable import said
 from pkgupdate.regex import regex
+from pkgupdate.settings.config import Config
 
 _SECONDS: Final = 600
 _RAN: Final = regex(r"^ *Exit code: (?!125$)\d+$", re.MULTILINE)
-"""What kpt says of a function that ran and failed; 125 is what a container runtime ends with where
-it cannot start one."""
+"""kpt's output for a function that ran and failed. Exit code 125 means that the container did not
+start.
+"""
 FAILURES: Final = ("function-config", "function-failed", "function-unknown", "render-failed")
-"""The errors of functions."""
+"""The error codes of rendering."""
 
 
 class RenderSettings(NamedTuple):
-    """best_effort: leave out functions that nothing here can run. allow_exec: let kpt start the
-    programs that a pipeline names."""
+    """Options of `render`. `allow_exec` lets kpt start the programs that a pipeline names."""
 
     best_effort: bool = False
     allow_exec: bool = False
+    built_in_only: bool = False
+    mirrors: tuple[str, ...] = ()
+
+    @classmethod
+    def of(cls, config: Config, *, best_effort: bool) -> RenderSettings:
+        """Take the options from the user's settings."""
+        mirrors = tuple(prefix.rstrip("/") for prefix in config["function_mirrors"])
+        return cls(best_effort, config["allow_exec"], mirrors=mirrors)
 
 
 def run_pipelines(tree: Tree, settings: RenderSettings, pipelines: Tree | None = None) -> Rendering:
-    """Render a package; see `render`, which says what is raised."""
-    foreign = _kpt_renderer(allow_exec=settings.allow_exec)
-    return render(tree, pipelines, foreign=foreign, best_effort=settings.best_effort)
+    """Render a package. Raises the errors of `render`."""
+    external = None if settings.built_in_only else _kpt_renderer(allow_exec=settings.allow_exec)
+    return render(
+        tree,
+        pipelines,
+        external=external,
+        best_effort=settings.best_effort,
+        mirrors=settings.mirrors,
+    )
 
 
-def _kpt_renderer(*, allow_exec: bool) -> Foreign | None:
-    """What renders a package by `kpt fn render`; None if kpt is not installed.
+def _kpt_renderer(*, allow_exec: bool) -> Renderer | None:
+    """Return a renderer that runs kpt on a temporary copy, or None if kpt is not installed.
 
-    allow_exec: let it start the programs that a pipeline names, on this machine. It raises
-    PackageError `render-failed`, and `function-failed` for one that ran.
+    It raises PackageError `render-failed`, or `function-failed` if the function started.
     """
     program = shutil.which("kpt")
     if program is None:
@@ -68,21 +80,21 @@ def _kpt_renderer(*, allow_exec: bool) -> Foreign | None:
                 failure = said(done.stderr) if done.returncode else ""
                 has_run = bool(_RAN.search(failure))
             except subprocess.TimeoutExpired:
-                failure, has_run = f"not done after {_SECONDS} seconds", True
+                failure, has_run = f"timed out after {_SECONDS} seconds", True
             if failure and has_run:
                 raise PackageError(
                     "function-failed",
                     f"the function {name} failed",
                     why=failure.replace(folder, ""),
-                    hint="mend what it complains about, or take it out of the pipeline",
+                    hint="fix the reported problem, or remove the function from the pipeline",
                 )
             if failure:
                 raise PackageError(
                     "render-failed",
                     f"kpt could not run the function {name}",
                     why=failure.replace(folder, ""),
-                    hint="functions in images need a container runtime, programs --allow-exec; "
-                    "best-effort leaves such functions out",
+                    hint="`image` needs a container runtime and `exec` needs --allow-exec; "
+                    "best-effort rendering skips such functions",
                 )
             after = DiskTree(copy)
             paths = tree.entries.keys() | after.entries.keys()

@@ -1,6 +1,8 @@
-"""The function apply-replacements: values of one resource copied into others.
+"""The function apply-replacements, which copies values between resources as kustomize does.
 
-Sources, targets and paths are those of Kustomize's replacements.
+Up to v0.1.1, a target path selects at most one field, a missing field is skipped, and the value
+keeps its type. In v0.1.2 (`match_all`), a path selects every match, a missing field is an error,
+and the target keeps its type.
 """
 
 from __future__ import annotations
@@ -8,170 +10,218 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from copy import deepcopy
-from fnmatch import fnmatchcase
-from glob import escape
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple, TypeAlias
 
-from pkgupdate.document.values import from_plain, key_text, resolve_plain, to_plain
-from pkgupdate.functions.metadata_functions import function_config
+from pkgupdate.document.values import resolve_plain
+from pkgupdate.functions.failures import InvalidConfig, Unsupported, known_fields, list_of
+from pkgupdate.functions.selection import (
+    has_identifiers,
+    identifiers,
+    is_cluster_scoped,
+    map_at,
+    matches_label_selector,
+    scalar_text,
+)
 from pkgupdate.patch.json_values import Map
+from pkgupdate.patch.kubernetes_data import kubernetes_data
 from pkgupdate.regex import regex
 
-_STEP: Final = regex(r"\[([^\]]*)\]|((?:\\.|[^.\[\\])+)")
-_NAME: Final = "apply-replacements"
+_Step: TypeAlias = "str | int | tuple[str, str]"
+"""A map key, a list index, or the key and value of a list item."""
+_STEP: Final = regex(r"\.(?:\[([^\]]*[=.][^\]]*)\]|((?:\\\.|[^.\[\\])+))")
+_ID: Final = ("group", "version", "kind", "name", "namespace")
+_SELECTORS: Final = {"labelSelector": "labels", "annotationSelector": "annotations"}
+_DEFAULT_PATH: Final = "metadata.name"
 
 
-class _Place(NamedTuple):
-    """An entry of a map or list; it may not be there yet."""
+class _Field(NamedTuple):
+    """An entry of a map or list. Its value is None if it is new."""
 
-    around: Any
-    key: Any
+    parent: Any
+    key: str | int
 
     @property
     def value(self) -> Any:
-        if isinstance(self.around, dict):
-            return self.around.get(self.key)
-        return self.around[self.key]
-
-    def set(self, value: Any) -> None:
-        self.around[self.key] = value
+        return self.parent.get(self.key) if isinstance(self.parent, dict) else self.parent[self.key]
 
 
-def apply_replacements(resources: Sequence[Map], config: Map) -> None:
-    """Carry out all replacements, in their order.
-
-    Raises PackageError `function-config`: a source that is not one value, a target without field.
-    """
-    for replacement in config.get("replacements") or ():
-        if "path" in replacement:
-            raise function_config(_NAME, "replacements in files of their own are not supported")
-        value = _source(resources, replacement.get("source") or {})
-        for target in replacement.get("targets") or ():
-            _replace(resources, target, value)
+class _Options(NamedTuple):
+    delimiter: str = ""
+    part: int = 0
+    create: bool = False
+    match_all: bool = False
 
 
-def _source(resources: Sequence[Map], source: Map) -> Any:
-    found = [resource for resource in resources if _fits(resource, source)]
-    path = source.get("fieldPath") or "metadata.name"
+def apply_replacements(resources: Sequence[Map], config: Map, *, match_all: bool) -> None:
+    """Apply the replacements in order. Raises InvalidConfig and Unsupported."""
+    for item in list_of(config.get("replacements"), "replacements"):
+        replacement = known_fields(item, ("source", "targets"), "a replacement")
+        if replacement.get("source") is None or replacement.get("targets") is None:
+            raise InvalidConfig("a replacement needs a source and targets")
+        source = known_fields(replacement["source"], (*_ID, "fieldPath", "options"), "a source")
+        value = _source_value(resources, source)
+        for entry in list_of(replacement["targets"], "targets"):
+            target = known_fields(entry, ("select", "reject", "fieldPaths", "options"), "a target")
+            options = _options(target)._replace(match_all=match_all)
+            for resource in _selected(resources, target):
+                for path in list_of(target.get("fieldPaths"), "fieldPaths") or [_DEFAULT_PATH]:
+                    _replace(resource, str(path), value, options)
+
+
+def _options(parent: Map) -> _Options:
+    given = known_fields(parent.get("options"), ("delimiter", "index", "create"), "options")
+    index, create = given.get("index") or 0, given.get("create") or False
+    if not isinstance(index, int) or not isinstance(create, bool):
+        raise InvalidConfig("options.index must be an integer and options.create a boolean")
+    return _Options(scalar_text(given.get("delimiter")), index, create)
+
+
+def _source_value(resources: Sequence[Map], source: Map) -> Any:
+    found = [resource for resource in resources if _has_id(resource, source)]
+    path = str(source.get("fieldPath") or _DEFAULT_PATH)
     if len(found) != 1:
-        raise function_config(_NAME, f"{len(found)} resources are the source of {path}, not one")
-    places = list(_places(found[0], _steps(path), create=False))
-    if len(places) != 1:
-        raise function_config(_NAME, f"the source has no single field {path}")
-    value, options = places[0].value, source.get("options") or {}
-    _check_options(options)
-    if delimiter := options.get("delimiter"):
-        parts = _text(value).split(delimiter)
-        index = options.get("index", 0)
-        if not 0 <= index < len(parts):
-            raise function_config(_NAME, f"{path} has no part {index}")
-        return parts[index]
-    return value
+        raise InvalidConfig(f"the source of {path} matches {len(found)} resources instead of one")
+    value = next((field.value for field in _fields(found[0], _steps(path), _Options())), None)
+    if value in (None, {}, []):
+        raise InvalidConfig(f"the source has no value at {path}")
+    options = _options(source)
+    if not options.delimiter:
+        return value
+    parts = _text(value).split(options.delimiter)
+    if not 0 <= options.part < len(parts):
+        raise InvalidConfig(f"options.index {options.part} is out of range for {path}")
+    return _typed_like(value, parts[options.part])
 
 
-def _replace(resources: Sequence[Map], target: Map, value: Any) -> None:
-    options = target.get("options") or {}
-    _check_options(options)
+def _selected(resources: Sequence[Map], target: Map) -> Iterator[Map]:
+    """Yield a target's resources. In `reject`, identifiers and selectors each suffice."""
+    if target.get("select") is None:
+        raise InvalidConfig("a target needs `select`")
+    select, *rejects = (
+        known_fields(selector, (*_ID, *_SELECTORS), "a selector")
+        for selector in (target["select"], *list_of(target.get("reject"), "reject"))
+    )
+    tests = ((_ID, _has_id), (tuple(_SELECTORS), _has_labels))
     for resource in resources:
-        if not _fits(resource, target.get("select") or {}) or any(
-            _fits(resource, reject) for reject in target.get("reject") or ()
+        if all(test(resource, select) for _, test in tests) and not any(
+            any(map(reject.get, keys)) and test(resource, reject)
+            for reject in rejects
+            for keys, test in tests
         ):
-            continue
-        for path in target.get("fieldPaths") or ("metadata.name",):
-            places = list(_places(resource, _steps(path), create=bool(options.get("create"))))
-            if not places and "*" not in path:
-                name = (resource.get("metadata") or {}).get("name")
-                raise function_config(_NAME, f"{resource.get('kind')} {name} has no field {path}")
-            for place in places:
-                place.set(_new_value(place.value, value, options))
+            yield resource
 
 
-def _check_options(options: Map) -> None:
-    if options.get("encoding"):
-        raise function_config(_NAME, "the option encoding is not supported")
+def _has_id(resource: Map, selector: Map) -> bool:
+    own = identifiers(resource)
+    if selector.get("namespace"):
+        own["namespace"] = "" if is_cluster_scoped(resource) else own["namespace"] or "default"
+    return has_identifiers(own, selector)
 
 
-def _new_value(old: Any, value: Any, options: Map) -> Any:
-    if isinstance(value, dict | list):
-        return deepcopy(value)
-    if delimiter := options.get("delimiter"):
-        parts, index = _text(old).split(delimiter), options.get("index", 0)
-        if index < 0:
-            parts.insert(0, _text(value))
-        elif index >= len(parts):
-            parts.append(_text(value))
-        else:
-            parts[index] = _text(value)
-        return delimiter.join(parts)
-    if isinstance(old, str):
-        return _text(value)
-    if isinstance(old, int | float) and isinstance(value, str):
-        number = to_plain(resolve_plain(value))
-        return number if isinstance(number, int | float) else value
-    return value
+def _has_labels(resource: Map, selector: Map) -> bool:
+    return all(
+        matches_label_selector(map_at(resource, "metadata", field), scalar_text(selector.get(key)))
+        for key, field in _SELECTORS.items()
+    )
+
+
+def _replace(resource: Map, path: str, value: Any, options: _Options) -> None:
+    own = identifiers(resource)
+    try:
+        fields = list(_fields(resource, _steps(path), options))
+        if options.match_all and not fields:
+            raise InvalidConfig("there is no such field")
+        for field in fields:
+            field.parent[field.key] = _new_value(field.value, value, options)
+    except InvalidConfig as error:
+        raise InvalidConfig(f"{path} of {own['kind']} {own['name']}: {error}") from error
+
+
+def _new_value(old: Any, value: Any, options: _Options) -> Any:
+    keeps_type = options.match_all and not isinstance(old, dict | list)
+    if options.delimiter:
+        parts = _text(old).split(options.delimiter)
+        # An index before the start adds a prefix, and one past the end a suffix.
+        parts[max(options.part, 0) : max(options.part + 1, 0)] = [_text(value)]
+        return _typed_like(old if keeps_type else value, options.delimiter.join(parts))
+    if not isinstance(value, dict | list):
+        return _typed_like(old, _text(value)) if keeps_type else value
+    if keeps_type and old is not None:
+        raise Unsupported("a map or list would replace a scalar")
+    return deepcopy(value)
+
+
+def _typed_like(model: Any, text: str) -> Any:
+    return text if isinstance(model, str) else kubernetes_data(resolve_plain(text))
 
 
 def _text(value: Any) -> str:
     if isinstance(value, dict | list):
-        raise function_config(_NAME, "a map or a list has no parts")
-    return "" if value is None else key_text(from_plain(value))
+        raise InvalidConfig("options.delimiter applies only to scalars")
+    return scalar_text(value)
 
 
-def _fits(resource: Map, select: Map) -> bool:
-    group, _, version = str(resource.get("apiVersion")).rpartition("/")
-    metadata = resource.get("metadata") or {}
-    mine = {"group": group, "version": version, "kind": resource.get("kind")}
-    mine |= {"name": metadata.get("name"), "namespace": metadata.get("namespace")}
-    return all(
-        _matches(str(select[key]), str(value or ""))
-        for key, value in mine.items()
-        if select.get(key)
-    )
-
-
-def _matches(pattern: str, text: str) -> bool:
-    """Is the text one of these words? ``.*`` in them stands for anything, ``|`` parts them.
-
-    Kustomize takes any regular expression; here none from a package can take for ever.
-    """
-    words = pattern.strip("^$").split("|")
-    return any(fnmatchcase(text, "*".join(map(escape, word.split(".*")))) for word in words)
-
-
-def _steps(path: str) -> list[str | tuple[str, str]]:
-    """``a.[name=web].b`` as steps: keys, or key and value that an item of a list has."""
-    if _STEP.sub("", path).strip("."):
-        raise function_config(_NAME, f"{path} is no path to a field")
-    steps: list[str | tuple[str, str]] = []
-    for selector, key in _STEP.findall(path):
-        name, equals, value = selector.partition("=")
-        steps.append((name, value) if equals else selector or re.sub(r"\\(.)", r"\1", key))
+def _steps(path: str) -> list[_Step]:
+    """Parse a path such as `spec.containers.[name=web].args.0`."""
+    dotted = "." + path.removeprefix(".")
+    if _STEP.sub("", dotted):
+        raise Unsupported(f"cannot parse the field path {path}")
+    steps: list[_Step] = []
+    for bracketed, key in _STEP.findall(dotted):
+        text = (bracketed or key).replace("\\.", ".")
+        name, equals, value = text.partition("=")
+        is_index = re.fullmatch(r"[0-9]{1,9}", key)
+        steps.append((name, value) if bracketed and equals else int(key) if is_index else text)
     return steps
 
 
-def _has(item: Any, key: str, value: str) -> bool:
-    return isinstance(item, dict) and key in item and _text(item[key]) == value
-
-
-def _places(data: Any, steps: Sequence[Any], *, create: bool) -> Iterator[_Place]:
+def _fields(data: Any, steps: Sequence[_Step], options: _Options) -> Iterator[_Field]:
     step, rest = steps[0], steps[1:]
-    keys: list[Any] = []
-    if isinstance(data, list):
-        if isinstance(step, tuple):
-            keys = [i for i, item in enumerate(data) if _has(item, *step)]
-            if not keys and create:
-                data.append({step[0]: step[1]})
-                keys = [len(data) - 1]
-        elif step == "*":
-            keys = list(range(len(data)))
-        elif step.isdigit() and int(step) < len(data):
-            keys = [int(step)]
-    elif isinstance(data, dict) and isinstance(step, str):
-        keys = list(data) if step == "*" else [step] if create or step in data else []
-    for key in keys:
+    if data is None:
+        if options.create and options.match_all:
+            raise Unsupported("a field would be created below null")
+        return
+    size = len(data) if isinstance(data, list) else 0
+    for key in _keys(data, step, options):
         if not rest:
-            yield _Place(data, key)
+            yield _Field(data, key)
             continue
-        if isinstance(data, dict) and data.get(key) is None:
-            data[key] = [] if isinstance(rest[0], tuple) else {}
-        yield from _places(data[key], rest, create=create)
+        if key not in data if isinstance(data, dict) else step == size:
+            is_index = options.match_all and isinstance(rest[0], int)
+            data[key] = [] if is_index or isinstance(rest[0], tuple) else {}
+        yield from _fields(data[key], rest, options)
+
+
+def _keys(data: Any, step: _Step, options: _Options) -> Sequence[str | int]:
+    """Return the keys or indexes that a step selects. `create` may append a list item."""
+    is_key = isinstance(step, str) and step != ("*" if options.match_all else "-")
+    if not isinstance(data, dict if is_key else list):
+        raise InvalidConfig(f"the path expects a {'map' if is_key else 'list'} at {step!r}")
+    if isinstance(data, dict):
+        return [str(step)] if options.create or step in data else []
+    assert isinstance(data, list)
+    if isinstance(step, tuple):
+        return _matching_items(data, *step, options)
+    if isinstance(step, str):
+        return range(len(data))[0 if step == "*" else -1 :]
+    if options.match_all and options.create and step == len(data):
+        data.append(None)
+    if options.match_all and step >= len(data):
+        raise InvalidConfig(f"the index {step} is out of range")
+    return [step] if step < len(data) else []
+
+
+def _matching_items(items: list[Any], key: str, wanted: str, options: _Options) -> list[int]:
+    values = [map_at(item).get(key) if key else item for item in items]
+    texts = {i: scalar_text(value) for i, value in enumerate(values) if value is not None}
+    if not options.match_all:
+        found = [i for i, text in texts.items() if text == wanted][:1]
+    elif re.fullmatch(r"[\w./:=@ -]*", wanted):
+        found = [i for i, text in texts.items() if re.search(wanted, text)]
+    else:  # Python's regular expressions differ from Go's, and can take exponential time
+        raise Unsupported(f"[{key}={wanted}] is a regular expression")
+    if found or not options.create:
+        return found
+    value = _typed_like(None, wanted)
+    items.append({key: value} if key else value)
+    return [len(items) - 1]

@@ -20,9 +20,11 @@ from pkgupdate.git.findings import Code, Finding
 from pkgupdate.git.markers import MARK, read_conflicts
 from pkgupdate.inspect.packages import readable
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.kptfile.functions import SECTIONS
 from pkgupdate.kptfile.kptfile import Kptfile, git_fields
 from pkgupdate.kptfile.lock import unit_of
 from pkgupdate.kptfile.pipeline import short_name
+from pkgupdate.kptfile.validation import problems_of
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.load.file_types import Route, route_of
@@ -35,8 +37,6 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import folders_with
 
-_CONFIGS = ("config", "configMap", "configPath")
-_PIPELINE_SECTIONS = ("mutators", "validators")
 _UPSTREAM_FIELDS = ("repo", "directory", "ref")
 _SINGLE_VERSION_CHECKS = ("invalid-combination", "broken-file")
 _TEMPLATE = "{{"
@@ -63,6 +63,7 @@ def check_package(tree: Tree) -> list[Finding]:
     findings += _check_identities(resources)
     if (kptfile := kptfile_in(tree)) is not None:
         findings += _check_functions(kptfile)
+        findings += _check_pipeline(kptfile, tree)
         findings += _check_lock(kptfile)
         findings += _check_base(tree, kptfile)
     return findings
@@ -137,7 +138,7 @@ def _check_identities(resources: Iterable[tuple[str, Part]]) -> Iterator[Finding
 
 
 def _check_functions(kptfile: Kptfile) -> Iterator[Finding]:
-    for section in _PIPELINE_SECTIONS:
+    for section in SECTIONS:
         seen: set[str] = set()
         for node in kptfile.functions(section):
             function = node.data
@@ -150,10 +151,14 @@ def _check_functions(kptfile: Kptfile) -> Iterator[Finding]:
                 yield Finding(Code.DUPLICATE_FUNCTION, KPTFILE, line, text)
             if isinstance(name, str):
                 seen.add(name)
-            configs = [key for key in _CONFIGS if key in function]
-            if len(configs) > 1:
-                text = f"{where}: {' beside '.join(configs)}"
-                yield Finding(Code.CONFIG, KPTFILE, line, text, "a function takes one of them")
+
+
+def _check_pipeline(kptfile: Kptfile, tree: Tree) -> Iterator[Finding]:
+    for problem in problems_of(kptfile.document.data, tree.entries.__contains__):
+        nodes = kptfile.functions(problem.section)[problem.position :] if problem.section else ()
+        line = kptfile.document.line_of(nodes[0].start) if nodes else 0
+        code = Code.CONFIG if problem.kind == "config-clash" else Code.INVALID_PIPELINE
+        yield Finding(code, KPTFILE, line, problem.message, "correct it, or kpt will not render")
 
 
 def _check_base(tree: Tree, kptfile: Kptfile) -> Iterator[Finding]:
@@ -222,7 +227,7 @@ def _check_lost(
     merged: Kptfile | None, origin: Kptfile | None, sides: Sequence[Kptfile | None]
 ) -> Iterator[Finding]:
     """Report pipeline functions that are missing although neither side removed them."""
-    for section in _PIPELINE_SECTIONS:
+    for section in SECTIONS:
         after, before = _names(merged, section), _names(origin, section)
         present = [_names(side, section) for side in sides]
         for name in dict.fromkeys(name for names in present for name in names):

@@ -26,6 +26,7 @@ class Code(StrEnum):
     LOST_FUNCTION = "lost-function"
     LOCK = "lock-mismatch"
     CONFIG = "config-clash"
+    INVALID_PIPELINE = "invalid-pipeline"
 
 
 _ABOUT: Final = {
@@ -36,6 +37,7 @@ _ABOUT: Final = {
     Code.DUPLICATE_FUNCTION: "A pipeline holds two functions of one name.",
     Code.LOST_FUNCTION: "A merge lost a function that neither side removed.",
     Code.LOCK: "What a package follows and what was fetched do not belong together.",
+    Code.INVALID_PIPELINE: "kpt rejects the Kptfile or its pipeline.",
     Code.CONFIG: "A function has more than one kind of configuration.",
 }
 

@@ -7,6 +7,8 @@ from typing import Final
 
 KPTFILE: Final = "Kptfile"
 """The name of the file."""
+PACKAGE_CONTEXT_NAME: Final = "kptfile.kpt.dev"
+"""The ConfigMap in which kpt gives functions the name of their package."""
 BASE_FILE: Final = ".pkgupdate-base"
 """The stored merge base of a package whose source is not Git."""
 

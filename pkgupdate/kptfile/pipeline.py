@@ -8,6 +8,9 @@ One merge key is chosen for all mutators and validators of all three versions:
    function collides. Functions are aligned by similarity instead if the fallback is `align`, a
    function is protected, local changed only images, or upstream only added or moved functions or
    changed their images.
+
+The functions that Porch prepends for a PackageVariant do not affect that choice. They are matched
+by name, and survive the replacement of a list.
 """
 
 from __future__ import annotations
@@ -20,6 +23,7 @@ from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.document.write.edits import FromData
+from pkgupdate.kptfile.functions import CONFIG_FIELDS, is_variant
 from pkgupdate.kptfile.kptfile import FOLLOWED, OWN_FIELDS, STATUS, git_fields
 from pkgupdate.matching.engine import Pass
 from pkgupdate.matching.thresholds import SIMILAR_ITEM
@@ -49,8 +53,9 @@ if TYPE_CHECKING:
 FUNCTION_LISTS: Final[tuple[Path, ...]] = (("pipeline", "mutators"), ("pipeline", "validators"))
 _EMPTIED: Final = frozenset({("pipeline",), *FUNCTION_LISTS})
 _ONE_VALUE: Final = Schema(shape="list", list_rule=ListRule("atomic"))
+_CONFIG_REF: Final = Schema(shape="struct", type_name="KptConfigRef", is_known=False)
 _FUNCTION: Final = Schema(
-    lambda: Children({"selectors": _ONE_VALUE, "exclude": _ONE_VALUE}),
+    lambda: Children({"selectors": _ONE_VALUE, "exclude": _ONE_VALUE, "configRef": _CONFIG_REF}),
     shape="struct",
     type_name=FUNCTION,
     is_known=False,
@@ -67,10 +72,10 @@ _KPTFILE: Final = Schema(
     lambda: Children({"info": _INFO, "pipeline": _PIPELINE, "status": _STATUS}), is_known=False
 )
 _WITHOUT_TYPES: Final = Schema(lambda: Children({"pipeline": _PIPELINE}), is_known=False)
-_RENDERED: Final = "Rendered"
+RENDERED: Final = "Rendered"
 """The condition in which kpt records the result of rendering this copy of the package."""
-_LOST: Final = "this local function is lost: upstream's list replaced it"
-_BACK: Final = "this function was deleted here, and is back with upstream's list"
+_LOST: Final = "this local function is lost; --pipeline-fallback align merges the lists instead"
+_BACK: Final = "upstream's list restores this locally deleted function"
 IMAGE_PASSES: Final[tuple[RowPass, ...]] = (
     Pass("function-registry", "heuristic", lambda m: m.by_item(_without_registry)),
     Pass("function-image-name", "heuristic", lambda m: m.by_item(_image_base_name)),
@@ -94,7 +99,7 @@ def merge_kptfiles(
         edits of that config are merged in its new location.
     """
     data = sides.map(lambda document: MISSING if document is None else document.data)
-    key_of = choose_key(data)
+    key_of = choose_key(data, knows_variants=policy.refinements.pairs_items)
     has_key = key_of is not None or policy.pipeline_fallback == "align"
     diverged = None if is_root else judge_upstream_ref(data, place, policy)
     diverged = diverged if diverged and diverged.winner == "local" else None
@@ -108,7 +113,7 @@ def merge_kptfiles(
         list_merges={path: partial(_merge_functions, key_of) for path in FUNCTION_LISTS},
         ignored=_ignored(own if diverged is None else (*own, *FOLLOWED), data, policy),
         as_fetched=frozenset(
-            {(*path, key, f) for path in FUNCTION_LISTS for f in ("configMap", "configPath")}
+            {(*path, key, f) for path in FUNCTION_LISTS for f in CONFIG_FIELDS}
             if key_of and not isinstance(moved, Missing) and (key := key_of(moved))
             else ()
         ),
@@ -153,12 +158,12 @@ def _ignored(own: tuple[Path, ...], kptfiles: Sides[MaybeValue], policy: Policy)
     original, upstream, local = kptfiles.map(_status)
     if original is MISSING and local is MISSING and isinstance(upstream, dict):
         types = [c.get("type") for c in conditions.upstream if isinstance(c, dict)]
-        if list(upstream) == ["conditions"] and _RENDERED not in types:
+        if list(upstream) == ["conditions"] and RENDERED not in types:
             return frozenset(own) - {STATUS}  # the first ones that the package states
     are_keyed = policy.refinements.tells_types and conditions.upstream and conditions.local
     if STATUS not in own or not are_keyed:
         return frozenset(own)
-    known = {_RENDERED}
+    known = {RENDERED}
     for condition in (*conditions.original, *conditions.local):
         if isinstance(condition, dict):
             known.add(key_text(condition.get("type", "")))
@@ -175,18 +180,20 @@ def _ignored(own: tuple[Path, ...], kptfiles: Sides[MaybeValue], policy: Policy)
     )
 
 
-def choose_key(kptfiles: Sides[MaybeValue]) -> KeyOf | None:
+def choose_key(kptfiles: Sides[MaybeValue], *, knows_variants: bool = True) -> KeyOf | None:
     """Return the merge key that fits all functions of the three Kptfiles, if any."""
     function_lists = [_at(kptfile, path) for kptfile in kptfiles for path in FUNCTION_LISTS]
     functions = list(chain.from_iterable(function_lists))
     if all(by_name(function) for function in functions):
         return by_name if _is_key(by_name, function_lists) else None
-    has_names = any(by_name(function) for function in functions)
+    has_names = any(by_name(f) and not (knows_variants and is_variant(f)) for f in functions)
     return by_image if not has_names and _is_key(by_image, function_lists) else None
 
 
 def by_image(function: Value) -> Keyed | None:
-    """Key a function by its image without tag and digest, or by its command."""
+    """Key a function by its unversioned image or its command, but a PackageVariant's by name."""
+    if is_variant(function):
+        return by_name(function)
     if not isinstance(function, dict):
         return None
     image, command = function.get("image"), function.get("exec")
@@ -219,7 +226,8 @@ def _merge_functions(key_of: KeyOf | None, walk: Walk, sides: SlotSides, path: P
     if matching is None:
         outcome = decide(*sides.map(data_of))
         both_changed = outcome is not None and outcome.kind is Kind.COLLISION
-        known = items.map(lambda side: list(map(_fingerprint, side)))
+        own = _local_variants(items) if walk.policy.refinements.pairs_items else []
+        known = items.map(lambda side: [_fingerprint(f) for f in side if f not in own])
         is_kept = walk.policy.refinements.pairs_items and (
             Counter(known.original) <= Counter(known.upstream)
             or known.local == known.original
@@ -231,7 +239,7 @@ def _merge_functions(key_of: KeyOf | None, walk: Walk, sides: SlotSides, path: P
         )
         matching = match_items(items, _function_similarity, names)
         if both_changed and not is_kept and walk.policy.pipeline_fallback == "replace":
-            _replace_list(walk, sides, path, _disputed(items, matching.rows))
+            _replace_list(walk, sides, path, _disputed(items, matching.rows, own), own)
             return
     first = len(walk.record.decisions)
     walk.merge_items(
@@ -240,11 +248,17 @@ def _merge_functions(key_of: KeyOf | None, walk: Walk, sides: SlotSides, path: P
     _name_functions(walk.record, first, path, _names(matching, items))
 
 
+def _local_variants(items: Sides[list[Value]]) -> list[Value]:
+    """Return the PackageVariant functions that only local has."""
+    shared = {by_name(function) for function in (*items.original, *items.upstream)}
+    return [f for f in items.local if is_variant(f) and by_name(f) not in shared]
+
+
 def _disputed(
-    items: Sides[list[Value]], rows: Iterable[Sides[int | None]]
+    items: Sides[list[Value]], rows: Iterable[Sides[int | None]], kept: list[Value]
 ) -> Mapping[Segment, Sides[MaybeValue]]:
     """Return the local functions that upstream's list would drop, and those it would restore."""
-    known = {freeze(function) for function in (*items.upstream, *items.original)}
+    known = {freeze(function) for function in (*items.upstream, *items.original, *kept)}
     before, here = (Counter(map(_fingerprint, side)) for side in (items.original, items.local))
     found: dict[Segment, Sides[MaybeValue]] = {}
     for original, upstream, local in rows:
@@ -260,9 +274,13 @@ def _disputed(
 
 
 def _replace_list(
-    walk: Walk, sides: SlotSides, path: Path, disputed: Mapping[Segment, Sides[MaybeValue]]
+    walk: Walk,
+    sides: SlotSides,
+    path: Path,
+    disputed: Mapping[Segment, Sides[MaybeValue]],
+    kept: list[Value],
 ) -> None:
-    """Replace the local list by upstream's, with a collision for each disputed function."""
+    """Replace the local list by `kept` and upstream's list. Each disputed function collides."""
     record = walk.record
     values = sides.map(data_of)
     outcome = decide(*values)
@@ -282,7 +300,7 @@ def _replace_list(
     upstream = items_of(sides.upstream)
     results: dict[Segment, MaybeValue] = {Foreign("+", i): f for i, f in enumerate(upstream)}
     results |= {segment: verdict.result for segment, verdict in verdicts.items()}
-    result = [function for function in results.values() if not isinstance(function, Missing)]
+    result = kept + [function for function in results.values() if not isinstance(function, Missing)]
     content = content_of(verdict, sides.upstream) if result == upstream else FromData(result)
     edits = edits_for(content, sides.local, None)
     record.add(verdict._replace(kind=Kind.APPLIED), edits, result=result)
@@ -305,7 +323,7 @@ def _without_registry(function: Value) -> Hashable | None:
     """Return a function without its image's registry and version, or None if it has no image."""
     if not isinstance(function, dict) or "image" not in function:
         return None
-    return freeze({**function, "image": short_name({"image": function["image"]})})
+    return freeze({**function, "tag": "", "image": short_name({"image": function["image"]})})
 
 
 def _image_base_name(function: Value) -> str | None:

@@ -131,4 +131,4 @@ def _render_settings(config: Config) -> RenderSettings | None:
         return None
     from pkgupdate.functions.kpt_render import RenderSettings
 
-    return RenderSettings(config["render"] == "best-effort", config["allow_exec"])
+    return RenderSettings.of(config, best_effort=config["render"] == "best-effort")

@@ -76,6 +76,7 @@ SETTINGS: Final = (
     Setting("allow_outside_links", "bool", False, where="user"),
     Setting("render", "choice", "false", ("false", "true", "best-effort"), where="user"),
     Setting("allow_exec", "bool", False, where="user"),
+    Setting("function_mirrors", "list", (), where="user", has_flag=False),
     Setting("allow_dirty", "bool", False, where="user"),
     Setting("offline", "bool", False, where="user"),
     Setting("timeout", "seconds", None, where="user"),

@@ -30,7 +30,7 @@ def config_map(name: str, **data: object) -> str:
 
 def function(name: str, **data: str) -> str:
     lines = "".join(f"        {key}: {value}\n" for key, value in data.items())
-    return f"    - image: fn/{name}:v1\n      configMap:\n{lines}"
+    return f"    - image: {name}:v0.1\n      configMap:\n{lines}"
 
 
 def versions() -> list[tuple[str, Files]]:
@@ -385,7 +385,7 @@ def test_a_commit_is_carried_over_to_another_copy(yours: Path, catalog: Path, ru
 
 
 SETTERS = (
-    "pipeline:\n  mutators:\n    - image: fn/set-namespace:v1\n      configMap: {namespace: %s}\n"
+    "pipeline:\n  mutators:\n    - image: set-namespace:v0.4.1\n      configMap: {namespace: %s}\n"
 )
 
 
@@ -420,7 +420,7 @@ def test_a_function_that_fails_stops_the_walk(yours: Path, run: Run) -> None:
     done = run("update", "shop@v1.1", "--walk", "--render", "--format=json", "--allow-exec")
     assert done.code == 0, done.err
     kptfile = yours / "shop" / "Kptfile"
-    kptfile.write_text(kptfile.read_text().replace("fn/set-labels:v1", "fn/set-namespace:v1"))
+    kptfile.write_text(kptfile.read_text().replace("set-labels:v0.1", "set-namespace:v0.4.1"))
     git(yours, "commit", "-qam", "a function without its configuration")
     stopped = run("update", "shop@v2", "--walk", "--render", "--format=json")
     assert stopped.code == 3 and "error[function-config]" in stopped.err

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.errors import PackageError
+from pkgupdate.functions.failures import Unsupported
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.functions.rendering import Rendering, render
 from pkgupdate.functions.replacements import apply_replacements
@@ -26,12 +27,15 @@ metadata:
 pipeline:
   mutators:
 """
+VERSIONS = {"set-annotations": "v0.1.4", "set-namespace": "v0.4.5", "apply-replacements": "v0.1.2"}
 NEW = "{app: new, fruit: apple}"
 
 
 def case(function: str, config: str, diff: str, more: str = "") -> tuple[str, str, str]:
     place = "configMap" if config.startswith("{") else "configPath"
-    entry = f"    - image: example.com/fn/{function}:v1\n      {place}: "
+    entry = (
+        f"    - image: gcr.io/kpt-fn/{function}:{VERSIONS.get(function, 'v0.2')}\n      {place}: "
+    )
     if place == "configMap":
         return entry + config + "\n" + more, diff, ""
     return entry + "config.yaml\n" + more, diff, config
@@ -223,12 +227,12 @@ CASES |= {
         + " env:\n   - name: A\n     value: a\n   - name: HOST\n-    value: x\n"
         + "+    value: db.example.com\n",
     ),
-    "all resources of names that are alike": case(
+    "a name is no regular expression": case(
         "apply-replacements",
         replacement(FROM % "host", "{select: {name: m.*e|other}, fieldPaths: [host]}"),
         SOURCE
         + TARGET.replace("name: m", "name: mine")
-        + "-host: old\n+host: db.example.com\n ---\n"
+        + " host: old\n ---\n"
         + TARGET
         + " host: old\n",
     ),
@@ -326,7 +330,7 @@ def test_setters_are_taken_as_they_are_written(place: str) -> None:
     """As in kpt, where the data of a function are texts: 1.10 is not 1.1, and 0755 not 493."""
     data = "{version: 1.10, mode: 0755, on: true}"
     config = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: s}\ndata: " + data + "\n"
-    entry = f"    - image: fn/apply-setters:v1\n      {place}: "
+    entry = f"    - image: apply-setters:v0.2\n      {place}: "
     files = {
         "Kptfile": KPTFILE + entry + (data if place == "configMap" else "s.yaml") + "\n",
         "s.yaml": config,
@@ -401,7 +405,7 @@ def test_a_function_that_cannot_run_is_named(pipeline: str, code: str) -> None:
     with pytest.raises(PackageError) as caught:
         rendered(pipeline, text)
     assert caught.value.code == code
-    assert pipeline.split("/fn/")[1].split(":")[0] in str(caught.value)
+    assert pipeline.split("/kpt-fn/")[1].split(":")[0] in str(caught.value)
 
 
 @pytest.mark.parametrize("path", ["data.[name", "data.a\\"])
@@ -409,5 +413,5 @@ def test_a_path_that_is_none_sets_no_other_field(path: str) -> None:
     resource = {"kind": "ConfigMap", "metadata": {"name": "c"}, "data": {"name": "x", "a": "x"}}
     target = {"select": {"kind": "ConfigMap"}, "fieldPaths": [path]}
     config = {"replacements": [{"source": {"kind": "ConfigMap"}, "targets": [target]}]}
-    with pytest.raises(PackageError, match="no path to a field"):
-        apply_replacements([resource], config)
+    with pytest.raises(Unsupported, match="cannot parse the field path"):
+        apply_replacements([resource], config, match_all=True)

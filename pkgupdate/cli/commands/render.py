@@ -39,7 +39,7 @@ def render(
     """
     root = package_around(package)
     config = load(context, root)
-    settings = RenderSettings(best_effort=best_effort, allow_exec=config["allow_exec"])
+    settings = RenderSettings.of(config, best_effort=best_effort)
     with exclusive(root) as notes:
         done = run_pipelines(DiskTree(root), settings)
         if not dry_run:

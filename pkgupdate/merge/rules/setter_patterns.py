@@ -5,8 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate import profiles
 from pkgupdate.document import nodes
-from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text, resolve_plain
+from pkgupdate.document.values import (
+    MISSING,
+    MaybeValue,
+    Missing,
+    Typed,
+    Value,
+    key_text,
+    resolve_plain,
+)
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.slots import Slot, child, collection_in, is_list, is_map, root_slot
 from pkgupdate.regex import regex
@@ -98,9 +107,9 @@ def fillable(
 ) -> Iterator[tuple[Slot, MaybeValue, list[str]]]:
     """Yield each slot that uses these setters, its substituted value and its undefined setters."""
     root = root_slot(document)
-    pending = [root] if isinstance(root, Slot) else []
+    pending = [(root, ("", ""))] if isinstance(root, Slot) else []
     while pending:
-        slot = pending.pop()
+        slot, keys = pending.pop()
         pattern = pattern_of(slot)
         names = names_in(pattern)
         if not values.keys().isdisjoint(names) and not is_map(slot):
@@ -108,10 +117,27 @@ def fillable(
             parts = parts_in(pattern, old)
             undefined = [name for name in names if name not in values and name not in parts]
             is_current = parts and contains_values(pattern, values, old)
-            yield slot, old if is_current else substitute(pattern, values, old, parts), undefined
-        elif is_map(slot) or is_list(slot):
+            value = old if is_current else substitute(pattern, values, old, parts)
+            yield slot, _typed(value, slot, *keys), undefined
+        elif isinstance(slot.node, nodes.Mapping):
+            for index, entry in reversed(list(enumerate(slot.node.entries))):
+                pending.append((child(slot, index), (keys[1], key_text(entry.key.data))))
+        elif is_list(slot):
             count = len(collection_in(slot).entries)
-            pending += (child(slot, index) for index in reversed(range(count)))
+            pending += ((child(slot, index), keys) for index in reversed(range(count)))
+
+
+def _typed(value: MaybeValue, slot: Slot, parent: str, key: str) -> MaybeValue:
+    """Let YAML type the value of an unquoted placeholder, unless the field holds only strings."""
+    node = slot.node
+    is_plain = isinstance(node, nodes.Scalar) and not node.style and not node.tag
+    if not is_plain or not isinstance(value, str) or not value:
+        return value
+    typed = resolve_plain(value)
+    if not isinstance(typed, Typed) or typed.tag not in ("int", "float", "bool"):
+        return value
+    paths = {f"{parent}/{key}", f"{parent}/*", f"*/{key}"}
+    return typed if paths.isdisjoint(profiles.names("functions", "string_field")) else value
 
 
 def _list(text: str) -> MaybeValue:

@@ -33,6 +33,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, collection_in
 from pkgupdate.merge.three_way import Outcome, Winner, contested, decide, includes
 from pkgupdate.paths import Path
+from pkgupdate.references.image_ref import parse_image
 from pkgupdate.schema import Schema
 
 
@@ -112,6 +113,8 @@ def _groups(fields: Fields, schema: Schema) -> tuple[Group, ...]:
     command = frozenset(profiles.names("merge_rules", "command_line"))
     # A shell script and the flags of a program cannot be mixed.
     program = (Group(command, together=True),) if len(runs_scripts) > 1 else ()
+    if schema.type_name == FUNCTION:
+        return tuple(_with_tag(group, fields.data) for group in unions_of(FUNCTION))
     if schema.shape == "struct":
         return program + unions_of(schema.type_name)
     return program + tuple(
@@ -119,6 +122,14 @@ def _groups(fields: Fields, schema: Schema) -> tuple[Group, ...]:
         for names, winner, about, result in image_field_groups(fields.data)
         if (present := names.intersection(fields.keys)) and (len(present) > 1 or winner or about)
     )
+
+
+def _with_tag(group: Group, functions: Sides[dict[Value, Value]]) -> Group:
+    """Join `tag` to `image` if a side changed the version in `image`, which `tag` overrides."""
+    versions = {image.version for f in functions if (image := parse_image(f.get("image")))}
+    if group.has("image") and len(versions) > 1 and any("tag" in f for f in functions):
+        return Group(group.fields | {"tag"}, together=True)
+    return group
 
 
 def _command_line(container: dict[Value, Value]) -> Iterator[Value]:

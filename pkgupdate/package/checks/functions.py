@@ -9,6 +9,7 @@ from typing import Final
 from pkgupdate.document.document import Document
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.validation import problems_of
 from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.rules.setter_patterns import MARK, fillable
 from pkgupdate.merge.rules.setters import Setters
@@ -73,6 +74,23 @@ def pending_namespace(ctx: CheckContext) -> Iterator[Finding]:
         if own := ", ".join(sorted(result - upstream - {new, ""})):
             message = f"{_SET_NAMESPACE} moves resources from {own} to {new} when the functions run"
             yield Finding(Place(path_in(folder, KPTFILE)), message)
+
+
+def invalid_pipelines(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a pipeline that the merge broke, as by removing a local function's config file."""
+    for folder in sorted(folders_of(ctx.results)):
+        if ctx.local.text(path_in(folder, KPTFILE)) and (found := _problems(ctx.result, folder)):
+            known = _problems(ctx.local, folder) | _problems(ctx.upstream, folder)
+            for message in sorted(found - known):
+                yield Finding(Place(path_in(folder, KPTFILE)), message)
+
+
+def _problems(index: ReferenceIndex, folder: str) -> set[str]:
+    try:
+        data = Document(index.text(path_in(folder, KPTFILE))).data
+    except DocumentError:
+        return set()
+    return {p.message for p in problems_of(data, lambda path: path_in(folder, path) in index.paths)}
 
 
 def _target_namespace(index: ReferenceIndex, folder: str) -> str:

@@ -6,6 +6,7 @@ from collections.abc import Callable
 from importlib import import_module
 from typing import Final, NamedTuple
 
+from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.judge import Case, remark
 from pkgupdate.merge.warnings import MergeWarning, under_policy
@@ -73,6 +74,12 @@ def _unmatched(ctx: CheckContext) -> bool:
     return any(merged.unit.original and not all(merged.unit) for merged in ctx.merged)
 
 
+def _may_break_pipeline(ctx: CheckContext) -> bool:
+    kptfiles = filter(is_kptfile, ctx.result.paths)
+    lacks_files = not ctx.local.paths | ctx.upstream.paths <= ctx.result.paths
+    return lacks_files and any("configPath" in ctx.result.text(path) for path in kptfiles)
+
+
 def _local_files(ctx: CheckContext) -> bool:
     return not ctx.local.paths <= ctx.original.paths & ctx.upstream.paths
 
@@ -132,6 +139,7 @@ CHECKS: Final = (
     Check("broken-file", "syntax.duplicate_keys", lambda ctx: ctx.changed),
     Check("broken-file", "syntax.unbalanced_templates", _changes("{{")),
     Check("unlisted-file", "files.unlisted_files", _local_files, _UNLISTED),
+    Check("dangling-reference", "functions.invalid_pipelines", _may_break_pipeline),
     Check("render-pending", "functions.pending_setters", lambda ctx: ctx.changed, _SETTERS),
     Check("render-pending", "functions.pending_namespace", _changes("name"), _NAMESPACE),
     Check("version-downgrade", "versions.downgrades", _collided),

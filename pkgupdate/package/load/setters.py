@@ -1,14 +1,15 @@
 """Find and merge a package's setters: the config of its `apply-setters` function.
 
-The config is a ConfigMap file (`configPath`) or inline (`configMap`). A package's functions also
-see its subpackages and run after theirs, so the outermost setters win, unless only an inner package
-was rendered.
+The config is a ConfigMap (`configPath` or `configRef`) or inline (`configMap`). A package's
+functions also see its subpackages and run after theirs, so the outermost setters win, unless only
+an inner package was rendered.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
+from posixpath import normpath
 from typing import Final, NamedTuple
 
 from pkgupdate.document import nodes
@@ -19,6 +20,7 @@ from pkgupdate.document.write.edits import Edit, FromData
 from pkgupdate.document.write.intent import apply_to_data
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.functions import functions_of, is_referenced, owner_of
 from pkgupdate.kptfile.pipeline import by_image, merge_kptfiles
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.merge.judge import Case, Verdict, judge
@@ -30,6 +32,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import InsertionPoint, Slot, edits_for
 from pkgupdate.merge.three_way import decide
 from pkgupdate.merge.walk import merge_documents
+from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import resources_of
 from pkgupdate.package.load.sources import Source, Sources, ancestors, folders_of, path_in
@@ -38,6 +41,7 @@ from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import SchemaSet
 
 FUNCTION: Final = "apply-setters"
+_REFERENCES: Final = ("configPath", "configRef")
 
 
 class Moved(NamedTuple):
@@ -86,7 +90,7 @@ def moved_setters(kptfile: str, sources: Sources, policy: Policy) -> Moved | Non
     """Detect setters that moved into or out of a Kptfile; None if not, or if unclear."""
     if not policy.refinements.fills_setters or len({s.entry(kptfile) for s in sources}) == 1:
         return None
-    if not any("configPath" in (source.text(kptfile) or "") for source in sources[:2]):
+    if not any(key in (s.text(kptfile) or "") for s in sources[:2] for key in _REFERENCES):
         return None
     try:
         original, upstream, local = (_locate(source, kptfile) for source in sources)
@@ -119,17 +123,41 @@ def _locate(source: Source, kptfile: str) -> _Location | None:
     function = _function(_data_of(source, kptfile))
     if function is None:
         return None
-    if "configPath" not in function:
+    if not _has_reference(function):
         key = by_name(function) or by_image(function)
         assert key
         path = ("pipeline", "mutators", key, "configMap")
         return _Location(function, Place(kptfile), path, function.get("configMap"))
-    file = f"{kptfile.removesuffix(KPTFILE)}{function['configPath']}"
-    resources = resources_of(source, file)
-    if len(resources) != 1:
+    resources = _configs(source, kptfile.rpartition("/")[0], function)
+    if len(resources) != 1 or len(resources_of(source, resources[0].path)) != 1:
         return None
-    place = Place(file, str(resources[0].identity or ""))
+    place = Place(resources[0].path, str(resources[0].identity or ""))
     return _Location(function, place, ("data",), _data(resources[0].part.document.data))
+
+
+def _has_reference(function: Mapping[Value, Value]) -> bool:
+    """Return whether a function's config is outside the Kptfile."""
+    return any(key in function for key in _REFERENCES)
+
+
+def _configs(
+    source: Source, directory: str, function: Mapping[Value, Value] | None
+) -> list[Resource]:
+    """Return the resources that a function references as its config. Raises DocumentError."""
+    if function and "configPath" in function:
+        return [*resources_of(source, normpath(path_in(directory, str(function["configPath"]))))]
+    reference = texts_of(function.get("configRef")) if function else {}
+    if "name" not in reference:
+        return []
+    return [
+        resource
+        for path in source.paths
+        if route_of(path) is Route.RESOURCES and owner_of(path, source.paths) == directory
+        if reference["name"] in (source.text(path) or "")
+        for resource in resources_of(source, path)
+        if resource.identity and resource.identity.name == reference["name"]
+        if is_referenced(resource.part.document.data, reference)
+    ]
 
 
 def carry_over(moved: Moved, document: Document, policy: Policy) -> list[Decision]:
@@ -156,7 +184,12 @@ def _map_of_setters(document: Document) -> nodes.Mapping | None:
     """Return the map of setters in a ConfigMap or Kptfile."""
     keys: tuple[str | int, ...] = ("data",)
     if function := _function(document.data):
-        keys = ("pipeline", "mutators", _mutators(document.data).index(function), "configMap")
+        keys = (
+            "pipeline",
+            "mutators",
+            functions_of(document.data, "mutators").index(function),
+            "configMap",
+        )
     node: nodes.Node | None = document.root
     for key in keys:
         if isinstance(key, int):
@@ -263,25 +296,27 @@ class PackageSetters:
         try:
             documents = self._sources.map(lambda source: _document(source, kptfile))
             functions = documents.map(lambda d: _function(d.data if d else None))
-            files = functions.map(lambda f: f.get("configPath") if f else None)
             if functions.local is None:
                 return self._introduced(directory, documents)
             if documents.local is None or _has_selectors(functions.local):
                 return None
             moved = moved_setters(kptfile, self._sources, self._policy)
+            is_inline = not _has_reference(functions.local)
             inline = functions.map(lambda f: f and f.get("configMap"))
-            if files.local is None and documents.upstream is None:
+            if is_inline and documents.upstream is None:
                 return _setters(inline, inline.local)
-            if files.local is None or moved:
+            if is_inline or moved:
                 merged = self._merged_function(directory, documents, moved) or {}
-                if moved and ("configPath" in merged) is (moved.place.file != kptfile):
+                if moved and _has_reference(merged) is (moved.place.file != kptfile):
                     self._left.add(moved.origin)
                     return self._moved(moved)
-                if files.local is None:
+                if is_inline:
                     return _setters(inline, merged.get("configMap"))
-            paths = files.map(lambda f: path_in(directory, str(f)) if f else "")
-            self._files[directory] = paths.local
-            return self._in_files(paths)
+            pairs = zip(self._sources, functions, strict=True)
+            configs = Sides(*(_configs(source, directory, f) for source, f in pairs))
+            if configs.local and "configPath" in functions.local:
+                self._files[directory] = configs.local[0].path
+            return self._in_files(configs)
         except DocumentError:
             return None
 
@@ -306,9 +341,8 @@ class PackageSetters:
         function = self._merged_function(directory, documents) if is_new else None
         if function is None or _has_selectors(function):
             return None
-        if "configPath" in function:
-            path = path_in(directory, str(function["configPath"]))
-            found = self._in_files(Sides(path, path, path))
+        if _has_reference(function):
+            found = self._in_files(self._sources.map(lambda s: _configs(s, directory, function)))
         else:
             upstream = _function(documents.upstream.data if documents.upstream else None) or {}
             data = Sides(None, upstream.get("configMap"), None)
@@ -326,9 +360,8 @@ class PackageSetters:
         values = moved.values
         return Setters(values.local, texts_of(merged), values.upstream, values.original)
 
-    def _in_files(self, paths: Sides[str]) -> Setters | None:
+    def _in_files(self, found: Sides[list[Resource]]) -> Setters | None:
         """Merge setters that are in a ConfigMap file."""
-        found = Sides(*(resources_of(s, p) for s, p in zip(self._sources, paths, strict=True)))
         if any(len(resources) > 1 for resources in found):
             return None
         documents = found.map(lambda resources: resources[0].part.document if resources else None)
@@ -339,7 +372,7 @@ class PackageSetters:
             return _setters(data, data.upstream)
         if documents.upstream is None:
             return _setters(data._replace(upstream=data.local), data.local)
-        place = Place(paths.local, str(found.local[0].identity or ""))
+        place = Place(found.local[0].path, str(found.local[0].identity or ""))
         schema = SchemaSet().for_resource("v1", "ConfigMap")
         decisions = merge_documents(documents, place, schema, self._policy)
         return _setters(data, _data(_after(documents.local, decisions)))
@@ -365,18 +398,12 @@ def _function(kptfile: MaybeValue | None, name: str = FUNCTION) -> dict[Value, V
     """Return the mutator with this name, if there is exactly one."""
     found = [
         function
-        for function in _mutators(kptfile)
+        for function in functions_of(kptfile, "mutators")
         if isinstance(function, dict)
         and isinstance(image := function.get("image", function.get("exec")), str)
         and image_name(image).rpartition("/")[2] == name
     ]
     return found[0] if len(found) == 1 else None
-
-
-def _mutators(kptfile: MaybeValue | None) -> list[Value]:
-    pipeline = kptfile.get("pipeline") if isinstance(kptfile, dict) else None
-    mutators = pipeline.get("mutators") if isinstance(pipeline, dict) else None
-    return mutators if isinstance(mutators, list) else []
 
 
 def _has_selectors(function: Mapping[Value, Value]) -> bool:

@@ -66,7 +66,7 @@ FAILS = [
 def filled(field: str, setters: dict[str, str]) -> str:
     kptfile = (
         "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: p\npipeline:\n  mutators:\n"
-        f"    - image: fn/apply-setters:v1\n      configMap: {json.dumps(setters)}\n"
+        f"    - image: apply-setters:v0.2\n      configMap: {json.dumps(setters)}\n"
     )
     files = {"Kptfile": kptfile.encode(), "file.yaml": (HEAD + field).encode()}
     changes = {change.path: change.after for change in render(MemoryTree(files)).changes}

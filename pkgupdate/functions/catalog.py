@@ -1,0 +1,88 @@
+"""Find and run the built-in implementation of a catalog function.
+
+`profiles/functions.toml` lists the supported registries, versions and config fields.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial
+from typing import Final
+
+from pkgupdate import profiles
+from pkgupdate.document.document import Document
+from pkgupdate.document.values import Missing
+from pkgupdate.document.write.apply import apply_edits
+from pkgupdate.document.write.edits import FromData, SetValue
+from pkgupdate.functions import labels, namespace
+from pkgupdate.functions.failures import InvalidConfig, Unsupported, known_fields
+from pkgupdate.functions.replacements import apply_replacements
+from pkgupdate.functions.resources import Item
+from pkgupdate.functions.selection import map_at
+from pkgupdate.merge.rules.setter_patterns import MARK, fillable, pattern_of
+from pkgupdate.patch.json_values import Map
+from pkgupdate.references.image_ref import parse_image
+
+_FROZEN_REGISTRY: Final = "gcr.io/kpt-fn"
+_ON_DATA: Final[Mapping[str, Callable[[Sequence[Map], Map], None]]] = {
+    "annotations": labels.set_annotations,
+    "labels-v0.1": labels.set_labels_v01,
+    "labels-v0.2": labels.set_labels_v02,
+    "namespace-v0.1": namespace.set_namespace_v01,
+    "namespace-v0.2": namespace.set_namespace_v02,
+    "namespace-v0.4.1": namespace.set_namespace_v041,
+    "namespace-v0.4.3": namespace.set_namespace_v043,
+    "replace-first": partial(apply_replacements, match_all=False),
+    "replace-all": partial(apply_replacements, match_all=True),
+}
+"""All implementations except `setters`, which also needs the comments."""
+
+
+def supported_version(entry: Map, mirrors: Sequence[str]) -> profiles.Row:
+    """Return the profile row for a pipeline entry's image. Raises Unsupported."""
+    image = parse_image(entry.get("image"))
+    registry, _, name = (image.name if image else "").rpartition("/")
+    rows = [row for row in profiles.rows("functions", "version") if row["name"] == name]
+    if not image or not rows:
+        raise Unsupported("it is not built in")
+    if registry not in (*profiles.names("functions", "registry"), *mirrors):
+        raise Unsupported(f"{registry} is neither the catalog nor listed in functionMirrors")
+    version = entry.get("tag") or image.digest[1:] or image.tag[1:] or "latest"
+    for row in rows:
+        frozen = row.get("frozen_tags", ()) if registry == _FROZEN_REGISTRY else ()
+        if version in (*row["tags"], *frozen):
+            return row
+    tags = ", ".join(tag for row in rows for tag in row["tags"])
+    raise Unsupported(f"version {version} is not built in (only {tags})")
+
+
+def run_built_in(version: profiles.Row, items: Sequence[Item], config: Map) -> None:
+    """Run a function. Raises InvalidConfig, or Unsupported before it changes any item."""
+    kind = str(config.get("kind"))
+    expected = "v1" if kind == "ConfigMap" else "fn.kpt.dev/v1alpha1"
+    if kind not in version["configs"] or config.get("apiVersion") != expected:
+        raise Unsupported(f"its config has the unknown type {config.get('apiVersion')} {kind}")
+    fields = ("apiVersion", "kind", "metadata", *version["configs"][kind])
+    known_fields(config, fields, "its config")
+    if version["runs"] == "setters":
+        for item in items:
+            if MARK in item.document.text:
+                item.write_text(_apply_setters(item.document, map_at(config, "data")))
+        return
+    resources = [item.read() for item in items]
+    _ON_DATA[version["runs"]](resources, config)
+    for item, resource in zip(items, resources, strict=True):
+        item.write(resource)
+
+
+def _apply_setters(document: Document, values: Mapping[str, str]) -> str:
+    edits = []
+    for slot, value, undefined in fillable(document, values):
+        assert slot.collection is not None
+        if undefined:
+            raise InvalidConfig(f"a pattern needs values for {', '.join(undefined)}")
+        if isinstance(value, Missing) and isinstance(slot.node.data, list):
+            raise InvalidConfig(f"the value of {pattern_of(slot)} must be a list")
+        if not isinstance(value, Missing) and value != slot.node.data:
+            edits.append(SetValue(slot.collection, slot.position, FromData(value)))
+    return apply_edits(document, edits) if edits else document.text

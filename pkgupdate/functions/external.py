@@ -1,0 +1,67 @@
+"""Run one mutator through another program, on a copy whose pipelines hold only that mutator."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import TypeAlias
+
+from pkgupdate.functions.resources import Resources, in_original_layout, with_files
+from pkgupdate.functions.selection import map_at
+from pkgupdate.functions.steps import Step, read_items
+from pkgupdate.kptfile.pipeline import RENDERED
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.tree import Tree
+from pkgupdate.patch.json_values import Map
+
+Renderer: TypeAlias = "Callable[[Tree, str], Mapping[str, bytes | None]]"
+"""Takes a package and a function name for errors. Returns the files that rendering changes."""
+
+
+def run_externally(
+    renderer: Renderer, step: Step, resources: Resources, configs: Resources
+) -> Resources:
+    """Return the resources after the step. `configs` is the package that defines the step."""
+    tree = resources.tree()
+    borrowed = {}
+    if configs is not resources and (config := step.config_item(configs)):
+        borrowed[config.path] = configs.tree().read(config.path)
+    copy = Resources(with_files(tree, borrowed))
+    kptfiles = {item.path: item for item in copy.items if route_of(item.path) is Route.KPTFILE}
+    for path, item in kptfiles.items():
+        mutators = [step.entry] if path == step.kptfile else []
+        item.write(item.read() | {"pipeline": {"mutators": mutators}})
+    changed = renderer(copy.tree(), step.name)
+    files = {
+        path: content and in_original_layout(tree, path, content)
+        for path, content in changed.items()
+        if path not in borrowed and (path not in kptfiles or content is None)
+    }
+    result, output = Resources(with_files(tree, files)), with_files(tree, changed)
+    for item in result.items:
+        if item.path in kptfiles and item.path in changed:
+            is_own = item.path == step.kptfile and configs is resources
+            new = read_items(output, item.path)[0].read()
+            item.write(_restored(item.read(), new, step if is_own else None))
+    return result
+
+
+def _restored(old: Map, new: Map, step: Step | None) -> Map:
+    """Give a rendered Kptfile its other functions back, and drop the status of the partial run."""
+    returned = map_at(new.pop("pipeline", None)).get("mutators") or []
+    if "pipeline" in old:
+        new["pipeline"] = old["pipeline"]
+    if step and returned != [step.entry]:
+        map_at(new, "pipeline").get("mutators", [])[step.position : step.position + 1] = returned
+    before, after = (_without_render_status(map_at(data, "status")) for data in (old, new))
+    new.pop("status", None)
+    if before != after:
+        new["status"] = after
+    elif "status" in old:
+        new["status"] = old["status"]
+    return new
+
+
+def _without_render_status(status: Map) -> Map:
+    conditions = [c for c in status.get("conditions") or () if map_at(c).get("type") != RENDERED]
+    rest = status | {"conditions": conditions, "renderStatus": None}
+    return {key: value for key, value in rest.items() if value}

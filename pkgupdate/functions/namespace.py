@@ -1,0 +1,150 @@
+"""The function set-namespace. Its versions differ mainly in which RBAC subjects they move."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from pkgupdate import profiles
+from pkgupdate.functions.failures import InvalidConfig, Unsupported
+from pkgupdate.functions.selection import identifiers, is_cluster_scoped, map_at, maps_at
+from pkgupdate.kptfile import PACKAGE_CONTEXT_NAME
+from pkgupdate.patch.json_values import Map
+from pkgupdate.patch.kubernetes_data import is_local_config
+from pkgupdate.regex import regex
+from pkgupdate.schema import SchemaSet
+
+_DEPENDS_ON: Final = "config.kubernetes.io/depends-on"
+_DEPENDENCY: Final = regex(r"([\w.-]*)/namespaces/([\w.-]*)/([\w.-]*)/([\w.-]*)")
+_ORIGIN: Final = "internal.kpt.dev/upstream-identifier"
+_SCHEMAS: Final = SchemaSet()
+
+
+def set_namespace_v01(resources: Sequence[Map], config: Map) -> None:
+    """Move everything not known to be cluster-scoped, and the subjects named `default`."""
+    new = _new_namespace(config)
+    for resource in resources:
+        if resource["kind"] == "Namespace":
+            _metadata(resource)["name"] = new
+        if not is_cluster_scoped(resource):
+            _metadata(resource)["namespace"] = new
+        defaults = (s for s in _subjects(resource) if s.get("name") == "default")
+        for reference in (*_services(resource), *defaults):
+            reference["namespace"] = new
+
+
+def set_namespace_v02(resources: Sequence[Map], config: Map) -> None:
+    """Like v0.1, and move the subjects that are ServiceAccounts of the package."""
+    set_namespace_v01(resources, config)
+    accounts = [identifiers(r)["name"] for r in resources if r["kind"] == "ServiceAccount"]
+    for resource in resources:
+        for subject in _subjects(resource):
+            if subject.get("kind") == "ServiceAccount" and subject.get("name") in accounts:
+                subject["namespace"] = _new_namespace(config)
+
+
+def set_namespace_v041(resources: Sequence[Map], config: Map) -> None:
+    """Move deployable, namespaced resources and every subject that has a namespace."""
+    new = _new_namespace(config, from_context=True)
+    if "namespaceMatcher" in _arguments(config):
+        raise Unsupported("this version ignores namespaceMatcher")
+    moved = [r for r in resources if not is_local_config(r) and any(_namespace_fields(r))]
+    fields = [field for resource in moved for field in _namespace_fields(resource)]
+    old = {str(parent.get(key)) for parent, key in fields}
+    for parent, key in fields:
+        parent[key] = new
+    # This version takes `v1` for the core group, so it misses dependencies on core resources.
+    targets = {
+        (own["group"] or own["version"], namespace, own["kind"], own["name"])
+        for own in map(identifiers, moved)
+        for namespace in old
+    }
+    _move_dependencies(moved, targets, new)
+
+
+def set_namespace_v043(resources: Sequence[Map], config: Map) -> None:
+    """Move deployable resources, or only those in the namespace that `namespaceMatcher` gives."""
+    new = _new_namespace(config, from_context=True)
+    only = _arguments(config).get("namespaceMatcher")
+    deployable = [resource for resource in resources if not is_local_config(resource)]
+    _require_independent_of_origin(deployable, has_matcher=bool(only))
+    targets = {
+        (own["group"], namespace, own["kind"], own["name"])
+        for own in map(identifiers, filter(_is_namespaced, deployable))
+        if (namespace := own["namespace"] or "default") == only or not only
+    }
+    for resource in deployable:
+        for parent, key in _namespace_fields(resource):
+            old = parent.get(key) or "default"
+            parent[key] = old if only and old != only else new
+            is_subject = resource["kind"] == "RoleBinding" and parent is not resource["metadata"]
+            if is_subject and parent[key] != old:
+                raise Unsupported("releases of v0.4 differ in whether RoleBinding subjects move")
+    _move_dependencies(deployable, targets, new)
+
+
+def _require_independent_of_origin(resources: Sequence[Map], *, has_matcher: bool) -> None:
+    """Decline if the real function would decide by the namespaces that resources had upstream."""
+    origins = {
+        "".join(str(origin).split("|")[2:3])
+        for resource in filter(_is_namespaced, resources)
+        if (origin := map_at(resource, "metadata", "annotations").get(_ORIGIN))
+    }
+    if len(origins) > 1 or "~C" in origins or (origins and has_matcher):
+        raise Unsupported(f"the result depends on {_ORIGIN} annotations")
+
+
+def _arguments(config: Map) -> Map:
+    return map_at(config, "data") if config["kind"] == "ConfigMap" else config
+
+
+def _new_namespace(config: Map, *, from_context: bool = False) -> str:
+    new = _arguments(config).get("namespace")
+    if not new and from_context and identifiers(config)["name"] == PACKAGE_CONTEXT_NAME:
+        new = _arguments(config).get("name")
+    if not new or not isinstance(new, str):
+        raise InvalidConfig("it has no namespace")
+    return new
+
+
+def _namespace_fields(resource: Map) -> Iterator[tuple[Map, str]]:
+    """Yield the map and key of each namespace that v0.4 replaces."""
+    if (resource.get("apiVersion"), resource["kind"]) == ("v1", "Namespace"):
+        yield _metadata(resource), "name"
+    elif _is_namespaced(resource):
+        yield _metadata(resource), "namespace"
+    yield from ((service, "namespace") for service in _services(resource))
+    yield from ((s, "namespace") for s in _subjects(resource) if "namespace" in s)
+
+
+def _move_dependencies(
+    resources: Sequence[Map], targets: set[tuple[str, str, str, str]], new: str
+) -> None:
+    for resource in resources:
+        annotations = map_at(resource, "metadata", "annotations")
+        found = _DEPENDENCY.fullmatch(str(annotations.get(_DEPENDS_ON)))
+        if found and found.groups() in targets:
+            annotations[_DEPENDS_ON] = f"{found[1]}/namespaces/{new}/{found[3]}/{found[4]}"
+
+
+def _metadata(resource: Map) -> Map:
+    return next(maps_at(resource, ["metadata"], create=True), {})
+
+
+def _subjects(resource: Map) -> Iterator[Map]:
+    if resource["kind"] in ("RoleBinding", "ClusterRoleBinding"):
+        yield from maps_at(resource, ["subjects"])
+
+
+def _services(resource: Map) -> Iterator[Map]:
+    for row in profiles.rows("functions", "service"):
+        if row["kind"] == resource["kind"]:
+            yield from maps_at(resource, row["path"].split("/"))
+
+
+def _is_namespaced(resource: Map) -> bool:
+    own = identifiers(resource)
+    return not is_cluster_scoped(resource) and (
+        "namespace" in map_at(resource, "metadata")
+        or _SCHEMAS.is_builtin(own["apiVersion"], own["kind"])
+    )

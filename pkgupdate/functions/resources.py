@@ -1,0 +1,116 @@
+"""The resources that functions work on. Values that do not change keep their bytes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from pkgupdate.document.document import Document
+from pkgupdate.document.encoding import decode, encode_like
+from pkgupdate.document.stream import Stream
+from pkgupdate.package.assemble.layout import with_documents
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.identity import identity_of
+from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree
+from pkgupdate.patch.json_values import Map, same
+from pkgupdate.patch.kubernetes_data import resource_data
+from pkgupdate.patch.writeback import write_back
+from pkgupdate.schema import SchemaSet
+
+_SCHEMAS: Final = SchemaSet()
+
+
+@dataclass(slots=True)
+class Item:
+    """A resource and its position in a file."""
+
+    path: str
+    index: int
+    document: Document
+    is_changed: bool = False
+
+    def read(self) -> Map:
+        """Return a copy of the resource as plain data."""
+        data: Map = resource_data(self.document.data, self.path)
+        return data
+
+    def write(self, data: Map) -> None:
+        """Edit the document so that it holds this data."""
+        if not same(self.read(), data):
+            schema = _SCHEMAS.for_resource(str(data.get("apiVersion")), str(data.get("kind")))
+            self.write_text(write_back(self.document, data, schema))
+
+    def write_text(self, text: str) -> None:
+        """Replace the document's text."""
+        if text != self.document.text:
+            self.document = Document(text, name=self.path)
+            self.is_changed = True
+
+
+class Resources:
+    """The resources of a package and its subpackages, including the Kptfiles."""
+
+    def __init__(self, tree: Tree) -> None:
+        self._tree = tree
+        self._streams: dict[str, Stream] = {}
+        self.items: list[Item] = []
+        ignore = Ignore(tree)
+        for path, entry in sorted(tree.entries.items()):
+            is_read = route_of(path) in (Route.RESOURCES, Route.KPTFILE)
+            if not entry.kind.is_file or not is_read or ignore.covers(path):
+                continue
+            if (text := decode(tree.read(path))) is not None:
+                stream = self._streams[path] = Stream(text, name=path)
+                self.items += (i for i in items_in(stream, path) if identity_of(i.document.data))
+
+    def below(self, directory: str) -> list[Item]:
+        """Return the resources in a directory, recursively."""
+        prefix = f"{directory}/" if directory else ""
+        return [item for item in self.items if item.path.startswith(prefix)]
+
+    def tree(self) -> Tree:
+        """Return the files with all edits so far."""
+        texts: dict[str, dict[int, str]] = {}
+        for item in self.items:
+            if item.is_changed:
+                texts.setdefault(item.path, {})[item.index] = item.document.text
+        files = {path: with_documents(self._streams[path], new) for path, new in texts.items()}
+        return with_files(self._tree, files)
+
+
+def items_in(stream: Stream, path: str) -> list[Item]:
+    """Return the documents of a file that are not empty."""
+    return [Item(path, i, p.document) for i, p in enumerate(stream.parts) if not p.is_empty]
+
+
+def with_files(tree: Tree, files: Mapping[str, bytes | None]) -> Tree:
+    """Return the tree with files replaced, keeping their mode and encoding. None deletes."""
+    if not files:
+        return tree
+    states = {
+        path: FileState.whole(entry.kind, encode_like(tree.read(path), content))
+        if (entry := tree.entries.get(path))
+        else FileState.whole(FileKind.FILE, content)
+        for path, content in files.items()
+        if content is not None
+    }
+    return Overlay(tree, MemoryTree(states), without=files.keys() - states.keys())
+
+
+def in_original_layout(tree: Tree, path: str, new: bytes) -> bytes:
+    """Write the values of a reformatted file into its old text, if it has the same resources."""
+    before = decode(tree.read(path)) if path in tree.entries else None
+    after = decode(new)
+    if before is None or after is None or route_of(path) is Route.PLAIN:
+        return new
+    stream = Stream(before, name=path)
+    items, results = items_in(stream, path), items_in(Stream(after, name=path), path)
+    old_ids, new_ids = ([identity_of(i.document.data) for i in side] for side in (items, results))
+    if old_ids != new_ids:
+        return new
+    for item, result in zip(items, results, strict=True):
+        if isinstance(result.document.data, dict):
+            item.write(result.read())
+    return with_documents(stream, {i.index: i.document.text for i in items if i.is_changed})

@@ -1,0 +1,130 @@
+"""Select resources and fields, as kpt's and kustomize's selectors do."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from typing import Any, Final
+
+from pkgupdate import profiles
+from pkgupdate.document.values import from_plain, key_text
+from pkgupdate.functions.failures import Unsupported
+from pkgupdate.patch.json_values import Map
+from pkgupdate.regex import regex
+
+_REQUIREMENT: Final = regex(
+    r"!\s*(?P<absent>[\w./-]+)|(?P<key>[\w./-]+)"
+    r"(?:\s*(?P<sign>==?|!=|<|>)\s*(?P<value>[\w.-]*)"
+    r"|\s+(?P<word>in|notin)\s*\((?P<values>[\w.,\s-]*)\))?"
+)
+
+
+def map_at(data: Any, *path: str) -> Map:
+    """Return the map at a path; empty if there is none."""
+    for key in path:
+        data = data.get(key) if isinstance(data, dict) else None
+    return data if isinstance(data, dict) else {}
+
+
+def maps_at(data: Any, path: Sequence[str], *, create: bool = False) -> Iterator[Map]:
+    """Yield the maps at a path, descending into every list item.
+
+    create: add missing maps, except where `[]` after a key marks a list.
+    """
+    if isinstance(data, list):
+        for item in data:
+            yield from maps_at(item, path, create=create)
+    elif isinstance(data, dict) and not path:
+        yield data
+    elif isinstance(data, dict):
+        key = path[0].removesuffix("[]")
+        if create and key == path[0] and data.get(key) is None:
+            data[key] = {}
+        yield from maps_at(data.get(key), path[1:], create=create)
+
+
+def scalar_text(value: Any) -> str:
+    """Return a scalar as it is written."""
+    return "" if value is None else key_text(from_plain(value))
+
+
+def identifiers(resource: Map) -> dict[str, str]:
+    """Return the fields by which selectors identify a resource."""
+    found = {key: scalar_text(resource.get(key)) for key in ("apiVersion", "kind")}
+    found["group"], _, found["version"] = found["apiVersion"].rpartition("/")
+    metadata = map_at(resource, "metadata")
+    return found | {key: scalar_text(metadata.get(key)) for key in ("name", "namespace")}
+
+
+def has_identifiers(actual: Mapping[str, str], selector: Mapping[str, Any]) -> bool:
+    """Return whether all identifiers that a selector gives are equal."""
+    return all(scalar_text(selector.get(key)) in ("", value) for key, value in actual.items())
+
+
+def is_cluster_scoped(resource: Map) -> bool:
+    """Return whether a resource has one of Kubernetes' own cluster-scoped kinds."""
+    own = identifiers(resource)
+    is_builtin = "." not in own["group"] or own["group"].endswith(".k8s.io")
+    return is_builtin and own["kind"] in profiles.names("functions", "cluster_scoped")
+
+
+def is_selected(resource: Map, entry: Map) -> bool:
+    """Apply `selectors` and `exclude` of a pipeline entry. An empty exclusion is ignored."""
+    exclusions = [s for s in entry.get("exclude") or () if s and any(s.values())]
+    return any(_matches(resource, s or {}) for s in entry.get("selectors") or [{}]) and not any(
+        _matches(resource, s) for s in exclusions
+    )
+
+
+def _matches(resource: Map, selector: Map) -> bool:
+    return has_identifiers(identifiers(resource), selector) and all(
+        key in (own := map_at(resource, "metadata", field))
+        and scalar_text(own[key]) == scalar_text(value)
+        for field in ("labels", "annotations")
+        for key, value in map_at(selector, field).items()
+    )
+
+
+def matches_label_selector(labels: Map, selector: str) -> bool:
+    """Evaluate a Kubernetes label selector, such as `tier in (web, db),!canary`."""
+    requirements = re.findall(r"(?:\([^()]*\)|[^,])+", selector.strip())
+    results = [_satisfies(labels, text.strip()) for text in requirements]  # validates them all
+    return all(results)
+
+
+def _satisfies(labels: Map, requirement: str) -> bool:
+    found = _REQUIREMENT.fullmatch(requirement)
+    if not found:
+        raise Unsupported(f"cannot parse the selector {requirement!r}")
+    if found["absent"]:
+        return found["absent"] not in labels
+    operator = found["sign"] or found["word"]
+    is_negated = operator in ("!=", "notin")
+    if found["key"] not in labels:
+        return is_negated
+    actual = scalar_text(labels[found["key"]])
+    wanted = [value.strip() for value in (found["value"] or found["values"] or "").split(",")]
+    if operator in ("<", ">"):
+        low, high = (actual, wanted[0]) if operator == "<" else (wanted[0], actual)
+        return all(re.fullmatch(r"-?\d{1,18}", n) for n in (low, high)) and int(low) < int(high)
+    return not operator or (actual in wanted) != is_negated
+
+
+def condition_holds(condition: str, resources: Sequence[Map]) -> bool:
+    """Evaluate a function's `when`, a CEL expression over the selected `resources`.
+
+    Raises Unsupported on any failure, because kpt's CEL environment has more functions.
+    """
+    try:
+        from cel_expr_python import cel
+    except ImportError as error:
+        raise Unsupported("`when` needs CEL: pip install 'pkgupdate[rules]'") from error
+    environment = cel.NewEnv(variables={"resources": cel.Type.List(cel.Type.DYN)})
+    plain = json.loads(json.dumps(resources))  # the library rejects subclasses of int and float
+    with suppress(RuntimeError):
+        result = environment.compile(condition).eval(data={"resources": plain})
+        if result.type() == cel.Type.BOOL:
+            return bool(result.value())
+    raise Unsupported("`when` cannot be evaluated to true or false")

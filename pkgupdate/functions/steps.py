@@ -1,0 +1,115 @@
+"""Read the mutators of a package and its subpackages, in the order in which kpt runs them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from posixpath import dirname, normpath
+from typing import Final, NamedTuple
+
+from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.stream import Stream
+from pkgupdate.document.values import to_plain
+from pkgupdate.errors import Location, PackageError
+from pkgupdate.functions.failures import InvalidConfig
+from pkgupdate.functions.resources import Item, Resources, items_in
+from pkgupdate.functions.selection import map_at, scalar_text
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.functions import functions_of, is_referenced, owner_of
+from pkgupdate.kptfile.pipeline import short_name
+from pkgupdate.kptfile.validation import problems_of
+from pkgupdate.package.load.setters import texts_of
+from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.load.subpackages import kptfile_dirs
+from pkgupdate.package.tree import Tree
+from pkgupdate.patch.json_values import Map
+
+_TOP_DOWN: Final = "kpt.dev/bfs-rendering"
+_STRING_MAPS: Final = ("data", "labels", "annotations")
+"""Config fields whose values are strings, even if they look like numbers."""
+
+
+class Step(NamedTuple):
+    """A mutator. `unknown` describes a field of it that only a newer kpt may understand."""
+
+    kptfile: str
+    position: int
+    entry: Map
+    unknown: str
+
+    @property
+    def directory(self) -> str:
+        """The directory of its package."""
+        return dirname(self.kptfile)
+
+    @property
+    def name(self) -> str:
+        """The final path component of its image or program."""
+        return short_name({key: self.entry.get(key, "") for key in ("image", "exec")})
+
+    def config(self, resources: Resources) -> Map:
+        """Return its function config, as earlier functions left it. Raises InvalidConfig."""
+        item = self.config_item(resources)
+        if item is None:
+            return {"apiVersion": "v1", "kind": "ConfigMap", "data": self.entry.get("configMap")}
+        root = item.document.data
+        if not isinstance(root, dict) or not map_at(root, "metadata").get("name"):
+            raise InvalidConfig(f"{item.path} is not a resource with a name")
+        return item.read() | {name: texts_of(root[name]) for name in _STRING_MAPS if name in root}
+
+    def config_item(self, resources: Resources) -> Item | None:
+        """Resolve `configPath` or `configRef`. Raises InvalidConfig."""
+        reference, path = self.entry.get("configRef"), self.entry.get("configPath")
+        if not reference and not path:
+            return None
+        tree = resources.tree()
+        if reference:
+            found = [i for i in resources.items if is_referenced(i.document.data, reference)]
+        else:
+            found = read_items(tree, normpath(path_in(self.directory, str(path))))
+        found = [item for item in found if owner_of(item.path, tree.entries) == self.directory]
+        if len(found) != 1:
+            name = path or "configRef"
+            raise InvalidConfig(f"{name} matches {len(found)} resources of the package, not one")
+        return found[0]
+
+
+def read_items(tree: Tree, path: str) -> list[Item]:
+    """Return the documents of a file; none if it is missing."""
+    text = lenient_text(tree.read(path)) if path in tree.entries else ""
+    return items_in(Stream(text, name=path), path)
+
+
+def steps_of(tree: Tree) -> list[Step]:
+    """Return all mutators, subpackages first unless the root package asks for the reverse.
+
+    Raises PackageError `function-config` for a pipeline that kpt rejects.
+    """
+    is_top_down = any(
+        scalar_text(map_at(root.read(), "metadata", "annotations").get(_TOP_DOWN)) == "true"
+        for root in read_items(tree, KPTFILE)
+    )
+    paths = sorted({KPTFILE, *(path_in(d, KPTFILE) for d in kptfile_dirs(tree.entries))})
+    paths.sort(key=lambda path: path.count("/"), reverse=not is_top_down)
+    kptfiles = [item for path in paths for item in read_items(tree, path)[:1]]
+    return [step for kptfile in kptfiles for step in _steps_in(kptfile, tree)]
+
+
+def _steps_in(kptfile: Item, tree: Tree) -> Iterator[Step]:
+    data, directory = kptfile.document.data, dirname(kptfile.path)
+    unknown: dict[int, str] = {}
+    for problem in problems_of(data, lambda path: path_in(directory, path) in tree.entries):
+        if problem.section == "validators":  # they do not run
+            continue
+        if not problem.section or problem.kind != "unknown-field":
+            raise PackageError(
+                "function-config",
+                "the pipeline is invalid",
+                where=Location(kptfile.path),
+                why=problem.message,
+                hint="correct the Kptfile; `pkgupdate check` lists all problems",
+            )
+        unknown[problem.position] = problem.message
+    for position, entry in enumerate(functions_of(data, "mutators")):
+        assert isinstance(entry, dict)
+        strings = {k: texts_of(entry[k]) for k in ("configMap", "configRef") if k in entry}
+        yield Step(kptfile.path, position, to_plain(entry) | strings, unknown.get(position, ""))

@@ -1,0 +1,98 @@
+"""Find the reasons for which kpt rejects a Kptfile's pipeline."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from posixpath import normpath
+from typing import Any, Final, Literal, NamedTuple
+
+from pkgupdate.document.values import NULL, MaybeValue, Value, key_text
+from pkgupdate.kptfile.functions import CONFIG_FIELDS, SECTIONS, functions_of
+from pkgupdate.kptfile.pipeline import short_name
+from pkgupdate.references.image_ref import parse_image
+
+# A shape is `str` for a scalar, a list of one shape, a map of shapes (`*` is any key), or None for
+# a value that is not validated.
+_STRINGS: Final = {"*": str}
+_REFERENCE: Final = dict.fromkeys(("apiVersion", "kind", "name", "namespace"), str)
+_SELECTORS: Final = [{**_REFERENCE, "labels": _STRINGS, "annotations": _STRINGS}]
+_FUNCTION: Final = {
+    **dict.fromkeys(("name", "image", "tag", "exec", "when", "configPath"), str),
+    "configMap": _STRINGS,
+    "configRef": _REFERENCE,
+    "selectors": _SELECTORS,
+    "exclude": _SELECTORS,
+}
+_KPTFILE: Final = {
+    **dict.fromkeys(("apiVersion", "kind", "metadata", "upstream", "upstreamLock")),
+    **dict.fromkeys(("info", "inventory", "status")),
+    "pipeline": {section: [None] for section in SECTIONS},
+}
+
+
+class Problem(NamedTuple):
+    """A validation error. `section` and `position` locate its function, if it has one."""
+
+    message: str
+    kind: Literal["invalid", "unknown-field", "config-clash"] = "invalid"
+    section: str = ""
+    position: int = 0
+
+
+def problems_of(kptfile: MaybeValue, exists: Callable[[str], bool]) -> Iterator[Problem]:
+    """Validate a Kptfile's data. `exists` tests a path relative to the package."""
+    if not isinstance(kptfile, dict):
+        return
+    if (version := key_text(kptfile.get("apiVersion", ""))) != "kpt.dev/v1":
+        yield Problem(f"apiVersion is {version or 'missing'}, but kpt requires kpt.dev/v1")
+        return
+    yield from _shape_problems(kptfile, _KPTFILE, "the Kptfile")
+    for section in SECTIONS:
+        for position, function in enumerate(functions_of(kptfile, section)):
+            label = f"pipeline.{section} {short_name(function) or position}"
+            for problem in _function_problems(function, exists):
+                yield Problem(f"{label}: {problem.message}", problem.kind, section, position)
+
+
+def _function_problems(function: Value, exists: Callable[[str], bool]) -> Iterator[Problem]:
+    if not isinstance(function, dict):
+        yield Problem("a function must be a map")
+        return
+    given = {key: value for key, value in function.items() if value not in (NULL, "", {})}
+    if len(configs := [key for key in CONFIG_FIELDS if key in given]) > 1:
+        yield Problem(f"{' and '.join(configs)} are mutually exclusive", "config-clash")
+        return
+    yield from _shape_problems(function, _FUNCTION, "the function")
+    if ("image" in given) == ("exec" in given):
+        yield Problem("exactly one of image and exec is required")
+    elif "image" in given and not parse_image(given["image"]):
+        yield Problem("image is not a valid image reference")
+    yield from map(Problem, _config_problems(given, exists))
+
+
+def _config_problems(given: Mapping[Value, Value], exists: Callable[[str], bool]) -> Iterator[str]:
+    reference, path = given.get("configRef"), given.get("configPath")
+    if isinstance(reference, dict) and not (reference.get("kind") and reference.get("name")):
+        yield "configRef needs a kind and a name"
+    if isinstance(path, str):
+        if path.startswith("/") or ".." in normpath(path):
+            yield f"configPath {path} is outside the package"
+        elif not exists(normpath(path)):
+            yield f"configPath {path} does not exist"
+
+
+def _shape_problems(value: Value, shape: Any, name: str) -> Iterator[Problem]:
+    if shape is None or value == NULL:
+        return
+    if isinstance(value, list) and isinstance(shape, list):
+        for item in value:
+            yield from _shape_problems(item, shape[0], f"an item of {name}")
+    elif isinstance(value, dict) and isinstance(shape, dict):
+        for key, item in zip(map(key_text, value), value.values(), strict=True):
+            if key in shape or "*" in shape:
+                yield from _shape_problems(item, shape.get(key, str), key)
+            else:
+                yield Problem(f"{name} has the unknown field {key!r}", "unknown-field")
+    elif shape is not str or isinstance(value, dict | list):
+        expected = "string" if shape is str else "list" if isinstance(shape, list) else "map"
+        yield Problem(f"{name} must be a {expected}")
