@@ -18,7 +18,6 @@ from urllib.error import HTTPError
 from urllib.parse import quote, unquote, urljoin, urlsplit
 from urllib.request import HTTPRedirectHandler, Request, build_opener
 
-from pkgupdate import __version__
 from pkgupdate.errors import UpstreamError
 from pkgupdate.limits import LIMITS, check_size
 from pkgupdate.printable import clean, printable, redact
@@ -95,7 +94,7 @@ class UrlSource:
                 raise HTTPException("the server redirects to this machine")
             if urlsplit(url).username:
                 raise HTTPException("a stored or redirected URL must not contain credentials")
-            headers = {"User-Agent": f"pkgupdate/{__version__}"}
+            headers = {"User-Agent": "pkgupdate"}
             if urlsplit(url)[:2] == urlsplit(first)[:2] and (login := self._login(url)):
                 headers["Authorization"] = f"Basic {b64encode(login.encode()).decode()}"
             request = Request(quote(url, safe=string.punctuation), headers=headers)

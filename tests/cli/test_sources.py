@@ -387,4 +387,4 @@ def test_git_updates_load_no_adapter(fork):
     fork.get("v1")
     code = "import sys, pkgupdate.cli as c; c.main(['update', 'p@v2']); print(*sys.modules)"
     loaded = subprocess.check_output([sys.executable, "-c", code], text=True)
-    assert "arrived" in loaded and "pkgupdate.sources" not in loaded
+    assert "one → two" in loaded and "pkgupdate.sources" not in loaded
