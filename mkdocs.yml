@@ -43,8 +43,8 @@ nav:
       - Merge rules: merge-rules.md
       - Settings and policy: policy.md
       - Warnings: warnings.md
-      - Step by step: history.md
-      - Who set this?: provenance.md
+      - Walking and replaying: history.md
+      - Blame and provenance: provenance.md
       - Review in a browser: review.md
       - CI recipes: ci.md
       - Fleets of forks: fleet.md

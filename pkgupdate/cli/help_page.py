@@ -82,6 +82,10 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
         ("render shop", "run the functions in its Kptfile"),
         ("render shop --best-effort", "those that can be run here"),
     ),
+    "eval": (
+        ("eval shop -i set-labels:v0.2 -- team=web", "label all resources"),
+        ("eval shop -i set-labels:v0.2 --commit -- a=b", "record it for forks"),
+    ),
     "replay": (
         ("replay HEAD --onto apps/lyon", "what you just committed for another copy"),
         ("replay 1a2b3c4 --onto apps/lyon --dry-run", "only say what would happen"),

@@ -55,13 +55,14 @@ COMMANDS: dict[str, Entry] = {
     "render": Entry(
         _COMMANDS + "render:render", "Run the functions of a package's pipeline.", ("function",)
     ),
+    "eval": Entry(_COMMANDS + "eval:eval_function", "Run one function, and record it for forks."),
     "bisect": Entry(
         _COMMANDS + "bisect:bisect",
         "Find the commit of upstream that breaks a package.",
         ("upstream", "network"),
     ),
     "replay": Entry(
-        _COMMANDS + "replay:replay", "Carry commits over to another copy of a package.", ("policy",)
+        _COMMANDS + "replay:replay", "Cherry-pick local commits onto a package.", ("policy",)
     ),
     "diff": Entry(
         _COMMANDS + "diff:diff",
@@ -144,6 +145,7 @@ SECTIONS: dict[str, tuple[str, ...]] = {
         "recover",
         "replay",
         "render",
+        "eval",
     ),
     "See where packages stand": ("status", "outdated", "log", "diff", "blame", "bisect", "tree"),
     "Follow with many forks": ("fleet",),

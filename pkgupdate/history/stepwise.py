@@ -26,6 +26,7 @@ from pkgupdate.git.commit import (
 )
 from pkgupdate.git.merge_state import commit_tree
 from pkgupdate.git.process import PATHS_FROM_STDIN, Git, top_level
+from pkgupdate.history.function_replay import StepReplay, prepare_replay
 from pkgupdate.history.upstream_steps import Route, UpstreamStep
 from pkgupdate.journal.journal import begin_walk, last_changes, undo
 from pkgupdate.journal.state import place_in_repository
@@ -45,7 +46,7 @@ from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update import UpdateResult, write
 from pkgupdate.printable import printable
 from pkgupdate.report.message import path_text
-from pkgupdate.report.report import Report, StepLine, over_steps, report_plan
+from pkgupdate.report.report import ReplayLine, Report, StepLine, over_steps, report_plan
 
 if TYPE_CHECKING:
     from pkgupdate.planning.repositories import Repositories
@@ -93,6 +94,8 @@ class Walk:
     """The in-memory package of a dry run. None means the files on disk."""
     merged: list[tuple[UpstreamStep, Plan]] = field(default_factory=list)
     """The steps of a dry run that would be commits."""
+    _replay: StepReplay = field(init=False)
+    """The function replay of the current step."""
 
     @property
     def is_changed(self) -> bool:
@@ -115,6 +118,9 @@ class Walk:
             skipped = self.skips and not number
             base = step.commit.commit if skipped else step.base or self.state.base
             options = self.route.options_for(step, self.options, base)
+            self._replay = prepare_replay(step, self.route.directory, options, is_skipped=skipped)
+            if self._replay.invocations:
+                options = options._replace(after_merge=self._replay.extend)
             try:
                 result = self.decide(partial(self._plan, options))
             except PkgUpdateError as error:
@@ -128,9 +134,7 @@ class Walk:
                 self._save_state(left=len(steps) - number, at=step)
                 return False
             has_effect = _has_effect(plan.changes)
-            outcome = StepOutcome.MERGED if has_effect else StepOutcome.NO_EFFECT
-            if has_effect and plan.is_rendered:
-                outcome = StepOutcome.RENDERED
+            outcome = self._merged_outcome(plan) if has_effect else StepOutcome.NO_EFFECT
             if skipped:
                 outcome = StepOutcome.SKIPPED
             if has_effect or (step is steps[-1] and plan.changes):
@@ -142,6 +146,12 @@ class Walk:
         if not self.dry_run:
             keep_walk(self.root, None)
         return True
+
+    def _merged_outcome(self, plan: Plan) -> StepOutcome:
+        has_run = self._replay.has_run if self._replay.is_recorded else plan.is_rendered
+        return (
+            StepOutcome.RENDERED if has_run and not plan.skipped_functions else StepOutcome.MERGED
+        )
 
     def _plan(self, options: UpdateOptions, policy: Policy) -> Plan:
         options = options._replace(policy=policy, root=self.root)
@@ -161,7 +171,8 @@ class Walk:
             self.state = self.state._replace(base="")
             return
         write(result, is_step=True)
-        message = step_message(report_plan("update", plan), step.commit, step.ref)
+        trailers = self._replay.trailers(place_in_repository(self.root))
+        message = step_message(report_plan("update", plan), step.commit, step.ref) + trailers
         commit = commit_updates({plan.root: plan.changes}, message, date=step.commit.date)
         self._record(step, outcome, plan, commit)
         self.state = self.state._replace(base="", head=commit, made=(*self.state.made, commit))
@@ -175,9 +186,13 @@ class Walk:
         self.reports.append(report)
         commit, author, _, date, subject, _ = step.commit
         files = len(plan.changes)
-        self.steps.append(
-            StepLine(outcome, commit, subject, author, date, step.ref, made, files, report.counts)
+        line = StepLine(
+            outcome, commit, subject, author, date, step.ref, made, files, report.counts
         )
+        replay = ReplayLine(
+            self._replay.outcome.value, self._replay.reason, self._replay.is_recorded
+        )
+        self.steps.append(line._replace(replay=replay))
 
     def _save_state(self, *, left: int, at: UpstreamStep) -> None:
         commit = at.commit

@@ -7,6 +7,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError, UpstreamError
+from pkgupdate.functions.invocation import trailer_values
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
@@ -43,12 +44,14 @@ class UpstreamStep(NamedTuple):
     ref: its tag, the followed branch, or the commit ID.
     is_branch: `ref` is a branch that once pointed to this commit.
     base: the merge base, if it is not the previous step.
+    replay_obstacle: why the functions that the step records must not be replayed.
     """
 
     commit: Commit
     ref: str
     is_branch: bool = False
     base: str = ""
+    replay_obstacle: str = ""
 
 
 class Route(NamedTuple):
@@ -57,6 +60,7 @@ class Route(NamedTuple):
     start: str
     target: Resolved
     steps: Sequence[UpstreamStep]
+    directory: str = "/"
 
     def after(self, commit: str) -> Route:
         """Return the remaining route for a package locked at this commit."""
@@ -143,7 +147,28 @@ def route(
             for step in steps
         ]
     upstream.ensure([*ids, resolved.commit], directory)
-    return Route(fetched.commit, resolved, steps)
+    found = Route(fetched.commit, resolved, steps, directory)
+    return found._replace(steps=list(_with_replay_obstacles(upstream, found)))
+
+
+def _with_replay_obstacles(upstream: Upstream, found: Route) -> Iterator[UpstreamStep]:
+    """Mark the steps whose own trailers do not describe the change that they merge."""
+
+    def recording(old: str, new: str) -> set[str]:
+        commits = upstream.history(old, new, found.directory)
+        return {commit.commit for commit in commits if trailer_values(commit.body)}
+
+    ahead = recording(found.start, found.target.commit)
+    folded = ahead - {step.commit.commit for step in found.steps}
+    previous = found.start
+    for step in found.steps:
+        commit, obstacle = step.commit.commit, ""
+        if folded and folded & recording(previous, commit):
+            obstacle = "a function is recorded in a commit within this step; use --walk=all"
+        elif commit not in ahead and trailer_values(step.commit.body):
+            obstacle = "the commit is not a new change to the package"
+        yield step._replace(replay_obstacle=obstacle)
+        previous = commit
 
 
 def _is_clean_merge(

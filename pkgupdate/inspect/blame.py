@@ -16,7 +16,7 @@ from pkgupdate.inspect.packages import LocalPackage, open_package, readable
 from pkgupdate.merge.origin import Origin, Source
 from pkgupdate.merge.policy import Target
 from pkgupdate.paths import covers, format_path
-from pkgupdate.planning.origins import open_origins
+from pkgupdate.planning.origins import PackageOrigins, open_origins
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
 from pkgupdate.provenance.lookup import Line
@@ -35,6 +35,8 @@ class Blamed(NamedTuple):
 
     line: Line
     upstream: Origin | None = None
+    function: str = ""
+    """The recorded functions that wrote it, locally or upstream."""
 
     @property
     def origin(self) -> Origin:
@@ -77,7 +79,7 @@ def blame_package(
             resource = Target(f"{target.resource}:{format_path(target.path)}")
             target = resource if any(origins.local.lines(resource.names)) else target
         found = [
-            Blamed(_masked(line), origins.in_upstream(line) if deep else None)
+            _blamed(line, origins, deep=deep)
             for line in (origins.local.lines(target.names) if target else origins.local.lines())
             if target is None or covers(target.path, line.path)
         ]
@@ -86,9 +88,18 @@ def blame_package(
         return Blame(package, found, origins.local.oldest, tuple(origins.local.unknown))
 
 
+def _blamed(line: Line, origins: PackageOrigins, *, deep: bool) -> Blamed:
+    upstream = origins.in_upstream(line) if deep else None
+    return Blamed(_masked(line), upstream, origins.function(line, upstream))
+
+
+def _source(value: Blamed) -> str:
+    return f"{source_text(value.origin)} {printable(value.function)}".rstrip()
+
+
 def render_blame(blame: Blame, *, style: Style = plain) -> str:
     """Format the values by resource with their source and commit, then list the commits."""
-    heads = [(source_text(value.origin), *_ids(value)) for value in blame.values]
+    heads = [(_source(value), *_ids(value)) for value in blame.values]
     widths = [max(map(len, column)) for column in zip(*heads, strict=True) if any(column)]
     lines: list[str] = []
     before = None
@@ -114,7 +125,7 @@ def render_blame_markdown(blame: Blame) -> str:
         (
             code(where(*value.line[:3])),
             code(_value(value)),
-            escape(source_text(value.origin)),
+            escape(_source(value)),
             f"`{_short(who)}`" if who.commit else "",
             escape(who.author),
             who.time[:10],
@@ -154,7 +165,7 @@ def _data(value: Blamed) -> dict[str, Any]:
         if origin.source is Source.UPSTREAM
         else None,
         "upstreamCommit": commit_data(upstream) if upstream else None,
-    }
+    } | ({"function": value.function} if value.function else {})
 
 
 def _no_match(root: Path, target: Target, lines: Iterable[Line]) -> PackageError:

@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from pkgupdate.errors import ApplyError, PkgUpdateError, UsageError
 from pkgupdate.git.commit import check_commit
+from pkgupdate.history.function_replay import ReplayOutcome
 from pkgupdate.history.stepwise import (
     AbortResult,
     StepOutcome,
@@ -164,10 +165,7 @@ def walk_package(
         try:
             is_finished = walk.run()
             if is_finished and walk.is_changed and not dry_run:
-                notes += (
-                    f"{place} differs from the result of a squashed update"
-                    for place in differences_from_squash(root, walk.state, options, opened)
-                )
+                notes += _squash_notes(walk)
         except PkgUpdateError as failure:
             if not walk.reports:
                 raise
@@ -176,6 +174,15 @@ def walk_package(
         error = _stopped(root, walk)
     report = walk.report(notes, () if dry_run else _next_steps(root, walk, is_finished=is_finished))
     return PackageReport(str(root), report, error, config.policy())
+
+
+def _squash_notes(walk: Walk) -> list[str]:
+    """List the differences from a squashed update. After a replay many are expected: count them."""
+    found = list(differences_from_squash(walk.root, walk.state, walk.options, walk.repositories))
+    if found and any(s.replay and s.replay.outcome == ReplayOutcome.REPLAYED for s in walk.steps):
+        number = count(len(found), "location")
+        return [f"a squashed update replays no functions, and would differ in {number}"]
+    return [f"{location} differs from the result of a squashed update" for location in found]
 
 
 def _stopped(root: Path, walk: Walk) -> PkgUpdateError:

@@ -1,7 +1,7 @@
-"""See as equal what the API server sees as equal: defaults, spellings, empty against absent.
+"""Ignore the API server's normalization: defaults, quantity formats and omitted empty values.
 
-`ignore_server_changes` writes the desired object the way the server stores it, as far as the live
-object shows how. Then a patch between the two holds real differences only.
+The desired object is rewritten as the server would store it, guided by the live object, so that a
+patch between them contains only real differences.
 """
 
 from __future__ import annotations
@@ -17,13 +17,12 @@ from pkgupdate.schema.quantity import quantity
 
 
 def ignore_server_changes() -> Option:
-    """Count only what the desired object states, in whatever spelling:
+    """Ignore differences that the API server introduces.
 
-    - a field that only the live object has is no difference, unless it was applied before; that
-      goes for items of atomic lists as well (Kubernetes itself compares these as a whole)
-    - quantities are equal by amount: `1000m` and `1`, `1Gi` and `1024Mi`
-    - empty maps of free keys, empty lists, and the zeros that the server leaves out equal absent
-    - a Secret's `stringData` is its `data`, encoded
+    - live-only fields that were never applied, even in items of atomic lists
+    - equal quantities, such as `1000m` and `1`
+    - empty lists, empty maps of user-defined keys, and zeros that the server omits
+    - a Secret's `stringData`, which is stored in `data`
     """
     return lambda operands: replace(operands, modified=_as_stored(operands))
 
@@ -31,15 +30,14 @@ def ignore_server_changes() -> Option:
 def _as_stored(operands: Operands) -> Map:
     desired = _with_data_only(operands.modified)
     original = _with_data_only(operands.original)
-    return _Writer(closed=False).map(desired, operands.current, original, operands.schema)
+    return _Normalizer(atomic=False).map(desired, operands.current, original, operands.schema)
 
 
 @dataclass(frozen=True, slots=True)
-class _Writer:
-    """closed: inside a value that is replaced as a whole, so what the server added to it has to be
-    stated as well; elsewhere it stays without being stated."""
+class _Normalizer:
+    """Normalizes a desired object. atomic: within an atomic value, which must repeat defaults."""
 
-    closed: bool
+    atomic: bool
 
     def map(self, desired: Map, live: Map, original: Data, schema: Schema) -> Map:
         applied = original if isinstance(original, dict) else {}
@@ -49,7 +47,7 @@ class _Writer:
                 stored[key] = self._field(key, value, live[key], applied.get(key), schema)
             elif not _equals_absent(key, value, schema):
                 stored[key] = value
-        if self.closed and schema.type_name not in NEVER_FILLED:
+        if self.atomic and schema.type_name not in NEVER_FILLED:
             stored |= {key: live[key] for key in live.keys() - desired.keys() - applied.keys()}
         return stored
 
@@ -63,14 +61,13 @@ class _Writer:
             stored = self.map(value, live, original, field)
             return self._union(stored, live, original, field)
         if isinstance(value, list) and isinstance(live, list):
-            if "merge" in field.patch_strategies and not self.closed:
+            if "merge" in field.patch_strategies and not self.atomic:
                 return self._merged_list(value, live, original, field)
             return self._atomic_list(value, live, original, field)
         return value
 
     def _union(self, stored: Map, live: Map, original: Data, field: Schema) -> Map:
-        """A patch of such a map clears every key that the desired object does not state. What the
-        server added to the member of the union that was chosen has to stay."""
+        """Keep the server's defaults in a union, which `$retainKeys` would otherwise clear."""
         if "retainKeys" not in field.patch_strategies:
             return stored
         if not all(key in live and same(value, live[key]) for key, value in stored.items()):
@@ -82,24 +79,24 @@ class _Writer:
         self, desired: list[Data], live: list[Data], original: Data, field: Schema
     ) -> list[Data]:
         rule = field.list_rule or ListRule("set")
-        partners = _by_keys(live, rule)
+        live_items = _by_keys(live, rule)
         applied = _by_keys(original if isinstance(original, list) else [], rule)
         stored = []
         for item in desired:
             name = _name(item, rule)
-            partner = partners.get(name)
-            if not isinstance(item, dict) or partner is None:
+            live_item = live_items.get(name)
+            if not isinstance(item, dict) or live_item is None:
                 stored.append(item)
                 continue
             before = applied.get(name)
-            written = self.map(item, partner, before, field.items())
-            stored.append(self._union(written, partner, before, field))
+            written = self.map(item, live_item, before, field.items())
+            stored.append(self._union(written, live_item, before, field))
         return stored
 
     def _atomic_list(
         self, desired: list[Data], live: list[Data], original: Data, field: Schema
     ) -> list[Data]:
-        """Items pair by position; one that says the same as its partner becomes its partner."""
+        """Match items by position, and use the live item where the two are equivalent."""
         if len(desired) != len(live):
             return desired
         applied: list[Data] = (
@@ -107,14 +104,14 @@ class _Writer:
             if isinstance(original, list) and len(original) == len(live)
             else [None] * len(live)
         )
-        inside = _Writer(closed=True)
+        inside = _Normalizer(atomic=True)
         stored = []
-        for item, partner, before in zip(desired, live, applied, strict=True):
-            if not isinstance(item, dict) or not isinstance(partner, dict):
+        for item, live_item, before in zip(desired, live, applied, strict=True):
+            if not isinstance(item, dict) or not isinstance(live_item, dict):
                 stored.append(item)
                 continue
-            written = inside.map(item, partner, before, field.items())
-            stored.append(partner if same(written, partner) else item)
+            written = inside.map(item, live_item, before, field.items())
+            stored.append(live_item if same(written, live_item) else item)
         return stored
 
 
@@ -125,7 +122,7 @@ def _equals_absent(key: str, value: Data, schema: Schema) -> bool:
 
 
 def _as_amount(value: Data, live: Data) -> Data:
-    """The live spelling of a quantity, if it is the same amount."""
+    """Return the live format of a quantity if the amounts are equal."""
     amount = quantity(value)
     return live if amount is not None and amount == quantity(live) else value
 
@@ -142,7 +139,7 @@ def _name(item: Data, rule: ListRule) -> tuple[str, ...]:
 
 
 def _with_data_only(resource: Map) -> Map:
-    """A Secret with its `stringData` as the server stores it."""
+    """Encode a Secret's `stringData` into `data`."""
     given = resource.get("stringData")
     if (resource.get("apiVersion"), resource.get("kind")) != ("v1", "Secret"):
         return resource

@@ -1,8 +1,7 @@
-"""What the API server does to an object that it stores, as far as comparing has to know it.
+"""Fields that the API server normalizes, as (type, field) pairs.
 
-The server's schemas do not say which values are quantities, or which zeros it leaves out, so these
-tables name them: (type, field). Sources: the Go types of Kubernetes 1.32 (`resource.Quantity`,
-`omitempty` fields that are no pointers).
+Schemas do not identify quantities or omitted zeros. The source is the Go types of Kubernetes 1.32:
+`resource.Quantity`, and non-pointer `omitempty` fields.
 """
 
 from __future__ import annotations
@@ -74,13 +73,12 @@ UNSET_PORTS: Final = frozenset(
         ("TCPSocketAction", "port"),
     }
 )
-"""Int-or-string fields in which zero is no value: Go programs write it for a port not set. Where
-zero is a value (`maxUnavailable: 0`), it counts."""
+"""Int-or-string fields in which Go clients write zero for an unset port."""
 
 NEVER_FILLED: Final = frozenset({"LabelSelector"})
-"""Types to which the server adds nothing: what only the live object has in them is a change."""
+"""Types without defaults, in which a live-only field is a real difference."""
 
 
 def is_zero(value: Data) -> bool:
-    """Is this a `false` or a `0`?"""
+    """Return whether the value is `false` or `0`."""
     return value is False or (isinstance(value, int | float) and value == 0)

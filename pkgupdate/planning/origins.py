@@ -75,6 +75,12 @@ class PackageOrigins:
         file = self._tracking.get("path", "").rpartition("/")[2] or line[0]
         return provenance.origin(file, *line[1:3]) if provenance else None
 
+    def function(self, line: Line, upstream: Origin | None) -> str:
+        """Name the functions that wrote a value. upstream: the result of `in_upstream`."""
+        if upstream and (provenance := self._upstream[line.origin.upstream_commit]):
+            return provenance.function(upstream)
+        return self.local.function(line.origin)
+
     def _trace_upstream(self, lock: LockSection) -> Provenance:
         assert self._repositories
         upstream, directory = self._repositories.open(lock.repo), normal_directory(lock.directory)
@@ -84,7 +90,7 @@ class PackageOrigins:
         read = lambda oids: (blob for _, blob in upstream.read(oids))  # noqa: E731
         tracer = Tracer(Trace(), read, lambda locks: {})
         tracer.follow(steps)
-        return Provenance(tracer)
+        return Provenance(tracer, steps)
 
 
 def locked_trees(

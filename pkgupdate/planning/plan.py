@@ -45,6 +45,7 @@ class Plan:
     changes: list[FileChange] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
     is_rendered: bool = False
+    skipped_functions: list[str] = field(default_factory=list, kw_only=True)
 
     @property
     def decisions(self) -> list[Decision]:
@@ -200,6 +201,7 @@ def plan_tree(
             workspace.take("", rendering.changes)
             plan.notes += rendering.notes
             plan.is_rendered = bool(rendering.ran)
+            plan.skipped_functions = rendering.left_out
         plan.changes = workspace.changes()
         if any(positions_in(target.path) for target in options.policy.protected):
             from pkgupdate.planning.protected_positions import displaced

@@ -231,6 +231,8 @@ class Planner:
 
             taking_part, names = rendered_alike(taking_part, self._options.render)
             merged = merge(taking_part, settings)
+            if self._options.after_merge and not directory:
+                merged = self._options.after_merge(taking_part, merged, settings, plan.strategy)
             merged.changes = list(as_fetched(merged.changes, names))
         else:
             merged = merge(taking_part, settings)

@@ -12,6 +12,7 @@ from pkgupdate.merge.policy import Policy
 if TYPE_CHECKING:
     from pkgupdate.functions.kpt_render import RenderSettings
     from pkgupdate.merge.decisions import Choices
+    from pkgupdate.package.changes import PackageMerge
     from pkgupdate.package.tree import Tree
     from pkgupdate.schema.entries import SchemaEntry
     from pkgupdate.settings.config import Config
@@ -65,6 +66,8 @@ class UpdateOptions(NamedTuple):
     root: where the package is on disk, maybe inside of others that fill in values.
     resolved: what `ref` means for the root package, if that was settled earlier.
     recorded: the package after this update, whose stored base replaces a download.
+    replay_images: globs of the images that upstream's commit trailers may start.
+    after_merge: when rendering, amends the root package's merge. See `StepReplay.extend`.
     """
 
     ref: str | None = None
@@ -95,6 +98,8 @@ class UpdateOptions(NamedTuple):
     resolved: Resolved | None = None
     source: SourceInput | None = None
     recorded: Tree | None = None
+    replay_images: tuple[str, ...] = ()
+    after_merge: Callable[..., PackageMerge] | None = None
 
     @classmethod
     def of(
@@ -122,6 +127,7 @@ class UpdateOptions(NamedTuple):
             timeout=config["timeout"],
             cache_dir=Path(cache_dir) if cache_dir else None,
             prereleases=config["prereleases"],
+            replay_images=config["replay_images"],
             require_signed=config["require_signed"],
         )
 

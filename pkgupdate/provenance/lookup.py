@@ -8,15 +8,16 @@ from typing import NamedTuple
 
 from pkgupdate.document.values import MaybeValue
 from pkgupdate.errors import DocumentError
+from pkgupdate.functions.invocation import function_names
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.kptfile.pipeline import choose_key
-from pkgupdate.merge.origin import Origin
+from pkgupdate.merge.origin import Origin, Source
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.provenance.marks import leaves, mark_at, newest, part_of
-from pkgupdate.provenance.steps import open_history, steps_about, steps_of
+from pkgupdate.provenance.steps import Step, open_history, steps_about, steps_of
 from pkgupdate.provenance.trace import Tracer, schema_of
 from pkgupdate.provenance.trace_state import Trace, cache_trace, newest_trace
 from pkgupdate.provenance.updates import Fetched
@@ -38,7 +39,8 @@ class Line(NamedTuple):
 class Provenance:
     """The traced origins of one package."""
 
-    def __init__(self, tracer: Tracer) -> None:
+    def __init__(self, tracer: Tracer, steps: Sequence[Step] = ()) -> None:
+        self._bodies = {step.commit.commit: step.commit.body for step in steps}
         self._tracer = tracer
         self._trace = tracer.trace
 
@@ -81,6 +83,11 @@ class Provenance:
                 return None
             marks = at[0]
         return self._trace.origins[newest(marks)]
+
+    def function(self, origin: Origin) -> str:
+        """Return the recorded functions that wrote a derived value; empty if there are none."""
+        body = self._bodies.get(origin.commit, "") if origin.source is Source.DERIVED else ""
+        return function_names(body)
 
     def load(self) -> None:
         """Read all documents now, so that forked workers do not need Git."""
@@ -154,7 +161,7 @@ def trace_package(
         else:
             tracer.follow(steps_about(steps, files))
         tracer.take_uncommitted(uncommitted)
-    return Provenance(tracer)
+    return Provenance(tracer, steps)
 
 
 def _name_of(document: Resource) -> str:

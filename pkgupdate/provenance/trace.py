@@ -14,6 +14,7 @@ from typing import Final, NamedTuple
 from pkgupdate.document.encoding import lenient_text
 from pkgupdate.document.values import MISSING, Missing, key_text
 from pkgupdate.errors import DocumentError
+from pkgupdate.functions.invocation import function_names
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.merge.origin import Origin, Source
@@ -511,7 +512,9 @@ def _origin(step: Step, source: Source, lock: LockSection | None) -> Origin:
     commit = step.commit
     if not commit.commit and source is not Source.UPSTREAM:
         return Origin(Source.UNCOMMITTED)
-    if source is Source.LOCAL and _RENDERED.search(f"{commit.subject}\n{commit.body}"):
+    if source is Source.LOCAL and (
+        _RENDERED.search(f"{commit.subject}\n{commit.body}") or function_names(commit.body)
+    ):
         source = Source.DERIVED
     fetched = (lock.ref, lock.commit) if lock else ("", "")
     return Origin(source, *commit[:5], *fetched, step.is_oldest)

@@ -128,6 +128,7 @@ def _step(step: StepLine) -> dict[str, Any]:
         "commit": step.made or None,
         "files": step.files,
         "summary": {kind.value: step.counts[kind] for kind in Kind},
+        "replay": step.replay and {"outcome": step.replay.outcome, "reason": step.replay.reason},
     }
 
 

@@ -63,6 +63,14 @@ class PackageLine(NamedTuple):
     to_commit: str
 
 
+class ReplayLine(NamedTuple):
+    """Whether a step's functions were replayed. is_recorded: upstream recorded a function."""
+
+    outcome: str
+    reason: str
+    is_recorded: bool
+
+
 class StepLine(NamedTuple):
     """One step of a walk through upstream's history.
 
@@ -79,6 +87,7 @@ class StepLine(NamedTuple):
     made: str
     files: int
     counts: Counter[Kind]
+    replay: ReplayLine | None = None
 
 
 class Item(NamedTuple):
@@ -185,7 +194,10 @@ def summary(report: Report) -> str:
 def step_text(step: StepLine) -> str:
     """Return a step's commit subject and counts: ``Add a service: 1 applied``."""
     parts = [f"{step.counts[kind]} {name}" for kind, name in NAMES.items() if step.counts[kind]]
-    return printable(step.subject) + (f": {', '.join(parts)}" if parts else "")
+    text = step.subject + (f": {', '.join(parts)}" if parts else "")
+    if step.replay and step.replay.is_recorded:
+        text += f" ({step.replay.outcome}: {step.replay.reason})"
+    return printable(text)
 
 
 def counted(files: int, counts: Mapping[Kind, int], *, dry_run: bool, warnings: int = 0) -> str:

@@ -77,6 +77,7 @@ SETTINGS: Final = (
     Setting("render", "choice", "false", ("false", "true", "best-effort"), where="user"),
     Setting("allow_exec", "bool", False, where="user"),
     Setting("function_mirrors", "list", (), where="user", has_flag=False),
+    Setting("replay_images", "list", (), where="user", has_flag=False),
     Setting("allow_dirty", "bool", False, where="user"),
     Setting("offline", "bool", False, where="user"),
     Setting("timeout", "seconds", None, where="user"),

@@ -117,7 +117,7 @@ def outcomes(done: Outcome) -> list[str]:
 
 
 @pytest.mark.slow
-def test_each_commit_of_upstream_becomes_one_here(yours: Path, run: Run, catalog: Path) -> None:
+def test_each_upstream_commit_becomes_a_local_commit(yours: Path, run: Run, catalog: Path) -> None:
     edit(yours, 'n: "0"\n', 'n: "0"\n  own: "1"\n')
     before = git(yours, "rev-parse", "HEAD")
     done = run("update", "shop@v2", "--walk", "--format=json")
@@ -190,7 +190,7 @@ def test_commits_of_merged_branches_bring_only_what_they_changed(
         assert values == ['+  a: "2"', '+  a: "1"'], "no step took back what another one brought"
 
 
-def test_a_walk_stops_where_both_sides_changed_the_same(yours: Path, run: Run) -> None:
+def test_walk_stops_at_a_collision(yours: Path, run: Run) -> None:
     edit(yours, "blue", "red")
     start, before = git(yours, "rev-parse", "HEAD"), package(yours)
     walk = ("update", "shop@v2", "--walk", "--on-conflict=fail")
@@ -240,7 +240,7 @@ def test_what_was_edited_at_a_stop_belongs_to_the_walk(yours: Path, run: Run) ->
     assert done.code == 0 and "squashed" not in done.out, "the walk itself makes no difference"
 
 
-def test_other_commits_stay_when_a_walk_is_taken_back(yours: Path, run: Run, catalog: Path) -> None:
+def test_abort_keeps_unrelated_commits(yours: Path, run: Run, catalog: Path) -> None:
     assert run("get", f"file://{catalog}/.git/shop@v1", "other").code == 0
     git(yours, "add", "-A")
     git(yours, "commit", "-qm", "other")
@@ -277,7 +277,7 @@ def moments(of: Path, into: Path, monkeypatch: pytest.MonkeyPatch) -> list[Path]
 
 
 @pytest.mark.slow
-def test_a_walk_that_was_killed_goes_on_or_back(
+def test_killed_walk_can_continue_or_abort(
     yours: Path, run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     start, before = git(yours, "rev-parse", "HEAD"), package(yours)
@@ -290,7 +290,7 @@ def test_a_walk_that_was_killed_goes_on_or_back(
     for copy in copies:
         twin = shutil.copytree(copy, copy.with_suffix(".twin"))
         monkeypatch.chdir(copy)
-        was_killed.add("was killed" in run("status", "shop").out)
+        was_killed.add("was interrupted while" in run("status", "shop").out)
         assert run("update", "shop", "--abort").code == 0
         assert (git(copy, "rev-parse", "HEAD"), package(copy)) == (start, before)
         assert git(copy, "status", "--porcelain") == ""
@@ -301,7 +301,7 @@ def test_a_walk_that_was_killed_goes_on_or_back(
     assert was_killed == {True, False}
 
 
-def test_going_back_keeps_apart_what_was_staged(yours: Path, run: Run) -> None:
+def test_abort_restores_the_index(yours: Path, run: Run) -> None:
     web, new = yours / "shop" / "web.yaml", yours / "shop" / "new.txt"
     new.write_text("one\n")
     web.write_text("# staged\n" + web.read_text())
@@ -315,7 +315,7 @@ def test_going_back_keeps_apart_what_was_staged(yours: Path, run: Run) -> None:
     assert [git(yours, *look) for look in looks] == before
 
 
-def test_one_step_or_the_whole_walk_is_taken_back(yours: Path, run: Run) -> None:
+def test_undo_reverts_one_step_or_all(yours: Path, run: Run) -> None:
     before = package(yours)
     assert run("update", "shop@v3", "--walk", "--max=3").code == 0
     assert "Would update" in run("update", "shop", "--continue", "--max=1", "--dry-run").out
@@ -332,7 +332,7 @@ def test_one_step_or_the_whole_walk_is_taken_back(yours: Path, run: Run) -> None
     assert "walk" not in run("status", "shop").out
 
 
-def test_what_changed_there_and_back_is_told(yours: Path, run: Run) -> None:
+def test_difference_from_squash_is_reported(yours: Path, run: Run) -> None:
     edit(yours, "blue", "green")
     done = run("update", "shop@v1.1", "--walk")
     assert "data.color in web.yaml differs from the result" in " ".join(done.out.split())
@@ -360,7 +360,7 @@ def test_bisecting_finds_the_commit_that_breaks_this_package(yours: Path, run: R
     assert package(yours) == before and git(yours, "status", "--porcelain") == ""
 
 
-def test_versions_that_cannot_be_judged_leave_several(yours: Path, run: Run) -> None:
+def test_skipped_versions_leave_several_candidates(yours: Path, run: Run) -> None:
     command = "test -e cache.yaml && exit 125; ! test -e data.yaml"
     found = run("bisect", "shop", "--good=v1", "--bad=v2", "--", "sh", "-c", command)
     assert "one of these 2" in found.out
@@ -369,7 +369,7 @@ def test_versions_that_cannot_be_judged_leave_several(yours: Path, run: Run) -> 
     assert wrong.code == 3 and "error[bisect-ends]" in wrong.err
 
 
-def test_a_commit_is_carried_over_to_another_copy(yours: Path, catalog: Path, run: Run) -> None:
+def test_commit_is_replayed_onto_another_fork(yours: Path, catalog: Path, run: Run) -> None:
     assert run("get", f"file://{catalog}/.git/shop@v2", "other").code == 0
     git(yours, "add", "-A")
     git(yours, "commit", "-qm", "get it again")

@@ -103,7 +103,7 @@ def moved_file(config: Monorepo, run: Run) -> None:
 
 @pytest.mark.parametrize("history", [update, squashed, renamed_folder, merged, rebased, moved_file])
 @pytest.mark.slow
-def test_what_upstream_brought_and_what_was_set_here(
+def test_upstream_and_local_sources(
     fetched: Monorepo, run: Run, history: Callable[[Monorepo, Run], None]
 ) -> None:
     history(fetched, run)
@@ -160,7 +160,7 @@ def test_uncommitted_and_derived_values(fetched: Monorepo, run: Run) -> None:
     assert found[REPLICAS] == found["a"] == ("uncommitted", "", "")
 
 
-def test_what_arrived_and_was_filled_in_here(config: Monorepo, up: Monorepo, run: Run) -> None:
+def test_upstream_values_with_local_setters(config: Monorepo, up: Monorepo, run: Run) -> None:
     function = "{image: x/apply-setters:v1, configMap: {env: prod}}"
     kptfile = f"apiVersion: kpt.dev/v1\nkind: Kptfile\npipeline:\n  mutators:\n    - {function}\n"
     volume = "apiVersion: v1\nkind: Volume\nname: prod # kpt-set: ${env}\nemptyDir: {}\n"
@@ -179,7 +179,7 @@ def test_what_arrived_and_was_filled_in_here(config: Monorepo, up: Monorepo, run
     assert found["emptyDir"] == ("upstream", "Update shop", "v2.1.0")
 
 
-def test_upstream_that_is_gone_is_told(
+def test_unavailable_upstream_is_reported(
     fetched: Monorepo, up: Monorepo, run: Run, work: Path
 ) -> None:
     up.path.rename(work / "elsewhere")
@@ -196,7 +196,7 @@ def test_deep_names_upstreams_own_commit(fetched: Monorepo, up: Monorepo, run: R
     assert out.endswith(f"\nUpstream's commits\n  {theirs}  2026-03-01  Ada  Scale up\n")
 
 
-def test_a_name_that_nothing_has(fetched: Monorepo, run: Run) -> None:
+def test_unknown_name(fetched: Monorepo, run: Run) -> None:
     outcome = run("blame", fetched.path / "web", "apps/Deployment/wep")
     assert outcome.code == 3
     assert "error[nothing-there]" in outcome.err
@@ -218,7 +218,7 @@ def test_outside_of_a_repository(up: Monorepo, run: Run, work: Path) -> None:
     assert "error[not-a-repository]" in run("blame", work / "web").err
 
 
-def test_a_trace_that_is_kept_says_the_same(fetched: Monorepo, run: Run) -> None:
+def test_cached_trace_gives_the_same_result(fetched: Monorepo, run: Run) -> None:
     package = fetched.path / "web"
     assert blame(run, package)["owner"][1] == "Own it"
     traces = fetched.path / ".git" / "pkgupdate"
@@ -232,7 +232,7 @@ def test_a_trace_that_is_kept_says_the_same(fetched: Monorepo, run: Run) -> None
     assert blame(run, package) == found
 
 
-def test_an_answer_is_kept_for_the_same_files_alone(fetched: Monorepo, run: Run) -> None:
+def test_cached_output_depends_on_the_files(fetched: Monorepo, run: Run) -> None:
     package = fetched.path / "web"
     assert blame(run, package)["owner"] == ("local", "Own it", "")
     (answer,) = (fetched.path / ".git" / "pkgupdate").glob("*/answer-*")
@@ -326,7 +326,7 @@ def test_files_that_were_changed_here_and_by_whom(fetched: Monorepo, run: Run) -
     ]
 
 
-def test_edits_that_were_taken_back_are_no_changes(fetched: Monorepo, run: Run) -> None:
+def test_reverted_edits_are_not_changes(fetched: Monorepo, run: Run) -> None:
     edit(fetched, "\nowner: us", "", "Give it back")
     for _ in range(2):  # the second answer is a kept one
         assert (
@@ -335,7 +335,7 @@ def test_edits_that_were_taken_back_are_no_changes(fetched: Monorepo, run: Run) 
 
 
 @pytest.mark.parametrize("history", [renamed_folder, merged])
-def test_updates_change_no_files_here(
+def test_updates_are_not_local_changes(
     fetched: Monorepo, run: Run, history: Callable[[Monorepo, Run], None]
 ) -> None:
     history(fetched, run)

@@ -87,7 +87,7 @@ def test_markdown_has_what_both_sides_changed_first(web: Path, run: Run) -> None
 
 
 @pytest.mark.parametrize("form", ["text", "json", "markdown", "diff", "patches"])
-def test_no_form_shows_a_secret(web: Path, run: Run, form: str) -> None:
+def test_no_format_shows_a_secret(web: Path, run: Run, form: str) -> None:
     out = run("diff", "web", "--format", form).out
     assert "app" in out and "bmV3" not in out and "b2xk" not in out
 
@@ -126,9 +126,7 @@ def changed_lines(diff: str) -> str:
 
 
 @pytest.mark.parametrize(("here", "there"), [("\n", "\r\n"), ("\r\n", "\n"), ("\r\n", "\r\n")])
-def test_upstreams_text_gets_the_marks_of_the_fetch_however_lines_end(
-    here: str, there: str
-) -> None:
+def test_fetch_metadata_is_copied_with_any_line_ending(here: str, there: str) -> None:
     def text(metadata: str, newline: str) -> bytes:
         return f"kind: ConfigMap\nmetadata:{metadata}\n  name: c\n".replace("\n", newline).encode()
 
@@ -265,7 +263,7 @@ def test_a_subpackage_with_its_own_upstream_is_left_out(web: Path, up: Monorepo,
     assert "inner/app.yaml" not in outcome.out
 
 
-def test_a_tool_that_is_no_program(web: Path, run: Run, tmp_path: Path) -> None:
+def test_tool_is_not_executable(web: Path, run: Run, tmp_path: Path) -> None:
     program = tmp_path / "broken"
     program.write_bytes(b"\x7fELF")
     program.chmod(0o755)
@@ -273,7 +271,7 @@ def test_a_tool_that_is_no_program(web: Path, run: Run, tmp_path: Path) -> None:
     assert outcome.code == 3 and "error[diff-tool-failed]" in outcome.err
 
 
-def test_a_reader_that_goes_away_is_no_error(web: Path, tmp_path: Path) -> None:
+def test_closed_pipe_is_not_an_error(web: Path, tmp_path: Path) -> None:
     (web / "big.txt").write_text("line\n" * 100_000)
     done = subprocess.run(
         f"{sys.executable} -m pkgupdate diff web --format diff | head -1",

@@ -190,7 +190,7 @@ def test_a_tag_goes_before_a_branch_of_that_name(web: Path, up: Monorepo, run: R
     assert packages(run("status", "--format=json"))["web"]["newest"]["ref"] == "v1.1.0"
 
 
-def test_offline_tells_local_changes_before_it_ever_asked_for_versions(web: Path, run: Run) -> None:
+def test_offline_reports_local_changes_without_cached_refs(web: Path, run: Run) -> None:
     (web / "notes.txt").write_text("ours\n")
     outcome = run("status", "--offline")
     assert outcome.code == 3 and "error[offline-miss]" in outcome.out
@@ -279,7 +279,7 @@ def test_packages_are_found_at_any_depth(web: Path, up: Monorepo, run: Run) -> N
     }
 
 
-def test_half_done_updates_are_told(web: Path, run: Run) -> None:
+def test_interrupted_updates_are_reported(web: Path, run: Run) -> None:
     from pkgupdate.journal.state import make_state_directory
 
     (make_state_directory(web) / "pending").write_bytes(b"")
@@ -290,7 +290,7 @@ def test_half_done_updates_are_told(web: Path, run: Run) -> None:
     assert outcome.code == 1
 
 
-def test_git_conflicts_are_told(tmp_path: Path, up: Monorepo, run: Run) -> None:
+def test_git_conflicts_are_reported(tmp_path: Path, up: Monorepo, run: Run) -> None:
     fork = Monorepo(tmp_path / "fork")
     assert run("get", up.address("web", "v1.1.0"), fork.path / "web").code == 0
     fork.commit({}, "fetch")

@@ -148,9 +148,7 @@ def test_forms_that_are_not_understood(up: Catalogue, work: Path, run: Run, ref:
     assert re.search(r"web +\S+ +\w{7} +\? +\? +1 difference in 1 file", outcome.out)
 
 
-def test_a_tag_without_a_number_does_not_tell_what_is_newer(
-    up: Catalogue, work: Path, run: Run
-) -> None:
+def test_unversioned_tag_has_no_newest_version(up: Catalogue, work: Path, run: Run) -> None:
     up.release("release_one")
     assert run("get", up.address("apps/web", "release_one"), "web").code == 0
     up.release("release_two")
@@ -222,7 +220,7 @@ def test_a_withdrawn_version_is_kept(up: Catalogue, work: Path, run: Run) -> Non
 
 
 @pytest.mark.parametrize("ref", ["v1.0.0", "~1.0", "COMMIT"])
-def test_going_back_is_told(up: Catalogue, work: Path, run: Run, ref: str) -> None:
+def test_downgrade_is_reported(up: Catalogue, work: Path, run: Run, ref: str) -> None:
     ref = ref.replace("COMMIT", up.release("v1.0.0", day=1))
     up.release("v2.0.0", day=1)  # in the same second
     assert run("get", up.address("apps/web", "v2.0.0"), "web").code == 0
@@ -243,7 +241,7 @@ def test_another_numbering_does_not_go_back(up: Catalogue, work: Path, run: Run)
     assert run("update", "web@26.03").code == 0
 
 
-def test_going_back_is_told_against_the_dates(up: Catalogue, work: Path, run: Run) -> None:
+def test_downgrade_is_reported_despite_dates(up: Catalogue, work: Path, run: Run) -> None:
     commits = [up.release(f"c{number}", day=9 - number) for number in range(4)]
     assert run("get", up.address("apps/web", commits[3]), "web").code == 0
     assert "this goes back" in run("update", f"web@{commits[2]}").out  # its parent
@@ -251,7 +249,7 @@ def test_going_back_is_told_against_the_dates(up: Catalogue, work: Path, run: Ru
 
 
 @pytest.mark.parametrize("ref", ["COMMIT", "release-1"])
-def test_going_back_is_told_with_nothing_in_the_cache(
+def test_downgrade_is_reported_with_an_empty_cache(
     up: Catalogue, work: Path, run: Run, ref: str
 ) -> None:
     """To a commit with a later date, two steps back, and to another line, with a picked fix."""

@@ -83,7 +83,7 @@ def test_update(
 @pytest.mark.parametrize(
     ("constraint", "error"), [("^7", "version-unknown"), (">=1,<<2", "bad-constraint")]
 )
-def test_what_does_not_fit(
+def test_unsatisfiable_constraint(
     tagged: Monorepo, work: Path, run: Run, constraint: str, error: str
 ) -> None:
     assert run("get", tagged.address("web", "v1.0.0"), "web").code == 0

@@ -103,7 +103,7 @@ def test_only_the_values_change(name: str) -> None:
     assert patched(WEB, patch) == wanted
 
 
-def test_a_flow_list_stays_one() -> None:
+def test_flow_style_is_kept() -> None:
     patch = "spec: {template: {spec: {containers: [{name: web, args: [--a, --c, --b]}]}}}"
     (line,) = (line for line in patched(WEB, patch).splitlines() if "# flow" in line)
     assert kubernetes_data(Document(line).data) == {"args": ["--a", "--c", "--b"]}
@@ -128,7 +128,7 @@ data:
 """
 
 
-def test_merge_keys_are_carried_out_and_kept() -> None:
+def test_yaml_merge_keys_are_resolved_and_kept() -> None:
     text = patched(ANCHORS, "data: {b: {y: '4', z: '5'}}", patch_type="merge")
     assert text == ANCHORS.replace('y: "3"', 'y: "4"\n    z: "5"')
     with pytest.raises(DocumentError) as caught:
@@ -140,7 +140,7 @@ def test_an_empty_patch_keeps_every_byte() -> None:
     assert patched(WEB, "{}") == WEB
 
 
-def test_numbers_arrive_as_the_patch_writes_them() -> None:
+def test_number_formatting_comes_from_the_patch() -> None:
     """1.1 and 1.10 are one number, and two versions; 0644 is a mode."""
     text = "apiVersion: x.io/v1\nkind: X\nmetadata: {name: x}\nspec: {a: 1.9, b: 0644, c: 2.50}\n"
     for value in ("1.10", "1.1"):
@@ -179,7 +179,7 @@ patch:
     )
 
 
-def test_resources_come_and_go() -> None:
+def test_resources_are_added_and_deleted() -> None:
     delete = "{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, $patch: delete}"
     assert patched(CUSTOM + CONFIG, delete) == CUSTOM
     assert apply_patches({"f.yaml": CONFIG}, read_patches(delete), SCHEMAS) == {"f.yaml": None}
@@ -222,7 +222,7 @@ def as_text(data: Any) -> str:
 
 @settings(max_examples=100, deadline=None)
 @given(st.integers(0, 2**32))
-def test_what_is_written_back_is_what_was_wanted(seed: int) -> None:
+def test_write_back_round_trips(seed: int) -> None:
     original, wanted = versions(seed)
     schema = SCHEMAS.for_resource(wanted["apiVersion"], wanted["kind"])
     text = write_back(Document(as_text(original)), wanted, schema)
@@ -268,7 +268,7 @@ def test_a_package_as_patches() -> None:
     assert "yes" not in repr(patches)
 
 
-def test_infinity_stays_a_number_and_comes_to_no_json() -> None:
+def test_infinity_stays_a_number_and_is_rejected_in_json() -> None:
     patch = "spec: {a: .inf, b: -.Inf, c: .nan}"
     assert patched(CUSTOM, patch) == f"{CUSTOM}  a: .inf\n  b: -.Inf\n  c: .nan\n"
     text = '{"apiVersion": "x.io/v1", "kind": "X", "metadata": {"name": "x"}, "spec": {"a": 1}}\n'

@@ -89,7 +89,7 @@ def test_annotations_of_the_server_survive_an_empty_map_once_applied() -> None:
 
 
 @pytest.mark.parametrize("make", [deployment, custom])
-def test_nothing_said(make: Any) -> None:
+def test_empty_values_are_ignored(make: Any) -> None:
     assert MAKER.calculate(make(a=1), make(a=1, b=None, c="", d={"e": None})).patch == {
         "spec": {"d": {}}
     }
@@ -105,7 +105,7 @@ def test_an_empty_string_against_a_value_is_a_change() -> None:
     assert patch(deployment(a="x"), deployment(a="")) == {"spec": {"a": ""}}
 
 
-def test_empty_strings_in_maps_of_free_keys_count() -> None:
+def test_empty_strings_under_user_defined_keys_count() -> None:
     config = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a"}}
     assert patch({**config, "data": {}}, {**config, "data": {"a": ""}}) == {"data": {"a": ""}}
 

@@ -152,7 +152,7 @@ def test_patches_are_for_files_of_the_package(path: str) -> None:
     assert error.value.code == "patch-format"
 
 
-def test_a_target_that_fits_several_is_refused() -> None:
+def test_ambiguous_target_is_refused() -> None:
     text = CM.format("a") + "---\n" + CM.format("b")
     patch = "target: {path: a.yaml, apiVersion: v1, kind: ConfigMap}\npatch: {data: null}\n"
     with pytest.raises(PatchError) as error:

@@ -1,4 +1,4 @@
-"""Commits that changed nothing but values, told by their lines."""
+"""The fast path for commits that only replace scalars."""
 
 from __future__ import annotations
 
@@ -44,7 +44,9 @@ spec:
         ("replicas", "replica", None),
     ],
 )
-def test_which_lines_tell_a_change(before: str, after: str, lines: list[int] | None) -> None:
+def test_scalar_changes_are_detected_by_line(
+    before: str, after: str, lines: list[int] | None
+) -> None:
     assert before in DEPLOYMENT
     sides = (text.split("\n") for text in (DEPLOYMENT, DEPLOYMENT.replace(before, after)))
     found = changed_values(*sides)
@@ -58,12 +60,12 @@ def test_which_lines_tell_a_change(before: str, after: str, lines: list[int] | N
         ("a:\n  - b: 1\n  - b: 2\n", 2),  # items without keys
     ],
 )
-def test_where_lines_do_not_tell_enough(text: str, line: int) -> None:
+def test_ambiguous_lines(text: str, line: int) -> None:
     with pytest.raises(AmbiguousLines):
         with_changes(Document(text), 0, SchemaSet().for_resource("", ""), {line: 1})
 
 
-def test_the_same_is_told_as_by_values() -> None:
+def test_fast_path_agrees_with_parsing() -> None:
     """An only port with another number is the same one, which the values of each step tell."""
     edits = [("1 #", "2 #"), ("81", "82"), ("web:1.0", "web:1.1"), ("2 #", "3 #"), (": 80", ": 90")]
     texts = [DEPLOYMENT]

@@ -1,4 +1,4 @@
-"""The trace of a history that was made up tells what was written down while making it."""
+"""Traces of random histories match the origins that the generator recorded."""
 
 from __future__ import annotations
 
@@ -204,7 +204,7 @@ MOVES = st.lists(
 @settings(max_examples=25, deadline=None)
 @given(MOVES, st.integers(0, 5))
 @example([("edit", 0, 7), ("publish", 0, 2), ("edit", 0, 8), ("edit", 0, 0), ("update", 0, 0)], 0)
-def test_the_trace_tells_the_truth(moves: list[tuple[str, int, int]], cut: int) -> None:
+def test_trace_matches_the_generated_history(moves: list[tuple[str, int, int]], cut: int) -> None:
     history = History()
     for move, which, what in moves:
         if move in ("edit", "publish"):

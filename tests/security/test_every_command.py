@@ -52,6 +52,7 @@ RUNS: dict[str, tuple[tuple[str, ...], ...]] = {
     "merge": ((*THREE, "merged-{n}"),),
     "bisect": (("dest", "--good", "v1", "--bad", "v2", "--", "test", "!", "-e", "new.txt"),),
     "replay": (("HEAD", "--onto", "old", "--dry-run"),),
+    "eval": (("dest", "--dry-run", "--image", "set-labels:v0.2", "team=web"),),
     "render": (("dest", "--dry-run", "--best-effort"),),
     "fleet discover": (("{0[fork.git]}", *FLEET),),
     "fleet status": (FLEET,),

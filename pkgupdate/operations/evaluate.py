@@ -1,0 +1,68 @@
+"""Run one function on a folder, and optionally commit the result with a replayable trailer."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from pkgupdate.errors import PackageError, UsageError
+from pkgupdate.functions.invocation import EVAL_TRAILER, Invocation, parse_invocation
+from pkgupdate.functions.kpt_render import RenderSettings
+from pkgupdate.git.commit import check_commit, commit_updates
+from pkgupdate.git.host_markup import has_skip_marker, inert_prose
+from pkgupdate.journal.journal import apply_changes
+from pkgupdate.journal.state import check_not_pending, locked, place_in_repository
+from pkgupdate.operations.next_steps import next_steps
+from pkgupdate.package.load.sources import FilteredTree
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.refusals import check_clean
+from pkgupdate.printable import printable, redact
+from pkgupdate.report.report import Report, make_report
+
+
+def evaluate(
+    root: Path, invocation: Invocation, settings: RenderSettings, *, commit: bool, dry_run: bool
+) -> Report:
+    """Run the function on the files that Git does not ignore, and write the result atomically."""
+    if not root.is_dir():
+        raise PackageError("package-missing", f"there is no folder {root}")
+    with locked(root):  # many upstreams have no Kptfile, so none is required
+        check_not_pending(root)
+        checkout, message = Checkout(root), ""
+        if commit:
+            check_commit(root)
+            check_clean(
+                checkout, allow_dirty=False
+            )  # the commit must hold only the function's work
+            message = _message(invocation._replace(directory=place_in_repository(root)))
+        files = FilteredTree(checkout.files, lambda path: path not in checkout.ignored)
+        changes = invocation.run(files, settings)
+        steps: list[str] = []
+        if changes and not dry_run:
+            apply_changes(root, changes)
+            if commit:
+                steps = [f"git show {commit_updates({root: changes}, message)[:7]}"]
+            else:
+                steps = list(next_steps({root: changes}))
+    return make_report(
+        "eval",
+        (),
+        changes,
+        next_steps=steps,
+        dry_run=dry_run,
+        standing=f"{invocation.name} changes nothing.",
+    )
+
+
+def _message(invocation: Invocation) -> str:
+    """Build the commit message. Raises UsageError `usage` if a walk could not replay it."""
+    value = invocation.trailer_value()
+    if printable(redact(value)) != value or has_skip_marker(value):
+        raise UsageError(
+            "usage",
+            "the invocation cannot be recorded in a commit message",
+            why="it contains a credential, a line break, a control character or a CI skip marker",
+            hint="run it without --commit; forks then receive the result as a patch",
+        )
+    parse_invocation(value)
+    subject = f"Run {invocation.name} on {invocation.directory or 'the package'}"
+    return f"{inert_prose(subject)}\n\n{EVAL_TRAILER}: {value}\n"
