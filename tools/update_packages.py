@@ -37,13 +37,6 @@ class Package:
     folder: str
     ref: str
 
-    @property
-    def branch_part(self) -> str:
-        """The folder as a part of a branch's name, another one for each folder."""
-        name = re.sub(r"[^A-Za-z0-9_-]+", "-", self.folder).strip("-") or "root"
-        is_same = name == self.folder.replace("/", "-")
-        return name if is_same else f"{name}-{sha256(self.folder.encode()).hexdigest()[:6]}"
-
 
 @dataclass(frozen=True)
 class Update:
@@ -74,10 +67,12 @@ def _work(options: argparse.Namespace) -> int:
     for key, value in _AUTHOR.items():
         if not _git("config", key, check=False):
             _git("config", key, value)
-    start = _git("rev-parse", "HEAD")
+    start, base = _git("rev-parse", "HEAD"), _base_branch()
     groups = {options.branch: packages}
     if options.requests == "each":
-        groups = {f"{options.branch}-{p.branch_part}": [p] for p in packages}
+        kptfiles = _git("ls-files", "-z", "--", "*/Kptfile").split("\0")
+        folders = [path.rpartition("/")[0] for path in kptfiles]
+        groups = {f"{options.branch}-{branch_suffix(p.folder, folders)}": [p] for p in packages}
     done: list[Update] = []
     for branch, group in groups.items():
         _git("switch", "--quiet", "--force-create", branch, start)
@@ -85,11 +80,42 @@ def _work(options: argparse.Namespace) -> int:
         failed |= has_failed
         done += updates
         if updates:
-            _git("push", "--quiet", "--force", "origin", f"HEAD:refs/heads/{branch}")
+            _push(branch)
             if options.requests != "none":
-                _open_request(branch, updates)
+                _open_request(branch, "" if base == branch else base, updates)
     _tell(done)
     return int(failed)
+
+
+def branch_suffix(folder: str, folders: list[str]) -> str:
+    """Return a branch name for a folder that differs from those of the other `folders`."""
+    name = re.sub(r"[^A-Za-z0-9_-]+", "-", folder).strip("-") or "root"
+    same = {other for other in (folder, *folders) if other.replace("/", "-") == name}
+    is_unique = name == folder or same == {folder}
+    return name if is_unique else f"{name}-{sha256(folder.encode()).hexdigest()[:6]}"
+
+
+def _base_branch() -> str:
+    """Return the branch that the job runs on; empty for a tag, which means the default branch."""
+    env = os.environ
+    ref = env.get("GITHUB_REF", "")
+    return (
+        _git("branch", "--show-current")
+        or env.get("CI_COMMIT_BRANCH")
+        or env.get("CI_MERGE_REQUEST_SOURCE_BRANCH_NAME")
+        or env.get("GITHUB_HEAD_REF")
+        or (ref.removeprefix("refs/heads/") if ref.startswith("refs/heads/") else "")
+    )
+
+
+def _push(branch: str) -> None:
+    """Push HEAD, unless the remote branch has the same files: a push resets reviews and checks."""
+    ref = f"refs/heads/{branch}"
+    if _git("ls-remote", "origin", ref):
+        _git("fetch", "--quiet", "--no-tags", "--no-recurse-submodules", "origin", ref)
+        if _git("rev-parse", "FETCH_HEAD^{tree}") == _git("rev-parse", "HEAD^{tree}"):
+            return
+    _git("push", "--quiet", "--force", "origin", f"HEAD:{ref}")
 
 
 def find_packages(wanted: list[str], versions: str) -> list[Package]:
@@ -191,28 +217,28 @@ def _tell(updates: list[Update]) -> None:
             file.write(f"updates<<END-OF-UPDATES\n{folders}END-OF-UPDATES\n")
 
 
-def _open_request(branch: str, updates: list[Update]) -> None:
+def _open_request(branch: str, base: str, updates: list[Update]) -> None:
     """Open a request for a branch, or bring the one that is open up to date."""
     title = _git("log", "-1", "--format=%s")
     if len(updates) > 1:
         title = f"Update {len(updates)} packages"
     body = shorten("\n".join(update.report for update in updates), BODY_LIMIT)
     if "GITLAB_CI" in os.environ:
-        _on_gitlab(branch, title, body)
+        _on_gitlab(branch, base, title, body)
         return
     listing = ("pr", "list", "--head", branch, "--state", "open", "--json", "number")
     known = json.loads(_run("gh", *listing).stdout)
-    words = ("--title", title, "--body-file", "-")
+    words = ("--title", title, "--body-file", "-", *(["--base", base] if base else []))
     if known:
         _run("gh", "pr", "edit", str(known[0]["number"]), *words, stdin=body)
     else:
         _run("gh", "pr", "create", "--head", branch, *words, stdin=body)
 
 
-def _on_gitlab(branch: str, title: str, body: str) -> None:
+def _on_gitlab(branch: str, base: str, title: str, body: str) -> None:
     env = os.environ
     api = f"{env['CI_API_V4_URL']}/projects/{env['CI_PROJECT_ID']}/merge_requests"
-    fields = {"source_branch": branch, "target_branch": env["CI_DEFAULT_BRANCH"]}
+    fields = {"source_branch": branch, "target_branch": base or env["CI_DEFAULT_BRANCH"]}
     fields |= {"title": title, "description": body}
 
     def ask(method: str, url: str, data: dict[str, str] | None = None) -> list[dict[str, int]]:

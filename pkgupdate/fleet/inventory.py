@@ -26,6 +26,7 @@ if TYPE_CHECKING:
 INVENTORY: Final = "fleet.yaml"
 API_VERSION: Final = "pkgupdate.dev/v1alpha1"
 KIND: Final = "Fleet"
+_MAX_WAIT: Final = 900
 _UNITS: Final = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 
 
@@ -131,6 +132,21 @@ class HandIn(NamedTuple):
     push_options: tuple[str, ...] = ()
     for_review: bool = False
     command: tuple[str, ...] = ()
+    update_command: tuple[str, ...] = ()
+    interval: int = 0
+    max_wait: int = _MAX_WAIT
+
+
+def _gh_edit_command(create: Sequence[str]) -> tuple[str, ...]:
+    """Derive `gh pr edit` from a `gh pr create` command that sets a body."""
+    words = iter(create[3:])
+    kept: dict[str, str] = {}
+    for word in words:
+        flag, equals, value = word.partition("=")
+        if flag in ("--repo", "-R", "--title", "-t", "--body", "-b"):
+            kept[flag] = value if equals else next(words, "")
+    edit = (create[0], "pr", "edit", "{branch}", *(w for pair in kept.items() for w in pair))
+    return edit if kept.keys() & {"--body", "-b"} else ()
 
 
 class Group(NamedTuple):
@@ -255,27 +271,45 @@ class _Reader(FieldReader):
         found = self.nodes_of(node, ("select", "size", "maxFailures", "pause"))
         size = self._matching(found, "size", r"[1-9]\d*%?", "a number, or a part as 10%") or "100%"
         most = self._matching(found, "maxFailures", r"\d+", "a number")
-        pause = self._matching(found, "pause", r"\d+[smhd]?", "a time, as 30m, 24h or 2d")
         return Wave(
             self._select(found),
             size,
             int(most or 0),
-            int(pause.rstrip("smhd")) * _UNITS.get(pause[-1], 1) if pause else None,
+            self._seconds(found, "pause"),
         )
 
     def _hand_in(self, node: nodes.Node) -> HandIn:
-        import shlex
-
-        found = self.nodes_of(node, ("pushOptions", "refsFor", "command"))
+        with_command = ("updateCommand", "interval", "maxWait")
+        found = self.nodes_of(node, ("pushOptions", "refsFor", "command", *with_command))
         review = self._matching(found, "refsFor", "true|false", "true or false") == "true"
         if review and "command" in found:
-            raise self.error("policy-shape", "what is pushed to refs/for has no branch", node)
-        with self.located(node):
-            try:
-                command = tuple(shlex.split(self._text(found, "command")))
-            except ValueError as error:
-                raise self.error("policy-shape", f"the command cannot be read: {error}") from error
-        return HandIn(self._texts(found, "pushOptions"), review, command)
+            raise self.error("policy-shape", "command needs a branch, and refsFor makes none", node)
+        command, update = self._command(found, "command"), self._command(found, "updateCommand")
+        for key in with_command:
+            if key in found and not command:
+                raise self.error("policy-shape", f"{key} requires command", found[key])
+        is_gh = command[1:3] == ("pr", "create") and Path(command[0]).name == "gh"
+        interval, max_wait = self._seconds(found, "interval"), self._seconds(found, "maxWait")
+        return HandIn(
+            self._texts(found, "pushOptions"),
+            review,
+            command,
+            _gh_edit_command(command) if is_gh and "updateCommand" not in found else update,
+            int(is_gh) if interval is None else interval,  # GitHub asks for a second between writes
+            _MAX_WAIT if max_wait is None else max_wait,
+        )
+
+    def _command(self, found: Mapping[str, nodes.Node], key: str) -> tuple[str, ...]:
+        import shlex
+
+        try:
+            return tuple(shlex.split(self._text(found, key)))
+        except ValueError as error:
+            raise self.error("policy-shape", f"cannot parse {key}: {error}", found[key]) from error
+
+    def _seconds(self, found: Mapping[str, nodes.Node], key: str) -> int | None:
+        text = self._matching(found, key, r"\d{1,9}[smhd]?", "a duration such as 30m, 24h or 2d")
+        return int(text.rstrip("smhd")) * _UNITS.get(text[-1], 1) if text else None
 
     def _matching(
         self, found: Mapping[str, nodes.Node], key: str, pattern: str, wanted: str

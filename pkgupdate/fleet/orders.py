@@ -51,6 +51,7 @@ class Order(NamedTuple):
     present: Request | None = None
     pending: str = ""
     is_busy: bool = False
+    refreshes: bool = False
 
     @property
     def branch_name(self) -> str:

@@ -17,11 +17,11 @@ from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.engine import at_work_on, expected
-from pkgupdate.fleet.hand_in import hand_in
 from pkgupdate.fleet.orders import Batch, Detail, Made, Order
 from pkgupdate.fleet.outcome import Outcome, State, new_outcome
 from pkgupdate.fleet.overview import text_details
 from pkgupdate.fleet.requests import described
+from pkgupdate.fleet.submit import hand_in
 from pkgupdate.fleet.survey import open_member
 from pkgupdate.git.commit import commit_message, step_message
 from pkgupdate.history.stepwise import Walk

@@ -204,6 +204,7 @@ WRITERS = {
     "package/workers.py": "pipes between processes",
     "upstream/cache.py": "the cache",
     "provenance.history_cache.py": "the cache",
+    "fleet/request_command.py": "when a host may next be called",
     "cli/commands/fleet.py": "a log",
     "cli/ask.py": "a value for the person's editor",
     "cli/crashlog.py": "the log of a crash",

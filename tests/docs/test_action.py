@@ -30,7 +30,7 @@ GH = """\
 #!/bin/sh
 case "$2" in
   list) if grep -qsx "head: $4" "$GH_LOG"; then echo '[{"number": 7}]'; else echo '[]'; fi ;;
-  create) { echo "head: $4"; echo "title: $6"; cat; } >>"$GH_LOG" ;;
+  create) { echo "head: $4"; echo "title: $6"; cat; echo "$9 ${10}"; } >>"$GH_LOG" ;;
   edit) { echo "edited: $3"; } >>"$GH_LOG" ;;
 esac
 """
@@ -195,6 +195,20 @@ def test_a_pull_request_for_each(job: Job) -> None:
     assert f"head: updates-shop\ntitle: {subject('shop')}\n## Update shop" in requests
 
 
+def test_requests_target_the_current_branch_and_a_rerun_pushes_nothing(job: Job) -> None:
+    job.run("git", "switch", "--quiet", "--create", "release-1")
+    job.run("git", "mv", "shop", "apps-cart")
+    job.run("git", "commit", "--quiet", "--message=Move")
+    pushed = []
+    for date in ("1767225600 +0000", "1767225700 +0000"):
+        job.run("git", "switch", "--quiet", "release-1")
+        script = str(ROOT / "tools" / "update_packages.py")
+        job.run("python3", script, "--branch=up", "--requests=each", GIT_COMMITTER_DATE=date)
+        pushed.append(job.run("git", "ls-remote", "origin", "up-apps-cart*").splitlines())
+    assert pushed[0] == pushed[1] and len(pushed[0]) == 2
+    assert (job.home / "requests").read_text().count("--base release-1\n") == 2
+
+
 def test_one_that_fails_does_not_stop_the_others(job: Job) -> None:
     web = job.folder / "apps" / "cart" / "web.yaml"
     web.write_text(web.read_text().replace("memory: 256Mi", "memory: 1Gi"))
@@ -262,16 +276,18 @@ def test_merge_requests_on_gitlab(
         "CI_API_V4_URL": url,
         "CI_PROJECT_ID": "5",
         "CI_DEFAULT_BRANCH": "main",
+        "CI_COMMIT_BRANCH": "release-1",
         "PUSH_TOKEN": "secret",
     }
     script = str(ROOT / "tools" / "update_packages.py")
     for _ in range(2):
-        job.run("git", "switch", "--quiet", "main")
+        job.run("git", "switch", "--quiet", "--detach", "main")
         job.run("python3", script, "--branch=updates", "--requests=one", "shop", **env)
     assert [(method, path) for method, path, _ in seen] == [
         ("POST", "/projects/5/merge_requests"),
         ("PUT", "/projects/5/merge_requests/3"),
     ]
     fields = seen[0][2]
+    assert fields["target_branch"] == "release-1"
     assert fields["title"] == subject("shop") and fields["source_branch"] == "updates"
     assert fields["description"].startswith("## Update shop")

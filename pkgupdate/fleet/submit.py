@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-import subprocess
 import time
 from base64 import b64encode
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -13,11 +11,14 @@ from typing import Final
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.orders import Batch, Made, Order
 from pkgupdate.fleet.outcome import Outcome, State
+from pkgupdate.fleet.request_command import (
+    TIMEOUT,
+    RequestCommand,
+    fill_placeholders,
+    request_failed,
+)
 from pkgupdate.fleet.requests import BRANCHES, PENDING, read_requests, sealed
 from pkgupdate.git.commit import commit_title
-from pkgupdate.lines import bare_lines
-from pkgupdate.printable import clean, environment_secrets, said
-from pkgupdate.regex import regex
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Report
 from pkgupdate.upstream.downstream import (
@@ -35,14 +36,10 @@ _ENCODED: Final = "{base64}"
 """What follows in a push option is to be encoded, as Gitea wants it for several lines."""
 _MOST_BRANCHES: Final = 10
 """So many at a time GitLab opens requests for."""
-_SECONDS: Final = 300
-"""A command that takes longer is ended."""
 _USUAL: Final = 10
 """Seconds that most commands take at most."""
-_ADDRESS: Final = regex(r"https?://[^\s\"'<>]+")
-_IS_OPEN: Final = regex(r"(?:pull|merge) request\b.* already exists")
-"""What `gh` and `glab` say if an earlier run was lost after it had opened the request."""
-_LINES: Final = 5
+_REFRESH: Final = "Refresh: "
+"""Starts the message of a marker whose pull request exists and only needs a new description."""
 _THERE_ALREADY: Final = ("no new changes", "new commit is same with old commit")
 """What Gerrit and Gitea say of a commit that they have: a worker was lost after it had pushed."""
 _CLOSED: Final = " closed"
@@ -66,16 +63,32 @@ def hand_in(batch: Batch, repository: Downstream, made: list[Made]) -> list[Outc
     tips = _make_commits(repository, drafts, ends)
     outcomes = [update.outcome for update in made]
     for number, order in [(number, made[number].order) for number in tips]:
-        if order.present and order.is_open and _is_there(batch, repository, order, tips[number]):
+        if not order.present or not order.is_open:
+            continue
+        if _is_there(batch, repository, order, tips[number]):
             tips[number] = order.present.commit
             if not _needs_request(order):
                 outcomes[number] = replace(outcomes[number], state=State.IN_REVIEW)
                 del tips[number]
+                continue
+        refreshes = _needs_refresh(repository, order)
+        made[number] = replace(made[number], order=order._replace(refreshes=refreshes))
     if batch.dry_run:
         return outcomes
     for number, state in _made_by_others(batch, repository, made, tips).items():
         outcomes[number] = replace(outcomes[number], state=state)
         del tips[number]
+    return _push(batch, repository, made, outcomes, tips)
+
+
+def _push(
+    batch: Batch,
+    repository: Downstream,
+    made: list[Made],
+    outcomes: list[Outcome],
+    tips: Mapping[int, str],
+) -> list[Outcome]:
+    """Push the branches with their markers, then open or refresh the pull requests."""
     marks = _marks(batch, repository, made, tips)
     unasked: dict[int, str] = {}
     for options, numbers in _pushes(batch, made, tips):
@@ -116,24 +129,42 @@ def _made_by_others(
     found = {}
     for number, order in orders.items():
         mark = refs.get(_pending(order), "")
-        if mark not in ("", order.pending) and _is_of_run(batch, repository, mark):
+        is_new = mark not in ("", order.pending)
+        if is_new and _marker_message(repository, mark) == _note(batch, order):
             made[number] = replace(made[number], order=order._replace(pending=mark))
         elif not order.is_open and refs.get(order.branch) == tips[number]:
             found[number] = State.WAITING if mark else State.IN_REVIEW
     return found
 
 
-def _is_of_run(batch: Batch, repository: Downstream, mark: str) -> bool:
+def _marker_message(repository: Downstream, mark: str) -> str:
     try:
         repository.ensure_trees([mark])
-        return repository.message(mark)[1] == _note(batch)
+        return repository.message(mark)[1]
     except PkgUpdateError:  # the run that made it has just deleted it
-        return False
+        return ""
 
 
-def _note(batch: Batch) -> str:
-    """The message of the commits that `_marks` makes."""
-    return f"Hand in: run {batch.run}\n"
+def _needs_refresh(repository: Downstream, order: Order) -> bool:
+    """Return whether an existing branch needs `updateCommand` instead of `command`."""
+    if order.pending:
+        return _marker_message(repository, order.pending).startswith(_REFRESH)
+    return bool(order.hand_in.update_command)
+
+
+def _note(batch: Batch, order: Order) -> str:
+    """Return the commit message of a marker."""
+    return f"{_REFRESH if order.refreshes else 'Hand in: '}run {batch.run}\n"
+
+
+def _released(repository: Downstream, order: Order, tip: str, mark: str) -> RefChange | None:
+    """Return the ref change that makes the next run retry a failed command."""
+    if not mark:  # deleting the branch of an existing pull request would close it
+        return None if order.refreshes else RefChange(order.branch, "", tip)
+    if order.refreshes:
+        expired = "pkgupdate <> 1 +0000"
+        (tip,) = repository.make_commits([Draft(tip, expired, expired, f"{_REFRESH}failed\n", ())])
+    return RefChange(_pending(order), tip, mark)
 
 
 def _marks(
@@ -146,8 +177,8 @@ def _marks(
     numbers = [number for number in tips if _needs_request(made[number].order)]
     if not numbers:
         return {}
-    who = f"pkgupdate <> {int(time.time()) + _SECONDS + _USUAL * len(numbers)} +0000"
-    notes = [Draft(tips[number], who, who, _note(batch), ()) for number in numbers]
+    who = f"pkgupdate <> {int(time.time()) + TIMEOUT + _USUAL * len(numbers)} +0000"
+    notes = [Draft(tips[n], who, who, _note(batch, made[n].order), ()) for n in numbers]
     return dict(zip(numbers, repository.make_commits(notes), strict=True))
 
 
@@ -225,7 +256,9 @@ def _needs_request(order: Order) -> bool:
 
     Unless that has landed, and was taken back since.
     """
-    return bool(order.hand_in.command) and (not order.is_open or bool(order.pending))
+    return bool(order.hand_in.command) and (
+        not order.is_open or bool(order.pending) or order.refreshes
+    )
 
 
 def _pending(order: Order) -> str:
@@ -289,12 +322,14 @@ def _open_requests(
         if outcomes[number].state is State.HANDED_IN:
             try:
                 if why := unasked.get(number):
-                    raise _not_opened(batch.member.name, why)
-                answer = _run_command(order.hand_in.command, _words(batch, made[number]))
+                    raise request_failed(batch.member.name, why)
+                words = _words(batch, made[number])
+                command = RequestCommand(order.hand_in, batch.member.key[0], batch.run, words)
+                answer = command.refresh() if order.refreshes else command.open()
                 outcomes[number] = replace(outcomes[number], answer=answer)
             except PkgUpdateError as error:
                 outcomes[number] = replace(outcomes[number], state=State.FAILED, error=error)
-                end = end._replace(new=tip) if end else RefChange(order.branch, "", tip)
+                end = _released(repository, order, tip, mark)
         if end:
             done.append(end)
     if done:
@@ -306,43 +341,6 @@ def _open_requests(
             failure = outcomes[number].error
             if failure and made[number].order.branch in kept:
                 failure.hint = f"the server keeps the branch: delete it, {failure.hint}"
-
-
-def _run_command(command: Sequence[str], words: Mapping[str, str]) -> str:
-    """The last address that the command prints: that of the request, as a rule.
-
-    That there is one already is no failure. Nothing else of what it says is kept. Raises
-    PkgUpdateError `hand-in-failed`.
-    """
-    filled = [_filled(word, words) for word in command]
-    try:
-        done = subprocess.run(
-            filled,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            check=False,
-            timeout=_SECONDS,
-            start_new_session=True,
-        )
-        status, told = done.returncode, (done.stderr or done.stdout).decode("utf-8", "replace")
-    except (OSError, subprocess.TimeoutExpired) as error:
-        status, told = -1, str(error.strerror if isinstance(error, OSError) else "it took too long")
-    if status and not _IS_OPEN.search(told):
-        why = "\n".join(bare_lines(said(told))[-_LINES:]) or f"it ended with status {status}"
-        raise _not_opened(command[0], why)
-    printed = told if status else done.stdout.decode("utf-8", "replace")
-    addresses = _ADDRESS.findall(clean(printed, environment_secrets()))
-    return addresses[-1] if addresses else ""
-
-
-def _not_opened(who: str, why: str) -> PkgUpdateError:
-    """The same for all branches that have the same fate: it is told once."""
-    return PkgUpdateError(
-        "hand-in-failed",
-        f"{who} opened no request for a branch that was pushed",
-        why=why,
-        hint="mend the cause and run `pkgupdate fleet update` again",
-    )
 
 
 def _words(batch: Batch, made: Made) -> dict[str, str]:
@@ -370,11 +368,5 @@ def _option(text: str, words: Mapping[str, str]) -> str:
     """A push option, which has to be one line."""
     name, mark, value = text.partition(_ENCODED)
     if mark:
-        return name + mark + b64encode(_filled(value, words).encode()).decode()
-    return _filled(text, words, newline="\\n")
-
-
-def _filled(text: str, words: Mapping[str, str], newline: str = "\n") -> str:
-    """The text with the words for names in braces, each replaced once: they may hold braces."""
-    names = "|".join(words)
-    return re.sub(rf"{{({names})}}", lambda m: words[m[1]].replace("\n", newline), text)
+        return name + mark + b64encode(fill_placeholders(value, words).encode()).decode()
+    return fill_placeholders(text, words, newline="\\n")

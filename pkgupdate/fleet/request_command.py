@@ -1,0 +1,159 @@
+"""Run the commands that open and refresh pull requests, within the host's rate limits.
+
+The workers on one machine share a schedule for each host, in a small locked file.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+import subprocess
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import dataclass
+from typing import Final, NamedTuple
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.fleet.inventory import HandIn
+from pkgupdate.lines import bare_lines
+from pkgupdate.locks import locked_file
+from pkgupdate.printable import clean, environment_secrets, said
+from pkgupdate.regex import regex
+from pkgupdate.user_folders import user_folder
+
+TIMEOUT: Final = 300
+"""Seconds after which a command is killed."""
+_FIRST_WAIT: Final = 60
+"""Seconds before the first retry. GitHub asks for at least a minute, then exponential backoff."""
+_ERROR_LINES: Final = 5
+_URL: Final = regex(r"https?://[^\s\"'<>]+")
+_EXISTS: Final = regex(r"(?:pull|merge) request\b.* already exists")
+"""The output of `gh` and `glab` if an interrupted run has opened the pull request."""
+_RATE_LIMITED: Final = regex(r"(?i)submitted too quickly|rate.limit|too many requests|HTTP 429")
+
+
+@dataclass(slots=True)
+class _Schedule:
+    """The earliest start of a host's next command, and the last run that gave up on the host."""
+
+    start: float = 0
+    abandoned_by: str = ""
+
+
+_schedules: dict[str, _Schedule] = {}
+"""This process's copy, which also serves if the file cannot be written."""
+
+
+@contextmanager
+def _schedule_of(host: str) -> Iterator[_Schedule]:
+    schedule, file = _schedules.setdefault(host, _Schedule()), None
+    with ExitStack() as stack:
+        with suppress(OSError, ValueError, PkgUpdateError):
+            file = user_folder("state") / f"host-{hashlib.sha256(host.encode()).hexdigest()[:16]}"
+            file.parent.mkdir(0o700, parents=True, exist_ok=True)
+            stack.enter_context(locked_file(file, seconds=10))
+            start, _, schedule.abandoned_by = file.read_text().partition(" ")
+            schedule.start = float(start or 0)
+        yield schedule
+        if file:
+            with suppress(OSError):
+                file.write_text(f"{schedule.start} {schedule.abandoned_by}")
+
+
+class RequestCommand(NamedTuple):
+    """The commands for one branch. `run` identifies the rollout, `values` fill placeholders."""
+
+    settings: HandIn
+    host: str
+    run: str
+    values: Mapping[str, str]
+
+    def open(self) -> str:
+        """Open the pull request and return its URL. Raises PkgUpdateError `hand-in-failed`."""
+        failed, output = self._paced(self.settings.command)
+        if failed and not _EXISTS.search(output):
+            raise request_failed(self.settings.command[0], _last_lines(output))
+        if failed:  # the branch may have been replaced since
+            self.refresh()
+        return _url_in(output)
+
+    def refresh(self) -> str:
+        """Rewrite the pull request's description. Returns and raises as `open` does."""
+        command = self.settings.update_command
+        failed, output = self._paced(command) if command else (False, "")
+        if failed:
+            raise request_failed(command[0], _last_lines(output), "refresh")
+        return _url_in(output)
+
+    def _paced(self, command: Sequence[str]) -> tuple[bool, str]:
+        """Run a command when its turn comes, and retry while it is rate-limited."""
+        waited = 0
+        while self._await_turn():
+            failed, output = _execute([fill_placeholders(word, self.values) for word in command])
+            if not failed or _EXISTS.search(output) or not _RATE_LIMITED.search(output):
+                return failed, output
+            delay = min(waited + _FIRST_WAIT, self.settings.max_wait - waited)
+            waited += delay
+            with _schedule_of(self.host) as schedule:
+                schedule.start = max(schedule.start, time.time() + delay)
+                if not delay:
+                    schedule.abandoned_by = self.run
+                    return failed, output
+        return True, "not tried, because the host's rate limit lasted longer than maxWait"
+
+    def _await_turn(self) -> bool:
+        """Wait for the host's next slot. Return False if this run has given up on the host."""
+        longest = max(self.settings.interval, self.settings.max_wait)
+        while True:
+            with _schedule_of(self.host) as schedule:
+                if schedule.abandoned_by == self.run:
+                    return False
+                delay = schedule.start - time.time()
+                if not 0 < delay <= longest:  # a longer delay comes from other settings
+                    schedule.start = time.time() + self.settings.interval
+                    return True
+            time.sleep(delay)
+
+
+def _execute(command: Sequence[str]) -> tuple[bool, str]:
+    """Return whether a command failed, and its output."""
+    try:
+        done = subprocess.run(
+            command,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            check=False,
+            timeout=TIMEOUT,
+            start_new_session=True,
+        )
+    except (OSError, subprocess.TimeoutExpired) as error:
+        return True, str(error.strerror if isinstance(error, OSError) else "it timed out")
+    if not done.returncode:
+        return False, done.stdout.decode("utf-8", "replace")
+    output = (done.stderr or done.stdout).decode("utf-8", "replace")
+    return True, output.strip() or f"it exited with status {done.returncode}"
+
+
+def _last_lines(output: str) -> str:
+    return "\n".join(bare_lines(said(output))[-_ERROR_LINES:])
+
+
+def _url_in(output: str) -> str:
+    return "".join(_URL.findall(clean(output, environment_secrets()))[-1:])
+
+
+def request_failed(actor: str, why: str, action: str = "open") -> PkgUpdateError:
+    """Return an error that names no branch, so that identical failures are reported once."""
+    return PkgUpdateError(
+        "hand-in-failed",
+        f"{actor} could not {action} the pull request of a pushed branch",
+        why=why,
+        hint="fix the cause and run `pkgupdate fleet update` again",
+    )
+
+
+def fill_placeholders(text: str, values: Mapping[str, str], newline: str = "\n") -> str:
+    """Replace each `{name}` in one pass, because values may contain braces."""
+    names = "|".join(values)
+    return re.sub(rf"{{({names})}}", lambda m: values[m[1]].replace("\n", newline), text)
