@@ -21,7 +21,7 @@ from pkgupdate.git.markers import MARK, read_conflicts
 from pkgupdate.inspect.packages import readable
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.functions import SECTIONS
-from pkgupdate.kptfile.kptfile import Kptfile, git_fields
+from pkgupdate.kptfile.kptfile import Kptfile, full_directory, git_fields
 from pkgupdate.kptfile.lock import unit_of
 from pkgupdate.kptfile.pipeline import short_name
 from pkgupdate.kptfile.validation import problems_of
@@ -198,7 +198,8 @@ def _agree(key: str, follows: dict[Value, Value], fetched: dict[Value, Value]) -
             return followed == locked or same_repo(followed, locked)
         if key == "directory":
             return normal_directory(followed) == normal_directory(locked)
-        return may_be_locked_as(followed, locked, str(follows.get("directory", "")))
+        directory = full_directory(str(follows.get("directory", "")), locked)
+        return may_be_locked_as(followed, locked, directory)
     except UpstreamError:  # an invalid address or constraint
         return False
 

@@ -17,6 +17,7 @@ from pkgupdate.git.host_markup import (
     inert_subject,
     without_active_values,
 )
+from pkgupdate.git.merge_state import is_present
 from pkgupdate.git.process import PATHS_FROM_STDIN, Git, top_level
 from pkgupdate.journal.journal import last_changes, last_contents, undo
 from pkgupdate.planning.policies import makes_policy
@@ -63,7 +64,8 @@ def check_commit(root: Path) -> None:
     top = top_level(root)
     git = Git(top)
     for name, what in _UNDER_WAY.items():
-        if _git_path(git, name).exists():
+        is_ref = name.endswith("_HEAD")  # with reftable, refs are not files
+        if is_present(git, name) if is_ref else _git_path(git, name).exists():
             raise _impossible(f"{what} is in progress", f"end it first: git {what} --continue")
     check_index(git)
     for hook in _hooks(git):

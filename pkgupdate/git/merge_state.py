@@ -85,7 +85,7 @@ def read_merge_state(git: Git) -> MergeState | None:
 
 def how_to_go_on(git: Git) -> str:
     """The command for when all is decided; empty where Git waits for none, as after `stash pop`."""
-    return next((command for ref, command in _GO_ON.items() if _is_there(git, ref)), "")
+    return next((command for ref, command in _GO_ON.items() if is_present(git, ref)), "")
 
 
 def names_of_sides(git: Git) -> Sides[str]:
@@ -143,7 +143,7 @@ def _merged(git: Git) -> tuple[str, list[str]] | None:
     for name in ("CHERRY_PICK_HEAD", "REBASE_HEAD"):
         if picked := _commit_of(git, name):
             return git.run("rev-parse", "-q", "--verify", f"{picked}^").text, [picked]
-    if any(_is_there(git, trace) for trace in TRACES) or git.run(*NEW_MARKERS).status:
+    if any(is_present(git, trace) for trace in TRACES) or git.run(*NEW_MARKERS).status:
         return "HEAD", []
     return None
 
@@ -152,7 +152,8 @@ def _commit_of(git: Git, ref: str) -> str:
     return git.run("rev-parse", "-q", "--verify", ref).text
 
 
-def _is_there(git: Git, trace: str) -> bool:
+def is_present(git: Git, trace: str) -> bool:
+    """Return whether Git has a state file or a ref of this name."""
     return bool(_read(git, trace)) or not git.run("rev-parse", "-q", "--verify", trace).status
 
 

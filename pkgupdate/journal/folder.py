@@ -25,6 +25,7 @@ _NOT_THERE = (errno.ENOENT, errno.ENOTDIR, errno.ELOOP)
 _MAX_SEQUENTIAL_SYNCS = 8
 """Up to this many staged files are synced sequentially."""
 _SYNC_THREADS = 16
+_CASE_CLASH = "a name that differs only in case exists, and this file system ignores case"
 _NOT_PRUNED = (*_NOT_THERE, errno.ENOTEMPTY, errno.EEXIST)
 
 
@@ -87,7 +88,7 @@ class Folder:
         directory, name = os.path.split(path)
         try:
             with self._directory(directory) as fd:
-                return _read(name, fd)
+                return None if _differs_in_case(name, fd) else _read(name, fd)
         except OSError as e:
             if e.errno in _NOT_THERE:
                 return None
@@ -121,6 +122,8 @@ class Folder:
         directory, name = os.path.split(path)
         with self._directory(directory) as fd:
             self._touched.add(directory)
+            if expected is None and _differs_in_case(name, fd):
+                raise FileExistsError(errno.EEXIST, _CASE_CLASH)
             _check(path, _read(name, fd), expected)
             system_calls.rename(temporary, name, fd)
 
@@ -207,6 +210,8 @@ class Folder:
         parent = ""
         try:
             for part in path.split("/") if path else ():
+                if _differs_in_case(part, fd):
+                    raise OSError(errno.EEXIST if make else errno.ENOENT, _CASE_CLASH)
                 try:
                     below = os.open(part, _OPEN_DIRECTORY, dir_fd=fd)
                 except FileNotFoundError:
@@ -232,6 +237,17 @@ def _check(path: str, found: Found | None, expected: Found | None) -> None:
         return
     if found is None or not found.same_as(expected):
         raise ChangedError(path)
+
+
+def _differs_in_case(name: str, dir_fd: int) -> bool:
+    """Return whether `name` resolves only because the file system ignores case."""
+    try:
+        for spelling in (name.swapcase(), name):  # avoids the listing where case matters
+            os.stat(spelling, dir_fd=dir_fd, follow_symlinks=False)
+    except OSError:
+        return False
+    names = os.listdir(dir_fd)
+    return name not in names and name.lower() in map(str.lower, names)
 
 
 def _read(name: str, dir_fd: int) -> Found | None:

@@ -7,7 +7,9 @@ that one short page shows what can happen to a disk. Names are relative to an op
 
 from __future__ import annotations
 
+import fcntl
 import os
+from contextlib import suppress
 
 
 def create(name: str, dir_fd: int, mode: int) -> int:
@@ -25,6 +27,10 @@ def write(fd: int, data: bytes) -> None:
 
 def fsync(fd: int) -> None:
     """Sync a file or directory to disk."""
+    if full_sync := getattr(fcntl, "F_FULLFSYNC", None):  # macOS: also flush the drive's cache
+        with suppress(OSError):  # not every file system supports it
+            fcntl.fcntl(fd, full_sync)
+            return
     os.fsync(fd)
 
 

@@ -33,6 +33,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.limits import LIMITS, read_limited
 from pkgupdate.locks import open_file
 from pkgupdate.paths import Path
+from pkgupdate.regex import regex
 
 SECTIONS: Final = ("upstream", "upstreamLock")
 """What a package follows, and what was fetched from there."""
@@ -69,6 +70,8 @@ _MIGRATION = (
     "kpt brings the package up to date: kpt fn eval PACKAGE --image gcr.io/kpt-fn/fix:v0.2 "
     "--include-meta-resources\n(see https://kpt.dev/installation/migration)"
 )
+_PORCH_TAG = regex(r"(?!refs/|drafts/|proposed/)(.+)/v[0-9]+")
+_PORCH_UNPUSHED = "not-pushed"
 _HINT = "a Kptfile is one YAML document with apiVersion: kpt.dev/v1 and kind: Kptfile"
 
 
@@ -160,7 +163,7 @@ class Kptfile:
         git = self._git(section)
         return UpstreamSection(
             self._required(git, "repo", "upstream.git"),
-            self._text(git, "directory") or "/",
+            self._directory(git),
             self._text(git, "ref"),
             self._text(section, "updateStrategy"),
         )
@@ -173,12 +176,13 @@ class Kptfile:
             lock = self._annotated_lock()
             return lock if lock.commit else None
         section = self._map(self._root, "upstreamLock")
-        git = self._git(section) if section is not None else None
-        if git is None or not self._text(git, "commit"):
+        # Porch writes a generic lock, or no commit, for a revision that is only in its database.
+        git = self._git(section) if section and self._text(section, "type") != "generic" else None
+        if git is None or self._text(git, "commit") in ("", _PORCH_UNPUSHED):
             return None
         return LockSection(
             self._required(git, "repo", "upstreamLock.git"),
-            self._text(git, "directory") or "/",
+            self._directory(git),
             self._text(git, "ref"),
             self._text(git, "commit"),
         )
@@ -257,6 +261,11 @@ class Kptfile:
             raise self._broken(node, f"{key} has to be a text")
         return "" if node.text in ("null", "~") and not node.style else node.text
 
+    def _directory(self, git: MappingNode) -> str:
+        locked = git_fields(self.document.data, "upstreamLock").get("ref")
+        ref = locked if isinstance(locked, str) else self._text(git, "ref")
+        return full_directory(self._text(git, "directory") or "/", ref)
+
     def _git(self, section: MappingNode) -> MappingNode:
         kind = self._text(section, "type")
         if kind not in ("", "git"):
@@ -310,6 +319,15 @@ def read_kptfile(content: bytes, file: str = KPTFILE) -> Kptfile:
         if e.code == "too-large":
             raise
         raise _broken(file, e.where.line, e.why or e.what) from e
+
+
+def full_directory(directory: str, ref: str) -> str:
+    """Complete a directory that Porch wrote relative to the one registered for its repository.
+
+    Heuristic: it has no leading slash, unlike kpt's, and the tag is `PREFIX/DIRECTORY/vNUMBER`.
+    """
+    tag = None if directory.startswith("/") else _PORCH_TAG.fullmatch(ref)
+    return f"/{tag[1]}" if tag and tag[1].endswith(f"/{directory}") else directory
 
 
 def source_of(section: UpstreamSection | LockSection) -> tuple[tuple[str, str, str], str]:

@@ -19,6 +19,8 @@ from pkgupdate.kptfile.kptfile import (
     Kptfile,
     LockSection,
     UpstreamSection,
+    full_directory,
+    git_fields,
 )
 from pkgupdate.paths import Path
 
@@ -58,6 +60,9 @@ def set_upstream(kptfile: Kptfile, upstream: UpstreamSection, lock: LockSection)
         "ref": lock.ref,
         "commit": lock.commit,
     }
+    written = str(git_fields(kptfile.document.data, "upstream").get("directory", "/"))
+    if full_directory(written, lock.ref) == upstream.directory == lock.directory:
+        follows["directory"] = fetched["directory"] = written  # keep Porch's relative form
     sections: dict[str, _Fields] = {
         "upstream": {"type": "git", "git": follows, **strategy},
         "upstreamLock": {"type": "git", "git": fetched},

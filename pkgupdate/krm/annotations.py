@@ -26,7 +26,9 @@ PACKAGE_PATH: Final = INTERNAL + "package-path"
 SET: Final = "pkgupdate.dev/set"
 """Which of the three versions an item of a `PackageMerge` belongs to."""
 
-_LEGACY = ("config.kubernetes.io/path", "config.kubernetes.io/index", "config.k8s.io/id", SET)
+KUSTOMIZE_ID: Final = "kustomize.config.k8s.io/id"
+_SELECTION_ID: Final = "internal.config.k8s.io/kpt-resource-id"
+_OTHER_TRACKING = (*PATHS, *INDEXES, "config.k8s.io/id", KUSTOMIZE_ID, _SELECTION_ID, SET)
 
 
 def annotations_of(data: Value) -> dict[str, str]:
@@ -139,7 +141,7 @@ def _with(data: Value, values: Mapping[str, str]) -> Value:
 
 
 def _is_tracking(key: Value) -> bool:
-    return isinstance(key, str) and (key.startswith(INTERNAL) or key in _LEGACY)
+    return isinstance(key, str) and (key.startswith(INTERNAL) or key in _OTHER_TRACKING)
 
 
 def _key(node: Node | None) -> Value:

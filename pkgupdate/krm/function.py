@@ -216,6 +216,7 @@ class _Run:
     def _findings(self) -> Iterator[Result]:
         """What an earlier merge or an edit left half done, in every package of the list."""
         from pkgupdate.git.checks import check_package, placed
+        from pkgupdate.git.findings import Code
         from pkgupdate.package.load.subpackages import package_dirs, without
         from pkgupdate.planning.trees import Workspace
 
@@ -227,6 +228,8 @@ class _Run:
                 [d[len(directory) :].lstrip("/") for d in other],
             )
             for found in placed(check_package(own), directory):
+                if found.code is Code.INVALID_PIPELINE:  # its config files need not be items
+                    continue
                 message = f"{found.file}: {found.message}"
                 tags = {"code": found.code.value}
                 yield result(message, ERROR, file=found.file, tags=tags)

@@ -20,12 +20,14 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.krm.annotations import (
     INDEXES,
     INTERNAL,
+    KUSTOMIZE_ID,
     PACKAGE_PATH,
     PATHS,
     annotations_of,
     tracking,
     without_tracking,
 )
+from pkgupdate.krm.kustomize_layout import path_for
 from pkgupdate.krm.resource_list import Item
 from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.identity import Identity, identity_of
@@ -66,9 +68,10 @@ class ItemPackage:
         numbers = range(len(items)) if chosen is None else chosen
         notes = {number: annotations_of(items[number].data) for number in numbers}
         self._packages = _package_directories(notes.values())
+        self.is_flat = any(KUSTOMIZE_ID in found for found in notes.values())
         places = {}
         for number, found in notes.items():
-            place = self._place(found)
+            place = Place(path_for(items[number].data), 0) if self.is_flat else self._place(found)
             if place is not None:
                 places[number] = place
         _check_paths({place.path for place in places.values()})
@@ -211,7 +214,7 @@ def _root(kptfiles: Sequence[str], *, is_required: bool) -> str:
         raise PackageError(
             "kptfile-missing",
             "there is no Kptfile among the items",
-            hint="run the function on the folder of a package, and let its selectors (`--match-…`) "
-            "not leave the Kptfile out",
+            hint="run the function on a package directory, and include the Kptfile in its "
+            "selectors; with kustomize, list it under `resources`",
         )
     return outer[0] if outer else ""

@@ -23,6 +23,7 @@ from pkgupdate.krm.kpt_layout import (
     counts_as_fetched,
     restore_comments,
 )
+from pkgupdate.krm.kustomize_layout import flattened, is_build_input
 from pkgupdate.krm.resource_list import plain_documents
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.file_types import Route, route_of
@@ -56,6 +57,10 @@ class ItemTrees:
             for path in sorted({*original.entries, *upstream.entries})
             if original.entries.get(path) != upstream.entries.get(path)
         ]
+        if self._package.is_flat:
+            old, new = _build_inputs(original), _build_inputs(upstream)
+            self.left_out += sorted(set(changed).difference(old, new))
+            return Sides(flattened(original, old), flattened(upstream, new), local)
         ignore = Ignore(upstream)
         hidden = {
             path
@@ -148,6 +153,17 @@ class _RestoredTree:
     def read(self, path: str) -> bytes:
         """The content of a file, or the target of a link."""
         return self._contents[path] if path in self._contents else self._tree.read(path)
+
+
+def _build_inputs(tree: Tree) -> list[str]:
+    """Return the files whose resources kustomize could pass as items."""
+    ignore = Ignore(tree)
+    return [
+        path
+        for path, entry in sorted(tree.entries.items())
+        if entry.kind.is_file and is_build_input(path) and not ignore.covers(path)
+        if _can_be_items(tree, path)
+    ]
 
 
 def _can_be_items(tree: Tree, path: str) -> bool:

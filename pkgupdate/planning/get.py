@@ -20,6 +20,7 @@ from pkgupdate.kptfile.kptfile import NEW_KPTFILE, LockSection, UpstreamSection,
 from pkgupdate.kptfile.rewrite import set_name
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
+from pkgupdate.package.load.file_types import is_lfs_pointer
 from pkgupdate.package.load.links import keep_links_inside
 from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, Tree
 from pkgupdate.package.write_check import check_write
@@ -33,6 +34,7 @@ from pkgupdate.planning.strategies import DEFAULT_STRATEGY, strategy_named
 from pkgupdate.planning.trees import CommitTree, Workspace
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import upstream_view, with_git_upstream
+from pkgupdate.printable import printable
 from pkgupdate.settings.policy_file import UNDEPLOYED_POLICY
 from pkgupdate.upstream.address import Address, with_full_ref
 
@@ -49,6 +51,7 @@ def get_package(
     options: UpdateOptions | None = None,
     *,
     where: str = "",
+    for_deployment: bool = False,
 ) -> Plan:
     """Fetch a package into a new folder; gives what was done, as a plan that is carried out.
 
@@ -70,7 +73,11 @@ def get_package(
         with Repositories(options) as repositories:
             plan = _plan(address, root, workspace, repositories, options, where)
         _check_filter(workspace, where)
+        if for_deployment:
+            _name_context(workspace, root.name)
+            plan.changes[:] = workspace.changes()
         _write(root, plan.changes)
+    plan.notes.extend(_lfs_notes(plan.changes))
     is_inside = dest and root != dest.absolute() and not (dest / KPTFILE).exists()
     if is_inside and any(file.suffix in _MANIFEST_SUFFIXES for file in root.parent.iterdir()):
         plan.notes.append(f"{dest} already has manifests; {_adopt_hint(root.parent, address)}")
@@ -112,6 +119,19 @@ def _check_filter(workspace: Workspace, where: str) -> None:
         from pkgupdate.planning.resource_filter import require_match
 
         require_match(workspace.tree(""), where)
+
+
+def _name_context(workspace: Workspace, name: str) -> None:
+    from pkgupdate.functions.package_context import PACKAGE_CONTEXT, package_context
+
+    content = package_context(workspace.tree(""), name)
+    workspace.plan(PACKAGE_CONTEXT, FileState.whole(FileKind.FILE, content))
+
+
+def _lfs_notes(changes: list[FileChange]) -> Iterator[str]:
+    for change in changes:
+        if change.after and is_lfs_pointer(change.after.content):
+            yield f"{printable(change.path)} is a Git LFS pointer; its content is not fetched"
 
 
 def _adopt_hint(folder: Path, address: Address) -> str:

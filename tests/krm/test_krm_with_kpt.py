@@ -190,3 +190,9 @@ def test_a_package_without_a_kptfile(tmp_path: Path) -> None:
     assert found["severity"] == "error"
     assert found["tags"] == {"code": "kptfile-missing"}
     assert (root / "a.yaml").read_text() == config_map("a", x=1)
+
+
+def test_the_ids_of_selected_items_are_no_local_change(shop: Shop) -> None:
+    expected = updated(shop)
+    evaluate(shop.root, "--exclude-kind", "Secret", "--", "ref=v2")
+    assert values(shop.root) == values(expected)

@@ -8,7 +8,7 @@ from typing import Annotated
 import typer
 
 from pkgupdate.cli import console, output
-from pkgupdate.cli.options import Format, FormatOption, load, update_settings
+from pkgupdate.cli.options import Format, FormatOption, Strategy, load, update_settings
 from pkgupdate.cli.source_options import ChartOption, source_address, source_input
 from pkgupdate.errors import UsageError
 from pkgupdate.operations.next_steps import after_get
@@ -34,6 +34,13 @@ def get(
     where: Annotated[
         str, typer.Option(metavar="CEL", help="Fetch and follow only the resources that match.")
     ] = "",
+    strategy: Annotated[
+        Strategy | None, typer.Option(help="Record this update strategy in the Kptfile.")
+    ] = None,
+    for_deployment: Annotated[
+        bool,
+        typer.Option("--for-deployment", help="Write the package's name to package-context.yaml."),
+    ] = False,
 ) -> None:
     """Fetch a package from its upstream into a new folder.
 
@@ -51,7 +58,14 @@ def get(
         folder, label = split_at(address) if given.paths else (address, None)
         address, dest = None, Path(folder)
     settings = update_settings(load(context, None))._replace(source=given)
+    settings = settings._replace(strategy=strategy.value if strategy else settings.strategy)
     if source := source_address(address, chart, given):
+        if strategy or for_deployment:
+            raise UsageError(
+                "usage",
+                "--strategy and --for-deployment need a package in Git",
+                hint="omit them; a policy file can set `strategy`",
+            )
         console.task(f"fetching {source.name}")
         plan = get_snapshot(
             source._replace(version=label or source.version), dest, settings, where=where
@@ -59,5 +73,5 @@ def get(
     else:
         in_git = parse_address(address or "")
         console.task(f"fetching {in_git.redacted()}")
-        plan = get_package(in_git, dest, settings, where=where)
+        plan = get_package(in_git, dest, settings, where=where, for_deployment=for_deployment)
     output.print_report(report_plan("get", plan, next_steps=list(after_get(plan))), form)

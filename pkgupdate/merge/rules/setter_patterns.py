@@ -121,7 +121,8 @@ def fillable(
             yield slot, _typed(value, slot, *keys), undefined
         elif isinstance(slot.node, nodes.Mapping):
             for index, entry in reversed(list(enumerate(slot.node.entries))):
-                pending.append((child(slot, index), (keys[1], key_text(entry.key.data))))
+                key = key_text(entry.key.data) if entry.key else ""
+                pending.append((child(slot, index), (keys[1], key)))
         elif is_list(slot):
             count = len(collection_in(slot).entries)
             pending += ((child(slot, index), keys) for index in reversed(range(count)))

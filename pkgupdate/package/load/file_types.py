@@ -59,9 +59,14 @@ def route_of(path: str) -> Route:
     return Route.JSON if name.endswith(".json") else Route.PLAIN
 
 
+def is_lfs_pointer(content: bytes) -> bool:
+    """Return whether a file is a pointer to content in Git LFS."""
+    return content.startswith(_LFS_HEADER) and len(content) <= _LFS_MAX_SIZE
+
+
 def content_of(content: bytes) -> Content:
     """Classify a file by its content."""
-    if content.startswith(_LFS_HEADER) and len(content) <= _LFS_MAX_SIZE:
+    if is_lfs_pointer(content):
         return Content.LFS_POINTER
     text = decode(content)
     if text is None:

@@ -1,0 +1,57 @@
+"""Lay out a package as kustomize passes it: resources without file names or comments.
+
+Each resource gets a file named after its identity, in all three versions. Otherwise the merge would
+take the missing files and comments for local deletions.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+from urllib.parse import quote
+
+from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.stream import Stream
+from pkgupdate.document.values import Value
+from pkgupdate.errors import Location, PackageError
+from pkgupdate.kptfile import KPTFILE, is_kptfile
+from pkgupdate.krm.resource_list import data_text
+from pkgupdate.package.load.file_types import is_kustomization
+from pkgupdate.package.load.identity import identity_of
+from pkgupdate.package.tree import MemoryTree, Tree
+from pkgupdate.settings.policy_file import POLICY_FILE
+
+_WELL_KNOWN = {"Kptfile": KPTFILE, "UpdatePolicy": POLICY_FILE}
+_MAX_NAME = 200
+"""Keeps a file name within the limit that path validation enforces."""
+
+
+def path_for(resource: Value) -> str:
+    """Return the made-up file name of a resource."""
+    identity = identity_of(resource)
+    name = quote(str(identity).lower().replace("/", "_"), safe="")[:_MAX_NAME]
+    return _WELL_KNOWN.get(identity.kind if identity else "", f"{name}.yaml")
+
+
+def is_build_input(path: str) -> bool:
+    """Return whether the resources of a file can reach a transformer."""
+    return path == KPTFILE or not (is_kptfile(path) or is_kustomization(path))
+
+
+def flattened(tree: Tree, paths: Iterable[str]) -> Tree:
+    """Return the resources of these files, one per file. Raises PackageError `several-packages`."""
+    files: dict[str, dict[str, str]] = defaultdict(dict)
+    for path in paths:
+        parts = Stream(lenient_text(tree.read(path)), name=path).parts
+        for data in (part.document.data for part in parts if not part.is_empty):
+            documents, name = files[path_for(data)], str(identity_of(data))
+            if name in documents:
+                raise PackageError(
+                    "several-packages",
+                    f"upstream has several versions of {name}, such as patches or overlays",
+                    where=Location(path),
+                    why="kustomize passes no file names, so they cannot be distinguished",
+                    hint="run `pkgupdate update` instead",
+                )
+            documents[name] = data_text(data)
+    return MemoryTree({p: "---\n".join(texts.values()).encode() for p, texts in files.items()})
