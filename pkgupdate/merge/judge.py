@@ -96,7 +96,7 @@ class Verdict(NamedTuple):
             self.result if result is None else result,
             edits,
             new_path,
-            note,
+            "the higher version was taken" if self.rule is Rule.NEWER_VERSION else note,
             ruling=self.ruling,
         )
 

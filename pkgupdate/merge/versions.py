@@ -34,7 +34,10 @@ def compare_versions(one: MaybeValue, other: MaybeValue, path: Path = ()) -> int
         return _unanimous({compare_versions(*pair) for pair in pairs if pair[0] != pair[1]})
     if not isinstance(one, str) or not isinstance(other, str):
         return 0
-    key = path[-1] if path and isinstance(path[-1], str) else ""
+    return _compare_strings(one, other, path[-1] if path and isinstance(path[-1], str) else "")
+
+
+def _compare_strings(one: str, other: str, key: str) -> int:
     (prefix, image), (other_prefix, other_image) = split_qualified(one), split_qualified(other)
     a, b = parse_image(image or one), parse_image(other_image or other)
     if a and b and a.tag and b.tag and (key.lower().endswith("image") or (image and other_image)):

@@ -1,9 +1,14 @@
 """Reports, `protect` and `choose` work on single keys of config files."""
 
+import json
 from textwrap import indent
 
 import pytest
 from forks import config_map
+
+from pkgupdate import merge_package
+from pkgupdate.review.answers import place_to_protect, read_value
+from pkgupdate.review.places import rows_of
 
 
 def files(size, mode, password, other=1):
@@ -37,3 +42,21 @@ def test_protect_and_choose(shop):
         expected = files(size, "a", password, 2)["app.properties"]
         assert shop.read("app.properties") == expected
         assert indent(expected, "    ") in shop.read("cm.yaml")
+
+
+def test_a_password_does_not_mask_the_other_keys(shop):
+    report = json.loads(shop.ok("update", "p@v2", "--dry-run", "--format", "json"))
+    assert [d["local"] for d in report["decisions"] if "page.size" in d["path"]] == ["30", "30"]
+
+
+@pytest.mark.parametrize(("file", "first"), [("app.properties", 0), ("cm.yaml", 6)])
+def test_the_review_page_locates_each_key(file, first):
+    texts = [files(n, "a", "x", n)[file] for n in (1, 2, 3)]
+    merged = merge_package(*({file: text.encode()} for text in texts))
+    places = [place for decision in merged.decisions for place in decision.places]
+    lines = texts[2].splitlines()
+    table = [{"local": n} for n in range(len(lines))]
+    rows = rows_of(places, {"local": lines}, table, is_yaml=bool(first))
+    assert [[*rows[place.path]] for place in places] == [[first], [first + 3]]
+    assert place_to_protect(places[0]).path[-1] == "page.size"
+    assert read_value("40", places[0]).value == "40"

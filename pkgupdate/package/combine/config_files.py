@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pkgupdate.document.config_files import format_of
 from pkgupdate.document.values import MaybeValue
-from pkgupdate.merge.decisions import Kind, Rule
+from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.judge import Case, Verdict, judge, judge_key
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
@@ -13,6 +13,7 @@ from pkgupdate.merge.text.keys import KeyMerge, merge_keys
 from pkgupdate.merge.three_way import Outcome
 from pkgupdate.package.tree import fingerprint
 from pkgupdate.paths import Path
+from pkgupdate.secrets import hidden
 
 
 def merge_config_file(texts: Sides[str], file: Case, policy: Policy) -> KeyMerge | None:
@@ -20,7 +21,6 @@ def merge_config_file(texts: Sides[str], file: Case, policy: Policy) -> KeyMerge
     whole = judge(Outcome(Kind.APPLIED, Rule.KEYS, "upstream"), policy, file)
     if whole.rule is not Rule.KEYS:
         return None
-    is_secret = "secret" in file.place.file.lower()
 
     def judge_one(outcome: Outcome, key: Path, values: Sides[MaybeValue]) -> Verdict:
         if outcome.kind is Kind.COLLISION:  # as in any text file; it may hold credentials
@@ -30,10 +30,16 @@ def merge_config_file(texts: Sides[str], file: Case, policy: Policy) -> KeyMerge
     merged = merge_keys(texts, format_of(file.place.file), judge_one)
     if merged is None:
         return None
-    decisions = [decision._replace(is_secret=is_secret) for decision in merged.decisions]
+    decisions = [decision._replace(is_secret=_is_secret(decision)) for decision in merged.decisions]
     wants_markers = policy.conflict_markers and policy.on_conflict is OnConflict.RULES
     if wants_markers and any(d.is_unsettled for d in decisions) and merge_lines(*texts).collisions:
         return None
     if merged.text != texts.local and all(d.result == d.local for d in decisions):
         decisions.append(whole.decision(result=fingerprint(merged.text), note="comments or layout"))
     return KeyMerge(merged.text, decisions)
+
+
+def _is_secret(decision: Decision) -> bool:
+    """Check the file name, and the dotted key, which reports see only in segments."""
+    key = ".".join(map(str, decision.path))
+    return "secret" in decision.file.lower() or hidden("value", (key,), {}) != "value"

@@ -178,3 +178,12 @@ def test_a_file_with_cr_line_endings_is_not_one_comment() -> None:
 def test_a_custom_value(name: str, written: str) -> None:
     choices = {(name, "", "a", "value"): FreeValue("x y")}
     assert merge(name, "a=1\n", "a=2\n", "a=3\n", choices=choices)[0] == f"a={written}\n"
+
+
+@pytest.mark.parametrize(
+    ("name", "key", "is_secret"),
+    [("a.toml", "private.key", True), ("secrets.env", "A", True), ("a.env", "A", False)],
+)
+def test_secret_keys_are_flagged(name: str, key: str, is_secret: bool) -> None:
+    (decision,) = merge_package(*({name: f"{key}={n}\n".encode()} for n in range(3))).decisions
+    assert decision.is_secret is is_secret
