@@ -39,8 +39,17 @@ def is_sound(text: str, texts: Sides[str], merged: TwoWays, path: str) -> bool:
             return False
         ours, theirs = (_duplicates(_documents(side)) for side in texts[1:])
         return _duplicates(result) <= ours | theirs
+    except DocumentError:  # acceptable only if it was invalid before, and just whitespace differs
+        is_same = text.split() == merged.local.split() == merged.upstream.split()
+        return is_same and not _parses(merged.local)
+
+
+def _parses(text: str) -> bool:
+    try:
+        _documents(text)
     except DocumentError:
         return False
+    return True
 
 
 def _documents(text: str) -> list[Document]:
