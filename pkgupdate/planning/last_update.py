@@ -173,7 +173,8 @@ class LastUpdate:
     def answers_of(self, policy: Policy) -> dict[DecisionKey, Choice]:
         """What another policy decides otherwise; if a side wins collisions there, all of them."""
         other = plan_tree(self.before, self._options._replace(policy=policy))
-        questions = [q for d in other.decisions for q in d.questions]
+        places = (place for d in other.decisions for place in d.places)
+        questions = [q for q in places if q.is_question or q.kind is Kind.WITHHELD]
         decided = {q.key: q for q in questions}
         by_rule = {(q.key, q.rule): q for q in questions}  # what moved has two with one key
         found: dict[DecisionKey, Choice] = {}

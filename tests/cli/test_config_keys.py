@@ -60,3 +60,9 @@ def test_the_review_page_locates_each_key(file, first):
     assert [[*rows[place.path]] for place in places] == [[first], [first + 3]]
     assert place_to_protect(places[0]).path[-1] == "page.size"
     assert read_value("40", places[0]).value == "40"
+
+
+def test_choose_protects_one_key(shop):
+    shop.ok("update", "p@v2")
+    shop.ok("choose", "p", "--protect", 'ConfigMap/cm:data["app.properties"]["page.size"]')
+    assert "page.size=30\n    mode=b\n" in shop.read("cm.yaml")

@@ -29,6 +29,8 @@ def combine_keys(node: Node, format: str) -> Combined | None:
     if not all(map(_has_assignment, texts)):
         return None
     policy = replace(record.policy, rules=(), scope=())  # both judge the entire string
+    if policy.is_protected(record.place.resource, record.place.file, node.path):
+        policy = replace(policy, protected=())  # the string is withheld as one decision
     if isinstance(choice, str):
         policy = replace(policy, on_conflict=OnConflict(choice), prefer_newer=False)
 
