@@ -343,6 +343,8 @@ def _part(item: Item, whole: Decision, shown: Decision) -> Item:
 
     def safe(value: MaybeValue) -> MaybeValue:
         """Hide the lines or values that do not appear in the redacted text."""
+        if part.config_format and isinstance(value, str) and value in text:
+            return value
         if not part.is_about_lines or not isinstance(value, str):
             return value if isinstance(value, Missing) or one_line(value, WHOLE) in text else HIDDEN
         return "\n".join(line if line.strip() in lines else HIDDEN for line in value.split("\n"))
