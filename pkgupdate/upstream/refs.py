@@ -231,7 +231,7 @@ def package_versions(refs: Refs, directory: str, tag: str) -> list[Version]:
     if tag and not is_moving(tag, refs):
         raise UpstreamError(
             "tag-form-unknown",
-            f"tags of this form are not understood: {printable(tag)}",
+            f"this tag format is not recognized: {printable(tag)}",
             why="which of them is newer cannot be told",
             hint="look for newer ones in the repository, and name one: PKG@TAG",
         )
