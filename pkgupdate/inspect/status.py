@@ -45,7 +45,7 @@ from pkgupdate.report.markdown import code, escape, table
 from pkgupdate.report.report import FORM_UNKNOWN, short_ref
 from pkgupdate.upstream.address import check_ref, normal_directory
 from pkgupdate.upstream.gateway import side_by_side
-from pkgupdate.upstream.refs import tells_no_version
+from pkgupdate.upstream.refs import is_unversioned_tag
 from pkgupdate.upstream.remote import parse_remote
 
 if TYPE_CHECKING:
@@ -273,7 +273,7 @@ def _changes(status: PackageStatus, repositories: Repositories) -> list[Differen
 
 
 def _is_unversioned_tag(newest: Resolved) -> bool:
-    return newest.kind == "tag" and tells_no_version(newest.ref)
+    return newest.kind == "tag" and is_unversioned_tag(newest.ref)
 
 
 def _sections(status: PackageStatus) -> tuple[UpstreamSection, LockSection]:

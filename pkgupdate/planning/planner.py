@@ -26,7 +26,12 @@ from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.preload import preload
 from pkgupdate.printable import printable
 from pkgupdate.upstream.address import check_ref, normal_directory
-from pkgupdate.upstream.refs import is_commit_id, package_versions, tells_no_version, version_order
+from pkgupdate.upstream.refs import (
+    is_commit_id,
+    is_unversioned_tag,
+    package_versions,
+    version_order,
+)
 from pkgupdate.upstream.remote import is_source, same_repo
 from pkgupdate.upstream.versions import LATEST
 
@@ -382,7 +387,7 @@ class Planner:
     ) -> str | None:
         if resolved.kind != "tag" or resolved.passed_over:
             return ""
-        if tells_no_version(resolved.ref):
+        if is_unversioned_tag(resolved.ref):
             return None
         try:
             newest = upstream.newest(

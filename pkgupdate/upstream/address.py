@@ -1,8 +1,8 @@
-"""What a user types for a package: REPO.git/DIRECTORY@REF, split and checked.
+"""Parse and validate a package address: REPO.git/DIRECTORY@REF.
 
-The repository ends at `.git`, as in kpt. Where there is none, the disk tells (local paths and file
-URLs) or the host does (GitHub and others have two path parts); elsewhere it is an error, since a
-wrong guess would fetch another repository.
+As in kpt, the repository ends at `.git`. Without that suffix, a local path is checked on disk, and
+known hosts such as GitHub use two path components. Anything else is an error, because a wrong guess
+would fetch a different repository.
 """
 
 from __future__ import annotations
@@ -24,7 +24,9 @@ from pkgupdate.upstream.remote import (
 )
 
 _GIT_END = regex(r"(?<=[^/])\.git(?=/|@|$)|/\.git(?=/|@|$)")
-_TWO_PARTS = frozenset({"github.com", "bitbucket.org", "codeberg.org", "gitea.com", "git.sr.ht"})
+_OWNER_REPO_HOSTS = frozenset(
+    {"github.com", "bitbucket.org", "codeberg.org", "gitea.com", "git.sr.ht"}
+)
 _WEB_PAGE = regex(r"(?:-/)?(?:tree|blob|src)(?:/|$)")
 _WEB_URL = regex(
     r"(?P<repo>https?://(?:[^/@]+@)?(?:www\.)?github\.com/[^/]+/[^/]+|https?://[^?#]+?(?=/-/))"
@@ -37,7 +39,7 @@ _BAD_REF = regex(r"^-|\.\.|@\{|[\\:?\[]|//|/$|^/|\.lock$")
 
 
 class Address(NamedTuple):
-    """A package upstream, in the form in which kpt stores it.
+    """A package's upstream address, in the form that kpt stores.
 
     repo: the repository without `.git`; may hold credentials, use `public_repo` to show or store.
     directory: absolute within the repository, `/` for its root.
@@ -54,7 +56,7 @@ class Address(NamedTuple):
         return parse_remote(self.repo).public
 
     def redacted(self) -> str:
-        """The whole address as it may be shown."""
+        """Return the full address, safe for display."""
         directory = "" if self.directory == "/" else self.directory
         repo = self.public_repo.removesuffix(".git")
         return redacted(f"{repo}.git{directory}" + (f"@{self.ref}" if self.ref else ""))
@@ -99,9 +101,9 @@ def normal_directory(directory: str) -> str:
         bad_address(directory, "the directory has control or invisible characters")
     parts = [part for part in directory.split("/") if part not in ("", ".")]
     if ".." in parts:
-        bad_address(directory, "the directory leaves the repository by '..'")
+        bad_address(directory, "the directory must not contain '..'")
     if any(part.lower() == ".git" for part in parts):
-        bad_address(directory, "the directory lies in '.git'")
+        bad_address(directory, "the directory is inside '.git'")
     return "/" + "/".join(parts)
 
 
@@ -113,7 +115,7 @@ def check_ref(ref: str) -> str:
     if ref:
         check_text(ref, ref)
         if _BAD_REF.search(ref) and not _DIGEST.fullmatch(ref):
-            bad_address(ref, "it cannot be a branch, tag, commit or version constraint")
+            bad_address(ref, "it is not a valid branch, tag, commit or version constraint")
     return ref
 
 
@@ -148,11 +150,11 @@ def _split_on_disk(text: str) -> tuple[str, str]:
             if is_repository(candidate) or is_repository(named):
                 directory = base.relative_to(candidate).as_posix()
                 return f"{prefix}{candidate}", f"/{directory}{path[cut:]}"
-    return bad_address(text, "no Git repository is at that path", _add_git(text))
+    return bad_address(text, "there is no Git repository at that path", _suffix_hint(text))
 
 
 def _split_by_host(text: str, start: int) -> tuple[str, str]:
-    """Find the end of the repository where no `.git` marks it: `start` is where its path begins."""
+    """Split an address without `.git` by its host's conventions. The path begins at `start`."""
     base, at, ref = text[start:].partition("@")
     repo_text = text[:start] + base
     remote: Remote = parse_remote(repo_text)
@@ -160,17 +162,19 @@ def _split_by_host(text: str, start: int) -> tuple[str, str]:
     parts = [part for part in base.split("/") if part]
     if "_git" in parts[:-1]:
         size = parts.index("_git") + 2
-    elif (host in _TWO_PARTS and len(parts) >= 2) or (len(parts) == 2 and host == "gitlab.com"):
+    elif (host in _OWNER_REPO_HOSTS and len(parts) >= 2) or (
+        len(parts) == 2 and host == "gitlab.com"
+    ):
         size = 2
     else:
-        bad_address(text, "where the repository ends cannot be told", _add_git(text))
+        bad_address(text, "cannot determine where the repository path ends", _suffix_hint(text))
     directory = "/".join(parts[size:])
     slash = "/" if base.startswith("/") else ""
     repo = text[:start] + slash + "/".join(parts[:size])
     if _WEB_PAGE.match(directory):
-        bad_address(text, "this is a page of the web site", f"write {redacted(repo)}.git/DIR@REF")
+        bad_address(text, "this is the URL of a web page", f"write {redacted(repo)}.git/DIR@REF")
     return repo, f"/{directory}{at}{ref}"
 
 
-def _add_git(text: str) -> str:
+def _suffix_hint(text: str) -> str:
     return f"add '.git' after the repository's name in '{redacted(text)}'"

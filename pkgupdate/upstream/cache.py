@@ -1,20 +1,19 @@
-"""The cache: one bare repository per upstream, made, locked and thrown away as a whole.
+"""The upstream cache: one bare repository per upstream, created, locked and discarded as a unit.
 
-It is an ordinary bare repository with objects and a few refs; the upstream's URL is not in it. What
-has been fetched is recorded by empty files in `ready/`, which spare a git process per question:
+It is an ordinary bare repository with objects and a few refs, but without the upstream URL. Empty
+marker files in `ready/` record what has been fetched, which saves a Git process per lookup:
 
     COMMIT       the commit and its trees
     COMMIT.all   all of its blobs
     COMMIT.DIR   the blobs below one directory (a hash of its name)
     COMMIT.log   its history
-    partial      blobs were ever left out
+    partial      some fetch omitted blobs
 
-The last list of branches and tags is kept in `listing`, for those who must not ask the server, and
-what was learned of single ones since then in `names`.
+For offline use, `listing` holds the last full list of branches and tags, and `names` the refs
+fetched individually since then.
 
-A reader that finds one of them to be wrong has found the cache damaged, and makes it anew. So does
-the first look at it, which finds what git would wait for or obey. The time of the folder itself is
-that of its last use.
+A wrong marker or a failed `Cache.check` means that the cache is damaged, and it is rebuilt. The
+folder's modification time records its last use.
 """
 
 from __future__ import annotations
@@ -40,7 +39,7 @@ from pkgupdate.user_folders import user_folder
 ENVIRONMENT = "PKGUPDATE_CACHE_DIR"
 LOCK_SECONDS = 600.0
 MAX_PACKS = 50
-"""Packs of one repository; beyond, they are made one."""
+"""Repack a repository that has more packs than this."""
 
 _LISTING = "listing"
 _NAMES = "names"
@@ -58,14 +57,14 @@ _CONFIGS = {
     "sha256": "[core]\n\trepositoryFormatVersion = 1\n\tbare = true\n"
     "[extensions]\n\tobjectFormat = sha256\n",
 }
-"""All that the `config` of a repository says, by the format of its objects."""
+"""The complete `config` file of a cached repository, by object format."""
 
 _ENTRY = regex(r"(?:[A-Za-z0-9-]+-)?[0-9a-f]{16}")
 _ABANDONED = regex(r"\.(?:new|old)-\w+")
 
 
 class CacheDamaged(Exception):
-    """Something in the cache is missing, or not as it was written."""
+    """Cached data is missing or has been modified."""
 
 
 class CacheEntry(NamedTuple):
@@ -77,19 +76,19 @@ class CacheEntry(NamedTuple):
 
 
 def cache_entries(root: Path) -> list[CacheEntry]:
-    """The repositories below `root`, those used last first; nothing else that lies there."""
-    names = [path for path in _listed(root) if _ENTRY.fullmatch(path.name)]
+    """List the cached repositories below `root`, most recently used first."""
+    names = [path for path in _list_folder(root) if _ENTRY.fullmatch(path.name)]
     found = [
-        CacheEntry(path, sum(state.st_blocks * 512 for _, state in _below(path)), _used(path))
+        CacheEntry(path, sum(state.st_blocks * 512 for _, state in _walk(path)), _last_used(path))
         for path in names
     ]
     return sorted(found, key=lambda entry: -entry.used)
 
 
 def remove_entries(root: Path, *, unused_for: float = 0.0) -> Iterator[tuple[CacheEntry, bool]]:
-    """Remove what was not used for so many seconds, and what killed processes left behind.
+    """Remove repositories unused for `unused_for` seconds, and leftovers of killed processes.
 
-    Yields each such repository with whether it is gone: one that is being changed stays. Raises
+    Yields each repository and whether it was removed; locked repositories are kept. Raises
     UpstreamError `cache-unwritable`.
     """
     now = time.time()
@@ -106,8 +105,10 @@ def remove_entries(root: Path, *, unused_for: float = 0.0) -> Iterator[tuple[Cac
                 yield entry, False
             else:
                 yield entry, True
-    for path in _listed(root):
-        if _ABANDONED.fullmatch(path.name) and now - _used(path) >= max(unused_for, LOCK_SECONDS):
+    for path in _list_folder(root):
+        if _ABANDONED.fullmatch(path.name) and now - _last_used(path) >= max(
+            unused_for, LOCK_SECONDS
+        ):
             _remove(path)
 
 
@@ -127,7 +128,7 @@ class Cache:
         self.lock_file = root / f"{name}.lock"
 
     def create(self, object_format: str = "sha1") -> None:
-        """Make the repository if it is not there, in one step.
+        """Create the repository atomically, unless it exists.
 
         Raises UpstreamError `cache-unwritable`.
         """
@@ -147,34 +148,34 @@ class Cache:
             raise _unwritable(self.root, error) from error
 
     def check(self) -> None:
-        """Note that the cache is used, and look at the kinds and owners of all that is in it.
+        """Record this use, and verify the type and owner of every cached file.
 
-        Git would wait for ever for a pipe, and start what another one's `config` names. Raises
-        CacheDamaged.
+        Git would block forever on a named pipe, and run programs named in a modified `config`.
+        Raises CacheDamaged.
         """
         try:
             os.utime(self.path, follow_symlinks=False)
-            for path, state in _below(self.path):
+            for path, state in _walk(self.path):
                 if not stat.S_ISDIR(state.st_mode) and not stat.S_ISREG(state.st_mode):
                     raise CacheDamaged(f"{path} is neither file nor folder")
                 if state.st_uid != os.geteuid() and state.st_uid != _owner_of_new(self.root):
-                    raise CacheDamaged(f"{path} belongs to somebody else")
+                    raise CacheDamaged(f"{path} belongs to another user")
             if not (self.path / "ready").is_dir():
-                raise CacheDamaged(f"{self.path} is no repository of the cache")
+                raise CacheDamaged(f"{self.path} is not a cache repository")
             if (self.path / "config").read_text("utf-8", "replace") not in _CONFIGS.values():
                 raise CacheDamaged(f"{self.path}/config was changed")
         except OSError as error:
             raise CacheDamaged(f"{error.filename}: {error.strerror}") from error
 
     def discard(self) -> None:
-        """Remove the repository, in one step as far as others can see."""
+        """Remove the repository atomically."""
         try:
-            grave = Path(tempfile.mkdtemp(prefix=".old-", dir=self.root))
+            trash = Path(tempfile.mkdtemp(prefix=".old-", dir=self.root))
             with contextlib.suppress(FileNotFoundError):
-                self.path.rename(grave / "repository")
+                self.path.rename(trash / "repository")
         except OSError as error:
             raise _unwritable(self.root, error) from error
-        _remove(grave)
+        _remove(trash)
 
     @contextlib.contextmanager
     def lock(self, seconds: float = LOCK_SECONDS) -> Iterator[None]:
@@ -190,30 +191,30 @@ class Cache:
                 raise UpstreamError(
                     "cache-busy",
                     f"another process has held the cache for {seconds:.0f} seconds",
-                    hint="wait until it ends, or set PKGUPDATE_CACHE_DIR to another folder",
+                    hint="wait for it to finish, or set PKGUPDATE_CACHE_DIR to another folder",
                 ) from None
             except OSError as error:
                 raise _unwritable(self.root, error) from error
             yield
 
     def sweep(self) -> None:
-        """Remove what a killed fetch left behind. Only under the lock: nobody else writes then."""
+        """Remove the leftovers of a killed fetch. The caller must hold the lock."""
         for pattern in _LEFTOVERS:
             for leftover in self.path.glob(pattern):
                 _remove(leftover)
 
     def has_many_packs(self) -> bool:
-        """Say whether reading has become slow, as every fetch adds a pack."""
+        """Return whether to repack. Every fetch adds a pack, which slows reading."""
         return len(list(self.path.glob("objects/pack/*.pack"))) > MAX_PACKS
 
     def is_ready(self, commit: str, directory: str | None = None) -> bool:
-        """Say whether the trees of `commit`, and the blobs below `directory`, were fetched."""
+        """Return whether the trees of `commit`, and the blobs below `directory`, were fetched."""
         if directory is None:
             return self.has(commit)
         return self.has(f"{commit}.all") or self.has(_mark(commit, directory))
 
     def set_ready(self, commit: str, directory: str | None = None, *, whole: bool = False) -> None:
-        """Record what `is_ready` asks for; `whole` stands for every directory."""
+        """Mark a commit and a directory as fetched. whole: mark every directory."""
         self.record(commit)
         if whole:
             self.record(f"{commit}.all")
@@ -221,26 +222,26 @@ class Cache:
             self.record(_mark(commit, directory))
 
     def has(self, mark: str) -> bool:
-        """Say whether `mark` was recorded."""
+        """Return whether `mark` was recorded."""
         return (self.path / "ready" / mark).exists()
 
     def record(self, mark: str) -> None:
-        """Record a mark; it lasts as long as the repository."""
+        """Create a marker file, which lasts as long as the repository."""
         try:
             (self.path / "ready").mkdir(exist_ok=True)
             (self.path / "ready" / mark).touch()
         except OSError as error:
-            raise self._unwritten(error) from error
+            raise self._write_error(error) from error
 
     def keep(self, commit: str) -> None:
-        """Give a commit that came by another name a ref of its own, as a fetch of its id does."""
+        """Give a commit fetched by name its own ref, as fetching it by id would."""
         try:
             (self.path / "refs" / "pkgupdate" / commit).write_text(f"{commit}\n")
         except OSError as error:
-            raise self._unwritten(error) from error
+            raise self._write_error(error) from error
 
-    def _unwritten(self, error: OSError) -> Exception:
-        """What it means that a file of the repository cannot be written."""
+    def _write_error(self, error: OSError) -> Exception:
+        """Classify a failed write as a damaged or an unwritable cache."""
         if isinstance(
             error, FileNotFoundError | FileExistsError | IsADirectoryError | NotADirectoryError
         ):
@@ -248,28 +249,28 @@ class Cache:
         return _unwritable(self.root, error)
 
     def keep_listing(self, listing: bytes) -> None:
-        """Keep git's list of branches and tags, if there is a way to."""
+        """Save the list of branches and tags, ignoring write errors."""
         with contextlib.suppress(OSError):
             with replacing(self.path / _LISTING) as new:
                 new.write_bytes(listing)
             (self.path / _NAMES).unlink(missing_ok=True)
 
     def kept_listing(self) -> bytes | None:
-        """The list that was kept last, None if there is none."""
+        """Return the last saved list of branches and tags, if any."""
         return _read(self.path / _LISTING)
 
     def keep_names(self, lines: bytes) -> None:
-        """Keep what was learned of single branches and tags, if there is a way to."""
+        """Save individually fetched refs, ignoring write errors."""
         with contextlib.suppress(OSError), (self.path / _NAMES).open("ab") as file:
             file.write(lines)
 
     def kept_names(self) -> bytes:
-        """What was learned since the last whole list, in the form of one."""
+        """Return the refs saved since the last full list, in `ls-remote` format."""
         return _read(self.path / _NAMES) or b""
 
 
 def cache_name(remote: Remote) -> str:
-    """The name of an upstream's repository in the cache: readable, and another for each address."""
+    """Return a readable cache folder name that is unique to the address."""
     public = remote.public
     slug = re.sub(r"[^A-Za-z0-9]+", "-", public.partition("://")[2] or public).strip("-")
     digest = hashlib.sha256(public.encode("utf-8", "surrogateescape")).hexdigest()[:16]
@@ -295,7 +296,7 @@ def _write_bare_repository(path: Path, object_format: str) -> None:
     (path / "config").write_text(_CONFIGS[object_format])
 
 
-def _listed(root: Path) -> list[Path]:
+def _list_folder(root: Path) -> list[Path]:
     try:
         return list(root.iterdir())
     except FileNotFoundError:
@@ -304,8 +305,8 @@ def _listed(root: Path) -> list[Path]:
         raise _unwritable(root, error) from error
 
 
-def _below(top: Path) -> Iterator[tuple[str, os.stat_result]]:
-    """The path and all below it, no link followed; what vanishes meanwhile is left out."""
+def _walk(top: Path) -> Iterator[tuple[str, os.stat_result]]:
+    """Walk a folder without following symlinks, skipping files that disappear meanwhile."""
     pending = [os.fspath(top)]
     while pending:
         path = pending.pop()
@@ -316,7 +317,7 @@ def _below(top: Path) -> Iterator[tuple[str, os.stat_result]]:
                 pending += (os.path.join(path, name) for name in os.listdir(path))  # noqa: PTH118, PTH208
 
 
-def _used(path: Path) -> float:
+def _last_used(path: Path) -> float:
     try:
         return path.lstat().st_mtime
     except FileNotFoundError:
@@ -324,7 +325,7 @@ def _used(path: Path) -> float:
 
 
 def _owner_of_new(root: Path) -> int:
-    """Whose a new file is: some file systems give all files one owner, whoever makes them."""
+    """Return the owner that new files get. Some file systems give every file the same owner."""
     with tempfile.TemporaryFile(dir=root) as file:
         return os.fstat(file.fileno()).st_uid
 

@@ -1,7 +1,6 @@
-"""What of an upstream repository is on this machine, and how the rest of it gets there.
+"""Read an upstream repository through its cache, fetching missing objects.
 
-Everything goes through its cache. A cache that turns out to be damaged is thrown away and filled
-again, once, with a note; what fails then is the upstream's fault and raised.
+A damaged cache is rebuilt once, with a note. If the operation fails again, the error is raised.
 """
 
 from __future__ import annotations
@@ -20,7 +19,7 @@ from pkgupdate.upstream.cache import (
     cache_name,
     default_cache_dir,
 )
-from pkgupdate.upstream.failures import meaning, not_found, unexplained
+from pkgupdate.upstream.failures import classify_failure, not_found, unknown_failure
 from pkgupdate.upstream.fetch import HISTORY, LARGE, Fetcher, FilterRefused
 from pkgupdate.upstream.gateway import Gateway, GitFailure
 from pkgupdate.upstream.objects import Absent, ObjectReader, TooLarge, TreeLister
@@ -30,13 +29,13 @@ _T = TypeVar("_T")
 
 
 class CachedRepository:
-    """What is cached of a repository; use it as a context so that its git child ends.
+    """A cached repository. Use it as a context manager to stop its Git process.
 
     repo: address of the repository alone, with or without `.git`; may hold credentials.
     cache_dir: folder of all caches, by default `default_cache_dir()`.
-    offline: never talk to the upstream; what is not cached is UpstreamError `offline-miss`.
+    offline: never contact the upstream; a cache miss raises UpstreamError `offline-miss`.
     timeout: seconds for each git process and for waiting on another user of the cache.
-    log, progress: as `Gateway` takes them. note: receives a sentence if the cache was damaged.
+    log, progress: see `Gateway`. note: receives a message if the cache was damaged.
 
     Every method may raise UpstreamError: git-missing, repo-unreachable, auth-failed, timeout,
     fetch-interrupted, cache-busy, cache-unwritable, git-failed, offline-miss.
@@ -77,55 +76,55 @@ class CachedRepository:
         self.close()
 
     def close(self) -> None:
-        """End the git child."""
+        """Stop the Git process."""
         self._reader.close()
 
     def read(self, oids: Iterable[str]) -> Iterator[tuple[str, bytes]]:
-        """Yield id and content of blobs, in the order asked for, by one git process.
+        """Yield the id and content of each blob, in order, using one Git process.
 
         Raises UpstreamError `too-large`.
         """
         pending = list(oids)
         done = 0
-        is_new, is_asked, absent, note = False, False, "", ""
+        is_rebuilt, is_refetched, absent, note = False, False, "", ""
         while True:
             try:
                 for blob in self._reader.read(pending[done:]):
                     done += 1
-                    if blob.oid == absent and len(blob.data) < LARGE:  # it had been there
-                        note = f"lacked files, and gets them again (object {absent} is missing)"
+                    if blob.oid == absent and len(blob.data) < LARGE:  # not filtered out
+                        note = f"lacked files, which were refetched (object {absent} is missing)"
                     if note:
-                        self._tell(note)
+                        self._report(note)
                         note = ""
                     yield blob.oid, blob.data
                 return
             except TooLarge as error:
                 raise TooLarge(error.oid, error.size, self._path_of(error.oid)) from error
             except Absent as absence:
-                if is_asked:  # and left out again
+                if is_refetched:  # the size filter omitted it again
                     raise TooLarge(absence.oid, path=self._path_of(absence.oid)) from absence
                 self._online(self._fetch_again)
-                is_asked, absent = True, absence.oid
+                is_refetched, absent = True, absence.oid
             except CacheDamaged as damage:
-                if is_new:
+                if is_rebuilt:
                     raise self._damaged(damage) from damage
-                self._renew()
-                is_new, note = True, _damage_note(str(damage))
+                self._rebuild()
+                is_rebuilt, note = True, _damage_note(str(damage))
 
     def read_one(self, oid: str) -> bytes:
         """Return the content of one blob; raises as `read`."""
         return next(self.read([oid]))[1]
 
     def _fetch_again(self) -> None:
-        """Ask for all files that `ensure` was asked for, whether or not they are thought cached."""
+        """Fetch all files requested through `ensure`, even those marked as cached."""
         try:
             with self._locked():
                 self._fetch_blobs(self._ensured)
         except FilterRefused:
-            self._renew()
+            self._rebuild()
 
     def _path_of(self, oid: str) -> str:
-        """Where a blob is in what was fetched; empty if it is not there."""
+        """Return a blob's path in the fetched directories; empty if it is not found."""
         for commit, directory in self._ensured:
             if directory is None:
                 continue
@@ -135,13 +134,13 @@ class CachedRepository:
         return ""
 
     def _fill(self, places: Sequence[tuple[str, str | None]]) -> None:
-        """Fetch what `ensure_all` promises and the cache lacks; of no directory, only the trees."""
+        """Fetch missing (commit, directory) pairs. A directory of None fetches only trees."""
         with self._locked():
             commits = dict.fromkeys(commit for commit, _ in places)
             absent = [commit for commit in commits if not self._cache.is_ready(commit)]
             if absent and self._cache.has(HISTORY):
-                # Commits that came with a history have their trees. To fetch one of them alone
-                # would cut that history off.
+                # Commits fetched with history already have their trees. A shallow fetch of such a
+                # commit would truncate that history.
                 for commit in filter(self._is_cached, absent):
                     self._cache.set_ready(commit)
                 absent = [commit for commit in absent if not self._cache.is_ready(commit)]
@@ -168,7 +167,7 @@ class CachedRepository:
         places: Iterable[tuple[str, str | None]],
         known: Iterable[tuple[str, str | None]] = (),
     ) -> None:
-        """Fetch the files of directories; known: those whose files are in the cache."""
+        """Fetch the files of directories. known: directories that are already cached."""
         trees: list[str] = []
         blobs: list[str] = []
         directories = set()
@@ -181,7 +180,7 @@ class CachedRepository:
             except UpstreamError as error:
                 if error.code != "directory-missing":
                     raise
-                continue  # told by whoever asks for the tree
+                continue  # reported when the tree is requested
             directories.add(directory)
             blobs += [entry.oid for entry in entries.values() if entry.kind != "submodule"]
         commits = [commit for commit, directory in known if directory in directories]
@@ -210,11 +209,11 @@ class CachedRepository:
         self._create()
 
     def _online(self, work: Callable[[], _T]) -> _T:
-        """Do work that talks to the upstream."""
+        """Run an operation that contacts the upstream."""
         if self._offline:
             raise UpstreamError(
                 "offline-miss",
-                f"what is needed of {self.repo} is not in the cache",
+                f"the required data from {self.repo} is not in the cache",
                 why="the upstream must not be contacted in offline mode",
                 hint="run the command once without --offline",
             )
@@ -226,13 +225,13 @@ class CachedRepository:
             raise
 
     def _retry_with_suffix(self, error: UpstreamError) -> bool:
-        """Some servers know a repository only by `REPO.git`, which kpt does not store."""
+        """Switch to `REPO.git` if that may help. Some servers need the suffix, which kpt drops."""
         cause = error.__cause__
         is_missing = isinstance(cause, GitFailure) and not_found(cause)
         return is_missing and self._fetcher.use_git_suffix()
 
     def _recovering(self, work: Callable[[], _T]) -> _T:
-        """Do work on the cache; if that is damaged, make it anew and do the work once more."""
+        """Run an operation; if the cache is damaged, rebuild it and retry once."""
         self._create()
         try:
             if not self._is_checked:
@@ -240,37 +239,41 @@ class CachedRepository:
                 self._is_checked = True
             return work()
         except GitFailure as failure:
-            if error := meaning(failure, self._remote):
+            if error := classify_failure(failure, self._remote):
                 raise error from failure
             why = clean(failure.stderr, self._remote.secrets).partition("\n")[0]
         except CacheDamaged as damage:
             why = str(damage)
-        self._renew()
+        self._rebuild()
         try:
             result = work()
         except GitFailure as failure:
-            error = meaning(failure, self._remote) or unexplained(failure, self._remote)
+            error = classify_failure(failure, self._remote) or unknown_failure(
+                failure, self._remote
+            )
             raise error from failure
         except CacheDamaged as damage:
             raise self._damaged(damage) from damage
-        self._tell(_damage_note(why))
+        self._report(_damage_note(why))
         return result
 
-    def _tell(self, what: str) -> None:
+    def _report(self, what: str) -> None:
         if self._note:
             self._note(f"the cache of {self.repo} {what}")
 
-    def _renew(self) -> None:
-        """Throw the cache away and fetch again what `ensure` was asked for."""
+    def _rebuild(self) -> None:
+        """Discard the cache and refetch everything requested through `ensure`."""
         if self._offline:
-            raise self._damaged(CacheDamaged("it cannot be filled again in offline mode"))
+            raise self._damaged(CacheDamaged("it cannot be rebuilt in offline mode"))
         with self._cache.lock(self._lock_seconds):
             self._discard()
         self._is_checked = True
         try:
             self._fill(list(self._ensured))
         except GitFailure as failure:
-            error = meaning(failure, self._remote) or unexplained(failure, self._remote)
+            error = classify_failure(failure, self._remote) or unknown_failure(
+                failure, self._remote
+            )
             raise error from failure
         except CacheDamaged as damage:
             raise self._damaged(damage) from damage
@@ -285,4 +288,4 @@ class CachedRepository:
 
 
 def _damage_note(why: str) -> str:
-    return f"was damaged, and is made again ({why})"
+    return f"was damaged and has been rebuilt ({why})"

@@ -1,4 +1,4 @@
-"""Commits of upstream: those between two that touch a directory, and who signed one."""
+"""Query upstream commits and verify their signatures."""
 
 from __future__ import annotations
 
@@ -12,13 +12,13 @@ from pkgupdate.upstream.gateway import Gateway, GitFailure
 from pkgupdate.upstream.objects import ObjectReader
 
 FORMAT: Final = "%H%x00%an%x00%ae%x00%aI%x00%B"
-"""What `git log -z` has to print of each commit for `commit_of`."""
+"""The `git log -z` format that `commit_of` parses."""
 
 
 class Commit(NamedTuple):
     """One commit. Author and message come from upstream: never print them unescaped.
 
-    The message is without credentials, but for that as upstream has it.
+    Credentials in the message are redacted.
 
     date: author date, ISO 8601 with offset.
     """
@@ -36,8 +36,8 @@ def log(
 ) -> list[Commit]:
     """Return the commits of `old..new` that touch `directory`, newest first.
 
-    first_parents: of a merged branch, only the merge. Both must be in the repository with their
-    history. Raises GitFailure.
+    first_parents: as `git log --first-parent`.
+    The history of both commits must be cached. Raises GitFailure.
     """
     order = "--first-parent" if first_parents else "--topo-order"
     return _commits(gateway, order, f"{old}..{new}", "--", directory.strip("/") or ".")
@@ -49,16 +49,16 @@ def commits_named(gateway: Gateway, ids: Sequence[str]) -> list[Commit]:
 
 
 def parents(gateway: Gateway, ids: Sequence[str]) -> dict[str, list[str]]:
-    """Return the parents of each commit that has some. Raises GitFailure."""
+    """Return the parents of each non-root commit. Raises GitFailure."""
     listing = gateway.run("rev-list", "--no-walk=unsorted", "--parents", *ids).stdout.decode()
     lines = (line.split(" ") for line in bare_lines(listing))
     return {commit: above for commit, *above in lines if above}
 
 
 def versions(gateway: Gateway, commit: str, path: str) -> dict[str, str]:
-    """Return the ids that a file had up to a commit, whose history is there, newest first.
+    """Map each past blob id of a file to the commit that introduced it, newest first.
 
-    Each with the commit that brought it. Raises GitFailure.
+    The history of `commit` must be cached. Raises GitFailure.
     """
     options = ("--format=%H", "--raw", "--no-abbrev", "--no-renames", "--no-show-signature")
     changes = gateway.run("--literal-pathspecs", "log", *options, commit, "--", path).stdout
@@ -72,7 +72,7 @@ def versions(gateway: Gateway, commit: str, path: str) -> dict[str, str]:
 
 
 def merge_base(gateway: Gateway, one: str, other: str) -> str:
-    """Return the newest commit that both come from; empty if there is none. Raises GitFailure."""
+    """Return the best common ancestor; empty if there is none. Raises GitFailure."""
     try:
         return gateway.run("merge-base", one, other).stdout.decode().partition("\n")[0]
     except GitFailure as failure:
@@ -82,7 +82,7 @@ def merge_base(gateway: Gateway, one: str, other: str) -> str:
 
 
 def independent(gateway: Gateway, ids: Sequence[str]) -> list[str]:
-    """Return those of the commits from which no other one comes. Raises GitFailure."""
+    """Return the commits that are not ancestors of the others. Raises GitFailure."""
     return gateway.run("merge-base", "--independent", *ids).stdout.decode().split() if ids else []
 
 
@@ -102,22 +102,20 @@ def _commits(gateway: Gateway, *which: str) -> list[Commit]:
 
 
 def commit_of(fields: Sequence[str]) -> Commit:
-    """The commit that `FORMAT` printed."""
+    """Parse the fields printed with `FORMAT`."""
     commit, author, email, date, message = fields
     first, _, body = redact(message).strip().partition("\n\n")
-    subject = " ".join(
-        line.strip() for line in first.split("\n")
-    )  # as `git log --format=%s` has it
+    subject = " ".join(line.strip() for line in first.split("\n"))  # like `git log --format=%s`
     return Commit(commit, author, email, date, subject, body.strip())
 
 
-_HINT = "git checks with gpg's or ssh's trusted keys (git config gpg.format, allowedSignersFile)"
+_HINT = "Git uses your trusted GPG or SSH keys (git config gpg.format, allowedSignersFile)"
 
 
 def verify(gateway: Gateway, reader: ObjectReader, commit: str, tag: str, tag_object: str) -> None:
     """Verify an annotated tag that points to `commit`, else the commit itself.
 
-    A signature counts only for the very tag that was asked for: a server could answer for `v2` with
+    A signature is valid only for the requested tag name: a server could answer for `v2` with
     the signed tag object of `v1`.
 
     Raises UpstreamError `signature-missing` and `signature-bad`.
@@ -131,8 +129,8 @@ def verify(gateway: Gateway, reader: ObjectReader, commit: str, tag: str, tag_ob
         if (name, inner["object"]) != (tag, commit):
             raise UpstreamError(
                 "signature-bad",
-                f"the tag object of '{printable(tag)}' is one of '{printable(name)}'",
-                why="a signed tag was put under another name",
+                f"the tag object of '{printable(tag)}' is named '{printable(name)}'",
+                why="a signed tag was published under a different name",
             )
         if b"-----BEGIN " in data:
             _check(gateway, "verify-tag", tag_object, f"tag '{printable(tag)}'")

@@ -1,6 +1,6 @@
-"""A repository with packages of others in it: read like an upstream, and written to.
+"""A repository that consumes packages: read like an upstream, but also pushed to.
 
-Commits are made in its cache, on top of those that were fetched, and pushed from there.
+Commits are created in its cache, on top of fetched commits, and pushed from there.
 """
 
 from __future__ import annotations
@@ -16,37 +16,42 @@ from typing import Final, NamedTuple
 from pkgupdate.errors import UpstreamError
 from pkgupdate.printable import clean, said
 from pkgupdate.regex import regex
-from pkgupdate.upstream.failures import changed_meanwhile, meaning, refuses_whole_push, unexplained
+from pkgupdate.upstream.failures import (
+    changed_meanwhile,
+    classify_failure,
+    refuses_whole_push,
+    unknown_failure,
+)
 from pkgupdate.upstream.gateway import GitFailure
 from pkgupdate.upstream.refs import parse_all_refs
 from pkgupdate.upstream.repository import Upstream
 
-_MADE: Final = "refs/pkgupdate/made"
+_DRAFT_REF: Final = "refs/pkgupdate/made"
 _REFUSED: Final = regex(r"^ ! \[[^\]]*\] +(?:\S+ -> )?(\S+) \((.*)\)$", re.MULTILINE)
-_FOLDER: Final = regex(
+_REF_CONFLICT: Final = regex(
     r"cannot lock ref '([^']+)': (?:'([^']+)' exists; cannot create|cannot process '([^']+)')"
 )
 IN_THE_WAY: Final = " is in the way"
-"""How the reason ends for a ref that would need a folder where another one is, or that is one."""
+"""Ends the rejection reason for a directory/file conflict between refs, like `a` and `a/b`."""
 _DATE: Final = regex(r"^committer .* (\d+) [-+]\d+$", re.MULTILINE)
 _REMOTE_LINE: Final = regex(r"^remote: (.*\S)", re.MULTILINE)
-"""What a hook says."""
-_LINES: Final = 8
-_TRIES: Final = 2
-"""So often is pushed again if others push to the same refs."""
+"""A line of output from a server hook."""
+_MAX_HOOK_LINES: Final = 8
+_RETRIES: Final = 2
+"""Retries after a concurrent push to the same refs."""
 STALE: Final = "stale info"
-"""The reason for a ref that is not what it has to be."""
+"""Git's rejection reason for a ref that does not have the expected value."""
 NOT_ASKED: Final = "no request: "
-"""How the reason begins for a branch that was pushed, but whose push options had no effect."""
+"""Starts the reason for a branch that was pushed, but whose push options had no effect."""
 _OPTIONS_FAILED: Final = regex(r"Error encountered with push options .*': (.+?)(?: ={3}|$)")
-"""What GitLab says then, in as many lines as it likes; the push itself succeeds."""
-_ALL_OR_NONE: Final = "atomic "
-"""How the reason begins for which a ref was refused that was only pushed beside a bad one."""
+"""GitLab's message for failed push options. It may span lines; the push itself succeeds."""
+_ATOMIC_FAILURE: Final = "atomic "
+"""Starts the reason for a ref rejected only because another ref of an atomic push failed."""
 
 
 _ATTRIBUTES: Final = ".gitattributes"
-_PLAIN: Final = {"core.autocrlf": "false", "core.safecrlf": "false"}
-"""Settings that would make another commit of the same files on another machine."""
+_PORTABLE_CONFIG: Final = {"core.autocrlf": "false", "core.safecrlf": "false"}
+"""Overrides settings that would make commits differ between machines."""
 
 
 class FileEdit(NamedTuple):
@@ -58,7 +63,7 @@ class FileEdit(NamedTuple):
 
 
 class Draft(NamedTuple):
-    """A commit that is to be made. parent: its id, or `:N` for the N-th draft of the same call.
+    """A commit to create. parent: an id, or `:N` for the N-th draft of the same call.
 
     author, committer: `NAME <ADDRESS> SECONDS ZONE`.
     """
@@ -71,10 +76,11 @@ class Draft(NamedTuple):
 
 
 class RefChange(NamedTuple):
-    """A ref of the server that is to be pushed.
+    """A ref update to push.
 
-    new: the commit, empty to delete the ref. old: what the ref has to be now, empty if it must not
-    be there; None: the server decides. beside: another ref, and what that has to be now.
+    new: the commit; empty deletes the ref.
+    old: the expected current value; empty if the ref must not exist, None to let the server decide.
+    beside: another ref and its expected current value.
     """
 
     name: str
@@ -84,14 +90,14 @@ class RefChange(NamedTuple):
 
 
 class Downstream(Upstream):
-    """Every method may raise what those of `Upstream` do."""
+    """A repository that can be pushed to. Raises the same errors as `Upstream`."""
 
     def all_refs(self, patterns: Iterable[str]) -> tuple[str, Mapping[str, str]]:
-        """The default branch, and the refs that fit the patterns, by their full names."""
+        """Return the default branch and the refs matching the patterns, by full name."""
         return parse_all_refs(self._online(lambda: self._fetcher.all_refs(patterns)))
 
     def ensure_trees(self, commits: Iterable[str]) -> None:
-        """Have the commits with their trees in the cache, by one fetch for all of them."""
+        """Cache the commits and their trees with a single fetch."""
         wanted: dict[tuple[str, str | None], None] = dict.fromkeys((c, None) for c in commits)
         self._ensured |= wanted
         absent = [place for place in wanted if not self._cache.is_ready(*place)]
@@ -99,66 +105,66 @@ class Downstream(Upstream):
             self._online(lambda: self._fill(absent))
 
     def message(self, commit: str) -> tuple[str, str]:
-        """The head of a commit (tree, parents, author, committer) and its message, as written."""
+        """Return a commit's raw headers (tree, parents, author, committer) and message."""
         head, _, text = self._reader.read_one(commit).data.partition(b"\n\n")
         return head.decode("utf-8", "surrogateescape"), text.decode("utf-8", "surrogateescape")
 
     def date(self, commit: str) -> int:
-        """When a commit was made, in seconds."""
+        """Return the committer date as a Unix timestamp."""
         head, _ = self.message(commit)
         found = _DATE.search(head)
         return int(found[1]) if found else 0
 
     def last_change(self, commit: str, path: str) -> tuple[str, int]:
-        """The commit by which a file became what it is on this branch, and its date in seconds.
+        """Return the id and timestamp of the last first-parent commit that changed a file.
 
-        A merge counts, and not the commits that it brought. Fetches the history.
+        Fetches the history.
         """
         self.ensure_history([commit])
-        words = ("log", "-1", "--first-parent", "--format=%H %ct")
-        output = self._recovering(lambda: self.git.run(*words, commit, "--", path))
+        args = ("log", "-1", "--first-parent", "--format=%H %ct")
+        output = self._recovering(lambda: self.git.run(*args, commit, "--", path))
         changed, _, date = output.stdout.decode().partition(" ")
         return changed, int(date or 0)
 
     def beyond(self, commits: Iterable[str], base: str) -> list[tuple[str, str, str]]:
-        """The commits that `base` lacks in the history of these, which it fetches.
+        """List the commits reachable from `commits` but not from `base`, fetching history.
 
-        Each with the one of `commits` from which it is reached, and its message.
+        Each result is (id, the tip that reaches it, message).
         """
         wanted = list(dict.fromkeys(commits))
         if not wanted:
             return []
         self.ensure_history([base, *wanted])
-        words = ("log", "-z", "--no-color", "--no-show-signature", "--format=%H %S %B", "--stdin")
+        args = ("log", "-z", "--no-color", "--no-show-signature", "--format=%H %S %B", "--stdin")
         listed = "".join(f"{commit}\n" for commit in wanted).encode()
-        output = self._recovering(lambda: self.git.run(*words, f"^{base}", stdin=listed))
+        output = self._recovering(lambda: self.git.run(*args, f"^{base}", stdin=listed))
         entries = output.stdout.decode("utf-8", "replace").split("\0")
         return [(*entry.split(" ", 2),) for entry in entries if entry]  # type: ignore[misc]
 
     def took(self, tip: str, commit: str, path: str = "") -> bool:
-        """Has the branch that ends at `tip` taken in, by commits of its own, what another one did?
+        """Return whether `commit` was squashed or rebased onto the branch ending at `tip`.
 
-        So it has after a squash or a rebase: since the two went apart, after one of its commits
-        every file that was changed there was as it is in `commit`; path: one of them that tells it
-        for all. Their history has to be in the cache.
+        That is the case if, at some commit of the branch, all files that `commit` changed since the
+        merge base have the same content as in `commit`. Both histories must be cached.
+        path: compare only this file.
         """
         changed = {os.fsencode(path)} - {b""}
         if not changed and (base := self.merge_base(tip, commit)):
             changed = self._differing(base, commit)
         if not changed:
             return False
-        words = ("--literal-pathspecs", "log", "--first-parent", "--format=%H", "--stdin")
+        args = ("--literal-pathspecs", "log", "--first-parent", "--format=%H", "--stdin")
         listed = b"\n".join((f"{tip}\n^{commit}\n--".encode(), *changed, b""))
-        since = self._recovering(lambda: self.git.run(*words, stdin=listed)).stdout.decode().split()
+        since = self._recovering(lambda: self.git.run(*args, stdin=listed)).stdout.decode().split()
         return any(changed.isdisjoint(self._differing(taking, commit)) for taking in since)
 
     def _differing(self, one: str, other: str) -> set[bytes]:
-        """The paths of the files that are not the same in two commits."""
-        words = ("diff-tree", "-r", "-z", "--name-only", "--no-renames", one, other)
-        return {*self._recovering(lambda: self.git.run(*words)).stdout.split(b"\0")} - {b""}
+        """Return the paths that differ between two commits."""
+        args = ("diff-tree", "-r", "-z", "--name-only", "--no-renames", one, other)
+        return {*self._recovering(lambda: self.git.run(*args)).stdout.split(b"\0")} - {b""}
 
     def as_stored(self, commit: str, edits: Sequence[FileEdit]) -> Sequence[FileEdit]:
-        """The edits with the line ends that Git stores on top of a commit, by its `.gitattributes`.
+        """Normalize the edits' line endings according to a commit's `.gitattributes`.
 
         Filters, such as that of Git LFS, are not run.
         """
@@ -179,7 +185,7 @@ class Downstream(Upstream):
                 self.git.run("read-tree", commit)
                 add = ("update-index", "--add", "-z", "--stdin")
                 paths = b"".join(os.fsencode(f"{path}\0") for path in texts)
-                self.git.run(f"--work-tree={folder}", *add, config=_PLAIN, stdin=paths)
+                self.git.run(f"--work-tree={folder}", *add, config=_PORTABLE_CONFIG, stdin=paths)
                 listing = self.git.run("ls-files", "--stage", "-z").stdout
             finally:
                 index.unlink(missing_ok=True)
@@ -193,7 +199,7 @@ class Downstream(Upstream):
         ]
 
     def make_commits(self, drafts: Sequence[Draft]) -> list[str]:
-        """Write commits into the cache, by one process, and return their ids."""
+        """Write commits into the cache with one Git process, and return their ids."""
         stream = b"feature done\n" + b"".join(
             _as_stream(draft, number) for number, draft in enumerate(drafts, 1)
         )
@@ -212,23 +218,23 @@ class Downstream(Upstream):
         return made
 
     def push(self, changes: Iterable[RefChange], options: Iterable[str] = ()) -> dict[str, str]:
-        """Change refs of the server, all in one step; options: for the server.
+        """Push ref updates atomically, with the given push options.
 
-        Returns those that it refused, or that are not what they have to be, with the reason, and
-        what a hook said; the others are pushed without them. Some hooks judge a push as a whole and
-        refuse all for one: then each change is pushed alone. See `NOT_ASKED`, too.
+        Returns the rejected or stale refs, each with the reason and any hook output; the rest are
+        pushed without them. If a hook rejects the entire push, each ref is retried separately. See
+        also `NOT_ASKED`.
         """
-        wanted, words = list(changes), list(options)
-        refused = self._online(lambda: self._push(wanted, words))
+        wanted, args = list(changes), list(options)
+        refused = self._online(lambda: self._push(wanted, args))
         declined = [c for c in wanted if refuses_whole_push(refused.get(c.name, ""))]
         for change in declined if len(declined) > 1 else ():
             del refused[change.name]
-            refused |= self._online(partial(self._push, [change], words))
+            refused |= self._online(partial(self._push, [change], args))
         return refused
 
     def _push(self, changes: list[RefChange], options: list[str]) -> dict[str, str]:
         refused: dict[str, str] = {}
-        tries = _TRIES
+        tries = _RETRIES
         while changes:
             try:
                 beside = dict(change.beside for change in changes if change.beside)
@@ -243,17 +249,19 @@ class Downstream(Upstream):
                 if "does not support push options" in failure.stderr:
                     raise UpstreamError(
                         "push-refused",
-                        f"the server of {self.repo} takes no push options",
-                        hint="`refsFor` and `pushOptions` need them; elsewhere, `command` opens "
+                        f"the server of {self.repo} does not support push options",
+                        hint="`refsFor` and `pushOptions` need them; use `command` to open pull "
                         "requests",
                     ) from failure
                 found = self._refusals(changes, failure)
                 is_blocked = any(why.endswith(IN_THE_WAY) for why in found.values())
                 if tries and not is_blocked and changed_meanwhile(failure):
                     tries -= 1
-                    continue  # now Git sees by itself which refs are not what they have to be
+                    continue  # on the retry, Git reports which refs are stale
                 if not found:
-                    error = meaning(failure, self._remote) or unexplained(failure, self._remote)
+                    error = classify_failure(failure, self._remote) or unknown_failure(
+                        failure, self._remote
+                    )
                     raise error from failure
                 refused |= found
                 changes = [change for change in changes if change.name not in found]
@@ -267,15 +275,15 @@ class Downstream(Upstream):
     def _refusals(self, changes: Iterable[RefChange], failure: GitFailure) -> dict[str, str]:
         text = clean(failure.stderr, self._remote.secrets)
         reasons = dict(_REFUSED.findall(text))
-        for name, there, beside in _FOLDER.findall(text):
-            below = [c.name for c in changes if there and c.name.startswith(f"{there}/")]
-            reasons |= dict.fromkeys((name, *below), f"{there or beside}{IN_THE_WAY}")
-        told = "\n".join(["", *_REMOTE_LINE.findall(said(text))[-_LINES:]]).rstrip()
+        for name, existing, beside in _REF_CONFLICT.findall(text):
+            below = [c.name for c in changes if existing and c.name.startswith(f"{existing}/")]
+            reasons |= dict.fromkeys((name, *below), f"{existing or beside}{IN_THE_WAY}")
+        hook_output = "\n".join(["", *_REMOTE_LINE.findall(said(text))[-_MAX_HOOK_LINES:]]).rstrip()
         return {
-            change.name: f"{why}{told if why.endswith('hook declined') else ''}"
+            change.name: f"{why}{hook_output if why.endswith('hook declined') else ''}"
             for change in changes
             for name, why in reasons.items()
-            if not why.startswith(_ALL_OR_NONE)
+            if not why.startswith(_ATOMIC_FAILURE)
             and any(f"/{n}".endswith(f"/{name}") for n in (change.name, *(change.beside or ())[:1]))
         }
 
@@ -286,9 +294,11 @@ def _has_crlf(edit: FileEdit) -> bool:
 
 
 def _as_stream(draft: Draft, number: int) -> bytes:
-    """The commit in the language of `git fast-import`."""
+    """Serialize a commit for `git fast-import`."""
     message = draft.message.encode("utf-8", "surrogateescape")
-    head = f"commit {_MADE}\nmark :{number}\nauthor {draft.author}\ncommitter {draft.committer}\n"
+    head = (
+        f"commit {_DRAFT_REF}\nmark :{number}\nauthor {draft.author}\ncommitter {draft.committer}\n"
+    )
     parts = [
         head.encode(),
         b"data %d\n" % len(message),

@@ -1,7 +1,7 @@
-"""What a failed git process means for the user: one table from git's words to an error.
+"""Translate Git's error output into errors for the user.
 
-git runs with LC_ALL=C, so its own texts are in English; what servers add may not be. The patterns
-are compiled when a process has failed, which is rare.
+Git runs with LC_ALL=C, so its own messages are in English; a server's may not be. Failures are
+rare, so the patterns are compiled on use.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ _NO_CONNECTION = (
     r"|unable to connect|connection (?:refused|timed out)|network is unreachable"
     r"|no route to host|unable to look up|name or service not known"
 )
-_BROKEN_OFF = (
+_INTERRUPTED = (
     r"early eof|unexpected disconnect|hung up unexpectedly|rpc failed|connection reset|broken pipe"
     r"|transfer closed|invalid index-pack output|pack has bad object|bad pack header"
     r"|protocol error|expected flush|unexpected eof|expected .* after|unable to rewind rpc"
@@ -38,8 +38,8 @@ _CHANGED = (
     r"|incorrect old value|reference (?:already exists|does not exist)"
 )
 _WHOLE_PUSH = r"^pre-receive hook declined|^push declined"
-# The first that matches decides: an ssh log-in that fails also ends in "could not read".
-_MEANINGS = (
+# The first match wins: a failed SSH login also ends in "could not read".
+_ERRORS = (
     (
         "auth-failed",
         (
@@ -48,26 +48,26 @@ _MEANINGS = (
             r"|invalid (?:credentials|username)|access denied|not authorized"
         ),
         "access to {repo} was refused",
-        "git takes credentials from its own helpers (git help credentials), ssh keys from the "
+        "Git uses its credential helpers (git help credentials) and keys from the "
         "ssh agent; check that `git ls-remote {repo}` works",
     ),
     (
         "timeout",
         r"operation (?:too slow|timed out)",
         "the repository {repo} did not answer in time",
-        "try again, or give it more time: PKGUPDATE_STALL_TIMEOUT=SECONDS",
+        "try again, or raise the timeout: PKGUPDATE_STALL_TIMEOUT=SECONDS",
     ),
     (
         "git-failed",
         r"repository corruption on the remote side",
-        "the repository {repo} is damaged where it is kept",
-        "tell its owner: `git fsck` there says what is missing",
+        "the repository {repo} is corrupt on the server",
+        "ask its owner to run `git fsck` on it",
     ),
     (
         "fetch-interrupted",
-        _BROKEN_OFF,
-        "the connection to {repo} broke off during the transfer",
-        "run the command again; what was fetched before is kept",
+        _INTERRUPTED,
+        "the connection to {repo} was interrupted during the transfer",
+        "run the command again; earlier downloads are still cached",
     ),
     (
         "repo-unreachable",
@@ -89,47 +89,47 @@ _MEANINGS = (
 
 
 def refused_ids(failure: GitFailure) -> bool:
-    """Say whether the server does not hand out commits by id, or has none of that id."""
-    return _says(failure, _REFUSED)
+    """Return whether the server refuses fetches by id, or lacks the commit."""
+    return _matches(failure, _REFUSED)
 
 
 def refused_filter(failure: GitFailure) -> bool:
-    """Say whether the server leaves out files, but not by this rule."""
-    return _says(failure, "filter '[^']*' not supported")
+    """Return whether the server supports partial clones, but not this filter."""
+    return _matches(failure, "filter '[^']*' not supported")
 
 
-def other_ids(failure: GitFailure) -> bool:
-    """Say whether the ids of server and cache are of two kinds, SHA-1 and SHA-256."""
-    return _says(failure, "mismatched algorithms")
+def is_hash_mismatch(failure: GitFailure) -> bool:
+    """Return whether server and cache use different object formats (SHA-1, SHA-256)."""
+    return _matches(failure, "mismatched algorithms")
 
 
 def not_found(failure: GitFailure) -> bool:
-    """Say whether there is no repository at the address."""
-    return _says(failure, _NOT_FOUND) and not _says(failure, _NO_CONNECTION)
+    """Return whether there is no repository at the address."""
+    return _matches(failure, _NOT_FOUND) and not _matches(failure, _NO_CONNECTION)
 
 
 def changed_meanwhile(failure: GitFailure) -> bool:
-    """Say whether refs may have changed after the server had told a push what they are."""
-    return _says(failure, _CHANGED)
+    """Return whether a concurrent push may have changed the advertised refs."""
+    return _matches(failure, _CHANGED)
 
 
 def refuses_whole_push(why: str) -> bool:
-    """Say whether a ref was refused for what else there was in the push, as far as is known."""
+    """Return whether a rejection may have been caused by another ref in the push."""
     return re.search(_WHOLE_PUSH, why) is not None
 
 
-def meaning(failure: GitFailure, remote: Remote) -> UpstreamError | None:
-    """Return the error to raise, or None if the fault may lie in the cache instead."""
+def classify_failure(failure: GitFailure, remote: Remote) -> UpstreamError | None:
+    """Return the error to raise, or None if a damaged cache may be the cause."""
     repo = remote.public
     if failure.timed_out:
         return UpstreamError(
             "timeout",
             f"the repository {repo} did not answer in time",
             why=failure.stderr,
-            hint="try again, or give it more time",
+            hint="try again, or raise the timeout",
         )
-    for code, words, what, hint in _MEANINGS:
-        if _says(failure, words):
+    for code, pattern, what, hint in _ERRORS:
+        if _matches(failure, pattern):
             return UpstreamError(
                 code,
                 what.format(repo=repo),
@@ -139,14 +139,14 @@ def meaning(failure: GitFailure, remote: Remote) -> UpstreamError | None:
     return None
 
 
-def unexplained(failure: GitFailure, remote: Remote) -> UpstreamError:
-    """Return the error for a failure of no known kind, after the cache was made anew."""
+def unknown_failure(failure: GitFailure, remote: Remote) -> UpstreamError:
+    """Return the error for an unrecognized failure that rebuilding the cache did not fix."""
     return UpstreamError(
         "git-failed",
         f"git {failure.command} failed for {remote.public}",
-        why=clean(failure.stderr, remote.secrets) or f"it ended with status {failure.status}",
+        why=clean(failure.stderr, remote.secrets) or f"it exited with status {failure.status}",
     )
 
 
-def _says(failure: GitFailure, pattern: str) -> bool:
+def _matches(failure: GitFailure, pattern: str) -> bool:
     return re.search(pattern, failure.stderr, re.IGNORECASE) is not None

@@ -1,10 +1,9 @@
-"""Bringing objects from the upstream into the cache: as few trips and as few objects as it allows.
+"""Fetch into the cache with as few round trips and objects as the server allows.
 
-One shallow fetch brings every commit that is needed, without blobs where the server can leave them
-out; a second one then brings the blobs below the package's directory, all at once. A repository on
-this machine sends all but the large ones with the commits; those are fetched when they are read.
-What is over the limit of `maxFileSize` stays behind either way. Servers that do not hand out
-commits by id are asked for all branches and tags, with their history.
+One shallow fetch gets all required commits, without blobs if the server supports filters. A second
+gets the blobs below the package directory. A local repository sends small blobs with the commits,
+and large ones on demand. Blobs over `maxFileSize` are filtered out in both cases. If a server
+refuses fetches by id, all branches and tags are fetched with their history.
 """
 
 from __future__ import annotations
@@ -21,17 +20,17 @@ from pkgupdate.upstream.gateway import REMOTE, Gateway, GitFailure, Output
 from pkgupdate.upstream.remote import Remote
 
 HISTORY: Final = "history"
-"""The mark of a cache that has more of some commit than its trees."""
+"""Marks a cache that holds commit history."""
 LARGE: Final = 8 << 20
-"""Bytes of a blob that a repository on this machine sends only if it is asked for."""
+"""The size in bytes from which a local repository sends a blob only on demand."""
 _PARTIAL = "partial"
 _UPLOAD_PACK = "git -c uploadpack.allowFilter=true upload-pack"
-"""What Git starts for a repository on this machine, whatever that one allows others."""
-_WITH_GAPS = {"remote.upstream.promisor": "true"}
-"""So that objects which were left out are no damage to Git.
+"""Enables filters for a local repository, regardless of its configuration."""
+_PROMISOR = {"remote.upstream.promisor": "true"}
+"""Keeps Git from treating omitted objects as corruption.
 
-Only for single processes: in the repository's own configuration it would make readers fetch each
-missing object alone.
+Set per process: in the repository's config, it would make readers fetch each missing object
+separately.
 """
 _WHOLE_HISTORY = "--depth=2147483647"
 _EVERYTHING = ("+refs/heads/*:refs/pkgupdate/heads/*", "+refs/tags/*:refs/pkgupdate/tags/*")
@@ -39,7 +38,7 @@ _FETCH = ("fetch", "--no-tags", "--no-write-fetch-head", "--no-recurse-submodule
 
 
 class FilterRefused(Exception):
-    """The server left blobs out and then did not hand them out by id."""
+    """The server omitted blobs and then refused to send them by id."""
 
 
 class Fetcher:
@@ -53,7 +52,7 @@ class Fetcher:
         self.filtering = True
 
     def use_git_suffix(self) -> bool:
-        """Try `REPO.git` from now on, as some servers want; False if there is nothing to try."""
+        """Use `REPO.git` from now on, as some servers require; False if that cannot help."""
         if self._url.endswith(".git") or self._is_local:
             return False
         self._url += ".git"
@@ -61,55 +60,56 @@ class Fetcher:
 
     def branches_and_tags(self) -> bytes:
         """Return git's list of all branches and tags. Raises GitFailure."""
-        return self._talk("ls-remote", "--heads", "--tags", REMOTE).stdout
+        return self._run_remote("ls-remote", "--heads", "--tags", REMOTE).stdout
 
     def head(self) -> bytes:
-        """Return git's answer about the default branch. Raises GitFailure."""
-        return self._talk("ls-remote", "--symref", REMOTE, "HEAD").stdout
+        """Return the `ls-remote` output for HEAD. Raises GitFailure."""
+        return self._run_remote("ls-remote", "--symref", REMOTE, "HEAD").stdout
 
     def all_refs(self, patterns: Iterable[str]) -> bytes:
-        """Return git's list of the default branch and of all refs that fit. Raises GitFailure."""
-        return self._talk("ls-remote", "--symref", REMOTE, "HEAD", *patterns).stdout
+        """Return the `ls-remote` output for HEAD and the patterns. Raises GitFailure."""
+        return self._run_remote("ls-remote", "--symref", REMOTE, "HEAD", *patterns).stdout
 
     def push(self, refspecs: list[str], expected: Mapping[str, str], options: Iterable[str]) -> str:
-        """Push, all or nothing where the server knows how; expected: what refs have to be now.
+        """Push, atomically if the server supports it, and return Git's stderr.
 
-        Returns what Git and the server said. Raises GitFailure.
+        expected: the required current value of each ref. Raises GitFailure.
         """
-        words = [f"--force-with-lease={name}:{old}" for name, old in expected.items()]
-        words += [f"--push-option={option}" for option in options]
+        args = [f"--force-with-lease={name}:{old}" for name, old in expected.items()]
+        args += [f"--push-option={option}" for option in options]
         try:
-            return self._talk("push", "--atomic", "--no-verify", *words, REMOTE, *refspecs).stderr
+            return self._run_remote(
+                "push", "--atomic", "--no-verify", *args, REMOTE, *refspecs
+            ).stderr
         except GitFailure as failure:
             if "does not support --atomic" not in failure.stderr:
                 raise
-            return self._talk("push", "--no-verify", *words, REMOTE, *refspecs).stderr
+            return self._run_remote("push", "--no-verify", *args, REMOTE, *refspecs).stderr
 
     def commits(
-        self, commits: list[str], is_there: Callable[[str], bool], repo: str, *, depth: int = 1
+        self, commits: list[str], is_cached: Callable[[str], bool], repo: str, *, depth: int = 1
     ) -> None:
         """Fetch commits with their trees, and with their blobs where the server sends them.
 
-        depth: so many of the history of each; only in a cache without the mark HISTORY. Raises
+        depth: as `git fetch --depth`; only for a cache without the HISTORY marker. Raises
         UpstreamError `commit-gone`, GitFailure.
         """
         self._cache.sweep()
         try:
-            output = self._fetch(f"--depth={depth}", "--stdin", REMOTE, stdin=_kept(commits))
+            output = self._fetch(f"--depth={depth}", "--stdin", REMOTE, stdin=_refspecs(commits))
         except GitFailure as failure:
             if not refused_ids(failure):
                 raise
             output = self.everything()
             for commit in commits:
-                if not is_there(commit):
+                if not is_cached(commit):
                     raise commit_gone(commit, repo) from failure
         self.record(commits, output)
 
     def names(self, names: Iterable[str], commits: Iterable[str]) -> Output:
-        """Fetch those of the branches and tags that there are, and commits, all in one trip.
+        """Fetch full ref names and commits in one round trip, ignoring refs that do not exist.
 
-        names: in full. Git asks for the list of refs by itself; a name with a star in it is a
-        pattern to it, which may match nothing. Raises GitFailure.
+        Each name gets a `*`, because Git allows a pattern to match nothing. Raises GitFailure.
         """
         self._cache.sweep()
         starred = (name.removeprefix("refs/").replace("s/", "*s/", 1) for name in names)
@@ -134,7 +134,7 @@ class Fetcher:
         """Fetch the history of commits. Raises GitFailure."""
         self._cache.sweep()
         self._cache.record(HISTORY)
-        output = self._fetch(_WHOLE_HISTORY, "--stdin", REMOTE, stdin=_kept(commits))
+        output = self._fetch(_WHOLE_HISTORY, "--stdin", REMOTE, stdin=_refspecs(commits))
         self.record(commits, output)
 
     def tag(self, tag: str) -> None:
@@ -143,12 +143,11 @@ class Fetcher:
         self._fetch("--depth=1", REMOTE, f"+refs/tags/{tag}:refs/pkgupdate/tags/{tag}")
 
     def blobs(self, oids: Iterable[str], trees: Iterable[str], known: Iterable[str]) -> None:
-        """Fetch those blobs below the trees that are neither in the cache nor over the limit.
+        """Fetch the missing blobs below the trees, up to the size limit.
 
-        Blobs that are asked for by id come whatever their size; those of a tree do not. known:
-        commits of which the cache has the same directories. The server leaves out all that these
-        commits hold; if that was too much, as a file came from elsewhere in them, a second trip
-        asks for everything. Raises FilterRefused, GitFailure.
+        The size filter applies to blobs requested through a tree, but not by id. `known` lists
+        commits whose directories are cached. The server omits everything reachable from them, so a
+        file moved in from another directory needs a second fetch. Raises FilterRefused, GitFailure.
         """
         wanted = list(oids)
         tips = [f"--negotiation-tip={commit}" for commit in dict.fromkeys(known)]
@@ -162,7 +161,7 @@ class Fetcher:
             raise
 
     def _fetch_below(self, trees: Iterable[str], having: list[str], blobs: Iterable[str]) -> None:
-        """Fetch what the trees hold; if the server knows no limit, the blobs of any size."""
+        """Fetch the trees' contents, or the blobs by id if the server has no size filter."""
         negotiate = "" if having else "noop"
         try:
             # Without a depth, Git would not ask for trees that it has.
@@ -174,8 +173,8 @@ class Fetcher:
             self._fetch("--stdin", REMOTE, stdin=_lines(blobs), negotiate="noop")
 
     def repack(self) -> None:
-        """Make one pack of all, losing nothing. Raises GitFailure."""
-        self._gateway.run("repack", "-a", "-d", "-k", "-q", config=_WITH_GAPS)
+        """Combine all packs, keeping unreachable objects. Raises GitFailure."""
+        self._gateway.run("repack", "-a", "-d", "-k", "-q", config=_PROMISOR)
         self._gateway.run("pack-refs", "--all")
 
     def _missing(self, oids: Iterable[str]) -> list[str]:
@@ -184,11 +183,11 @@ class Fetcher:
         return [fields[0] for fields in lines if fields[1:] == ["missing"]]
 
     def record(self, commits: Iterable[str], output: Output) -> None:
-        """Note that these commits came with a fetch that wrote `output`."""
+        """Mark commits as fetched. `output` shows whether the server applied the filter."""
         is_filtered = self.filtering and "filtering not recognized" not in output.stderr
         if is_filtered and not self._is_local:
             self._cache.record(_PARTIAL)
-        # A server counts on the blobs of commits that it has sent before, left out or not.
+        # A server assumes that we have all blobs of earlier commits, even filtered ones.
         whole = not self._cache.has(_PARTIAL)
         for commit in commits:
             self._cache.set_ready(commit, whole=whole)
@@ -202,21 +201,23 @@ class Fetcher:
             which = "none"
             if blobs or (self._is_local and not self._cache.has(_PARTIAL)):
                 which = f"limit={limit if blobs else min(limit, LARGE)}"
-            config = {**_WITH_GAPS, "remote.upstream.partialCloneFilter": f"blob:{which}"}
+            config = {**_PROMISOR, "remote.upstream.partialCloneFilter": f"blob:{which}"}
         if self._is_local:
             config["remote.upstream.uploadPack"] = _UPLOAD_PACK
         if negotiate:
             config["fetch.negotiationAlgorithm"] = negotiate
         try:
-            return self._talk(*_FETCH, *args, config=config, stdin=stdin)
+            return self._run_remote(*_FETCH, *args, config=config, stdin=stdin)
         except GitFailure as failure:
             if blobs or not self.filtering or not refused_filter(failure):
                 raise
             self.filtering = False
             return self._fetch(*args, stdin=stdin, negotiate=negotiate)
 
-    def _talk(self, *args: str, config: dict[str, str] | None = None, stdin: bytes = b"") -> Output:
-        if self._gateway.names(f"{self._url}.git"):  # which kpt does not store
+    def _run_remote(
+        self, *args: str, config: dict[str, str] | None = None, stdin: bytes = b""
+    ) -> Output:
+        if self._gateway.has_config_for(f"{self._url}.git"):  # which kpt does not store
             self.use_git_suffix()
         config = {"remote.upstream.url": self._url, **(config or {})}
         return self._gateway.ask(*args, config=config, stdin=stdin)
@@ -226,8 +227,8 @@ def _lines(oids: Iterable[str]) -> bytes:
     return "".join(f"{oid}\n" for oid in dict.fromkeys(oids)).encode()
 
 
-def _kept(commits: Iterable[str]) -> bytes:
-    """What fetches these commits and keeps them, for stdin: they may be too many for arguments."""
+def _refspecs(commits: Iterable[str]) -> bytes:
+    """Return refspecs for the commits. They go to stdin to avoid the argument length limit."""
     return "".join(f"+{commit}:refs/pkgupdate/{commit}\n" for commit in commits).encode()
 
 
@@ -237,7 +238,7 @@ def commit_gone(commit: str, repo: str) -> UpstreamError:
         "commit-gone",
         f"commit {commit[:12]} is not in {repo} any more",
         why="a branch was rewritten or a tag was moved, and the server has dropped the commit",
-        hint="if this is what the package was fetched from, name another version with the same "
+        hint="if this is the package's locked commit, specify another version with the same "
         "content:\npkgupdate update PACKAGE --original REF (or set upstreamLock.git.commit)\n"
         "or let upstream win wherever files differ: --accept-upstream",
     )

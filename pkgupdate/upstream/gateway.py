@@ -1,10 +1,9 @@
-"""The one gateway to git: every git process of the upstream layer is started here.
+"""Start and supervise every Git process of the upstream layer.
 
-GitPython's command object runs the processes. What it does not do is done here: the inherited
-environment is cleaned, configuration travels in the environment (so that no URL stands in a process
-list or on disk), nothing prompts outside a terminal, and a process that overruns its time, or from
-which nothing is heard any more, is ended with its children. Servers are reached as `git ls-remote`
-reaches them from where the user stands.
+GitPython runs the commands that contact a server. This module cleans the inherited environment,
+passes configuration through it (keeping URLs out of the process list and off the disk), disables
+prompts without a terminal, and stops processes that time out or stall. Servers are reached with the
+settings that `git ls-remote` would use in the working directory.
 """
 
 from __future__ import annotations
@@ -31,14 +30,14 @@ from pkgupdate.preload import import_until
 from pkgupdate.regex import regex
 from pkgupdate.upstream.remote import SCHEMES
 
-# What a caller's environment may decide: how to log in, proxies, certificates, his own settings.
-# The rest (GIT_DIR, GIT_INDEX_FILE, GIT_OBJECT_DIRECTORY, …) points at his repository, not at ours.
-_KEPT = regex(
+# Inherit authentication, proxy, certificate and config variables. The rest (GIT_DIR,
+# GIT_INDEX_FILE, GIT_OBJECT_DIRECTORY, …) refer to the caller's repository.
+_INHERITED = regex(
     r"GIT_(?:SSH(?:_COMMAND|_VARIANT)?|ASKPASS|SSL_\w+|HTTP_\w+|PROXY_\w+|EXEC_PATH|PYTHON_\w+"
     r"|ALLOW_PROTOCOL|CONFIG_(?:GLOBAL|SYSTEM|NOSYSTEM|PARAMETERS|COUNT|KEY_\d+|VALUE_\d+))"
 )
-# What a repository's own configuration says about other repositories; the rest is about itself.
-_ABOUT_OTHERS = regex(
+# The repository settings that affect access to remotes.
+_REMOTE_SETTING = regex(
     r"(?:http|url|credential|ssh|protocol|gpg)\..*|core\.(?:sshcommand|askpass|gitproxy)", re.DOTALL
 )
 _SAFE_CONFIG = {
@@ -51,36 +50,36 @@ _SAFE_CONFIG = {
     "log.showRoot": "true",
     "log.follow": "false",
     "core.bigFileThreshold": "32m",  # larger files pass through Git without being held in memory
-    # A server that has gone silent ends the transfer; keep-alive bytes of a busy one do not.
+    # Abort a stalled transfer. A busy server's keep-alive bytes prevent this.
     "http.lowSpeedLimit": "1",
 }
 _ANSWER_SECONDS = 600.0
-"""What a person at the terminal may need for a password, before the server says anything."""
+"""Time allowed for typing a password before the server's first output."""
 
 REMOTE = "upstream"
-"""What Git calls the server; its address is in the settings of each process."""
-_MOST_TOLD = 3
-"""Refs and objects that are named in the log of what a server was asked."""
+"""The remote name. Its URL is configured per process."""
+_MAX_LOGGED = 3
+"""The number of refs and objects logged per request."""
 _GRACE = 2.0  # seconds between asking a process to end and killing it
 _spawning = threading.Lock()
 _THREADS = 8
-_GLANCE = 0.5
-"""Seconds after which a thread looks whether it is to end."""
-_ending = threading.Event()
+_POLL_SECONDS = 0.5
+"""How often a waiting thread checks for cancellation."""
+_cancelled = threading.Event()
 _T = TypeVar("_T")
 
 
 class Output(NamedTuple):
-    """What a finished git process wrote."""
+    """The output of a finished Git process."""
 
     stdout: bytes
     stderr: str
 
 
-class _Place(NamedTuple):
-    """Where a process runs, and the settings that this adds, which all others override.
+class _Context(NamedTuple):
+    """A process's working directory and extra settings, which have the lowest precedence.
 
-    named: the addresses that settings name (`url.*.insteadOf`, `http.ADDRESS.extraHeader`).
+    named: the URLs with their own settings (`url.*.insteadOf`, `http.URL.extraHeader`).
     """
 
     folder: Path
@@ -89,27 +88,27 @@ class _Place(NamedTuple):
 
 
 class GitFailure(Exception):
-    """A git process failed; the caller knows what that means for the user.
+    """A Git process failed. The caller translates this into an error for the user.
 
     stderr is git's own text, not yet redacted.
     """
 
     def __init__(self, command: str, status: int, stderr: str, *, timed_out: bool = False) -> None:
-        super().__init__(f"git {command} ended with {status}")
+        super().__init__(f"git {command} exited with {status}")
         self.command = command
         self.status = status
         self.stderr = stderr
         self.timed_out = timed_out
 
 
-class _OverTime(Exception):
-    """A process took too long; the text says by which limit."""
+class _Timeout(Exception):
+    """A process timed out. The message names the limit."""
 
 
 def side_by_side(work: Callable[[_T], object], items: Iterable[_T]) -> None:
-    """Do work that waits for servers on all items at the same time.
+    """Run network-bound work on all items in threads.
 
-    An interruption ends what waits, which alone would not hear of it.
+    Only the main thread receives an interrupt, so it cancels the others.
     """
     from concurrent.futures import ThreadPoolExecutor
 
@@ -117,14 +116,14 @@ def side_by_side(work: Callable[[_T], object], items: Iterable[_T]) -> None:
         try:
             list(pool.map(work, items))
         except BaseException:
-            _ending.set()
+            _cancelled.set()
             pool.shutdown(cancel_futures=True)
-            _ending.clear()
+            _cancelled.clear()
             raise
 
 
 class _Listener:
-    """Reads what git says of a server on stderr, tells of its progress and keeps the rest."""
+    """Reads Git's stderr, reporting progress lines and collecting the rest."""
 
     _PROGRESS = regex(
         rb"(?:remote: )?(?:Enumerating|Counting|Compressing|Resolving|Updating|Checking|Total|"
@@ -132,21 +131,21 @@ class _Listener:
     )
 
     def __init__(
-        self, child: subprocess.Popen[bytes], tell: Callable[[str, str, str], None]
+        self, child: subprocess.Popen[bytes], report: Callable[[str, str, str], None]
     ) -> None:
         assert child.stderr is not None
         self._stream = child.stderr
-        self._tell = tell
+        self._report = report
         self._kept: list[bytes] = []
-        self.heard: float | None = None
-        child.stderr = None  # ours from here on
+        self.last_output: float | None = None
+        child.stderr = None  # only this listener reads it
         self._thread = threading.Thread(target=self._read, daemon=True)
         self._thread.start()
 
     def rest(self) -> bytes:
-        """What is no progress; the process has ended.
+        """Return a finished process's stderr without the progress lines.
 
-        A connection that ssh keeps for later may hold its end of the pipe much longer.
+        The wait is bounded because a persistent SSH connection can keep the pipe open.
         """
         self._thread.join(_GRACE)
         return b"".join(self._kept)
@@ -155,7 +154,7 @@ class _Listener:
         line = b""
         with self._stream:
             while chunk := os.read(self._stream.fileno(), 4096):
-                self.heard = time.monotonic()
+                self.last_output = time.monotonic()
                 *lines, line = re.split(rb"(?<=[\r\n])", line + chunk)
                 for whole in lines:
                     self._take(whole)
@@ -166,19 +165,19 @@ class _Listener:
         if found is None:
             self._kept.append(line)
         elif found[1]:
-            self._tell(*((part or b"").decode() for part in found.groups()[1:]))
+            self._report(*((part or b"").decode() for part in found.groups()[1:]))
 
 
 class Gateway:
-    """Runs git on one repository.
+    """Runs Git on one repository.
 
-    work_tree: the top of the work tree, if that of a user is meant. Git finds its repository there
-    itself, and refuses one that belongs to somebody else, whose settings may name programs.
-    new_objects: a folder for the objects that are made, instead of the repository's.
-    name: what people call the upstream. log: receives a line for each process, with the seconds
-    that it took if it ends by itself. progress: receives what is being fetched, and an empty text
-    when that is over.
-    started: the subcommand of every process started so far, for those who count them.
+    work_tree: the root of a user's work tree. Git then discovers the repository itself, and refuses
+        one owned by another user, whose settings could run programs.
+    new_objects: a separate folder for newly created objects.
+    name: the upstream's display name.
+    log: receives one line per process, with the duration of those that run to completion.
+    progress: receives status messages, then an empty string when done.
+    started: the subcommands run so far.
     """
 
     def __init__(
@@ -202,61 +201,60 @@ class Gateway:
         self._timeout = timeout
         self._log = log
         self._interactive = _is_interactive()
-        self._place: _Place | None = None
+        self._context: _Context | None = None
 
     def run(
         self, *args: str, config: Mapping[str, str] | None = None, stdin: bytes = b""
     ) -> Output:
-        """Run `git ARGS` to its end.
-
-        Raises GitFailure for a non-zero status and when the time is over.
-        """
-        return self._finish(args, config or {}, stdin, _Place(self._work_tree or self.git_dir, ()))
+        """Run `git ARGS` to completion. Raises GitFailure on a non-zero status or a timeout."""
+        return self._finish(
+            args, config or {}, stdin, _Context(self._work_tree or self.git_dir, ())
+        )
 
     def ask(
         self, *args: str, config: Mapping[str, str] | None = None, stdin: bytes = b""
     ) -> Output:
-        """The same for a command that talks to a server, or has to know whom to trust."""
-        place = self._where()
+        """Run a command that needs the user's settings for remotes or trusted keys."""
+        context = self._remote_context()
         is_fetch = args[0] == "fetch"
-        tell = self._progress or (lambda _: None)
-        tell(f"{'fetching' if is_fetch else 'asking'} {self._name}")
+        report = self._progress or (lambda _: None)
+        report(f"{'fetching' if is_fetch else 'asking'} {self._name}")
         try:
-            # Progress is a sign of life, whether or not anybody wants to see it.
+            # Always request progress: stall detection depends on it.
             more = ("--progress",) if is_fetch else ()
             args = (args[0], *more, *args[1:])
-            return self._finish(args, config or {}, stdin, place, is_remote=True)
+            return self._finish(args, config or {}, stdin, context, is_remote=True)
         finally:
-            tell("")
+            report("")
 
     def _finish(
         self,
         args: Sequence[str],
         config: Mapping[str, str],
         stdin: bytes,
-        place: _Place,
+        context: _Context,
         *,
         is_remote: bool = False,
     ) -> Output:
         command, began = args[0], time.monotonic()
-        child = (self._spawn_for_server if is_remote else self._spawn)(args, config, place)
+        child = (self._spawn_for_server if is_remote else self._spawn)(args, config, context)
         if stdin and (pipe := child.stdin):
             child.stdin = None  # `communicate` writes nothing more once it has timed out
             threading.Thread(target=_feed, args=(pipe, stdin), daemon=True).start()
         try:
-            listener = _Listener(child, self._tell_objects) if is_remote else None
+            listener = _Listener(child, self._report_objects) if is_remote else None
             import_until(lambda: child.poll() is not None)
             stdout, stderr = self._communicate(child, began, listener)
             if listener:
                 stderr = listener.rest()
-        except _OverTime as over:
+        except _Timeout as over:
             self.stop(child)
             raise GitFailure(command, -1, str(over), timed_out=is_remote) from None
         except BaseException:
             self.stop(child)
             raise
         finally:
-            self._note(args, stdin, began)
+            self._log_command(args, stdin, began)
         text = stderr.decode("utf-8", "replace").replace("\0", "")  # some servers end a line so
         if child.returncode == -signal.SIGINT:  # at a terminal, Ctrl-C reaches it first
             raise KeyboardInterrupt
@@ -267,39 +265,39 @@ class Gateway:
     def _communicate(
         self, child: subprocess.Popen[bytes], began: float, listener: _Listener | None
     ) -> tuple[bytes, bytes]:
-        """Wait for the end of a process. Raises _OverTime."""
+        """Wait for the end of a process. Raises _Timeout."""
         while True:
             if listener is None:
-                end, why = began + LOCAL_SECONDS, f"it was not done after {LOCAL_SECONDS:g} seconds"
+                end, why = began + LOCAL_SECONDS, f"it timed out after {LOCAL_SECONDS:g} seconds"
             else:
-                patience = LIMITS.stall_timeout
-                if self._interactive and listener.heard is None:
-                    patience = max(patience, _ANSWER_SECONDS)
-                end = (listener.heard or began) + patience
-                why = f"nothing was heard from it for {patience:g} seconds (setting stallTimeout)"
+                limit = LIMITS.stall_timeout
+                if self._interactive and listener.last_output is None:
+                    limit = max(limit, _ANSWER_SECONDS)
+                end = (listener.last_output or began) + limit
+                why = f"there was no response for {limit:g} seconds (setting stallTimeout)"
                 if self._timeout is not None and began + self._timeout < end:
                     end = began + self._timeout
-                    why = f"it was not done after {self._timeout:g} seconds (setting timeout)"
+                    why = f"it timed out after {self._timeout:g} seconds (setting timeout)"
             left = end - time.monotonic()
             if left <= 0:
-                raise _OverTime(why)
-            if _ending.is_set():
+                raise _Timeout(why)
+            if _cancelled.is_set():
                 raise KeyboardInterrupt
             with contextlib.suppress(subprocess.TimeoutExpired):
-                return child.communicate(timeout=min(left, _GLANCE))
+                return child.communicate(timeout=min(left, _POLL_SECONDS))
 
     def start(self, *args: str) -> subprocess.Popen[bytes]:
         """Start `git ARGS` with pipes for all three streams; the caller must `stop` it.
 
         Raises UpstreamError `git-missing`.
         """
-        self._note(args)
-        return self._spawn(args, {}, _Place(self._work_tree or self.git_dir, ()))
+        self._log_command(args)
+        return self._spawn(args, {}, _Context(self._work_tree or self.git_dir, ()))
 
     def _spawn(
-        self, args: Sequence[str], config: Mapping[str, str], place: _Place
+        self, args: Sequence[str], config: Mapping[str, str], context: _Context
     ) -> subprocess.Popen[bytes]:
-        """Start what asks no server by itself: Git has answered before GitPython is loaded."""
+        """Start a local command directly, which is faster than loading GitPython."""
         self.started.append(args[0])
         env, dropped = self._environment([*_inherited_config(), *config.items()])
         with _spawning:
@@ -307,7 +305,7 @@ class Gateway:
         try:
             return subprocess.Popen(
                 [_program(), self._repository, *args],
-                cwd=place.folder if place.folder.is_dir() else None,
+                cwd=context.folder if context.folder.is_dir() else None,
                 env={**inherited, "LANGUAGE": "C", "LC_ALL": "C", **env},
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
@@ -318,30 +316,30 @@ class Gateway:
             raise _git_missing() from error
 
     def _spawn_for_server(
-        self, args: Sequence[str], config: Mapping[str, str], place: _Place
+        self, args: Sequence[str], config: Mapping[str, str], context: _Context
     ) -> subprocess.Popen[bytes]:
         self.started.append(args[0])
         git, not_found = _gitpython()
-        env, dropped = self._environment([*place.settings, *_inherited_config(), *config.items()])
+        env, dropped = self._environment([*context.settings, *_inherited_config(), *config.items()])
         command = [_program(), self._repository, *args]
         try:
             with _spawning, _without(dropped):
-                wrapper = git(place.folder if place.folder.is_dir() else None).execute(
+                wrapper = git(context.folder if context.folder.is_dir() else None).execute(
                     command,
                     istream=subprocess.PIPE,
                     as_process=True,
                     env=env,
-                    # A process without a terminal cannot ask anything there, ssh included.
+                    # Without a controlling terminal, neither Git nor ssh can prompt.
                     start_new_session=not self._interactive,
                 )
         except (OSError, not_found) as error:
             raise _git_missing() from error
         child: subprocess.Popen[bytes] = wrapper.proc
-        wrapper.proc = None  # ours from here on: GitPython would end it with the wrapper
+        wrapper.proc = None  # take ownership: GitPython would kill it with the wrapper
         return child
 
     def stop(self, child: subprocess.Popen[bytes]) -> None:
-        """End a process and its children, and close its pipes."""
+        """Stop a process and its children, and close its pipes."""
         for ending in (signal.SIGTERM, signal.SIGKILL):
             if child.poll() is not None:
                 break
@@ -357,36 +355,36 @@ class Gateway:
                 with contextlib.suppress(OSError):
                     stream.close()
 
-    def _note(self, args: Sequence[str], stdin: bytes = b"", began: float = 0) -> None:
-        """Log what Git was asked; of a server, for which refs and objects."""
+    def _log_command(self, args: Sequence[str], stdin: bytes = b"", began: float = 0) -> None:
+        """Log a command, including the refs and objects requested from a server."""
         if self._log is None:
             return
         words = list(args[:3])
         if REMOTE in args:
             wanted = [*args[args.index(REMOTE) + 1 :], *os.fsdecode(stdin).split()]
-            told = (w.removeprefix("+").partition(":refs/pkgupdate/")[0] for w in wanted)
-            words = [args[0], self._name, *islice(told, _MOST_TOLD)]
-            if len(wanted) > _MOST_TOLD:
-                words.append(f"and {len(wanted) - _MOST_TOLD} more")
+            logged = (w.removeprefix("+").partition(":refs/pkgupdate/")[0] for w in wanted)
+            words = [args[0], self._name, *islice(logged, _MAX_LOGGED)]
+            if len(wanted) > _MAX_LOGGED:
+                words.append(f"and {len(wanted) - _MAX_LOGGED} more")
         if began:
             words.append(f"({time.monotonic() - began:.2f} s)")
         self._log(f"git {' '.join(words)}")
 
-    def _tell_objects(self, number: str, total: str, size: str) -> None:
+    def _report_objects(self, number: str, total: str, size: str) -> None:
         if self._progress is None:
             return
         amount = f", {size}" if size else ""
         self._progress(f"fetching {self._name}: {number} of {total} objects{amount}")
 
     def _top(self) -> Path:
-        """The folder from which Git reads relative paths in settings: the top of the work tree."""
+        """Return the work tree root, against which Git resolves relative paths in settings."""
         top = self._run_here("rev-parse", "--show-toplevel").removesuffix(b"\n")
         with contextlib.suppress(FileNotFoundError):  # the folder is gone
             return Path(os.fsdecode(top)) if top else Path.cwd()
         return self.git_dir
 
     def _run_here(self, *command: str) -> bytes:
-        """What Git says in the repository that we stand in; nothing if it fails."""
+        """Run Git in the working directory and return its stdout, ignoring the exit status."""
         self.started.append(command[0])
         began = time.monotonic()
         env = os.environ | no_bare_repository()
@@ -401,24 +399,25 @@ class Gateway:
         except OSError as error:
             raise _git_missing() from error
         except subprocess.TimeoutExpired as error:
-            why = f"it was not done after {LOCAL_SECONDS:g} seconds"
+            why = f"it timed out after {LOCAL_SECONDS:g} seconds"
             raise UpstreamError("git-failed", "git config failed", why=why) from error
-        self._note(command, began=began)
+        self._log_command(command, began=began)
         return here.stdout
 
-    def names(self, address: str) -> bool:
-        """Is there a setting of Git for just this address?"""
-        return address in self._where().named
+    def has_config_for(self, address: str) -> bool:
+        """Return whether Git has a setting for exactly this URL."""
+        return address in self._remote_context().named
 
-    def _where(self) -> _Place:
-        if self._place is None:
-            self._place = self._find_place()
-        return self._place
+    def _remote_context(self) -> _Context:
+        if self._context is None:
+            self._context = self._find_context()
+        return self._context
 
-    def _find_place(self) -> _Place:
-        """Where servers are asked from, with what the repository that we stand in adds to the
-        user's settings: its own configuration, and what the user's includes on condition of its
-        place."""
+    def _find_context(self) -> _Context:
+        """Determine the directory and extra settings for remote commands.
+
+        The settings come from the current repository's config and from conditional includes.
+        """
         command = ("config", "--list", "--show-scope", "-z")
         settings = _settings(self._run_here(*command))
         known: Counter[tuple[str, str, str]] = Counter()
@@ -430,19 +429,19 @@ class Gateway:
         for setting in settings:
             if known[setting]:
                 known[setting] -= 1
-            elif _ABOUT_OTHERS.fullmatch(setting[1]):
+            elif _REMOTE_SETTING.fullmatch(setting[1]):
                 added.append(setting[1:])
         needs_top = any(
-            _ABOUT_OTHERS.fullmatch(key) and _may_be_relative(key, value)
+            _REMOTE_SETTING.fullmatch(key) and _may_be_relative(key, value)
             for _, key, value in settings
         )
         named = {value for _, key, value in settings if key.endswith("insteadof")}
         named |= {key[5:].rpartition(".")[0] for _, key, _ in settings if key.startswith("http.")}
-        return _Place(self._top() if needs_top else self.git_dir, added, named)
+        return _Context(self._top() if needs_top else self.git_dir, added, named)
 
     def _environment(self, config: Sequence[tuple[str, str]]) -> tuple[dict[str, str], list[str]]:
         """Return the variables to set and the inherited ones to drop."""
-        dropped = [k for k in os.environ if k.startswith("GIT_") and not _KEPT.fullmatch(k)]
+        dropped = [k for k in os.environ if k.startswith("GIT_") and not _INHERITED.fullmatch(k)]
         env = {"GIT_OPTIONAL_LOCKS": "0", "GIT_NO_LAZY_FETCH": "0" if self._work_tree else "1"}
         if self._new_objects:
             env["GIT_OBJECT_DIRECTORY"] = os.fspath(self._new_objects)
@@ -459,7 +458,7 @@ class Gateway:
             env[f"GIT_CONFIG_KEY_{number}"] = key
             env[f"GIT_CONFIG_VALUE_{number}"] = value
         env["GIT_CONFIG_COUNT"] = str(len(config))
-        # Git reads these last, so nothing overrides what comes last in them.
+        # Git reads GIT_CONFIG_PARAMETERS last, so its final entries cannot be overridden.
         stall = {"http.lowSpeedTime": f"{max(LIMITS.stall_timeout, 1):.0f}"}
         safe = " ".join(f"'{key}={value}'" for key, value in (_SAFE_CONFIG | stall).items())
         given = os.environ.get("GIT_CONFIG_PARAMETERS", "")
@@ -468,10 +467,9 @@ class Gateway:
 
 
 def no_bare_repository() -> dict[str, str]:
-    """Variables for a git process that looks for the repository around it.
+    """Return environment variables that disable the discovery of bare repositories.
 
-    Files of a package that look like a bare repository are not taken for one, so that no `config`
-    among them can name programs to run.
+    Otherwise package files could pose as a repository whose `config` runs programs.
     """
     number = len(_inherited_config())
     return {
@@ -490,7 +488,7 @@ def _inherited_config() -> list[tuple[str, str]]:
 
 
 def _settings(listing: bytes) -> list[tuple[str, str, str]]:
-    """Scope, key and value of each setting; a key without a value means `true`."""
+    """Parse settings into (scope, key, value). A key without a value means `true`."""
     fields = os.fsdecode(listing).split("\0")
     items = (item.partition("\n") for item in fields[1::2])
     return [
@@ -500,9 +498,9 @@ def _settings(listing: bytes) -> list[tuple[str, str, str]]:
 
 
 def _may_be_relative(key: str, value: str) -> bool:
-    """May the setting hold a path that counts from the top of the work tree?
+    """Return whether a setting may contain a path relative to the work tree root.
 
-    Certificates and the like need no slash for that, nor do the arguments of commands.
+    File settings and command arguments can be paths even without a slash.
     """
     words = [key[4:].rpartition(".")[0]] if key.startswith("url.") else value.split()
     is_path = len(words) > 1 or (key.startswith("http.") and value not in ("true", "false", ""))
@@ -515,7 +513,7 @@ def _may_be_relative(key: str, value: str) -> bool:
 
 
 def _feed(pipe: IO[bytes], stdin: bytes) -> None:
-    """Write all that a process reads, at its own pace; it may end before it has read it all."""
+    """Write a process's input, tolerating an early exit."""
     with contextlib.suppress(OSError), pipe:
         pipe.write(stdin)
 
@@ -533,7 +531,7 @@ def _is_interactive() -> bool:
 
 @contextlib.contextmanager
 def _without(names: list[str]) -> Iterator[None]:
-    """Hide environment variables for the moment of a start: GitPython copies them all."""
+    """Temporarily unset environment variables, because GitPython passes all of them on."""
     hidden = {name: os.environ.pop(name) for name in names if name in os.environ}
     try:
         yield
@@ -543,11 +541,10 @@ def _without(names: list[str]) -> Iterator[None]:
 
 @functools.cache
 def _gitpython() -> tuple[Any, type[Exception]]:
-    """GitPython's command object, and its error where there is no program `git`.
+    """Load only GitPython's command class and its error for a missing `git`.
 
-    Nothing else of GitPython is loaded: all of it takes as long as the whole rest of the program,
-    and starts `git version` twice. Nothing stays among the modules, either, so that who imports
-    GitPython himself gets all of it.
+    A full import would double start-up time and run `git version` twice. The partial modules are
+    removed from `sys.modules`, so a later `import git` works normally.
     """
     with _spawning:
         bare = [name for name in ("git", "gitdb") if name not in sys.modules]

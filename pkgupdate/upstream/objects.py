@@ -1,4 +1,4 @@
-"""Commits, trees and blobs from one `git cat-file --batch` child, and the files of directories."""
+"""Read commits, trees and blobs through one `git cat-file --batch` process."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from pkgupdate.printable import printable
 from pkgupdate.upstream.cache import CacheDamaged
 from pkgupdate.upstream.gateway import Gateway
 
-# Questions sent before the first answer is read. They must fit into the smallest pipe (4 KiB), or
-# both sides could wait for each other.
+# Requests sent before reading a response. They must fit in the smallest pipe buffer (4 KiB) to
+# avoid a deadlock.
 _IN_FLIGHT = 60
 
 
@@ -53,7 +53,7 @@ class TooLarge(UpstreamError):
 
 
 class ObjectReader:
-    """Reads objects of a local repository by their full ids; closes its child as a context."""
+    """Reads local objects by full id. Use it as a context manager to stop its Git process."""
 
     def __init__(self, gateway: Gateway) -> None:
         self._gateway = gateway
@@ -67,7 +67,7 @@ class ObjectReader:
         self.close()
 
     def close(self) -> None:
-        """End the child; a later read starts a new one."""
+        """Stop the Git process. A later read starts a new one."""
         if self._child:
             self._gateway.stop(self._child)
             self._child = None
@@ -75,8 +75,8 @@ class ObjectReader:
     def read(self, oids: Iterable[str]) -> Iterator[GitObject]:
         """Yield the objects in the order of `oids`.
 
-        Raises CacheDamaged for one that is missing or broken, TooLarge.
-        A forked copy of the process must not read: both would get answers meant for the other.
+        Raises TooLarge, or CacheDamaged for a missing or corrupt object. A forked worker must not
+        read, because it shares the pipe with its parent.
         """
         if os.getpid() != self._process:
             raise RuntimeError("objects are read only by the process that made the reader")
@@ -84,11 +84,11 @@ class ObjectReader:
         while batch := list(islice(queue, _IN_FLIGHT)):
             done = False
             try:
-                self._ask(batch)
-                answers = [self._answer(oid) for oid in batch]
+                self._request(batch)
+                answers = [self._response(oid) for oid in batch]
                 done = True
             finally:
-                if not done:  # the rest of the answers would be taken for those of later questions
+                if not done:  # unread responses would be attributed to later requests
                     self.close()
             yield from answers
 
@@ -97,8 +97,8 @@ class ObjectReader:
         return next(self.read([oid]))
 
     def id_of(self, name: str) -> str:
-        """Return the id of what a ref means, or `REF^{commit}`; empty if it is not there."""
-        self._ask([name])
+        """Resolve a ref or `REF^{commit}` to an object id; empty if it does not exist."""
+        self._request([name])
         assert self._child and self._child.stdout
         fields = self._child.stdout.readline().decode("utf-8", "replace").split()
         if len(fields) != 3 or not fields[2].isdigit():
@@ -106,7 +106,7 @@ class ObjectReader:
         self._child.stdout.read(int(fields[2]) + 1)
         return fields[0]
 
-    def _ask(self, oids: list[str]) -> None:
+    def _request(self, oids: list[str]) -> None:
         if self._child is None:
             self._child = self._gateway.start("cat-file", "--batch")
         assert self._child.stdin and self._child.stdout
@@ -114,13 +114,13 @@ class ObjectReader:
             self._child.stdin.write("".join(f"{oid}\n" for oid in oids).encode())
             self._child.stdin.flush()
         except OSError as error:
-            raise CacheDamaged(f"git cat-file ended: {error}") from error
+            raise CacheDamaged(f"git cat-file exited: {error}") from error
         answers = select.poll()
         answers.register(self._child.stdout, select.POLLIN)
         if not answers.poll(LIMITS.stall_timeout * 1000):
-            raise CacheDamaged(f"git cat-file said nothing for {LIMITS.stall_timeout:g} seconds")
+            raise CacheDamaged(f"git cat-file stalled for {LIMITS.stall_timeout:g} seconds")
 
-    def _answer(self, oid: str) -> GitObject:
+    def _response(self, oid: str) -> GitObject:
         assert self._child and self._child.stdout
         header = self._child.stdout.readline()
         fields = header.decode("utf-8", "replace").split()
@@ -134,7 +134,7 @@ class ObjectReader:
         data = self._child.stdout.read(size)
         end = self._child.stdout.read(1)
         if end != b"\n" or _object_id(fields[1], data, len(oid)) != oid:
-            raise CacheDamaged(f"object {oid} is broken")
+            raise CacheDamaged(f"object {oid} is corrupt")
         return GitObject(oid, fields[1], data)
 
 
@@ -145,7 +145,7 @@ def _object_id(kind: str, data: bytes, length: int) -> str:
     return digest.hexdigest()
 
 
-_NEAR_DIRECTORIES = 5
+_MAX_SUGGESTIONS = 5
 _FILE_TYPES = (stat.S_IFREG, stat.S_IFLNK, stat.S_IFDIR, 0o160000)
 
 Kind = Literal["file", "exec", "link", "submodule"]
@@ -154,7 +154,7 @@ Kind = Literal["file", "exec", "link", "submodule"]
 class TreeEntry(NamedTuple):
     """One file, link or submodule.
 
-    path: relative to the listed directory; bytes that are no UTF-8 are kept as surrogates
+    path: relative to the listed directory; bytes that are not UTF-8 are kept as surrogates
         (`surrogateescape`). It comes from upstream: never print it unescaped.
     mode: git's mode, such as 0o100644.
     oid: id of the blob; of the commit for a submodule.
@@ -175,8 +175,8 @@ class _Item(NamedTuple):
 class TreeLister:
     """Lists directories of commits; each tree object is read once, however many commits share it.
 
-    Every answer raises CacheDamaged if the cache lacks what was fetched, and UpstreamError
-    `unsafe-path` for a tree with names that no file can have.
+    Every method raises CacheDamaged if a fetched object is missing, and UpstreamError
+    `unsafe-path` for a tree with invalid file names.
     """
 
     def __init__(self, reader: ObjectReader) -> None:
@@ -266,7 +266,7 @@ class TreeLister:
                 ) from error
 
     def _missing(self, commit: str, directory: str, repo: str) -> NoReturn:
-        """Raise `directory-missing`, with the directories of that commit that look alike."""
+        """Raise `directory-missing`, suggesting similar paths in that commit."""
         wanted = directory.strip("/")
         kind = "file" if wanted.endswith((".yaml", ".yml", ".json")) else "directory"
         paths = self._directories(commit)
@@ -278,7 +278,7 @@ class TreeLister:
                 if folder
                 for item in self._trees.get(folder.oid, ())
             ]
-        near = _near(wanted, paths)
+        near = _similar_paths(wanted, paths)
         raise UpstreamError(
             "directory-missing",
             f"there is no {kind} {printable(directory)} in {repo} at {commit[:12]}",
@@ -288,7 +288,7 @@ class TreeLister:
         )
 
     def _directories(self, commit: str) -> list[str]:
-        """List directories, widest first; enough of them to find a near match."""
+        """List a bounded number of directories, breadth first, for suggestions."""
         paths: list[str] = []
         level = [("", self._root(commit))]
         while level and len(paths) < LIMITS.max_entries // 20:
@@ -308,17 +308,17 @@ def _too_many() -> UpstreamError:
         "too-large",
         f"an upstream directory has more than {LIMITS.max_entries:,} entries",
         why="that is the limit (setting maxEntries)",
-        hint="follow a directory below it",
+        hint="follow a subdirectory instead",
     )
 
 
-def _near(wanted: str, paths: list[str]) -> list[str]:
+def _similar_paths(wanted: str, paths: list[str]) -> list[str]:
     import difflib
 
-    by_path = difflib.get_close_matches(wanted, paths, _NEAR_DIRECTORIES, 0.6)
+    by_path = difflib.get_close_matches(wanted, paths, _MAX_SUGGESTIONS, 0.6)
     name = wanted.rpartition("/")[2]
     by_name = [path for path in paths if path.rpartition("/")[2] == name]
-    return list(dict.fromkeys([*by_name, *by_path]))[:_NEAR_DIRECTORIES]
+    return list(dict.fromkeys([*by_name, *by_path]))[:_MAX_SUGGESTIONS]
 
 
 def _header(data: bytes, name: bytes) -> str:
@@ -347,7 +347,7 @@ def _parse_tree(data: bytes, id_size: int) -> list[_Item]:
         mode = int(data[position:blank], 8)
         name = data[blank + 1 : end].decode("utf-8", "surrogateescape")
         position = end + 1 + id_size
-        # Trees are upstream's: git itself refuses such entries only when it checks out.
+        # Trees are untrusted, and Git rejects such entries only at checkout.
         if stat.S_IFMT(mode) not in _FILE_TYPES:
             raise UpstreamError(
                 "unsafe-path",
@@ -358,7 +358,7 @@ def _parse_tree(data: bytes, id_size: int) -> list[_Item]:
             raise UpstreamError(
                 "unsafe-path",
                 f"upstream has an entry named '{printable(name)}'",
-                why="no file of a package can have that name",
+                why="that file name is not allowed in a package",
             )
         items.append(_Item(name, mode, data[end + 1 : position].hex()))
         if len(items) > LIMITS.max_entries:

@@ -1,12 +1,11 @@
-"""The branches and tags that an upstream repository offers, and the commit that a ref stands for.
+"""Parse an upstream's branches and tags, and resolve refs to commits.
 
-Order of precedence, as in kpt: for directory `a/b` and ref `v1` the tags `a/b/v1`, `a/v1`, then
-`v1`; then the branch `v1`; then a commit whose id begins so. A full commit id needs no question to
-the server.
+Precedence follows kpt. For directory `a/b` and ref `v1`: the tags `a/b/v1`, `a/v1` and `v1`, then
+the branch `v1`, then an abbreviated commit id. A full commit id needs no server request.
 
-Version constraints choose among the tags of one family (see `versions`): that of the ref that was
-fetched; where that is no version, the nearest to the directory that has any: `a/b/`, `b-`, `b@`,
-`b-blueprint-`, then the same for `a`, then tags that are versions and nothing else.
+A version constraint selects from one tag family (see `versions`), normally that of the locked ref.
+If that ref is not a version, the first family with any versions is used: `a/b/`, `b-`, `b@`,
+`b-blueprint-`, the same for `a`, then unprefixed tags.
 """
 
 from __future__ import annotations
@@ -30,7 +29,7 @@ from pkgupdate.upstream.versions import (
 
 BRANCHES: Final = "refs/heads/"
 TAGS: Final = "refs/tags/"
-_NEAR_REFS = 5
+_MAX_SUGGESTIONS = 5
 _ID = regex(r"[0-9a-f]{40}(?:[0-9a-f]{24})?")
 
 
@@ -45,19 +44,19 @@ class Refs(NamedTuple):
     tag_objects: Mapping[str, str]
 
     def unknown(self, ref: str, repo: str) -> UpstreamError:
-        """Return the error for a ref that is not there, with the names that look alike."""
+        """Return the error for a missing ref, suggesting similar names."""
         import difflib
 
         names = [*self.tags, *self.branches]
         last = ref.rpartition("/")[2].lstrip("v")
         near = dict.fromkeys(n for n in names if n.rpartition("/")[2].lstrip("v") == last)
-        near |= dict.fromkeys(difflib.get_close_matches(ref, names, _NEAR_REFS, 0.5))
-        listed = ", ".join(printable(name) for name in list(near)[:_NEAR_REFS])
+        near |= dict.fromkeys(difflib.get_close_matches(ref, names, _MAX_SUGGESTIONS, 0.5))
+        listed = ", ".join(printable(name) for name in list(near)[:_MAX_SUGGESTIONS])
         kind = "version" if is_constraint(ref) else "branch, tag or commit"
         if listed:
             hint = f"did you mean: {listed}?"
         elif names:
-            some = ", ".join(printable(name) for name in names[:_NEAR_REFS])
+            some = ", ".join(printable(name) for name in names[:_MAX_SUGGESTIONS])
             hint = f"among its tags and branches: {some}"
         else:
             hint = "the repository has no branches and no tags"
@@ -109,21 +108,21 @@ def parse_all_refs(listing: bytes) -> tuple[str, dict[str, str]]:
 
 
 def is_commit_id(text: str) -> bool:
-    """Say whether `text` is a full commit id."""
+    """Return whether `text` is a full commit id."""
     return bool(_ID.fullmatch(text))
 
 
-_NO_NAME = regex(r"[\x00-\x20\x7f~^:?*\[\\]|\.\.|@\{|//|(?:\A|/)\.|\.lock(?:/|\Z)|[./]\Z|\A\Z")
+_INVALID_NAME = regex(r"[\x00-\x20\x7f~^:?*\[\\]|\.\.|@\{|//|(?:\A|/)\.|\.lock(?:/|\Z)|[./]\Z|\A\Z")
 _SHORT_ID = regex(r"[0-9a-f]{4,63}")
-_NAMED_AFTER = ("{}-", "{}@", "{}-blueprint-")
+_FAMILY_FORMATS = ("{}-", "{}@", "{}-blueprint-")
 _LISTED = 5
 
 Newest: TypeAlias = Callable[[Iterable[str]], str]
-"""Which of some commits comes after the others."""
+"""Returns the newest of several commits."""
 
 
 class Fetched(Protocol):
-    """What a package has now: the name in its lock, and the commit."""
+    """A package's locked ref and commit."""
 
     @property
     def ref(self) -> str: ...  # noqa: D102
@@ -133,12 +132,12 @@ class Fetched(Protocol):
 
 
 class Resolved(NamedTuple):
-    """What a ref means now.
+    """A ref resolved to a commit.
 
-    commit: the full commit id; of an annotated tag, the commit that it points to.
-    ref: the name to write into the lock: `dir/v1` for `v1` where there is such a tag, the tag
-        that a constraint chose, the default branch where no ref was given, else the ref as given.
-    passed_over: the newest version, if it is older than what was fetched, which is then kept.
+    commit: the full commit id; annotated tags are peeled.
+    ref: the name for the lock: `dir/v1` for `v1` if that tag exists, the tag chosen by a
+        constraint, the default branch if no ref was given, or else the ref as given.
+    passed_over: the highest version, if it was skipped for being older than the locked one.
     """
 
     commit: str
@@ -159,7 +158,7 @@ def resolve_name(ref: str, directory: str, refs: Refs) -> Resolved | None:
 
 
 def full_names(ref: str, directory: str) -> list[str]:
-    """What a ref may mean for the package in `directory`; the first that there is counts."""
+    """Return the full ref names that `ref` may mean, in order of precedence."""
     if ref.startswith((TAGS, BRANCHES)):
         return [ref]
     tags = (f"{TAGS}{prefix}{ref}" for prefix in _levels(directory))
@@ -167,13 +166,13 @@ def full_names(ref: str, directory: str) -> list[str]:
 
 
 def is_other_ref(ref: str) -> bool:
-    """Return whether this is a full ref that is no branch or tag, such as `refs/pull/7/head`."""
+    """Return whether a full ref is neither a branch nor a tag, such as `refs/pull/7/head`."""
     return ref.startswith("refs/") and not ref.startswith((TAGS, BRANCHES)) and is_name(ref)
 
 
 def is_name(ref: str) -> bool:
-    """Say whether Git allows a branch or tag of that name (`git help check-ref-format`)."""
-    return not _NO_NAME.search(ref)
+    """Return whether Git allows a branch or tag of that name (`git help check-ref-format`)."""
+    return not _INVALID_NAME.search(ref)
 
 
 def resolve_constraint(
@@ -185,9 +184,9 @@ def resolve_constraint(
     fetched: Fetched | None = None,
     prereleases: bool = False,
 ) -> Resolved:
-    """Choose the highest version that fits; of equal ones that of the newest commit.
+    """Choose the highest matching version; the newest commit breaks ties.
 
-    `latest` never goes back from what was fetched, and from a prerelease goes on with those.
+    `latest` never downgrades, and includes prereleases if the locked version is a prerelease.
     Raises UpstreamError `version-unknown`, `bad-constraint`, `tag-form-unknown`.
     """
     tag = fetched_tag(refs, directory, fetched) if fetched else ""
@@ -197,16 +196,16 @@ def resolve_constraint(
     if text == LATEST and now is not None:
         prereleases = prereleases or now.is_prerelease
     constraint = parse_constraint(text, prereleases=prereleases)
-    fitting = [version for version in versions if constraint.allows(version)]
-    if not fitting:
+    matching = [version for version in versions if constraint.allows(version)]
+    if not matching:
         last = printable(versions[-1].tag) if versions else ""
         raise UpstreamError(
             "version-unknown",
-            f"no tag has a version that fits '{text}'",
+            f"no version tag matches '{text}'",
             hint=f"the newest is {last}" if last else _other_versions(refs),
         )
-    highest = {refs.tags[v.tag]: v for v in fitting if compare(v, fitting[-1]) == 0}
-    best = highest[newest(highest)] if len(highest) > 1 else fitting[-1]
+    highest = {refs.tags[v.tag]: v for v in matching if compare(v, matching[-1]) == 0}
+    best = highest[newest(highest)] if len(highest) > 1 else matching[-1]
     found = Resolved(refs.tags[best.tag], best.tag, "tag")
     order = _order(now, best) if now else 0
     if text != LATEST or not fetched or best.tag == tag or order < 0:
@@ -219,11 +218,11 @@ def resolve_constraint(
 
 
 def package_versions(refs: Refs, directory: str, tag: str) -> list[Version]:
-    """The versions that the package in `directory` can have, lowest first.
+    """Return the versions available to the package in `directory`, lowest first.
 
-    tag: the one that was fetched; its family counts, and whether it is a date. Without one, dates
-    count only where there is nothing else. Raises UpstreamError `tag-form-unknown` if it cannot be
-    read as a version.
+    The locked `tag` selects the family, and whether versions are dates. Without it, dates are used
+    only if there are no other versions. Raises UpstreamError `tag-form-unknown` if `tag` cannot be
+    parsed.
     """
     if version := parse_version(tag):
         found = family_versions(refs.tags, version.family)
@@ -232,8 +231,8 @@ def package_versions(refs: Refs, directory: str, tag: str) -> list[Version]:
         raise UpstreamError(
             "tag-form-unknown",
             f"this tag format is not recognized: {printable(tag)}",
-            why="which of them is newer cannot be told",
-            hint="look for newer ones in the repository, and name one: PKG@TAG",
+            why="tags in this format cannot be ordered",
+            hint="find a newer tag in the repository and specify it: PKG@TAG",
         )
     for family in _families(directory):
         if versions := family_versions(refs.tags, family):
@@ -242,7 +241,7 @@ def package_versions(refs: Refs, directory: str, tag: str) -> list[Version]:
 
 
 def fetched_tag(refs: Refs, directory: str, fetched: Fetched) -> str:
-    """The tag that was fetched, also if it is gone by now; empty if it was none."""
+    """Return the locked tag, even if upstream deleted it; empty if the ref is not a tag."""
     found = resolve_name(fetched.ref, directory, refs)
     if found is None and not is_short_id(fetched.ref) and parse_version(fetched.ref):
         return fetched.ref
@@ -250,20 +249,20 @@ def fetched_tag(refs: Refs, directory: str, fetched: Fetched) -> str:
 
 
 def is_moving(tag: str, refs: Refs) -> bool:
-    """Does the tag go along with releases? (`stable`; `v1`, which is at the commit of `v1.4`.)"""
+    """Guess whether a tag moves with releases, like `stable`, or `v1` at the commit of `v1.4`."""
     version = parse_version(tag)
     if version is None:
         return not re.search("[0-9]", tag.rpartition("/")[2])
     return tag in refs.tags and version not in family_versions(refs.tags, version.family)
 
 
-def tells_no_version(tag: str) -> bool:
-    """Is it a tag such as `stable` or `R21`, which does not tell whether others are newer?"""
+def is_unversioned_tag(tag: str) -> bool:
+    """Return whether a tag cannot be ordered, like `stable` or `R21`."""
     return parse_version(tag) is None
 
 
 def version_order(resolved: Resolved, fetched: Fetched) -> int:
-    """Return how the version compares with the one that was fetched; 0 if versions do not tell."""
+    """Compare the resolved version with the locked one; 0 if equal or not comparable."""
     one, other = (
         None if is_short_id(ref) else parse_version(ref.removeprefix("refs/tags/"))
         for ref in (fetched.ref, resolved.ref)
@@ -274,14 +273,14 @@ def version_order(resolved: Resolved, fetched: Fetched) -> int:
 
 
 def _order(one: Version, other: Version) -> int:
-    """As `compare`, but 0 if one is the other in short: `v1` may have moved beyond `v1.2`."""
+    """Compare versions; 0 if one is a prefix of the other, since `v1` may be ahead of `v1.2`."""
     shared = min(len(one.numbers), len(other.numbers))
     may_be_same = one.numbers != other.numbers and one.numbers[:shared] == other.numbers[:shared]
     return 0 if may_be_same else compare(one, other)
 
 
 def may_be_locked_as(ref: str, locked: str, directory: str) -> bool:
-    """Say whether a lock may hold the name `locked` for `ref`, without asking what there is."""
+    """Return whether `ref` could have resolved to `locked`, without contacting the server."""
     if locked == ref:
         return True
     if not is_constraint(ref):
@@ -291,22 +290,22 @@ def may_be_locked_as(ref: str, locked: str, directory: str) -> bool:
 
 
 def is_short_id(ref: str) -> bool:
-    """Say whether `ref` may be the beginning of a commit id."""
+    """Return whether `ref` may be the beginning of a commit id."""
     return bool(_SHORT_ID.fullmatch(ref))
 
 
 def _other_versions(refs: Refs) -> str:
     others = [tag for tag in refs.tags if parse_version(tag)][-_LISTED:]
     listed = ", ".join(map(printable, others))
-    return f"name one of the tags: {listed}" if listed else "no tag is a version such as v1.2.3"
+    return f"specify one of the tags: {listed}" if listed else "no tag is a version such as v1.2.3"
 
 
 def _families(directory: str) -> Iterator[str]:
-    """What stands before the versions of the package in `directory`, nearest first."""
+    """Yield the possible tag prefixes of the package in `directory`, most specific first."""
     for prefix in _levels(directory):
         yield prefix
         if name := prefix.rstrip("/").rpartition("/")[2]:
-            yield from (form.format(name) for form in _NAMED_AFTER)
+            yield from (form.format(name) for form in _FAMILY_FORMATS)
 
 
 def _levels(directory: str) -> Iterator[str]:

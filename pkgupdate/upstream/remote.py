@@ -1,8 +1,8 @@
-"""The address of a repository alone: which ones are allowed, their credentials, when two are one.
+"""Validate and compare repository addresses, and separate their credentials.
 
-What `get` stores never ends in `.git`, as kpt writes it (git finds `up.git` for `up` on disk); what
-a Kptfile holds is used as it stands. Only https, http, ssh, git and file URLs, scp-like addresses
-and local paths are accepted: other transports (`ext::`, `fd::`) let an address start programs.
+Like kpt, `get` stores an address without `.git` (on disk, Git finds `up.git` for `up`). An address
+in a Kptfile is used as written. Only https, http, ssh, git and file URLs, scp-like addresses and
+local paths are accepted, because other transports (`ext::`, `fd::`) can start programs.
 """
 
 from __future__ import annotations
@@ -27,11 +27,11 @@ _DEFAULT_PORTS = {"https": "443", "http": "80", "ssh": "22", "git": "9418"}
 
 
 class Remote(NamedTuple):
-    """One repository address, taken apart.
+    """A parsed repository address.
 
     kind: `url`, `scp` or `path`.
     scheme: of a URL, in lower case; `ssh` for scp-like, `file` for a path.
-    userinfo: what stands before `@`, else empty.
+    userinfo: the part before `@`, else empty.
     host: host with port, else empty.
     path: as written, without trailing `/`.
     """
@@ -45,18 +45,18 @@ class Remote(NamedTuple):
     @property
     def url(self) -> str:
         """The address to hand to git, credentials included."""
-        return self._spell(self.userinfo)
+        return self._format(self.userinfo)
 
     @property
     def public(self) -> str:
         """The address without credentials: for the lock, messages, reports and cache names."""
         if self.scheme == "ssh":
-            return self._spell(self.userinfo.partition(":")[0])
-        return self._spell("")
+            return self._format(self.userinfo.partition(":")[0])
+        return self._format("")
 
     @property
     def secrets(self) -> tuple[str, ...]:
-        """The texts that must not be shown to anyone."""
+        """The strings to redact from all output."""
         user, _, password = self.userinfo.partition(":")
         if self.scheme == "ssh":
             return (password,) if password else ()
@@ -64,7 +64,7 @@ class Remote(NamedTuple):
 
     @property
     def key(self) -> tuple[str, str, str]:
-        """Equal for two addresses of one repository."""
+        """A key shared by equivalent addresses of a repository."""
         host, _, port = self.host.lower().rpartition(":")
         if not (host and port == _DEFAULT_PORTS.get(self.scheme)):
             host = self.host.lower()
@@ -73,14 +73,14 @@ class Remote(NamedTuple):
 
     @property
     def stored(self) -> Remote:
-        """The remote as kpt stores it, without `.git`, unless that names another one on disk."""
+        """The remote without `.git`, as kpt stores it, unless that is a different repository."""
         path = cut_suffix(self.path)
-        is_named_so = self.path.endswith(".git") and not self.path.endswith("/.git")
-        if self.scheme == "file" and is_named_so and is_repository(Path(self.path)):
+        has_suffix = self.path.endswith(".git") and not self.path.endswith("/.git")
+        if self.scheme == "file" and has_suffix and is_repository(Path(self.path)):
             path = self.path if is_repository(Path(path)) else path
         return self._replace(path=path)
 
-    def _spell(self, userinfo: str) -> str:
+    def _format(self, userinfo: str) -> str:
         at = f"{userinfo}@" if userinfo else ""
         if self.kind == "path":
             return self.path
@@ -90,7 +90,7 @@ class Remote(NamedTuple):
 
 
 def parse_remote(text: str) -> Remote:
-    """Take a repository address apart; a relative path is made absolute.
+    """Parse a repository address, making a relative path absolute.
 
     Raises UpstreamError `bad-address` for anything that is not an allowed address.
     """
@@ -112,7 +112,7 @@ def parse_remote(text: str) -> Remote:
         return Remote("scp", "ssh", user, host, path)
     try:
         path = absolute(Path(text).expanduser())
-    except RuntimeError as error:  # `~name/…` of a user that there is not
+    except RuntimeError as error:  # `~name/…` with an unknown user
         bad_address(text, str(error))
     return Remote("path", "file", "", "", str(path))
 
@@ -123,38 +123,38 @@ def is_source(repo: str) -> bool:
 
 
 def scp_match(text: str) -> re.Match[str] | None:
-    """Match `user@host:path`, which git takes a colon before the first slash to mean."""
+    """Match `user@host:path`. Git assumes this form if a colon precedes the first slash."""
     return _SCP.match(text)
 
 
 def same_repo(one: str, other: str) -> bool:
-    """Say whether two addresses name one repository, whatever their `.git`, `/` or credentials."""
+    """Return whether two addresses are equal, ignoring `.git`, a final `/` and credentials."""
     return parse_remote(one).key == parse_remote(other).key
 
 
 def redacted(text: str) -> str:
-    """Return an address as it may be shown: no credentials, nothing a terminal would act on."""
+    """Return an address without credentials or terminal control characters."""
     return printable(redact(text))
 
 
 def absolute(path: Path) -> Path:
-    """The path from the root on, without any `..` in it."""
+    """Return an absolute path without `..` components."""
     return path.resolve() if ".." in path.parts else path.absolute()
 
 
 def is_repository(path: Path) -> bool:
-    """Say whether git would take a folder for a repository, bare or not."""
+    """Return whether a folder is a Git repository, bare or not."""
     return (path / ".git").exists() or ((path / "HEAD").is_file() and (path / "objects").is_dir())
 
 
 def cut_suffix(path: str) -> str:
-    """Cut what kpt does not store: slashes at the end, then `.git` or `/.git`."""
+    """Strip trailing slashes, then `.git` or `/.git`, as kpt does."""
     bare = path.rstrip("/")
     return bare.removesuffix(".git").rstrip("/") or ("/" if path.startswith("/") else "")
 
 
 def check_text(part: str, whole: str) -> None:
-    """Refuse what no part of an address may be: empty, an option, too long, unprintable."""
+    """Reject an address part that is empty, too long, unprintable or looks like an option."""
     if not part.strip():
         bad_address(whole, "it is empty")
     if part.startswith("-"):
@@ -181,16 +181,16 @@ def _parse_url(text: str, match: re.Match[str]) -> Remote:
     if scheme not in SCHEMES:
         bad_address(text, f"only {', '.join(SCHEMES)}, user@host:path and local paths are allowed")
     if " " in text and scheme != "file":
-        bad_address(text, "a URL cannot have blanks")
+        bad_address(text, "a URL cannot contain spaces")
     if scheme != "file" and ("?" in path or "#" in path):
         bad_address(
-            text, "a query or fragment is not part of a repository", "write the ref as @REF"
+            text, "a repository URL cannot have a query or fragment", "write the ref as @REF"
         )
     userinfo, _, host = authority.rpartition("@")
     path = path.rstrip("/")
     if scheme == "file":
         if authority not in ("", "localhost"):
-            bad_address(text, "a file URL has no host", "write file:///absolute/path")
+            bad_address(text, "a file URL cannot have a host", "write file:///absolute/path")
         return Remote("url", scheme, "", "", path or "/")
     name, colon, port = host.rpartition(":") if not host.endswith("]") else (host, "", "")
     if not _HOST.fullmatch(name if colon else host) or (colon and not port.isdigit()):

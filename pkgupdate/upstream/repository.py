@@ -1,4 +1,4 @@
-"""One upstream repository as the rest of the program sees it: refs, commits, trees, blobs."""
+"""The interface to an upstream repository: refs, commits, trees and blobs."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pkgupdate.upstream import commits
 from pkgupdate.upstream.address import normal_directory
 from pkgupdate.upstream.cache import CacheDamaged
 from pkgupdate.upstream.cached_repository import CachedRepository
-from pkgupdate.upstream.failures import other_ids, refused_ids
+from pkgupdate.upstream.failures import is_hash_mismatch, refused_ids
 from pkgupdate.upstream.fetch import HISTORY, commit_gone
 from pkgupdate.upstream.gateway import GitFailure
 from pkgupdate.upstream.objects import TreeEntry
@@ -40,11 +40,11 @@ from pkgupdate.upstream.versions import LATEST, is_constraint, parse_version
 
 _SAMPLED_REFS = 12
 _RECENT = 1_000
-"""Commits by which two lines of development are compared."""
+"""The history depth used to compare two branches."""
 
 
 class Upstream(CachedRepository):
-    """An upstream repository; it is made as `CachedRepository` is, and raises the same."""
+    """An upstream repository. See `CachedRepository` for arguments and errors."""
 
     _refs: Refs | None = None
     _named = NO_REFS
@@ -52,7 +52,7 @@ class Upstream(CachedRepository):
     _expanded: Mapping[str, str] = MappingProxyType({})
 
     def refs(self) -> Refs:
-        """Return the branches and tags; asks the server once. Offline: as they were last seen."""
+        """Return the branches and tags, asking the server once. Offline, use the cached list."""
         if self._refs is None:
             listing = self._recovering(self._cache.kept_listing) if self._offline else None
             if listing is not None:
@@ -73,7 +73,7 @@ class Upstream(CachedRepository):
     ) -> Resolved:
         """Return the commit that `ref` means for the package in `directory`.
 
-        An empty ref is the default branch. fetched: what the package has now, for constraints.
+        An empty ref is the default branch. fetched: the package's lock, for constraints.
         Raises UpstreamError `ref-unknown` (with near matches), `ref-ambiguous`, `version-unknown`,
         `bad-constraint`, `tag-form-unknown`, `repo-empty`.
         """
@@ -103,15 +103,15 @@ class Upstream(CachedRepository):
         base: str = "",
         prereleases: bool = False,
     ) -> Resolved:
-        """Return what `resolve` does, for who needs the commit itself next.
+        """Resolve a ref whose commit is needed next.
 
-        A branch or tag that is named is found and fetched in one trip, and `base` with it, the
-        commit that the merge starts from.
+        A named branch or tag is resolved and fetched in one round trip, together with the merge
+        base `base`.
         """
         names = full_names(ref, directory)
         if self._refs is None and not self._asked and self._is_fetched_by_name(ref, fetched):
             self._asked = frozenset(names)
-            if fetched and is_name(fetched.ref):  # has that tag moved?
+            if fetched and is_name(fetched.ref):  # to detect a moved tag
                 self._asked |= {TAGS + fetched.ref.removeprefix(TAGS)}
             if self._offline:
                 self._named = parse_refs(self._cache.kept_names())
@@ -122,7 +122,7 @@ class Upstream(CachedRepository):
         return found or self.resolve(ref, directory, fetched=fetched, prereleases=prereleases)
 
     def _is_fetched_by_name(self, ref: str, fetched: Fetched | None) -> bool:
-        """Say whether one trip for the ref alone is better than one for the list of all refs."""
+        """Return whether to fetch the ref directly instead of listing all refs first."""
         if is_commit_id(ref) or is_short_id(ref) or is_constraint(ref) or not is_name(ref):
             return False
         if is_other_ref(ref):
@@ -131,7 +131,7 @@ class Upstream(CachedRepository):
             return self._cache.kept_listing() is None
         if self._cache.has(HISTORY):
             return False
-        # The tag of a version seldom moves: nothing to fetch then, but a newer one to name.
+        # A locked version tag rarely moves. Listing refs lets us suggest a newer version.
         return fetched is None or fetched.ref != ref or parse_version(ref) is None
 
     def tag_now(self, tag: str) -> str:
@@ -147,9 +147,9 @@ class Upstream(CachedRepository):
 
         | ref                                 | result                                            |
         |-------------------------------------|---------------------------------------------------|
-        | a version tag, a commit             | `latest`; what it has, if no version tells        |
-        | a constraint                        | the highest version that fits                     |
-        | a branch, a tag that moves (`v1`)   | what that ref is now                              |
+        | a version tag, a commit             | `latest`; `ref` if there are no versions          |
+        | a constraint                        | the highest matching version                      |
+        | a branch, a tag that moves (`v1`)   | the ref's current value                           |
 
         Raises what `resolve` raises.
         """
@@ -163,7 +163,7 @@ class Upstream(CachedRepository):
             return self.resolve(ref, directory)
 
     def is_fixed(self, ref: str, directory: str) -> bool:
-        """Is it a version or a commit, so that an update has to name another one?"""
+        """Return whether a ref is a version or commit, so updating requires a different ref."""
         found = None if is_commit_id(ref) else resolve_name(ref, directory, self.refs())
         if found is None:
             return is_short_id(ref) or parse_version(ref) is not None
@@ -171,54 +171,54 @@ class Upstream(CachedRepository):
         return found.kind == "tag" and not is_moving(tag, self.refs())
 
     def newest_commit(self, among: Iterable[str]) -> str:
-        """Return the commit that comes after the others; of unrelated ones, that made last.
+        """Return the newest commit by ancestry, or by date among unrelated commits.
 
-        Those that upstream has no more do not count. Fetches the history of all, if it can be had.
+        Ignores commits that upstream no longer has. Fetches history if possible.
         """
         among = list(among)
         with contextlib.suppress(UpstreamError):
             self.ensure_history(among)
-        made = {commit: date for commit, date in self._dates(among).items() if date}
-        ids = {self._full_id(commit): commit for commit in reversed(made)}
+        dates = {commit: date for commit, date in self._dates(among).items() if date}
+        ids = {self._full_id(commit): commit for commit in reversed(dates)}
         last = self._recovering(lambda: commits.independent(self.git, list(ids)))
-        return max((ids[commit] for commit in last), key=made.__getitem__, default="")
+        return max((ids[commit] for commit in last), key=dates.__getitem__, default="")
 
     def is_older(self, commit: str, other: str, directory: str, *, is_next: bool) -> bool:
-        """Say whether a commit is older than another one, to those who use a directory.
+        """Guess whether moving a directory from `other` to `commit` is a downgrade.
 
-        So it is if it lacks more of the other's changes than it has of its own: on another line of
-        development, too. is_next: a branch went on from the other one to it. That is believed if
-        the dates agree: asking for each update of a branch would cost more than a wrong clock is
-        worth. Where no history can be had, the dates alone tell.
+        It is if more commits are lost than gained, even across branches. Without history, only
+        dates are compared.
+        is_next: a branch moved from `other` to `commit`. A later date is then trusted, to avoid
+            fetching history on every branch update.
         """
-        made = self._dates((commit, other))
-        if not all(made.values()) or (is_next and made[commit] > made[other]):
+        dates = self._dates((commit, other))
+        if not all(dates.values()) or (is_next and dates[commit] > dates[other]):
             return False
         try:
-            own, lacking = self._apart(commit, other, directory)
+            ahead, behind = self._ahead_behind(commit, other, directory)
         except UpstreamError:
-            return made[commit] < made[other]
-        return lacking > 0 and (lacking, made[other]) > (own, made[commit])
+            return dates[commit] < dates[other]
+        return behind > 0 and (behind, dates[other]) > (ahead, dates[commit])
 
     def lacks(self, commit: str, other: str, directory: str) -> bool:
-        """Say whether a commit lacks changes of another one; it does if no history can be had."""
+        """Return whether `commit` lacks changes in `other`; True if history is unavailable."""
         try:
-            return self._apart(commit, other, directory)[1] > 0
+            return self._ahead_behind(commit, other, directory)[1] > 0
         except UpstreamError:
             return True
 
-    def _apart(self, commit: str, other: str, directory: str) -> tuple[int, int]:
-        """Return how many commits to the directory only the first has, and only the other one."""
+    def _ahead_behind(self, commit: str, other: str, directory: str) -> tuple[int, int]:
+        """Count the commits to a directory by which `commit` is ahead of and behind `other`."""
         new, old = self._full_id(commit), self._full_id(other)
         if self._cache.has(HISTORY):
             self.ensure_history([new, old])
         else:
             self._online(lambda: self._fetch_recent([new, old]))
-        own, lacking = (len(self._log(*span, directory)) for span in ((old, new), (new, old)))
-        return own, lacking
+        ahead, behind = (len(self._log(*span, directory)) for span in ((old, new), (new, old)))
+        return ahead, behind
 
     def _dates(self, commits: Iterable[str]) -> dict[str, int]:
-        """Return when the commits were made, in seconds; 0 for one that upstream has no more."""
+        """Return each commit's Unix timestamp; 0 if upstream no longer has the commit."""
         found = {}
         for commit in commits:
             try:
@@ -236,15 +236,15 @@ class Upstream(CachedRepository):
         return found
 
     def ensure(self, commits: Iterable[str], directory: str) -> None:
-        """Have the commits, their trees and all blobs below `directory` in the cache.
+        """Cache the commits, their trees and all blobs below `directory`.
 
-        Nothing is asked of the server if they are. A directory that a commit lacks is no error
-        here. Raises UpstreamError `commit-gone`.
+        Contacts the server only on a cache miss. A missing directory is not an error here. Raises
+        UpstreamError `commit-gone`.
         """
         self.ensure_all((commit, directory) for commit in commits)
 
     def ensure_all(self, places: Iterable[tuple[str, str]]) -> None:
-        """The same for many (commit, directory), in as few trips as for one."""
+        """Cache several (commit, directory) pairs with batched fetches."""
         full = ((self._full_id(commit), normal_directory(place)) for commit, place in places)
         wanted: dict[tuple[str, str | None], None] = dict.fromkeys(full)
         self._ensured |= wanted
@@ -253,7 +253,7 @@ class Upstream(CachedRepository):
             self._online(lambda: self._fill(absent))
 
     def tree(self, commit: str, directory: str) -> Mapping[str, TreeEntry]:
-        """Return the files below `directory` by relative path; nothing of them is read.
+        """List the files below `directory` by relative path, without reading them.
 
         Raises UpstreamError `directory-missing` (with near matches), `too-large`,
         `unsafe-path`.
@@ -262,7 +262,7 @@ class Upstream(CachedRepository):
         return self._recovering(lambda: self._lister.files(full, directory, self.repo))
 
     def tree_id(self, commit: str, directory: str) -> str:
-        """What is the same for a directory as long as nothing in it changes."""
+        """Return a directory's object id, which changes only with its content."""
         return self._lister.tree_id(self._full_id(commit), directory, self.repo)
 
     def require_history(self) -> None:
@@ -313,7 +313,7 @@ class Upstream(CachedRepository):
 
         if not (self._offline and self._cache.has(HISTORY)):
             self._online(fetch)
-        words = (
+        args = (
             "rev-list",
             "--all",
             "--timestamp",
@@ -322,9 +322,7 @@ class Upstream(CachedRepository):
             "--",
             path[1:] or ".",
         )
-        fields = self._recovering(
-            lambda: self.git.run("--literal-pathspecs", *words)
-        ).stdout.split()
+        fields = self._recovering(lambda: self.git.run("--literal-pathspecs", *args)).stdout.split()
         return {c.decode(): int(time) for time, c in zip(fields[::2], fields[1::2], strict=True)}
 
     def nearest_tag(self, commit: str) -> str:
@@ -336,10 +334,9 @@ class Upstream(CachedRepository):
     def history(
         self, old: str, new: str, directory: str, *, first_parents: bool = False
     ) -> list[commits.Commit]:
-        """Return the commits of `old..new` that touch `directory`, newest first.
+        """Fetch history and return the commits of `old..new` in `directory`, newest first.
 
-        first_parents: of a merged branch, only the merge. Fetches the history of both, which
-        `ensure` does not.
+        first_parents: as `git log --first-parent`.
         """
         first, last = self._full_id(old), self._full_id(new)
         self.ensure_history([first, last])
@@ -354,7 +351,7 @@ class Upstream(CachedRepository):
         )
 
     def versions(self, commit: str, path: str) -> dict[str, str]:
-        """Return the ids that a file had up to a commit, newest first, each with its commit.
+        """Map each past blob id of a file to the commit that introduced it, newest first.
 
         Fetches the history.
         """
@@ -363,15 +360,15 @@ class Upstream(CachedRepository):
         return self._recovering(lambda: commits.versions(self.git, last, path))
 
     def commits_named(self, ids: Sequence[str]) -> list[commits.Commit]:
-        """Return the commits of these full ids, in their order; they have to be in the cache."""
+        """Return cached commits by full id, in the given order."""
         return self._recovering(lambda: commits.commits_named(self.git, ids))
 
     def parents(self, ids: Sequence[str]) -> dict[str, list[str]]:
-        """Return the parents of each commit that has some; their history has to be cached."""
+        """Return the parents of each non-root commit. The history must be cached."""
         return self._recovering(lambda: commits.parents(self.git, ids))
 
     def merge_base(self, one: str, other: str) -> str:
-        """Return the newest commit that both come from; empty if there is none.
+        """Return the best common ancestor of two commits; empty if there is none.
 
         Fetches the history of both.
         """
@@ -380,7 +377,7 @@ class Upstream(CachedRepository):
         return self._recovering(lambda: commits.merge_base(self.git, first, second))
 
     def ensure_history(self, commits: Iterable[str]) -> None:
-        """Have the history of the commits in the cache, by one fetch for all of them.
+        """Cache the history of the commits with a single fetch.
 
         Raises UpstreamError `commit-gone`.
         """
@@ -421,7 +418,7 @@ class Upstream(CachedRepository):
         return Resolved(commit, branch or commit, "branch" if branch else "commit")
 
     def _full_id(self, commit: str) -> str:
-        """Return the full id of a commit given by its first digits: from the cache if it knows."""
+        """Expand an abbreviated commit id, from the cache if possible."""
         if is_commit_id(commit):
             return commit
         if commit not in self._expanded:
@@ -460,21 +457,21 @@ class Upstream(CachedRepository):
             self._fetcher.tag(tag)
 
     def _fetch_names(self, names: Iterable[str], base: str) -> Refs:
-        """Fetch these branches and tags, as far as there are such, and `base`."""
+        """Fetch `base` and those of the named refs that exist."""
         with self._locked():
             commits = [base] if is_commit_id(base) and not self._cache.is_ready(base) else []
             try:
                 output = self._fetcher.names(names, commits)
             except GitFailure as failure:
-                # Where there is nothing to fetch, Git fails and does not say why.
-                if failure.stderr and not refused_ids(failure) and not other_ids(failure):
+                # Git fails silently when there is nothing to fetch.
+                if failure.stderr and not refused_ids(failure) and not is_hash_mismatch(failure):
                     raise
                 return NO_REFS
             lines = []
             for name in names:
                 kept = name.replace("refs/", "refs/pkgupdate/", 1)
                 oid, commit = map(self._reader.id_of, (kept, f"{kept}^{{commit}}"))
-                if commit:  # there are tags of single files
+                if commit:  # a tag can also point to a blob
                     self._cache.keep(commit)
                     commits.append(commit)
                     lines += [f"{oid}\t{name}\n", f"{commit}\t{name}^{{}}\n"][: 1 + (oid != commit)]

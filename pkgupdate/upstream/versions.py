@@ -1,6 +1,6 @@
-"""Versions in the names of tags: their forms, their order, and constraints over them.
+"""Parse and order version tags, and evaluate version constraints.
 
-A tag is made of a *family*, which says whose version it is, and the version:
+A tag consists of a *family* prefix, which identifies the package, and a version:
 
 | tags                                                | family                   |
 |-----------------------------------------------------|--------------------------|
@@ -27,7 +27,7 @@ from pkgupdate.regex import regex
 LATEST = "latest"
 _FIRST_YEAR = 1970
 
-# After a whole version anything may be a prerelease; after `v1` or `2026` only what is called so.
+# Any suffix of a three-part version is a prerelease. After `v1` or `2026`, only known words are.
 _VERSION = r"""
     (?:(?P<date>\d{4}-\d\d-\d\d)
     |(?P<whole>\d+\.\d+\.\d+)(?:-(?P<any>[0-9A-Za-z.-]+))?
@@ -35,7 +35,7 @@ _VERSION = r"""
     (?:[-.]?(?P<named>(?:alpha|beta|dev|pre|preview|rc|snapshot)[0-9A-Za-z.-]*))?
     (?:\+(?P<build>[0-9A-Za-z-][0-9A-Za-z.-]*))?
 """
-# The last `v` with a number begins the version, else the first number from which on it is one.
+# The version starts at the last `v` before a digit, or else at the first number that parses.
 _FORMS = (
     regex(rf"(?P<family>(?:.*[/@_-])?)v{_VERSION}", re.VERBOSE),
     regex(rf"(?P<family>(?:.*?[/@_-])??){_VERSION}", re.VERBOSE),
@@ -46,13 +46,13 @@ _ENDS_IN_VERSION = regex(
     re.VERBOSE | re.IGNORECASE,
 )
 _DAY_IN_FOLDERS = regex(r"(?:\A|/)\d+/\d+\Z")
-_COUNTED = regex(r"(?<![0-9A-Za-z])([A-Za-z]+)(\d+)(?![0-9A-Za-z])")
+_COUNTER = regex(r"(?<![0-9A-Za-z])([A-Za-z]+)(\d+)(?![0-9A-Za-z])")
 
 
 class Version(NamedTuple):
     """A tag that is a version.
 
-    text: in full, as semantic versions are written. numbers: those that the tag has, one to three.
+    text: the normalized semantic version. numbers: the tag's one to three numeric parts.
     """
 
     tag: str
@@ -62,12 +62,12 @@ class Version(NamedTuple):
 
     @property
     def is_prerelease(self) -> bool:
-        """Does it come before a release?"""
+        """Whether the version has a prerelease suffix."""
         return "-" in self.text.partition("+")[0]
 
     @property
     def is_date(self) -> bool:
-        """Does it begin with a year?"""
+        """Whether the first number looks like a year."""
         return self.numbers[0] >= _FIRST_YEAR
 
 
@@ -78,23 +78,23 @@ class Constraint(NamedTuple):
     prereleases: bool
 
     def allows(self, version: Version) -> bool:
-        """Say whether `version` fits."""
+        """Return whether a version satisfies the constraint."""
         return bool(self.range.test(version.text, include_prerelease=self.prereleases))
 
 
 def parse_version(tag: str) -> Version | None:
-    """Read the version in the name of a tag; None if it is of no form that is known."""
+    """Parse a tag as a version; None if its format is unknown."""
     match = next(filter(None, (form.fullmatch(tag) for form in _FORMS)), None)
     if match is None:
         return None
     family = match["family"]
     name = family.rpartition("/")[2]
-    if name and not re.search("[A-Za-z]", name):  # `20260101-2`: two numbers, not a name and one
+    if name and not re.search("[A-Za-z]", name):  # `20260101-2` has no package name
         return None
-    # Nor are `v1_2_3`, `v1.2.3_1` and `jan-2024`.
+    # Reject `v1_2_3`, `v1.2.3_1` and `jan-2024`, whose prefix is part of the version.
     if (match["short"] or "").isdigit() and _ENDS_IN_VERSION.search(name):
         return None
-    if _DAY_IN_FOLDERS.search(tag):  # `2026/01/31` is no version 31
+    if _DAY_IN_FOLDERS.search(tag):  # `2026/01/31` is not version 31
         return None
     found = match["date"] or match["whole"] or match["short"]
     numbers = tuple(int(number) for number in re.split("[.-]", found))
@@ -102,23 +102,22 @@ def parse_version(tag: str) -> Version | None:
     if prerelease := match["any"] or match["named"]:
         text += "-" + ".".join(
             part.lstrip("0") or "0" if part.isdigit() else part
-            for part in _counted(prerelease).strip(".").split(".")
+            for part in _split_counters(prerelease).strip(".").split(".")
         )
     return Version(tag, family, text + (f"+{match['build']}" if match["build"] else ""), numbers)
 
 
 def compare(one: Version, other: Version) -> int:
-    """Negative if `one` comes before `other`, 0 if neither does (builds do not count)."""
+    """Return a negative number if `one` is lower, 0 if equal. Build metadata is ignored."""
     import nodesemver
 
     return int(nodesemver.compare(one.text, other.text, False))
 
 
 def family_versions(tags: Mapping[str, str], family: str) -> list[Version]:
-    """The versions of a family, lowest first. tags: with their commits.
+    """Return a family's versions, lowest first. `tags` maps names to commits.
 
-    Tags that move from release to release are none: they are at the commit of a longer one (`v1` at
-    that of `v1.4`).
+    Moving tags are excluded. They share a commit with a longer version, like `v1` with `v1.4`.
     """
     found = [
         version
@@ -133,25 +132,25 @@ def family_versions(tags: Mapping[str, str], family: str) -> list[Version]:
 
 
 def is_constraint(ref: str) -> bool:
-    """Say whether `ref` asks for a version by rule instead of naming a ref."""
+    """Return whether `ref` is a version constraint rather than a ref name."""
     return (
         ref in (LATEST, "*")
         or ref[:1] in ("^", "~", ">", "<", "=", "!")
-        or " " in ref  # `1.2 - 1.4`: no ref has a blank
+        or " " in ref  # `1.2 - 1.4`: refs cannot contain spaces
         or (bool(re.fullmatch(r"v?\d+(\.\d+)?\.[xX*](?:[,|].*)?", ref)))
     )
 
 
 def parse_constraint(text: str, *, prereleases: bool = False) -> Constraint:
-    """Parse a constraint. Commas may stand between comparisons, as in Cargo.
+    """Parse a constraint. Commas may separate comparisons, as in Cargo.
 
-    prereleases: let them all take part, not only those of a version whose prerelease is named.
+    prereleases: allow all prereleases, not only those of a version named in the constraint.
     Raises UpstreamError `bad-constraint`.
     """
     import nodesemver
 
     parts = ["*"] if text == LATEST else [part.strip() for part in text.split(",")]
-    plain = _counted(re.sub(r"\bv(?=\d)", "", " ".join(parts)))
+    plain = _split_counters(re.sub(r"\bv(?=\d)", "", " ".join(parts)))
     try:
         if not all(parts):
             raise ValueError
@@ -164,9 +163,9 @@ def parse_constraint(text: str, *, prereleases: bool = False) -> Constraint:
         ) from error
 
 
-def _counted(text: str) -> str:
+def _split_counters(text: str) -> str:
     """Write `rc10` as `rc.10`, which comes after `rc.9`."""
-    return _COUNTED.sub(r"\1.\2", text)
+    return _COUNTER.sub(r"\1.\2", text)
 
 
 def higher_version(one: str, other: str) -> str | None:

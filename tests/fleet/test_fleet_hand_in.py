@@ -286,7 +286,7 @@ def test_a_server_without_push_options_is_told_of(fleet: Fleet, run: Run) -> Non
     fleet.add_to_inventory(f"{ONE}  handIn: {{refsFor: true}}\n")
     outcome = run("update")
     assert "1 failed, 2 handed in" in outcome.out
-    assert "error[push-refused]" in outcome.err and "takes no push options" in outcome.err
+    assert "error[push-refused]" in outcome.err and "does not support push options" in outcome.err
 
 
 @pytest.mark.slow

@@ -394,7 +394,7 @@ ODD = {
     "local": ("bare", "names a local path"),
     "no map": (kptfile("odd") + "upstream:\n  git: {ref: v1}\n", "upstream.git.repo is missing"),
     "helper": (kptfile("odd", upstream="ext::sh -c id|/|v1"), "not allowed"),
-    "outside": (kptfile("odd", upstream="https://x.example/r|/../..|v1"), "leaves the repository"),
+    "outside": (kptfile("odd", upstream="https://x.example/r|/../..|v1"), "must not contain '..'"),
     "option": (kptfile("odd", upstream="--upload-pack=id|/|v1"), "begins with '-'"),
 }
 
