@@ -1,38 +1,37 @@
 name: pkgupdate
-description: Shows what updating configuration packages would bring, and can open pull requests with it.
+description: Reports updates of configuration packages, and can open pull requests for them.
 inputs:
   packages:
-    description: Folders of packages, one a line, or FOLDER@REF; by default all packages that follow an upstream.
+    description: One FOLDER or FOLDER@REF per line. By default, all packages that have an upstream.
     default: ""
   range:
     description: >-
-      How far packages go that are at a tag. latest, minor, patch or a constraint such as ^1. Packages
-      that follow a branch, or a tag that moves like v1, go on with it. With kptfile, only those are updated whose Kptfile names another
-      ref than the one that was fetched, and go there.
+      The allowed versions for packages at a tag (latest, minor, patch or a constraint such as ^1).
+      Branches and moving tags such as v1 are always followed. With kptfile, only packages whose
+      Kptfile ref differs from their lock are updated.
     default: latest
   branch:
     description: If given, this branch gets one commit for each package that has an update, and is pushed.
     default: ""
   pull-requests:
     description: >-
-      none, one (for the branch) or each (one for each package, from branches of their own whose names
-      begin with that of the branch).
+      none, one (for the branch) or each (one per package, from the branch BRANCH-PACKAGE).
     default: none
   on-conflict:
-    description: Who wins a collision (rules, upstream, local or fail).
+    description: How to settle collisions (rules, upstream, local or fail).
     default: rules
   fail-on-warning:
-    description: If true, a package whose update has a warning is left out, and the job fails.
+    description: If true, a package whose update has a warning is skipped, and the job fails.
     default: ""
   token:
-    description: What opens pull requests. With the default one, they start no workflows.
+    description: The token for opening pull requests. With the default token, they trigger no workflows.
     default: ${{ github.token }}
   version:
-    description: What pip installs; by default the version that this action comes with.
+    description: The requirement that pip installs. By default, this action's own version.
     default: ""
 outputs:
   updates:
-    description: The packages that have an update, one a line.
+    description: The packages that have an update, one per line.
     value: ${{ steps.update.outputs.updates }}
 runs:
   using: composite

@@ -1,4 +1,4 @@
-"""Updates packages in a CI job, commits that to branches, and opens pull or merge requests.
+"""Update packages in a CI job, push the commits and open pull or merge requests.
 
 `action.yml` runs this on GitHub, and docs/ci.md has a job for GitLab. Reports go to the log and the
 summary of the job.
@@ -32,7 +32,7 @@ _AUTHOR = {"user.name": "pkgupdate", "user.email": "pkgupdate@users.noreply.gith
 
 @dataclass(frozen=True)
 class Package:
-    """A folder with a package, and the ref to go to; empty for the one in the Kptfile."""
+    """A package directory and its target ref; empty for the ref in the Kptfile."""
 
     folder: str
     ref: str
@@ -47,8 +47,8 @@ class Update:
 
 
 def main() -> int:
-    """Run the job; 1 if the update of some package failed."""
-    # GitHub takes lines that begin with `::` for commands, and reports quote what others wrote.
+    """Run the job. Return 1 if any update failed."""
+    # Reports quote upstream text, and GitHub runs lines that start with `::` as commands.
     token = secrets.token_hex(16)
     print(f"::stop-commands::{token}", flush=True)
     try:
@@ -62,7 +62,7 @@ def _work(options: argparse.Namespace) -> int:
     packages, failed = find_packages([*filter(None, wanted)], options.range), False
     if not options.branch:
         updates, failed = _update(packages, "--dry-run", "--exit-code")
-        _tell(updates)
+        _write_outputs(updates)
         return int(failed)
     for key, value in _AUTHOR.items():
         if not _git("config", key, check=False):
@@ -83,7 +83,7 @@ def _work(options: argparse.Namespace) -> int:
             _push(branch)
             if options.requests != "none":
                 _open_request(branch, "" if base == branch else base, updates)
-    _tell(done)
+    _write_outputs(done)
     return int(failed)
 
 
@@ -119,28 +119,26 @@ def _push(branch: str) -> None:
 
 
 def find_packages(wanted: list[str], versions: str) -> list[Package]:
-    """The packages to update: the wanted ones and those in wanted folders, else all.
+    """Return the packages in the `wanted` folders, or all packages.
 
-    wanted: `FOLDER` or `FOLDER@REF`, whose ref counts for all packages in the folder.
-    versions: how far those go that are at a tag: `latest`, `minor`, `patch` or a constraint;
-    packages at a branch, or a tag that moves, follow it. With `kptfile`, only those are found whose
-    Kptfile names another ref than the one that was fetched, and go there.
+    wanted: `FOLDER`, or `FOLDER@REF` to set the ref of every package in it.
+    versions: the action's `range` input.
     """
     refs = {str(PurePosixPath(folder)): ref or "" for folder, ref in map(split_at, wanted)}
     folders = list(refs) or ["."]
     answer = _pkgupdate("status", "--format", "json", "--", *folders, check=False).stdout
-    if not answer:  # where only some packages fail, the others are told
+    if not answer:  # a partial failure still prints a listing
         sys.exit("pkgupdate status failed")
     listing = json.loads(answer)
     found: list[Package] = []
     for status in listing["packages"]:
         folder, newest = status["directory"], status["newest"] or {}
-        if folder not in refs and not _is_meant(status, versions):
+        if folder not in refs and not _is_selected(status, versions):
             continue
         if any(f"{folder}/".startswith(f"{p.folder}/") or p.folder == "." for p in found):
-            continue  # updated together with the package around it
-        around = [name for name in refs if name == "." or f"{folder}/".startswith(f"{name}/")]
-        ref = refs[max(around, key=len)] if around else ""
+            continue  # updated with its parent package
+        parents = [name for name in refs if name == "." or f"{folder}/".startswith(f"{name}/")]
+        ref = refs[max(parents, key=len)] if parents else ""
         locked = (status["lock"] or {}).get("ref", "")
         if not ref and newest.get("kind") == "tag" and newest["ref"] != locked:
             ref = ref_within(versions, locked)
@@ -148,8 +146,8 @@ def find_packages(wanted: list[str], versions: str) -> list[Package]:
     return found
 
 
-def _is_meant(status: dict[str, Any], versions: str) -> bool:
-    """Is a package that nobody named to be updated?"""
+def _is_selected(status: dict[str, Any], versions: str) -> bool:
+    """Return whether to update a package that was not listed explicitly."""
     if versions != "kptfile" or not status["lock"]:
         return status["repo"] is not None
     ref, locked = status["ref"], status["lock"]["ref"]
@@ -157,7 +155,7 @@ def _is_meant(status: dict[str, Any], versions: str) -> bool:
 
 
 def ref_within(versions: str, present: str) -> str:
-    """The ref for a package at a tag, never an older one than the present."""
+    """Return the version constraint for a package at a tag. It never allows a downgrade."""
     version = parse_version(present)
     if versions == "kptfile":
         return ""
@@ -170,10 +168,10 @@ def ref_within(versions: str, present: str) -> str:
 
 
 def shorten(text: str, limit: int) -> str:
-    """Text below a limit of characters; a cut one begins with a link to the rest."""
+    """Truncate text to a number of characters, with a link to the full report."""
     if len(text) < limit:
         return text
-    note = f"> This is cut short. All of it is in [the job]({_job()}).\n\n"
+    note = f"> Truncated. The full report is in [the job]({_job_url()}).\n\n"
     kept = text[: limit - len(note) - 1]
     return note + kept[: kept.rfind("\n") + 1]
 
@@ -190,7 +188,7 @@ def _options() -> argparse.Namespace:
 
 
 def _update(packages: list[Package], *mode: str) -> tuple[list[Update], bool]:
-    """Update packages, one after the other; the second result says whether one failed."""
+    """Update packages in turn. Return the updates, and whether any failed."""
     updates, failed = [], False
     for package in packages:
         target = f"{package.folder}@{package.ref}" if package.ref else package.folder
@@ -205,8 +203,8 @@ def _update(packages: list[Package], *mode: str) -> tuple[list[Update], bool]:
     return updates, failed
 
 
-def _tell(updates: list[Update]) -> None:
-    """Fill the summary and the outputs of a job on GitHub."""
+def _write_outputs(updates: list[Update]) -> None:
+    """Write the job summary and the outputs on GitHub."""
     if summary := os.environ.get("GITHUB_STEP_SUMMARY"):
         text = "\n".join(update.report for update in updates) or "All packages are up to date.\n"
         with Path(summary).open("a", encoding="utf-8") as file:
@@ -218,7 +216,7 @@ def _tell(updates: list[Update]) -> None:
 
 
 def _open_request(branch: str, base: str, updates: list[Update]) -> None:
-    """Open a request for a branch, or bring the one that is open up to date."""
+    """Open a pull request for a branch, or refresh the existing one."""
     title = _git("log", "-1", "--format=%s")
     if len(updates) > 1:
         title = f"Update {len(updates)} packages"
@@ -241,7 +239,7 @@ def _on_gitlab(branch: str, base: str, title: str, body: str) -> None:
     fields = {"source_branch": branch, "target_branch": base or env["CI_DEFAULT_BRANCH"]}
     fields |= {"title": title, "description": body}
 
-    def ask(method: str, url: str, data: dict[str, str] | None = None) -> list[dict[str, int]]:
+    def call_api(method: str, url: str, data: dict[str, str] | None = None) -> list[dict[str, int]]:
         headers = {"PRIVATE-TOKEN": env["PUSH_TOKEN"], "Content-Type": "application/json"}
         content = json.dumps(data).encode() if data else None
         request = urllib.request.Request(url, content, headers, method=method)
@@ -249,12 +247,12 @@ def _on_gitlab(branch: str, base: str, title: str, body: str) -> None:
             return list(json.load(answer)) if method == "GET" else []
 
     query = urllib.parse.urlencode({"source_branch": branch, "state": "opened"})
-    known = ask("GET", f"{api}?{query}")
-    ask("PUT", f"{api}/{known[0]['iid']}", fields) if known else ask("POST", api, fields)
+    known = call_api("GET", f"{api}?{query}")
+    call_api("PUT", f"{api}/{known[0]['iid']}", fields) if known else call_api("POST", api, fields)
 
 
-def _job() -> str:
-    """The page of this job."""
+def _job_url() -> str:
+    """Return the URL of this job."""
     env = os.environ
     if "CI_JOB_URL" in env:
         return env["CI_JOB_URL"]

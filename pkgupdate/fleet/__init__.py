@@ -1,1 +1,1 @@
-"""Many forks of packages in many repositories, updated without a work tree."""
+"""Update many forks in many repositories, without a work tree."""

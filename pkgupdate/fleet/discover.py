@@ -1,4 +1,4 @@
-"""Writing the inventory of a fleet from what its repositories hold."""
+"""Write a fleet's inventory from the packages found in its repositories."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ repositories: []
 
 
 def with_repositories(text: str, surveys: Iterable[Survey]) -> str:
-    """The inventory with the packages that were found; `text`: as it was, empty if there is none.
+    """Add the discovered packages to an inventory's `text`, which is empty for a new one.
 
-    A repository that is in it already gets the packages that its globs do not name. Credentials in
-    addresses are left out. Everything else, comments too, stays.
+    A known repository gains only packages that its globs miss. Credentials are dropped from new
+    URLs. Comments are preserved.
     """
     from ruamel.yaml import YAML
 
@@ -36,7 +36,7 @@ def with_repositories(text: str, surveys: Iterable[Survey]) -> str:
     data = yaml.load(text or _NEW)
     known: list[dict[str, Any]] = data["repositories"]
     if not known:
-        known = data["repositories"] = []  # a block, where `[]` was
+        known = data["repositories"] = []  # replaces `[]` by a block list
     members = {Member(member["url"]).key: member for member in reversed(known)}
     for survey in surveys:
         found = [fork.directory or "." for fork in survey.forks]

@@ -1,7 +1,4 @@
-"""Where the work is done: any `concurrent.futures.Executor`, and what is done if workers die.
-
-Workers are processes of this machine, or those of a Dask cluster. There is no scheduler here.
-"""
+"""Run work on local processes or a Dask cluster, and retry it when a worker dies."""
 
 from __future__ import annotations
 
@@ -36,23 +33,23 @@ _T = TypeVar("_T")
 _R = TypeVar("_R")
 
 Listener: TypeAlias = Callable[[str, bool], None]
-"""Hears the name of a package, and whether the work on it begins or is over."""
+"""Receives a package's name, and True when work on it starts or False when it ends."""
 
 RETRIES: Final = 2
-"""How often the work of a worker that was lost is tried again."""
-_ENDINGS: Final = (signal.SIGINT, signal.SIGTERM)
-_GIVE_UP: Final = signal.SIGUSR1
-_LONGEST_NAME: Final = 900
-"""Characters: what fits into 4,096 bytes is written into a pipe as one piece."""
+"""How often the work of a lost worker is retried."""
+_STOP_SIGNALS: Final = (signal.SIGINT, signal.SIGTERM)
+_ABORT_SIGNAL: Final = signal.SIGUSR1
+_MAX_NAME: Final = 900
+"""In characters. Keeps an event below 4,096 bytes, the limit for an atomic pipe write."""
 _TOPIC: Final = "pkgupdate"
 _DASK: Final = "dask"
 
 
 class Engine(AbstractContextManager["Engine"]):
-    """Shares work out.
+    """Distributes work to an executor.
 
-    start: gives an executor, and asks how many workers it has. It is called again after the
-    executor has lost one. listener: hears of an interruption; the workers tell it the rest.
+    start: returns an executor and a function that counts its workers. Called again after a crash.
+    listener: is notified of an interruption; workers report progress themselves.
     """
 
     def __init__(
@@ -66,8 +63,8 @@ class Engine(AbstractContextManager["Engine"]):
         self._executor: Executor | None = None
 
     def __exit__(self, *_: object) -> None:
-        """What has begun is done to its end, whatever happened; nothing else begins."""
-        with _ignored(signal.SIGINT):  # a second one would leave the workers waiting for ever
+        """Wait for running work, even after an error."""
+        with _ignored(signal.SIGINT):  # a second Ctrl-C would leave the workers hanging
             self._stop()
 
     def _stop(self) -> None:
@@ -79,11 +76,10 @@ class Engine(AbstractContextManager["Engine"]):
     def each(
         self, work: Callable[[_T], _R], items: Iterable[_T], *, only_reads: bool = False
     ) -> Iterator[tuple[_T, _R | PkgUpdateError]]:
-        """Do the work on each item and give the results as they come.
+        """Run `work` on each item and yield the results as they complete.
 
-        An item whose worker was lost again and again has the error `worker-lost`. After Ctrl-C no
-        other item is begun; the results of those at work are given, then KeyboardInterrupt is
-        raised. only_reads: the work changes nothing, so that a process of this machine gives it up.
+        An item whose worker keeps dying gets the error `worker-lost`. After Ctrl-C, running items
+        finish and KeyboardInterrupt is raised. With `only_reads`, local workers abort instead.
         """
         waiting = deque((item, 0) for item in items)
         running: dict[Future[_R], tuple[_T, int]] = {}
@@ -95,7 +91,7 @@ class Engine(AbstractContextManager["Engine"]):
                     is_broken = False
                 if self._executor is None:
                     self._executor, self._workers = self._start(self._stack)
-                # No worker has a next item: what is with one is at work.
+                # Queue nothing, so that an interruption waits only for running items.
                 while waiting and not (interrupted or is_broken):
                     try:
                         if len(running) >= self._workers():
@@ -104,7 +100,7 @@ class Engine(AbstractContextManager["Engine"]):
                         waiting.popleft()
                     except BrokenExecutor:
                         is_broken = True
-                    except PkgUpdateError as error:  # nobody is there to share the rest out
+                    except PkgUpdateError as error:  # the scheduler is gone
                         while waiting:
                             yield waiting.popleft()[0], error
                 for future in wait(running, return_when=FIRST_COMPLETED).done:
@@ -117,28 +113,25 @@ class Engine(AbstractContextManager["Engine"]):
                             yield item, _lost()
                         else:
                             waiting.append((item, tries + 1))
-                    except Exception as error:  # a fault in one place keeps no other from going on
-                        yield item, expected(error)
+                    except Exception as error:  # a bug in one item must not stop the others
+                        yield item, reportable_error(error)
         if interrupted:
             raise KeyboardInterrupt
 
     @contextmanager
     def _interruption(self, *, only_reads: bool) -> Iterator[list[int]]:
-        """A list that has something in it after Ctrl-C, which does nothing else meanwhile.
-
-        A job or a container is ended by another signal, which means the same.
-        """
+        """Defer SIGINT and SIGTERM, recording them in the yielded list."""
         interrupted: list[int] = []
 
         def note(number: int, _: object) -> None:
             if self._listener and not interrupted:
-                self._listener("interrupted: what has begun is being finished", True)
+                self._listener("interrupted: finishing the work in progress", True)
             interrupted.append(number)
             if only_reads and isinstance(self._executor, ProcessPoolExecutor):
                 for process in multiprocessing.active_children():
-                    os.kill(process.ident or 0, _GIVE_UP)
+                    os.kill(process.ident or 0, _ABORT_SIGNAL)
 
-        before = {number: signal.signal(number, note) for number in _ENDINGS}
+        before = {number: signal.signal(number, note) for number in _STOP_SIGNALS}
         try:
             yield interrupted
         finally:
@@ -146,29 +139,29 @@ class Engine(AbstractContextManager["Engine"]):
                 signal.signal(number, handler)
 
 
-def expected(error: Exception) -> PkgUpdateError:
-    """The error as it is told; of one that nobody expected, the text may hold anything."""
+def reportable_error(error: Exception) -> PkgUpdateError:
+    """Convert an exception to a reportable error, omitting a message that might hold secrets."""
     if isinstance(error, PkgUpdateError):
         return error
     if type(error).__name__ == "KilledWorker":
         return _lost()
-    if isinstance(error, CancelledError):  # nobody else does that to work that has begun
+    if isinstance(error, CancelledError):  # only a lost scheduler cancels running work
         return _no_scheduler()
     frame = traceback.extract_tb(error.__traceback__)[-1:]
     places = ", ".join(f"{Path(place.filename).name}:{place.lineno}" for place in frame)
     return PkgUpdateError(
         "worker-fault",
-        f"a fault of pkgupdate: an unexpected {type(error).__name__}",
+        f"internal error: unexpected {type(error).__name__}",
         why=f"in {places}",
-        hint="update this package alone, in a clone: the log of that run tells more",
+        hint="run `pkgupdate update` in a clone to get a crash log",
     )
 
 
 def _lost() -> PkgUpdateError:
     return PkgUpdateError(
         "worker-lost",
-        "the process that worked on it ended again and again",
-        why="it was killed, most often for want of memory",
+        "the worker process died repeatedly",
+        why="it was killed, probably for lack of memory",
         hint="use fewer workers at a time: --workers N",
     )
 
@@ -176,23 +169,22 @@ def _lost() -> PkgUpdateError:
 def _no_scheduler() -> PkgUpdateError:
     return PkgUpdateError(
         "dask-unreachable",
-        "the scheduler of Dask does not answer any more",
-        hint="start it again, and run the command again to go on",
+        "the Dask scheduler stopped responding",
+        hint="restart it, then rerun the command to resume",
     )
 
 
 def open_engine(name: str, workers: int | None, listener: Listener | None = None) -> Engine:
-    """The engine of this name: `local`, `dask` (a cluster on this machine), or `dask://HOST:PORT`.
+    """Open the engine `local`, `dask` (a cluster on this machine) or `dask://HOST:PORT`.
 
-    workers: so many processes, by default one for each CPU. Raises UsageError `usage`,
-    `dask-unavailable`.
+    `workers` defaults to the number of CPUs. Raises UsageError `usage` or `dask-unavailable`.
     """
     if name == "local":
         return Engine(lambda stack: _local(stack, workers or cpus(), listener), listener)
     scheme, _, address = name.partition("://")
     if scheme != _DASK:
         raise UsageError(
-            "usage", f"there is no engine {name!r}", hint="local, dask, or dask://HOST:8786"
+            "usage", f"unknown engine {name!r}", hint="local, dask, or dask://HOST:8786"
         )
     try:
         import distributed  # noqa: F401
@@ -201,13 +193,13 @@ def open_engine(name: str, workers: int | None, listener: Listener | None = None
             "dask-unavailable",
             "Dask is not installed",
             why=error.msg,
-            hint="pip install 'pkgupdate[fleet]', here and where the workers are",
+            hint="pip install 'pkgupdate[fleet]', on this machine and on the workers",
         ) from error
     return Engine(lambda stack: _dask(stack, address, workers or cpus(), listener), listener)
 
 
 def cpus() -> int:
-    """The CPUs that this process may use."""
+    """Return the number of CPUs that this process may use."""
     if hasattr(os, "sched_getaffinity"):
         return len(os.sched_getaffinity(0))
     return os.cpu_count() or 1
@@ -216,38 +208,38 @@ def cpus() -> int:
 def _local(
     stack: ExitStack, workers: int, listener: Listener | None
 ) -> tuple[Executor, Callable[[], int]]:
-    # No queue: a worker that is killed while it writes would keep its lock for ever.
-    events, told = multiprocessing.Pipe(duplex=False)
+    # Use a pipe: a worker killed while writing to a queue would never release its lock.
+    events, sender = multiprocessing.Pipe(duplex=False)
     executor = ProcessPoolExecutor(
-        workers, initializer=_be_worker, initargs=(told if listener else None,)
+        workers, initializer=_init_worker, initargs=(sender if listener else None,)
     )
-    signal.pthread_sigmask(signal.SIG_BLOCK, _ENDINGS)  # until they have handlers of their own
+    signal.pthread_sigmask(signal.SIG_BLOCK, _STOP_SIGNALS)  # until workers install their handlers
     try:
-        executor.submit(os.getpid).result()  # all processes are there before the thread is
+        executor.submit(os.getpid).result()  # fork the workers before starting a thread
     finally:
-        signal.pthread_sigmask(signal.SIG_UNBLOCK, _ENDINGS)
-    if listener:  # else the pipe would fill up and stop all workers
-        thread = threading.Thread(target=_pass_on, args=(events, listener), daemon=True)
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, _STOP_SIGNALS)
+    if listener:  # an unread pipe would block the workers
+        thread = threading.Thread(target=_forward_events, args=(events, listener), daemon=True)
         thread.start()
         stack.callback(thread.join)
-        stack.callback(told.send, None)
+        stack.callback(sender.send, None)
     return executor, lambda: workers
 
 
-def _pass_on(events: Connection, listener: Listener) -> None:
+def _forward_events(events: Connection, listener: Listener) -> None:
     while event := events.recv():
-        with suppress(Exception):  # what cannot be shown must not stop the work
+        with suppress(Exception):  # a display error must not stop the work
             listener(*event)
 
 
 def _dask(
     stack: ExitStack, address: str, workers: int, listener: Listener | None
 ) -> tuple[Executor, Callable[[], int]]:
-    """Workers with one thread each: a merge is work for a whole CPU."""
+    """Connect to Dask. Local workers get one thread each, because merging is CPU-bound."""
     from distributed import Client, LocalCluster
 
     if not address:
-        with _ignored(signal.SIGINT):  # by what is started, too
+        with _ignored(signal.SIGINT):  # inherited by the workers
             cluster = LocalCluster(
                 n_workers=workers, threads_per_worker=1, dashboard_address=None, silence_logs=50
             )
@@ -258,7 +250,7 @@ def _dask(
         client = stack.enter_context(Client(address, set_as_default=False))
     except OSError as error:
         raise PkgUpdateError(
-            "dask-unreachable", f"no scheduler of Dask answers at {address}", why=str(error)
+            "dask-unreachable", f"cannot reach a Dask scheduler at {address}", why=str(error)
         ) from error
     if listener:
         client.subscribe_topic(_TOPIC, lambda event: listener(*event[1]))
@@ -267,7 +259,7 @@ def _dask(
     def number() -> int:
         try:
             return max(1, sum(client.nthreads().values()))
-        except Exception as error:  # of any kind: that depends on what the client has noticed
+        except Exception as error:  # the type depends on the client's state
             raise _no_scheduler() from error
 
     return executor, number
@@ -275,7 +267,7 @@ def _dask(
 
 @contextmanager
 def _ignored(number: signal.Signals) -> Iterator[None]:
-    """Ignore a signal, here and in processes that are started meanwhile."""
+    """Ignore a signal in this process and in children started meanwhile."""
     before = signal.signal(number, signal.SIG_IGN)
     try:
         yield
@@ -284,54 +276,54 @@ def _ignored(number: signal.Signals) -> Iterator[None]:
 
 
 _events: Connection | None = None
-_at_work: list[str] = []
+_tasks: list[str] = []
 
 
-def _be_worker(events: Connection | None) -> None:
-    """Leave interruptions to the program, and ask nobody: there are others at work."""
+def _init_worker(events: Connection | None) -> None:
+    """Leave interruptions to the parent process, and prevent prompts."""
     global _events
     _events = events
-    gc.enable()  # the program does without, as it ends soon
+    gc.enable()  # the short-lived parent disables it
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    signal.signal(_GIVE_UP, _give_up)
-    signal.signal(signal.SIGTERM, signal.SIG_DFL)  # by which the pool ends the others, if one dies
-    signal.pthread_sigmask(signal.SIG_UNBLOCK, _ENDINGS)
+    signal.signal(_ABORT_SIGNAL, _abort)
+    signal.signal(signal.SIGTERM, signal.SIG_DFL)  # a broken pool stops its workers with it
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, _STOP_SIGNALS)
     with suppress(OSError):
         os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
     sys.stdin = open(os.devnull)  # noqa: PTH123, SIM115
-    threading.Thread(target=_end_with_program, daemon=True).start()
+    threading.Thread(target=_exit_with_parent, daemon=True).start()
 
 
-def _give_up(*_: object) -> None:
-    """Leave the work, if there is any, as by Ctrl-C: what talks to a server may wait for long."""
-    if _at_work:
+def _abort(*_: object) -> None:
+    """Abort the current work, which may be waiting for a slow server."""
+    if _tasks:
         raise KeyboardInterrupt
 
 
-def _end_with_program() -> None:
-    """End this process when the program has been killed: it would wait for work for ever."""
+def _exit_with_parent() -> None:
+    """Exit when the parent process dies, instead of waiting for work forever."""
     if program := multiprocessing.parent_process():
         program.join()
         os._exit(1)
 
 
 @contextmanager
-def at_work_on(name: str) -> Iterator[None]:
-    """Say in a worker what it does, for as long as it does it."""
-    _tell(name, True)
-    _at_work.append(name)
+def working_on(name: str) -> Iterator[None]:
+    """Report the start and end of a worker's task."""
+    _report_progress(name, True)
+    _tasks.append(name)
     try:
         yield
     finally:
-        _at_work.remove(name)
-        _tell(name, False)
+        _tasks.remove(name)
+        _report_progress(name, False)
 
 
-def _tell(name: str, begins: bool) -> None:
+def _report_progress(name: str, begins: bool) -> None:
     if _events:
-        _events.send((name[:_LONGEST_NAME], begins))
+        _events.send((name[:_MAX_NAME], begins))
     elif "distributed" in sys.modules:
         from distributed import get_worker
 
-        with suppress(ValueError):  # it is not in a worker
+        with suppress(ValueError):  # not in a Dask worker
             get_worker().log_event(_TOPIC, (name, begins))

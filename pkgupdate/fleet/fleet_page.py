@@ -1,4 +1,4 @@
-"""The report of a fleet as two files: Markdown for a host, and one page of HTML."""
+"""Render a fleet report as Markdown or as a single HTML page."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
-from pkgupdate.fleet.overview import rows_of, summary, who
+from pkgupdate.fleet.overview import package_label, rows_of, summary
 from pkgupdate.fleet.standing import standing_rows
 from pkgupdate.report.display import some
 from pkgupdate.report.markdown import escape, escape_html, table
@@ -18,8 +18,8 @@ if TYPE_CHECKING:
     from pkgupdate.review.page import PackagePage
 
 
-class Told(NamedTuple):
-    """What happens in packages that are alike. page: with the documents of one of them."""
+class Block(NamedTuple):
+    """Text that applies to several packages. `page` shows the documents of one of them."""
 
     names: str
     text: str
@@ -27,13 +27,13 @@ class Told(NamedTuple):
 
 
 class FleetPage(NamedTuple):
-    """What both forms show. standing, outcomes: tables with their heads."""
+    """The content of both formats. `standing` and `outcomes` are tables with header rows."""
 
     summary: str
     standing: Sequence[Sequence[str]]
     outcomes: Sequence[Sequence[str]]
-    errors: Sequence[Told]
-    details: Sequence[Told]
+    errors: Sequence[Block]
+    details: Sequence[Block]
 
 
 def fleet_page(
@@ -43,10 +43,10 @@ def fleet_page(
     short: Mapping[str, str],
     pages: Mapping[str, PackagePage],
 ) -> FleetPage:
-    """The page; every package has its name in it. pages: by details of outcomes."""
-    told: dict[str, list[str]] = defaultdict(list)
+    """Group the outcomes for a report. `pages` is keyed by `Outcome.details`."""
+    by_details: dict[str, list[str]] = defaultdict(list)
     for outcome in outcomes:
-        told[outcome.details].append(who(outcome, short))
+        by_details[outcome.details].append(package_label(outcome, short))
     errors: dict[str, list[str]] = defaultdict(list)
     for name, error in failed:
         if error:
@@ -55,8 +55,8 @@ def fleet_page(
         summary(outcomes),
         standing_rows(standing),
         rows_of(outcomes, short, verbose=True),
-        [Told(_names(names), text) for text, names in errors.items()],
-        [Told(_names(names), text, pages.get(text)) for text, names in told.items() if text],
+        [Block(_names(names), text) for text, names in errors.items()],
+        [Block(_names(names), text, pages.get(text)) for text, names in by_details.items() if text],
     )
 
 
@@ -65,7 +65,7 @@ def _names(names: Iterable[str]) -> str:
 
 
 def fleet_markdown(page: FleetPage) -> str:
-    """The report as GitHub-flavoured Markdown."""
+    """Render the report as GitHub-flavored Markdown."""
     return "\n".join(_markdown(page)) + "\n"
 
 
@@ -75,7 +75,7 @@ def _markdown(page: FleetPage) -> Iterator[str]:
         if rows:
             cells = ([escape(cell) for cell in row] for row in rows)
             yield "\n".join([f"## {title}\n", *table([name.lower() for name in head], cells), ""])
-    for title, blocks in (("Errors", page.errors), ("What arrives and collides", page.details)):
+    for title, blocks in (("Errors", page.errors), ("Changes and collisions", page.details)):
         if blocks:
             yield f"## {title}\n"
         for names, text, _ in blocks:
@@ -85,17 +85,14 @@ def _markdown(page: FleetPage) -> Iterator[str]:
 
 
 def fleet_html(page: FleetPage) -> str:
-    """The report as one HTML file that needs nothing else.
-
-    Raises UsageError `review-unavailable` if what makes pages is not installed.
-    """
+    """Render a self-contained HTML file. Raises UsageError `review-unavailable` without Jinja."""
     from pkgupdate.review.page import check_available, render_pages, templates
 
     check_available()
     pages = [
-        told.page._replace(folder=told.names, title=f"{told.names}: {told.page.title}")
-        for told in page.details
-        if told.page
+        block.page._replace(folder=block.names, title=f"{block.names}: {block.page.title}")
+        for block in page.details
+        if block.page
     ]
     tables = templates().get_template("fleet.html").render(fleet=page)
     return render_pages(pages, page.summary, title="Fleet", before=tables)

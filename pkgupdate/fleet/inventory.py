@@ -1,8 +1,4 @@
-"""The inventory of a fleet, `fleet.yaml`: which packages there are, and how they are updated.
-
-docs/fleet.md describes every field. A package belongs to the first group that selects it, and in
-that group to the first wave that has room for it.
-"""
+"""Read a fleet's inventory, `fleet.yaml`. See docs/fleet.md for its fields."""
 
 from __future__ import annotations
 
@@ -30,23 +26,23 @@ _MAX_WAIT: Final = 900
 _UNITS: Final = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 
 
-def fits(glob: str, directory: str) -> bool:
-    """Is it this directory? Both may be written as `/apps/shop`, `./apps/shop` or `apps/shop/`.
+def matches(glob: str, directory: str) -> bool:
+    """Match a directory against a glob, ignoring a leading `/` or `./` and a trailing `/`.
 
-    A glob fits the directory of that very name, too: `discover` writes `apps/[old]` as it is.
+    A literal match also counts, because `discover` writes `apps/[old]` without escaping.
     """
     wanted, place = normal_directory(glob), normal_directory(directory)
     return wanted == place or fnmatchcase(place, wanted)
 
 
-def _place_of(url: str) -> tuple[str, str]:
-    """Equal for all addresses of one repository, by whatever protocol."""
+def _repository_key(url: str) -> tuple[str, str]:
+    """Return the host and path of a URL, which are the same for every protocol."""
     _, host, path = parse_remote(url).key
     return host, path.lstrip("/")
 
 
 class Member(NamedTuple):
-    """A repository with packages. branch: empty for the default one. packages: globs; none: all."""
+    """A repository. An empty `branch` means the default, and no `packages` globs mean all."""
 
     url: str
     branch: str = ""
@@ -59,39 +55,36 @@ class Member(NamedTuple):
 
     @property
     def key(self) -> tuple[str, str]:
-        """Equal for all addresses of one repository."""
-        return _place_of(self.url)
+        """Identifies the repository regardless of protocol."""
+        return _repository_key(self.url)
 
     def has(self, directory: str) -> bool:
-        """Is the package in this directory one of the fleet?"""
-        return not self.packages or any(fits(glob, directory) for glob in self.packages)
+        """Return whether the package in a directory belongs to the fleet."""
+        return not self.packages or any(matches(glob, directory) for glob in self.packages)
 
 
 class Selector(NamedTuple):
-    """Which packages are meant; what is empty fits every one. directory: a glob, in upstream."""
+    """Selects packages by upstream and labels. `directory` is a glob. Empty fields match all."""
 
     repo: str = ""
     directory: str = ""
     labels: tuple[tuple[str, str], ...] = ()
 
-    def fits(self, follows: UpstreamSection, labels: Mapping[str, str]) -> bool:
-        """Is a package with these labels meant that follows this?"""
+    def matches(self, follows: UpstreamSection, labels: Mapping[str, str]) -> bool:
+        """Return whether a package with this upstream and these labels is selected."""
         return (
-            (not self.repo or _place_of(self.repo) == _place_of(follows.repo))
-            and (not self.directory or fits(self.directory, follows.directory))
+            (not self.repo or _repository_key(self.repo) == _repository_key(follows.repo))
+            and (not self.directory or matches(self.directory, follows.directory))
             and all(labels.get(name) == value for name, value in self.labels)
         )
 
-    def may_fit(self, text: str) -> bool:
-        """May a package be meant whose Kptfile, with this text, cannot be read?
-
-        It is not if the text lacks a label.
-        """
+    def may_match(self, text: str) -> bool:
+        """Guess whether an unreadable Kptfile is selected: its text must contain every label."""
         return all(word in text for label in self.labels for word in label)
 
 
 def labels_in(node: nodes.Node | None) -> dict[str, str]:
-    """Labels as they are written: `canary: true` is `canary: "true"`. None if it is no map."""
+    """Return labels as strings, so that `true` equals `"true"`; empty for anything but a map."""
     from pkgupdate.document.nodes import Alias, Scalar
     from pkgupdate.document.nodes import Mapping as MappingNode
 
@@ -106,9 +99,9 @@ def labels_in(node: nodes.Node | None) -> dict[str, str]:
 class Wave(NamedTuple):
     """Packages that are updated before those of later waves.
 
-    size: so many at most; with `%`, of the group. max_failures: with more of them, no later wave
-    begins. pause: seconds from the landing of the last package to the next wave; None: it waits for
-    no landing.
+    size: a maximum number, or a percentage of the group.
+    max_failures: more failures than this block later waves.
+    pause: seconds from the last merge to the next wave; None does not wait for merges.
     """
 
     select: Selector = Selector()
@@ -116,17 +109,19 @@ class Wave(NamedTuple):
     max_failures: int = 0
     pause: float | None = None
 
-    def room(self, group_size: int) -> int:
-        """How many packages it has at most, of a group of this size."""
+    def capacity(self, group_size: int) -> int:
+        """Return the wave's maximum size in a group of this size."""
         number = int(self.size.removesuffix("%"))
         return -(-group_size * number // 100) if self.size.endswith("%") else number
 
 
 class HandIn(NamedTuple):
-    """How a branch that was pushed gets to those who review it.
+    """How updates are submitted for review. Options and commands may contain placeholders.
 
-    push_options: for the server, with names in braces filled in. for_review: push to `refs/for/…`
-    instead of a branch. command: is run for each branch, its words filled in likewise.
+    for_review: push to `refs/for/` instead of a branch.
+    command, update_command: open a pull request, and refresh its description.
+    interval: the minimum seconds between two commands for one host.
+    max_wait: the maximum seconds to wait out a rate limit.
     """
 
     push_options: tuple[str, ...] = ()
@@ -150,10 +145,10 @@ def _gh_edit_command(create: Sequence[str]) -> tuple[str, ...]:
 
 
 class Group(NamedTuple):
-    """Packages that are updated alike.
+    """Packages that share update settings.
 
-    target: a ref or version constraint; empty for the newest of what the Kptfile follows. policy:
-    the text of a policy file, which counts below those in the repositories.
+    target: a ref or version constraint; empty for the newest version.
+    policy: the text of a policy file, which policies in the repositories override.
     """
 
     name: str = "all"
@@ -166,7 +161,7 @@ class Group(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Fleet:
-    """What the inventory says. Packages that no group selects are not updated."""
+    """An inventory. Packages that no group selects are not updated."""
 
     members: Sequence[Member]
     groups: Sequence[Group] = (Group(),)
@@ -182,10 +177,10 @@ def read_fleet(path: Path) -> Fleet:
     except (OSError, PolicyError) as error:
         raise PolicyError(
             "fleet-unreadable",
-            "the inventory of the fleet cannot be read",
+            "cannot read the fleet inventory",
             where=Location(str(path)),
             why=error if isinstance(error, OSError) else error.why,
-            hint="make one: pkgupdate fleet discover URL…, or name another one with --fleet",
+            hint="create it with `pkgupdate fleet discover URL…`, or give its path with --fleet",
         ) from error
     return _Reader(path, Document(text, name=str(path))).fleet()
 
@@ -198,7 +193,7 @@ class _Reader(FieldReader):
 
         root = self.document.root
         if not isinstance(root, MappingNode):
-            raise self.error("policy-shape", "an inventory holds fields: repositories, groups")
+            raise self.error("policy-shape", "an inventory must be a map with `repositories`")
         self.check_header(root, str(self.path), API_VERSION, KIND)
         found = self.nodes_of(root, ("apiVersion", "kind", "metadata", "repositories", "groups"))
         if "repositories" not in found:
@@ -241,7 +236,7 @@ class _Reader(FieldReader):
         )
 
     def _policy(self, found: Mapping[str, nodes.Node]) -> str:
-        """The text of the policy file that is named, which is read once to see that it is sound."""
+        """Validate the group's policy file and return its text."""
         from pkgupdate.settings.policy_file import read_policy
 
         name = self._text(found, "policy")
@@ -259,7 +254,7 @@ class _Reader(FieldReader):
         fields = self.nodes_of(node, ("repo", "directory", "labels"))
         labels = labels_in(fields.get("labels"))
         if "labels" in fields and not labels:
-            raise self.error("policy-shape", "labels are fields: `tier: web`", fields["labels"])
+            raise self.error("policy-shape", "labels must be a map: `tier: web`", fields["labels"])
         repo, directory = self._text(fields, "repo"), self._text(fields, "directory")
         with self.located(node):
             normal_directory(directory)
@@ -269,12 +264,12 @@ class _Reader(FieldReader):
 
     def _wave(self, node: nodes.Node) -> Wave:
         found = self.nodes_of(node, ("select", "size", "maxFailures", "pause"))
-        size = self._matching(found, "size", r"[1-9]\d*%?", "a number, or a part as 10%") or "100%"
-        most = self._matching(found, "maxFailures", r"\d+", "a number")
+        size = self._matching(found, "size", r"[1-9]\d*%?", "a number or a percentage") or "100%"
+        failures = self._matching(found, "maxFailures", r"\d+", "a number")
         return Wave(
             self._select(found),
             size,
-            int(most or 0),
+            int(failures or 0),
             self._seconds(found, "pause"),
         )
 
@@ -316,18 +311,18 @@ class _Reader(FieldReader):
     ) -> str:
         text = self._text(found, key)
         if text and not re.fullmatch(pattern, text):
-            raise self.error("policy-shape", f"{key} is {wanted}, not {text!r}", found[key])
+            raise self.error("policy-shape", f"{key} must be {wanted}, not {text!r}", found[key])
         return text
 
     def _text(self, found: Mapping[str, nodes.Node], key: str) -> str:
-        """A scalar as it is written; empty if it is missing."""
+        """Return a scalar as written; empty if it is missing."""
         from pkgupdate.document.nodes import Scalar
 
         node = found.get(key)
         if node is None:
             return ""
         if not isinstance(node, Scalar):
-            raise self.error("policy-shape", f"{key} is a text", node)
+            raise self.error("policy-shape", f"{key} must be a string", node)
         return node.text
 
     def _texts(self, found: Mapping[str, nodes.Node], key: str) -> tuple[str, ...]:

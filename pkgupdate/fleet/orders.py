@@ -1,4 +1,4 @@
-"""What a worker is told to do in a repository, and what it has made."""
+"""The work that is sent to a worker, and the updates that it prepares."""
 
 from __future__ import annotations
 
@@ -17,26 +17,30 @@ if TYPE_CHECKING:
     from pkgupdate.upstream.refs import Resolved
 
 Needs: TypeAlias = Mapping[str, Sequence[tuple[str, str]]]
-"""What of each upstream the whole run reads: commits, and directories in them."""
+"""The commits and directories that a run reads, by upstream."""
 
 
 class Detail(IntEnum):
-    """How much of an update is told beside its figures."""
+    """How much an outcome contains besides counts."""
 
     NOTHING = 0
     TEXT = 1
-    """What arrives and collides, as a report tells it."""
+    """The text report."""
     DOCUMENTS = 2
-    """The same, and the changed documents."""
+    """The text report and the changed documents."""
 
 
 class Order(NamedTuple):
-    """An update that is to be made. number: of the package in the run.
+    """An update to prepare.
 
-    plan: names what it is worked out from. policy: of the group. branch: its full name, also where
-    there is none but a review, with this change (`change_id`). present: the request that it
-    replaces. pending: the commit of the ref that says that its command has to be run. is_busy: is
-    another run at that?
+    number: the package's index in the run.
+    plan: a hash of the update's inputs.
+    policy: the text of the group's policy.
+    branch, change: the full branch name (a review's topic) and the Gerrit Change-Id.
+    present: the existing request for the same purpose.
+    pending: the commit of an expired `PENDING` marker.
+    is_busy: another run holds the marker.
+    refreshes: the pull request exists and needs a new description.
     """
 
     number: int
@@ -55,17 +59,17 @@ class Order(NamedTuple):
 
     @property
     def branch_name(self) -> str:
-        """As people call it."""
+        """The branch without `refs/heads/`."""
         return self.branch.removeprefix("refs/heads/")
 
     @property
     def is_open(self) -> bool:
-        """Is there a request for it, as far as anybody knows?"""
+        """Whether the update was submitted and has not been merged."""
         return self.present is not None and not self.present.has_landed
 
     @property
     def is_replacing(self) -> bool:
-        """Is one of ours open that was worked out from something else? It may come to the same."""
+        """Whether an open, sealed request was built from other inputs."""
         present = self.present
         return present is not None and self.is_open and present.plan not in ("", self.plan)
 
@@ -73,7 +77,8 @@ class Order(NamedTuple):
 class Batch(NamedTuple):
     """The orders for one repository.
 
-    author, committer: of the commits, with the date. width: of the text in which `detail` is told.
+    author, committer: Git identities, with the date.
+    width: the line width of text reports.
     """
 
     run: str
@@ -91,8 +96,8 @@ class Batch(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Made:
-    """An update as it was worked out. drafts: its commits, each on top of the one before."""
+class Prepared:
+    """A merged update. `drafts` are its commits, oldest first."""
 
     order: Order
     outcome: Outcome

@@ -1,4 +1,4 @@
-"""What became of each package of a fleet, in a form that travels between processes."""
+"""The result for each package of a fleet, in a form that can be pickled."""
 
 from __future__ import annotations
 
@@ -25,32 +25,34 @@ _COUNT_KEYS = NAMES | {Kind.APPLIED: "arrived"}
 
 
 class State(StrEnum):
-    """Where a package stands with its update."""
+    """The state of a package's update. The values are part of the JSON report."""
 
     FAILED = "failed"
     REFUSED = "to be decided"
-    """It has collisions that a policy leaves to people."""
+    """The policy refuses the update, because of a collision or a warning."""
     TAKEN_OVER = "taken over"
     """A person has pushed to the branch; it is left alone."""
     PLANNED = "to hand in"
     HANDED_IN = "handed in"
     IN_REVIEW = "in review"
-    """It was handed in before, and nothing has changed since."""
+    """An earlier run submitted the same update."""
     WAITING = "waiting"
-    """For an earlier wave, the update of the package around it, or a run that hands it in."""
+    """It waits for an earlier wave, its parent package or a concurrent run."""
     CURRENT = "up to date"
 
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """What became of one package.
+    """The result for one package.
 
-    repository: without credentials. directory: empty for the top. upstream: its address there.
-    base: the branch that it is to land in; is_default: the repository's own choice? files: that
-    change. counts: decisions of the merge by their kinds. branch: what was, or would be, pushed.
-    details: what arrives and collides, for people; page: with the documents. answer:
-    what the command or the server said, most often the address of the request. taken_over: branches
-    and reviews of the package that people have pushed to.
+    repository, upstream: addresses without credentials.
+    directory: empty for the repository root.
+    base, is_default: the target branch, and whether it is the default branch.
+    files, counts: the number of changed files, and of decisions by kind.
+    branch: the update branch, pushed or planned.
+    details, page: the report as text, and with the changed documents.
+    answer: the last URL that the command printed, usually the pull request's.
+    taken_over: the package's branches and reviews that people have pushed to.
     """
 
     repository: str
@@ -72,10 +74,9 @@ class Outcome:
 
 
 def new_outcome(member: Member, fork: Fork, target: Resolved | None) -> Outcome:
-    """What is known of a package before anything is done.
+    """Return a package's initial outcome, which is `FAILED`.
 
-    It counts as failed until something else is said. Where a branch is followed that has moved,
-    commits tell from where to where it goes.
+    If the ref stays the same, as for a branch, commits serve as the versions.
     """
     follows, lock = fork.follows, fork.lock
     old = (lock.ref or lock.commit) if lock else ""
@@ -87,12 +88,12 @@ def new_outcome(member: Member, fork: Fork, target: Resolved | None) -> Outcome:
 
 
 def place_of(outcome: Outcome) -> tuple[str, str, str]:
-    """By what outcomes are sorted: they come as they are done."""
+    """Return the sort key of an outcome."""
     return outcome.repository, outcome.base, outcome.directory
 
 
 def exit_code(outcomes: Iterable[Outcome]) -> int:
-    """0 if all is well, 1 if people have to look at a package, else that of the worst error."""
+    """Return the highest exit code of any error, else 1 if a package needs attention, else 0."""
     return max(
         (
             o.error.exit_code
@@ -105,13 +106,13 @@ def exit_code(outcomes: Iterable[Outcome]) -> int:
 
 
 def total(outcomes: Iterable[Outcome]) -> Counter[State]:
-    """How many packages are in which state, the most urgent first."""
+    """Count the packages in each state, the most urgent first."""
     numbers = Counter(outcome.state for outcome in outcomes)
     return Counter({state: numbers[state] for state in State if numbers[state]})
 
 
 def outcome_data(outcome: Outcome) -> dict[str, Any]:
-    """The outcome for machines; nothing in it is secret."""
+    """Return an outcome as JSON data, without secrets."""
     return {
         "repository": outcome.repository,
         "directory": outcome.directory,

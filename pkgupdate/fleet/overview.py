@@ -1,4 +1,4 @@
-"""What happened to a fleet, on one page: packages in which the same happened share a line."""
+"""Summarize a fleet's outcomes as text. Packages with the same result share a row."""
 
 from __future__ import annotations
 
@@ -25,16 +25,16 @@ _HEAD: Final = (
     *(NAMES[kind].upper() for kind in _COUNTED),
     "WHO",
 )
-_ARRIVES: Final = regex(r"(?:Would apply|Applied) \(")
+_APPLIED_HEADING: Final = regex(r"(?:Would apply|Applied) \(")
 _ROW: Final = regex(r"\n  (?! )")
-"""What begins what is told of a resource."""
+"""Starts the changes of a resource in a report."""
 _Known: TypeAlias = "dict[tuple[str, ...], tuple[str, set[str]]]"
-"""By the names of resources: the first package in which these changed, and what is told of each."""
+"""Maps a set of changed resources to the first package with that set, and its report rows."""
 _ORDER: Final = {state: number for number, state in enumerate(State)}
 
 
 def short_names(addresses: Iterable[str]) -> dict[str, str]:
-    """Addresses, each without the part that all of them have in common."""
+    """Strip the common prefix from addresses."""
     names = sorted(set(addresses))
     folders = [name.split("/")[:-1] for name in names]
     shared = 0
@@ -44,64 +44,61 @@ def short_names(addresses: Iterable[str]) -> dict[str, str]:
 
 
 def place(repository: str, directory: str, short: Mapping[str, str], branch: str = "") -> str:
-    """``team-a/config:apps/shop``. branch: if not the default one; ``team-a/config@v1:…``."""
-    beside = f"@{branch}" if branch else ""
-    return printable(f"{short.get(repository, repository)}{beside}:{directory or '.'}")
+    """Format `team-a/config:apps/shop`, or `team-a/config@v1:apps/shop` with a branch."""
+    suffix = f"@{branch}" if branch else ""
+    return printable(f"{short.get(repository, repository)}{suffix}:{directory or '.'}")
 
 
-def who(outcome: Outcome, short: Mapping[str, str]) -> str:
-    """The place of the package."""
+def package_label(outcome: Outcome, short: Mapping[str, str]) -> str:
+    """Format the location of an outcome's package."""
     branch = "" if outcome.is_default else outcome.base
     return place(outcome.repository, outcome.directory, short, branch)
 
 
 def text_details(report: Report, width: int) -> str:
-    """What arrives and collides, as a report tells it."""
+    """Render a report's changes, collisions and notes."""
     page = Page(width)
-    told = page.render(details(report, page, verbose=False)).strip()
-    return "\n\n".join(filter(None, (told, *(f"note: {printable(n)}" for n in report.notes))))
+    rendered = page.render(details(report, page, verbose=False)).strip()
+    return "\n\n".join(filter(None, (rendered, *(f"note: {printable(n)}" for n in report.notes))))
 
 
 def names_table(width: int | None, rows: Sequence[Sequence[str]]) -> str:
-    """A table with its head, in whose last column are names.
-
-    width: as `table_in` takes it. Where the table is wider, names stand below their rows.
-    """
+    """Render a table whose last column holds names. They wrap below the rows if it is too wide."""
     from textwrap import wrap
 
     lines = columns(rows)
     if width is None or max(map(len, lines)) <= width:
         return "\n".join(lines)
     head, *others = rows
-    first, told = table_in(width, head[:-1], [row[:-1] for row in others])
+    first, rendered = table_in(width, head[:-1], [row[:-1] for row in others])
     lines = [first] if first else []
-    for line, row in zip(told, others, strict=True):
+    for line, row in zip(rendered, others, strict=True):
         names = wrap(row[-1], width - 2, break_on_hyphens=False, break_long_words=False)
         lines += [line, *(f"  {part}" for part in names)]
     return "\n".join(lines)
 
 
 def version_text(ref: str) -> str:
-    """The ref without the directory that tags may begin with, as the table names that."""
+    """Shorten a ref, dropping a tag's directory prefix."""
     return printable(short_ref(ref).rpartition("/")[2]) or "-"
 
 
 def rows_of(
     outcomes: Iterable[Outcome], short: Mapping[str, str], *, verbose: bool = False
 ) -> list[tuple[str, ...]]:
-    """A table with its head: a row for all packages in which the same happened."""
-    alike: dict[tuple[object, ...], list[Outcome]] = defaultdict(list)
+    """Return a header row, and one row for each group of identical outcomes."""
+    groups: dict[tuple[object, ...], list[Outcome]] = defaultdict(list)
     outcomes = list(outcomes)
     upstreams = short_names(o.upstream for o in outcomes if o.upstream)
     for outcome in outcomes:
         counts = tuple(outcome.counts.get(kind, 0) for kind in _COUNTED)
         versions = (outcome.upstream, outcome.from_ref, outcome.to_ref)
-        alike[_ORDER[outcome.state], *versions, outcome.files, *counts].append(outcome)
+        groups[_ORDER[outcome.state], *versions, outcome.files, *counts].append(outcome)
     rows: list[tuple[str, ...]] = [_HEAD]
-    for _, members in sorted(alike.items(), key=lambda item: item[0][:2]):
+    for _, members in sorted(groups.items(), key=lambda item: item[0][:2]):
         first = members[0]
         numbers = (first.files, *(first.counts.get(kind, 0) for kind in _COUNTED))
-        names = sorted(who(outcome, short) for outcome in members)
+        names = sorted(package_label(outcome, short) for outcome in members)
         rows.append(
             (
                 first.state.value,
@@ -119,49 +116,46 @@ def rows_of(
 def render_outcomes(
     outcomes: Sequence[Outcome], short: Mapping[str, str], width: int | None, *, verbose: bool
 ) -> str:
-    """For people: what arrives, if the outcomes tell it; the table; the whole in one line.
-
-    width: of the terminal, if there is one.
-    """
-    alike: dict[str, list[str]] = defaultdict(list)
+    """Render the details, the table and the summary. `width` is None without a terminal."""
+    groups: dict[str, list[str]] = defaultdict(list)
     for outcome in outcomes:
         if outcome.details:
-            alike[outcome.details].append(who(outcome, short))
+            groups[outcome.details].append(package_label(outcome, short))
     text = io.StringIO()
     known: _Known = {}
-    for told, names in alike.items():
-        told = told if verbose else _without_known(told, min(names), known)
-        text.write(f"==> {some(sorted(names), everybody=verbose)} <==\n\n{told}\n\n")
+    for rendered, names in groups.items():
+        rendered = rendered if verbose else _without_known(rendered, min(names), known)
+        text.write(f"==> {some(sorted(names), everybody=verbose)} <==\n\n{rendered}\n\n")
     if outcomes:
         text.write(f"{names_table(width, rows_of(outcomes, short, verbose=verbose))}\n\n")
     for outcome in outcomes:
         for name in map(printable, outcome.taken_over):
-            text.write(f"{who(outcome, short)}: {name} has commits of others; left alone\n")
+            text.write(f"{package_label(outcome, short)}: {name} has manual commits; left alone\n")
     text.write(f"{summary(outcomes)}\n")
     return text.getvalue()
 
 
-def _without_known(told: str, name: str, known: _Known) -> str:
-    """What happened in a package, without most of what arrives there as it does in another one.
+def _without_known(rendered: str, name: str, known: _Known) -> str:
+    """Omit applied changes shown for an earlier package, if at least half of them are the same.
 
-    known: what was told of others, and takes this, too.
+    Records this package in `known`.
     """
-    blocks = told.split("\n\n")
+    blocks = rendered.split("\n\n")
     for place, block in enumerate(blocks):
-        if not _ARRIVES.match(block):
+        if not _APPLIED_HEADING.match(block):
             continue
         head, *rows = _ROW.split(block)
         names = tuple(row.partition("\n")[0].partition("  ")[0].partition(" (")[0] for row in rows)
         texts = [" ".join(row.split()) for row in rows]
-        first, theirs = known.setdefault(names, (name, {*texts}))
-        others = [row for row, text in zip(rows, texts, strict=True) if text not in theirs]
+        first, shown = known.setdefault(names, (name, {*texts}))
+        others = [row for row, text in zip(rows, texts, strict=True) if text not in shown]
         if first != name and 2 * len(others) <= len(rows):
-            rest = " but for these" if others else ""
+            rest = " except for these" if others else ""
             blocks[place] = "\n  ".join([f"{head}; as in {first}{rest}", *others])
     return "\n\n".join(blocks)
 
 
 def summary(outcomes: Sequence[Outcome]) -> str:
-    """``2,000 packages: 3 failed, 1997 handed in.``"""
+    """Return a line such as `20 packages: 3 failed, 17 in review.`"""
     parts = ", ".join(f"{number} {state}" for state, number in total(outcomes).items())
     return f"{count(len(outcomes), 'package')}{': ' if parts else ''}{parts}."

@@ -1,7 +1,6 @@
-"""The update of a fleet: what has to be done, wave by wave, shared out among workers.
+"""Update a fleet wave by wave.
 
-Nothing is remembered between runs. What was handed in, landed or was taken over is read from the
-repositories each time (see `requests`), so that a run goes on where another one ended.
+Progress is read from the repositories (see `requests`), so any run can resume an earlier one.
 """
 
 from __future__ import annotations
@@ -25,7 +24,7 @@ from pkgupdate.fleet.requests import (
     PENDING,
     Purpose,
     branch_of,
-    branches_of,
+    branch_prefix,
     change_id,
     is_sealed,
     new_branch,
@@ -33,7 +32,7 @@ from pkgupdate.fleet.requests import (
     version_name,
 )
 from pkgupdate.fleet.survey import open_member
-from pkgupdate.fleet.targets import coming_along
+from pkgupdate.fleet.targets import updated_with_parent
 from pkgupdate.fleet.updating import update_repository
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.load.sources import path_in
@@ -55,9 +54,9 @@ if TYPE_CHECKING:
     from pkgupdate.review.page import PackagePage
 
 _PLAN_LENGTH: Final = 20
-_MOST_PAGES: Final = 100
-"""Packages of which a report has the documents, some 50 KB each."""
-_AT_WORK: Final = "another run opens the requests for branches that wait"
+_MAX_PAGES: Final = 100
+"""How many packages a report shows with their documents, at about 50 KB each."""
+_CONCURRENT_RUN: Final = "another run is opening pull requests for the waiting branches"
 _FAILURES: Final = (State.FAILED, State.REFUSED)
 
 
@@ -65,9 +64,9 @@ _FAILURES: Final = (State.FAILED, State.REFUSED)
 class Rollout:
     """One run over a fleet.
 
-    packages: with their targets. identity: author and committer of commits, with the date. again:
-    work out what was handed in before, too, as a report tells it; only for dry runs. width: of the
-    text in which `detail` is told.
+    identity: author and committer, with the date.
+    again: in a dry run, also recompute updates that are already submitted.
+    width: the line width of text reports.
     """
 
     packages: Sequence[Package]
@@ -79,22 +78,22 @@ class Rollout:
     again: bool = False
     width: int = WIDTH
     outcomes: dict[int, Outcome] = field(default_factory=dict)
-    """What became of each package so far, by its number; without details."""
+    """The outcomes so far, without details, by package index."""
     notes: dict[str, str] = field(default_factory=dict)
     """Why packages of a group have to wait."""
     _orders: dict[int, Order] = field(default_factory=dict)
     _states: dict[int, State] = field(default_factory=dict)
-    _alike: dict[str, int] = field(default_factory=dict)
+    _first_with_details: dict[str, int] = field(default_factory=dict)
     """The first package with these details."""
     _names: dict[tuple[str, str], set[str]] = field(default_factory=dict)
-    """Of branches in each repository."""
+    """The branch names in use, by repository."""
     _is_dry: bool = True
     _seen: dict[str, int] = field(default_factory=dict)
-    """When this run first saw that commits of ours had landed."""
+    """When this run first saw each sealed commit on its target branch."""
 
     def __post_init__(self) -> None:
-        """Find out for which packages there is nothing to do, and what is to be done for others."""
-        along = coming_along(self.packages, self.repositories)
+        """Give each package an outcome, or an order if it needs work."""
+        with_parent = updated_with_parent(self.packages, self.repositories)
         for number, package in enumerate(self.packages):
             if package.group is None and package.fork.follows:
                 continue
@@ -107,13 +106,13 @@ class Rollout:
             else:
                 try:
                     order = self._order(number)
-                except PkgUpdateError as error:  # of an upstream of a package inside of this one
+                except PkgUpdateError as error:  # from a subpackage's upstream
                     self.outcomes[number] = replace(_outcome(package), error=error)
                     continue
                 state = _state(order)
-                if state is State.PLANNED and number in along:
+                if state is State.PLANNED and number in with_parent:
                     self.outcomes[number] = replace(_outcome(package), state=State.WAITING)
-                    self.notes[""] = "who is changed by the update of a package around it waits"
+                    self.notes[""] = "subpackages wait if their parent's update also changes them"
                     continue
                 if state is State.PLANNED or self.again:
                     self._orders[number], self._states[number] = order, state
@@ -123,28 +122,25 @@ class Rollout:
 
     @property
     def size(self) -> int:
-        """How many updates there are to be made."""
+        """The number of updates to prepare."""
         return len(self._orders)
 
     def run(self, engine: Engine, *, dry_run: bool) -> Iterator[Outcome]:
-        """Make the updates and give each outcome as it comes.
-
-        A dry run works out those that have to wait, too.
-        """
+        """Yield outcomes as updates complete. A dry run includes waves that have to wait."""
         self._is_dry = dry_run
         for wave in sorted({self.packages[number].wave for number in self._orders}):
             numbers = [n for n in self._orders if self.packages[n].wave == wave]
             groups = {self.packages[n].group for n in numbers}
             empty = {group: self._empty_wave(group, wave) for group in groups}
-            held_up = {group: self._held_up(group, wave) for group in groups}
-            for group, why in held_up.items():
+            blocked = {group: self._why_blocked(group, wave) for group in groups}
+            for group, why in blocked.items():
                 if why and group:
                     name = printable(group.name)
                     self.notes.setdefault(name, f"the rest of group '{name}' waits: {why}")
             ready = []
             for number in numbers:
                 package = self.packages[number]
-                if not empty[package.group] and (dry_run or not held_up[package.group]):
+                if not empty[package.group] and (dry_run or not blocked[package.group]):
                     ready.append(number)
                     continue
                 error = empty[package.group]
@@ -154,31 +150,30 @@ class Rollout:
                 )
                 self.outcomes[number] = waiting
                 yield waiting
-            for number, outcome in self._carry_out(engine, ready, dry_run=dry_run):
+            for number, outcome in self._execute(engine, ready, dry_run=dry_run):
                 if outcome.state is State.WAITING:
-                    self.notes.setdefault(PENDING, _AT_WORK)
+                    self.notes.setdefault(PENDING, _CONCURRENT_RUN)
                 if outcome.state is State.PLANNED:
                     state = self._states[number]
-                    if state is State.PLANNED and held_up[self.packages[number].group]:
+                    if state is State.PLANNED and blocked[self.packages[number].group]:
                         state = State.WAITING
                     outcome = replace(outcome, state=state)
                 self.outcomes[number] = replace(outcome, details="")
-                first = self._alike.get(outcome.details, number)
-                self._alike[outcome.details] = min(first, number)
-                yield replace(outcome, details=sys.intern(outcome.details))  # most are alike
+                first = self._first_with_details.get(outcome.details, number)
+                self._first_with_details[outcome.details] = min(first, number)
+                yield replace(outcome, details=sys.intern(outcome.details))  # most are equal
 
     def pages(self, engine: Engine) -> dict[str, PackagePage]:
-        """After a run, by the details of outcomes: the documents of the first one that has them."""
+        """After a run, return the documents of the first package with each distinct report."""
         self.detail = Detail.DOCUMENTS
-        first = {n: details for details, n in self._alike.items() if details}
-        done = self._carry_out(engine, sorted(first)[:_MOST_PAGES], dry_run=True)
+        first = {n: details for details, n in self._first_with_details.items() if details}
+        done = self._execute(engine, sorted(first)[:_MAX_PAGES], dry_run=True)
         return {first[number]: outcome.page for number, outcome in done if outcome.page}
 
     def unneeded(self, surveys: Sequence[Survey]) -> dict[Member, list[RefChange]]:
-        """Branches of ours that nobody needs any more, as changes that delete them.
+        """Return the deletions of obsolete sealed branches and their markers.
 
-        Those of packages that are gone or where they were to go, and those for which there is a
-        newer one. What says that the command of a branch has to be run goes with it.
+        A branch is obsolete if its package is gone, is up to date or has a newer branch.
         """
         found: dict[Member, list[RefChange]] = defaultdict(list)
         for survey in surveys:
@@ -203,11 +198,11 @@ class Rollout:
             for name, (commit, _) in survey.pending.items():
                 place = (survey.member.key, BRANCHES + name)
                 if place not in needed:
-                    needed.add(place)  # a repository may be there twice
+                    needed.add(place)  # a repository may be listed twice
                     found[survey.member].append(RefChange(PENDING + name, "", commit))
         return found
 
-    def _carry_out(
+    def _execute(
         self, engine: Engine, numbers: Iterable[int], *, dry_run: bool
     ) -> Iterator[tuple[int, Outcome]]:
         groups: dict[Member, list[int]] = defaultdict(list)
@@ -251,13 +246,13 @@ class Rollout:
         survey, fork, group, target = package.survey, package.fork, package.group, package.target
         assert group and target
         inner = (str(self.repositories.open(repo).refs()) for repo in fork.inner)
-        arrives = package.content or target.commit
-        basis = (__version__, fork.content, arrives, target.ref, group.policy, *inner)
+        upstream_id = package.content or target.commit
+        basis = (__version__, fork.content, upstream_id, target.ref, group.policy, *inner)
         purpose = Purpose(fork.place, survey.branch, version_name(target.ref))
-        start = branches_of(fork.directory, fork.name)
+        start = branch_prefix(fork.directory, fork.name)
         branch = branch_of(start, purpose.version, survey.other_branch)
-        there = survey.requests.get(fork.place, ())
-        requests = requests_for(purpose, there, branch, for_review=group.hand_in.for_review)
+        submitted = survey.requests.get(fork.place, ())
+        requests = requests_for(purpose, submitted, branch, for_review=group.hand_in.for_review)
         present = next((r for r in requests if r.is_ours or r.is_taken_over), None)
         if present and present.is_branch:
             branch = present.ref
@@ -266,14 +261,14 @@ class Rollout:
             branch = new_branch(branch, taken)
         if present and not present.has_landed:
             change = present.change
-        else:  # servers take no change twice, also if it was taken back
+        else:  # a Change-Id cannot be reused, even after a revert
             change = change_id(survey.member.name, *purpose, *(r.commit for r in requests))
         pending, until = survey.pending.get(branch.removeprefix(BRANCHES), ("", 0))
         seconds = until - int(time.time()) if group.hand_in.command else 0
         if seconds > 0:
             minutes = count(-(-seconds // 60), "minute")
             self.notes[PENDING] = (
-                f"{_AT_WORK}; if it was killed, run the command again in {minutes}"
+                f"{_CONCURRENT_RUN}; if it was killed, run the command again in {minutes}"
             )
         return Order(
             number,
@@ -291,7 +286,7 @@ class Rollout:
         )
 
     def _needs(self) -> Needs:
-        """What all orders read of each upstream, so that a worker fetches it at once."""
+        """Collect all reads from each upstream, so that a worker fetches only once."""
         needs: dict[str, dict[tuple[str, str], None]] = defaultdict(dict)
         for order in self._orders.values():
             follows, lock = order.fork.follows, order.fork.lock
@@ -302,8 +297,8 @@ class Rollout:
                 needs[follows.repo][lock.commit, normal_directory(lock.directory)] = None
         return {repo: sorted(places) for repo, places in needs.items()}
 
-    def _held_up(self, group: Group | None, wave: int) -> str:
-        """What a wave of the group has to wait for; empty if it may begin."""
+    def _why_blocked(self, group: Group | None, wave: int) -> str:
+        """Return why a wave has to wait; empty if it may start."""
         assert group
         members = [n for n, package in enumerate(self.packages) if package.group == group]
         unread = [p.fork.text for p in self.packages if p.fork.text]
@@ -313,38 +308,38 @@ class Rollout:
             failed = len(numbers) - len(left)
             if failed > earlier.max_failures:
                 return f"{count(failed, 'package')} of wave {number} could not be updated"
-            if len(numbers) < earlier.room(len(members)):  # else it has all that it needs
+            if len(numbers) < earlier.capacity(len(members)):  # a full wave takes no more packages
                 selectors = (group.select, earlier.select)
-                failed += sum(all(s.may_fit(text) for s in selectors) for text in unread)
+                failed += sum(all(s.may_match(text) for s in selectors) for text in unread)
             if failed > earlier.max_failures:
                 return f"wave {number} may have packages that cannot be read"
             if earlier.pause is None:
                 continue
             if any(self.outcomes[n].state is not State.CURRENT for n in left):
-                return f"wave {number} has not landed"
+                return f"wave {number} is not merged yet"
             landed = max((self._landed_at(self.packages[n]) for n in left), default=0)
             if time.time() - landed < earlier.pause:
-                return f"wave {number} has not landed long enough ago"
+                return f"wave {number} was merged too recently"
         return ""
 
     def _empty_wave(self, group: Group | None, wave: int) -> PkgUpdateError | None:
-        """Does an earlier wave select nothing? Then nobody would try the update first."""
+        """Return an error if an earlier wave selects nothing, leaving the update untested."""
         assert group
         forks = [package.fork for package in self.packages if package.group == group]
         for number, earlier in enumerate(group.waves[:wave], 1):
-            if not any(f.follows and earlier.select.fits(f.follows, f.labels) for f in forks):
+            if not any(f.follows and earlier.select.matches(f.follows, f.labels) for f in forks):
                 return PkgUpdateError(
                     "wave-empty",
                     f"wave {number} of '{printable(group.name)}' selects no readable package",
-                    why="the later ones wait for it, and nobody would try the update first",
-                    hint="see what it selects in the inventory, and the labels in the Kptfiles",
+                    why="later waves wait for it, so that the update is tested first",
+                    hint="compare its selector with the labels in the Kptfiles",
                 )
         return None
 
     def _landed_at(self, package: Package) -> int:
-        """When the package became what it is, on the branch itself.
+        """Return when a package's update reached the target branch.
 
-        A fast-forward keeps our commit with its date: then it is when a run first saw it there.
+        A fast-forward keeps the commit's date, so it counts from when a run first saw it.
         """
         survey, path = package.survey, path_in(package.fork.directory, KPTFILE)
         try:
@@ -358,12 +353,12 @@ class Rollout:
                     is_refused = not self._is_dry and repository.push([note])
                     seen[commit] = self._seen[commit] = date if is_refused else now
                 return seen[commit]
-        except PkgUpdateError:  # then nobody knows, and the next wave waits
+        except PkgUpdateError:  # the time is unknown, so the next wave waits
             return sys.maxsize
 
 
 def _state(order: Order) -> State:
-    """Was the update handed in already, and is it as it was then?"""
+    """Return an order's state from its existing request."""
     present = order.present
     if present is None:
         return State.PLANNED
@@ -375,9 +370,9 @@ def _state(order: Order) -> State:
 
 
 def _taken_over(package: Package) -> tuple[str, ...]:
-    """What people have pushed to, of all versions that the package was to go to.
+    """Return a package's requests that have manual commits, for any version.
 
-    Nobody knows whether a review is still open: it counts until the package is up to date.
+    Refs do not show whether a review is open, so it counts until the package is up to date.
     """
     return tuple(
         request.ref.removeprefix("refs/heads/")
@@ -397,7 +392,7 @@ def _placed(outcome: Outcome, package: Package, taken_over: tuple[str, ...]) -> 
 
 
 class Deletion(NamedTuple):
-    """Branches of a repository that are to be deleted."""
+    """The branches to delete in one repository."""
 
     member: Member
     changes: Sequence[RefChange]
@@ -405,7 +400,7 @@ class Deletion(NamedTuple):
 
 
 def delete_branches(deletion: Deletion) -> tuple[int, PkgUpdateError | None]:
-    """Delete branches whose tips are still ours: how many, and why the server kept others."""
+    """Delete branches that are unchanged. Return their number, and the server's refusal if any."""
     options = UpdateOptions.of(load_config(None, deletion.flags))
     with open_member(deletion.member, options) as repository:
         refused = repository.push(deletion.changes)
@@ -417,7 +412,7 @@ def delete_branches(deletion: Deletion) -> tuple[int, PkgUpdateError | None]:
     names = some([name.removeprefix("refs/heads/") for name in kept])
     return number, PkgUpdateError(
         "push-refused",
-        f"{deletion.member.name} does not let go of {names}",
+        f"{deletion.member.name} refused to delete {names}",
         why="; ".join(dict.fromkeys(kept.values())),
-        hint="the rules of its server say who may delete branches",
+        hint="check the server's branch protection rules",
     )

@@ -1,7 +1,4 @@
-"""Where a fleet stands: how many forks of each upstream are at which version, and how far behind.
-
-`status` prints it, and the report begins with it.
-"""
+"""Count a fleet's forks by upstream and version, for `fleet status` and the report."""
 
 from __future__ import annotations
 
@@ -22,16 +19,16 @@ if TYPE_CHECKING:
     from pkgupdate.planning.repositories import Repositories
 
 KIND: Final = "FleetStatus"
-_LOST: Final = 10
-"""So many packages that follow nothing are named: somebody has to look at each."""
+_MAX_UNTRACKED: Final = 10
+"""How many packages without an upstream are listed by name."""
 _HEAD: Final = ("UPSTREAM", "VERSION", "FORKS", "BEHIND", "WHO")
 
 
 class Version(NamedTuple):
-    """The forks of one package of upstream that are at one version.
+    """The forks that are at one version of an upstream package.
 
-    newest: where they are to go. behind: in commits of upstream that touch the package; None if
-    that is not known.
+    newest: their target.
+    behind: the number of upstream commits that touch the package; None if unknown.
     """
 
     upstream: str
@@ -42,7 +39,7 @@ class Version(NamedTuple):
 
 
 class Standing(NamedTuple):
-    """The whole fleet. without_upstream: packages that follow nothing. errors: by place."""
+    """The versions in a fleet. `errors` pairs each error with its package."""
 
     versions: tuple[Version, ...]
     without_upstream: tuple[str, ...]
@@ -50,14 +47,14 @@ class Standing(NamedTuple):
 
     @property
     def number(self) -> int:
-        """How many packages follow something."""
+        """The number of packages that have an upstream."""
         return sum(len(version.forks) for version in self.versions)
 
 
 def standing_of(
     surveys: Sequence[Survey], packages: Iterable[Package], repositories: Repositories
 ) -> Standing:
-    """Count forks by what they follow and what they have; those most behind come last."""
+    """Group forks by upstream and locked version, the most outdated last."""
     short = short_names(survey.member.name for survey in surveys)
     groups: dict[tuple[Any, ...], list[Package]] = {}
     without, errors = [], []
@@ -111,7 +108,7 @@ def _behind(package: Package, repositories: Repositories) -> int | None:
 
 
 def standing_rows(standing: Standing, *, all_names: bool = False) -> list[tuple[str, ...]]:
-    """The matrix, with its head; an upstream is named once. Last come those that follow none."""
+    """Return the status table with its header row. Packages without an upstream come last."""
     rows: list[tuple[str, ...]] = [_HEAD]
     for number, version in enumerate(standing.versions):
         is_first = not number or standing.versions[number - 1].upstream != version.upstream
@@ -124,19 +121,19 @@ def standing_rows(standing: Standing, *, all_names: bool = False) -> list[tuple[
                 some(version.forks, everybody=all_names) if version.behind != 0 else "",
             )
         )
-    if lost := standing.without_upstream:
-        names = some(lost, everybody=all_names, most=_LOST)
-        rows.append(("no upstream", "-", str(len(lost)), "-", names))
+    if untracked := standing.without_upstream:
+        names = some(untracked, everybody=all_names, most=_MAX_UNTRACKED)
+        rows.append(("no upstream", "-", str(len(untracked)), "-", names))
     return rows
 
 
 def behind_text(commits: int) -> str:
-    """``3 commits``, or a dash."""
+    """Return `3 commits`, or a dash for none."""
     return count(commits, "commit") if commits else "-"
 
 
 def render_standing(standing: Standing, width: int | None, *, verbose: bool) -> str:
-    """For people. width: of the terminal, if there is one. verbose: every package by name."""
+    """Render the status as text. `verbose` lists every package."""
     return "\n\n".join(_blocks(standing, width, verbose=verbose)) + "\n"
 
 
@@ -147,14 +144,14 @@ def _blocks(standing: Standing, width: int | None, *, verbose: bool) -> Iterator
 
 
 def standing_summary(standing: Standing) -> str:
-    """``3 forks, 1 behind.``"""
+    """Return a line such as `3 forks, 1 behind.`"""
     behind = sum(len(v.forks) for v in standing.versions if v.newest and v.behind != 0)
     failed = f", {count(len(standing.errors), 'error')}" if standing.errors else ""
     return f"{count(standing.number, 'fork')}, {behind} behind{failed}."
 
 
 def standing_data(standing: Standing) -> dict[str, Any]:
-    """All of it, for machines."""
+    """Return the status as JSON data."""
     return {
         "apiVersion": API_VERSION,
         "kind": KIND,

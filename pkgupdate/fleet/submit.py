@@ -1,4 +1,4 @@
-"""Handing updates in: the branches of a repository in one push, then what opens the requests."""
+"""Push a repository's update branches together, then open their pull requests."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import Final
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.fleet.orders import Batch, Made, Order
+from pkgupdate.fleet.orders import Batch, Order, Prepared
 from pkgupdate.fleet.outcome import Outcome, State
 from pkgupdate.fleet.request_command import (
     TIMEOUT,
@@ -30,117 +30,119 @@ from pkgupdate.upstream.downstream import (
     RefChange,
 )
 
-_LONGEST_BODY: Final = 48_000
-"""Bytes of a body: hosts take 65,536, and so does a push option, in base64 if need be."""
+_MAX_BODY: Final = 48_000
+"""In bytes. Hosts and push options allow 65,536, which must also hold after base64."""
 _ENCODED: Final = "{base64}"
-"""What follows in a push option is to be encoded, as Gitea wants it for several lines."""
-_MOST_BRANCHES: Final = 10
-"""So many at a time GitLab opens requests for."""
-_USUAL: Final = 10
-"""Seconds that most commands take at most."""
+"""Requests base64 for the rest of a push option, as Gitea needs for multi-line text."""
+_MAX_BRANCHES: Final = 10
+"""GitLab opens at most this many merge requests per push."""
+_COMMAND_SECONDS: Final = 10
+"""The seconds that a marker reserves for each command."""
 _REFRESH: Final = "Refresh: "
 """Starts the message of a marker whose pull request exists and only needs a new description."""
-_THERE_ALREADY: Final = ("no new changes", "new commit is same with old commit")
-"""What Gerrit and Gitea say of a commit that they have: a worker was lost after it had pushed."""
+_ALREADY_PUSHED: Final = ("no new changes", "new commit is same with old commit")
+"""The replies of Gerrit and Gitea to a commit that a lost worker has already pushed."""
 _CLOSED: Final = " closed"
-"""How Gerrit's answer ends for a change that somebody has abandoned: it stays so."""
+"""Ends Gerrit's reply for an abandoned change, which is not reopened."""
 
 
-def hand_in(batch: Batch, repository: Downstream, made: list[Made]) -> list[Outcome]:
-    """Push what was made, all branches of the repository in one step, and open the requests.
+def submit(batch: Batch, repository: Downstream, prepared: list[Prepared]) -> list[Outcome]:
+    """Commit and push the updates, and open their pull requests.
 
-    A branch that has changed since it was looked at is refused by the server and left alone. A dry
-    run only says what is there already.
+    A branch that changed since the survey is left alone. A dry run only detects updates that are
+    already submitted.
     """
     drafts: list[Draft] = []
     ends: dict[int, int] = {}
-    for number, update in enumerate(made):
+    for number, update in enumerate(prepared):
         for step, draft in enumerate(update.drafts):
             draft = draft._replace(edits=repository.as_stored(batch.tip, draft.edits))
             drafts.append(draft._replace(parent=f":{len(drafts)}") if step else draft)
         if update.drafts:
             ends[number] = len(drafts) - 1
     tips = _make_commits(repository, drafts, ends)
-    outcomes = [update.outcome for update in made]
-    for number, order in [(number, made[number].order) for number in tips]:
+    outcomes = [update.outcome for update in prepared]
+    for number, order in [(number, prepared[number].order) for number in tips]:
         if not order.present or not order.is_open:
             continue
-        if _is_there(batch, repository, order, tips[number]):
+        if _is_unchanged(batch, repository, order, tips[number]):
             tips[number] = order.present.commit
-            if not _needs_request(order):
+            if not _needs_command(order):
                 outcomes[number] = replace(outcomes[number], state=State.IN_REVIEW)
                 del tips[number]
                 continue
         refreshes = _needs_refresh(repository, order)
-        made[number] = replace(made[number], order=order._replace(refreshes=refreshes))
+        prepared[number] = replace(prepared[number], order=order._replace(refreshes=refreshes))
     if batch.dry_run:
         return outcomes
-    for number, state in _made_by_others(batch, repository, made, tips).items():
+    for number, state in _pushed_concurrently(batch, repository, prepared, tips).items():
         outcomes[number] = replace(outcomes[number], state=state)
         del tips[number]
-    return _push(batch, repository, made, outcomes, tips)
+    return _push(batch, repository, prepared, outcomes, tips)
 
 
 def _push(
     batch: Batch,
     repository: Downstream,
-    made: list[Made],
+    prepared: list[Prepared],
     outcomes: list[Outcome],
     tips: Mapping[int, str],
 ) -> list[Outcome]:
     """Push the branches with their markers, then open or refresh the pull requests."""
-    marks = _marks(batch, repository, made, tips)
-    unasked: dict[int, str] = {}
-    for options, numbers in _pushes(batch, made, tips):
-        changes = [c for n in numbers for c in _changes(batch, made[n], tips[n], marks.get(n))]
+    markers = _make_markers(batch, repository, prepared, tips)
+    unopened: dict[int, str] = {}
+    for options, numbers in _pushes(batch, prepared, tips):
+        changes = [
+            c for n in numbers for c in _changes(batch, prepared[n], tips[n], markers.get(n))
+        ]
         try:
             refused = repository.push(changes, options)
         except PkgUpdateError as error:
             for number in numbers:
                 outcomes[number] = replace(outcomes[number], state=State.FAILED, error=error)
-                marks.pop(number, None)  # who knows what the server has taken
+                markers.pop(number, None)  # the state of the server is unknown
             continue
         for number in numbers:
-            outcomes[number] = _result(batch, repository, made[number], refused)
-            told = refused.get(made[number].order.branch, "")
-            if told.startswith(NOT_ASKED) and not made[number].order.is_open:
-                marks[number], unasked[number] = "", told.removeprefix(NOT_ASKED)
-            if why := refused.get(_pending(made[number].order)):
-                marks[number] = ""
+            outcomes[number] = _result(batch, repository, prepared[number], refused)
+            reply = refused.get(prepared[number].order.branch, "")
+            if reply.startswith(NOT_ASKED) and not prepared[number].order.is_open:
+                markers[number], unopened[number] = "", reply.removeprefix(NOT_ASKED)
+            if why := refused.get(_pending(prepared[number].order)):
+                markers[number] = ""
                 if why == STALE and outcomes[number].state is State.HANDED_IN:  # by another run
                     outcomes[number] = replace(outcomes[number], state=State.WAITING)
-    _open_requests(batch, repository, made, outcomes, tips, marks, unasked)
+    _open_requests(batch, repository, prepared, outcomes, tips, markers, unopened)
     return outcomes
 
 
-def _made_by_others(
-    batch: Batch, repository: Downstream, made: list[Made], tips: Mapping[int, str]
+def _pushed_concurrently(
+    batch: Batch, repository: Downstream, prepared: list[Prepared], tips: Mapping[int, str]
 ) -> dict[int, State]:
-    """Updates that a run which began in the same second has pushed: it asks for their requests.
+    """Return the updates that a concurrent run has pushed; it opens their pull requests.
 
-    Its commits are the same ones, so that no push would tell. What a lost worker of this run was
-    at is done again: the marks that it left are taken over, in `made`.
+    Runs that start in the same second make identical commits, so a push cannot detect this. Markers
+    left by a lost worker of this run are adopted into `prepared`.
     """
-    orders = {n: made[n].order for n in tips if _needs_request(made[n].order)}
+    orders = {n: prepared[n].order for n in tips if _needs_command(prepared[n].order)}
     if not orders:
         return {}
     names = [name for order in orders.values() for name in (order.branch, _pending(order))]
     _, refs = repository.all_refs(names)
     found = {}
     for number, order in orders.items():
-        mark = refs.get(_pending(order), "")
-        is_new = mark not in ("", order.pending)
-        if is_new and _marker_message(repository, mark) == _note(batch, order):
-            made[number] = replace(made[number], order=order._replace(pending=mark))
+        marker = refs.get(_pending(order), "")
+        is_new = marker not in ("", order.pending)
+        if is_new and _marker_message(repository, marker) == _marker_subject(batch, order):
+            prepared[number] = replace(prepared[number], order=order._replace(pending=marker))
         elif not order.is_open and refs.get(order.branch) == tips[number]:
-            found[number] = State.WAITING if mark else State.IN_REVIEW
+            found[number] = State.WAITING if marker else State.IN_REVIEW
     return found
 
 
-def _marker_message(repository: Downstream, mark: str) -> str:
+def _marker_message(repository: Downstream, marker: str) -> str:
     try:
-        repository.ensure_trees([mark])
-        return repository.message(mark)[1]
+        repository.ensure_trees([marker])
+        return repository.message(marker)[1]
     except PkgUpdateError:  # the run that made it has just deleted it
         return ""
 
@@ -152,42 +154,42 @@ def _needs_refresh(repository: Downstream, order: Order) -> bool:
     return bool(order.hand_in.update_command)
 
 
-def _note(batch: Batch, order: Order) -> str:
+def _marker_subject(batch: Batch, order: Order) -> str:
     """Return the commit message of a marker."""
     return f"{_REFRESH if order.refreshes else 'Hand in: '}run {batch.run}\n"
 
 
-def _released(repository: Downstream, order: Order, tip: str, mark: str) -> RefChange | None:
+def _released(repository: Downstream, order: Order, tip: str, marker: str) -> RefChange | None:
     """Return the ref change that makes the next run retry a failed command."""
-    if not mark:  # deleting the branch of an existing pull request would close it
+    if not marker:  # deleting the branch of an existing pull request would close it
         return None if order.refreshes else RefChange(order.branch, "", tip)
     if order.refreshes:
         expired = "pkgupdate <> 1 +0000"
         (tip,) = repository.make_commits([Draft(tip, expired, expired, f"{_REFRESH}failed\n", ())])
-    return RefChange(_pending(order), tip, mark)
+    return RefChange(_pending(order), tip, marker)
 
 
-def _marks(
-    batch: Batch, repository: Downstream, made: Sequence[Made], tips: Mapping[int, str]
+def _make_markers(
+    batch: Batch, repository: Downstream, prepared: Sequence[Prepared], tips: Mapping[int, str]
 ) -> dict[int, str]:
-    """Commits for the refs that say that a command has to be run; see `PENDING`.
-
-    By their dates, no other run begins before the commands of this one have ended, as a rule.
-    """
-    numbers = [number for number in tips if _needs_request(made[number].order)]
+    """Create the commits of `PENDING` markers, dated after the expected end of the commands."""
+    numbers = [number for number in tips if _needs_command(prepared[number].order)]
     if not numbers:
         return {}
-    who = f"pkgupdate <> {int(time.time()) + TIMEOUT + _USUAL * len(numbers)} +0000"
-    notes = [Draft(tips[n], who, who, _note(batch, made[n].order), ()) for n in numbers]
+    author = f"pkgupdate <> {int(time.time()) + TIMEOUT + _COMMAND_SECONDS * len(numbers)} +0000"
+    notes = [
+        Draft(tips[n], author, author, _marker_subject(batch, prepared[n].order), ())
+        for n in numbers
+    ]
     return dict(zip(numbers, repository.make_commits(notes), strict=True))
 
 
 def _make_commits(
     repository: Downstream, drafts: list[Draft], ends: Mapping[int, int]
 ) -> dict[int, str]:
-    """Make the commits, and give the last one of each update, with its seal.
+    """Create the commits and return each update's sealed tip.
 
-    They are made twice: a seal holds for files and parents, whose ids the first ones tell.
+    This takes two passes, because a seal covers tree and parent IDs.
     """
     if not drafts:
         return {}
@@ -198,12 +200,8 @@ def _make_commits(
     return {number: commits[end] for number, end in ends.items()}
 
 
-def _is_there(batch: Batch, repository: Downstream, order: Order, tip: str) -> bool:
-    """Is the change of the package the one that is open?
-
-    So it is if only the command has to be run again. Another policy or version of pkgupdate may
-    come to the same, too. Nobody has to approve that again.
-    """
+def _is_unchanged(batch: Batch, repository: Downstream, order: Order, tip: str) -> bool:
+    """Return whether the open request makes the same change, so that its approvals can stay."""
     if not order.is_replacing or order.present is None:
         return True
     present, place = order.present.commit, order.fork.directory
@@ -216,46 +214,43 @@ def _is_there(batch: Batch, repository: Downstream, order: Order, tip: str) -> b
 
 
 def _pushes(
-    batch: Batch, made: Sequence[Made], tips: Mapping[int, str]
+    batch: Batch, prepared: Sequence[Prepared], tips: Mapping[int, str]
 ) -> Iterator[tuple[tuple[str, ...], list[int]]]:
-    """The updates by the options that their push needs; without any, it is one for all."""
+    """Group the updates by push options."""
     found: dict[tuple[str, ...], list[int]] = {}
     for number in tips:
-        order = made[number].order
-        words = _words(batch, made[number])
-        options = tuple(_option(text, words) for text in order.hand_in.push_options)
+        order = prepared[number].order
+        values = _placeholders(batch, prepared[number])
+        options = tuple(_option(text, values) for text in order.hand_in.push_options)
         if order.hand_in.for_review:
-            options += (f"topic={words['branch']}",)
+            options += (f"topic={values['branch']}",)
             options += ("force-push=true",) if _is_pull(order) else ()
         found.setdefault(options, []).append(number)
     for options, numbers in found.items():
-        size = _MOST_BRANCHES if options else len(numbers)
+        size = _MAX_BRANCHES if options else len(numbers)
         for start in range(0, len(numbers), size):
             yield options, numbers[start : start + size]
 
 
-def _changes(batch: Batch, made: Made, tip: str, mark: str | None) -> Iterable[RefChange]:
-    order = made.order
+def _changes(batch: Batch, prepared: Prepared, tip: str, marker: str | None) -> Iterable[RefChange]:
+    order = prepared.order
     present = order.present
     if order.hand_in.for_review:
         beside = (present.ref, present.commit) if present and _is_pull(order) else None
         yield RefChange(f"refs/for/{batch.base}", tip, None, beside)
         return
     yield RefChange(order.branch, tip, present.commit if present else "")
-    if mark:
-        yield RefChange(_pending(order), mark, order.pending)
+    if marker:
+        yield RefChange(_pending(order), marker, order.pending)
 
 
 def _is_pull(order: Order) -> bool:
-    """Does the push replace commits of a pull request? Gerrit keeps all, and asks for nothing."""
+    """Return whether the push replaces a pull request's commits. Gerrit needs no force."""
     return order.is_open and order.present is not None and "/pull/" in order.present.ref
 
 
-def _needs_request(order: Order) -> bool:
-    """Has the command to be run? Where the branch was there before, so is its request.
-
-    Unless that has landed, and was taken back since.
-    """
+def _needs_command(order: Order) -> bool:
+    """Return whether a pull request has to be opened or refreshed."""
     return bool(order.hand_in.command) and (
         not order.is_open or bool(order.pending) or order.refreshes
     )
@@ -266,70 +261,69 @@ def _pending(order: Order) -> str:
 
 
 def _result(
-    batch: Batch, repository: Downstream, made: Made, refused: Mapping[str, str]
+    batch: Batch, repository: Downstream, prepared: Prepared, refused: Mapping[str, str]
 ) -> Outcome:
-    ref = f"refs/for/{batch.base}" if made.order.hand_in.for_review else made.order.branch
+    ref = f"refs/for/{batch.base}" if prepared.order.hand_in.for_review else prepared.order.branch
     why = refused.get(ref)
-    if why is None or why in _THERE_ALREADY or why.startswith(NOT_ASKED):
-        return replace(made.outcome, state=State.HANDED_IN)
+    if why is None or why in _ALREADY_PUSHED or why.startswith(NOT_ASKED):
+        return replace(prepared.outcome, state=State.HANDED_IN)
     if why.endswith(_CLOSED):
-        return replace(made.outcome, state=State.IN_REVIEW)
+        return replace(prepared.outcome, state=State.IN_REVIEW)
     if why == STALE:
-        return _changed_meanwhile(batch, repository, made)
+        return _changed_meanwhile(batch, repository, prepared)
     error = PkgUpdateError(
         "push-refused",
-        f"{batch.member.name} refused {made.outcome.branch}",
+        f"{batch.member.name} refused {prepared.outcome.branch}",
         why=why,
-        hint="rename or delete that; `--prune` deletes branches whose updates have landed"
+        hint="rename or delete the conflicting ref; `--prune` deletes merged update branches"
         if why.endswith(IN_THE_WAY)
-        else "the rules of its server say which branches may be pushed, and by whom",
+        else "check the server's branch protection rules and your permissions",
     )
-    return replace(made.outcome, state=State.FAILED, error=error)
+    return replace(prepared.outcome, state=State.FAILED, error=error)
 
 
-def _changed_meanwhile(batch: Batch, repository: Downstream, made: Made) -> Outcome:
-    """Somebody was faster: a person, or another run, whose work is as good as ours."""
-    order = made.order
+def _changed_meanwhile(batch: Batch, repository: Downstream, prepared: Prepared) -> Outcome:
+    """Return the outcome for a branch that a person or another run pushed first."""
+    order = prepared.order
     ref = order.present.ref if order.present else order.branch
     _, refs = repository.all_refs([ref])
     now = [(name, commit) for name, commit in refs.items() if name == ref]
     repository.ensure_trees(commit for _, commit in now)
     if all(request.is_ours for request in read_requests(repository, now, batch.tip)):
-        return replace(made.outcome, state=State.IN_REVIEW)
+        return replace(prepared.outcome, state=State.IN_REVIEW)
     name = ref.removeprefix("refs/heads/")
-    return replace(made.outcome, state=State.TAKEN_OVER, taken_over=(name,))
+    return replace(prepared.outcome, state=State.TAKEN_OVER, taken_over=(name,))
 
 
 def _open_requests(
     batch: Batch,
     repository: Downstream,
-    made: Sequence[Made],
+    prepared: Sequence[Prepared],
     outcomes: list[Outcome],
     tips: Mapping[int, str],
-    marks: Mapping[int, str],
-    unasked: Mapping[int, str],
+    markers: Mapping[int, str],
+    unopened: Mapping[int, str],
 ) -> None:
-    """Run the command for each branch that has no request, and forget that it had to be run.
+    """Run each branch's command and remove its marker, or release it for a retry.
 
-    One that fails is run again next time: its mark says that no run is at it. Where there is no
-    mark, the branch goes instead, and is made again: the server took none, or it did not do itself
-    what push options ask for (unasked: why).
+    A new branch without a marker is deleted on failure, so that the next run recreates it.
+    `unopened` holds the server's reasons for ignoring push options.
     """
     done = []
-    for number, mark in marks.items():
-        order, tip = made[number].order, tips[number]
-        end = RefChange(_pending(order), "", mark) if mark else None
+    for number, marker in markers.items():
+        order, tip = prepared[number].order, tips[number]
+        end = RefChange(_pending(order), "", marker) if marker else None
         if outcomes[number].state is State.HANDED_IN:
             try:
-                if why := unasked.get(number):
+                if why := unopened.get(number):
                     raise request_failed(batch.member.name, why)
-                words = _words(batch, made[number])
-                command = RequestCommand(order.hand_in, batch.member.key[0], batch.run, words)
+                values = _placeholders(batch, prepared[number])
+                command = RequestCommand(order.hand_in, batch.member.key[0], batch.run, values)
                 answer = command.refresh() if order.refreshes else command.open()
                 outcomes[number] = replace(outcomes[number], answer=answer)
             except PkgUpdateError as error:
                 outcomes[number] = replace(outcomes[number], state=State.FAILED, error=error)
-                end = _released(repository, order, tip, mark)
+                end = _released(repository, order, tip, marker)
         if end:
             done.append(end)
     if done:
@@ -337,36 +331,36 @@ def _open_requests(
             kept: Iterable[str] = repository.push(done)
         except PkgUpdateError:
             kept = [change.name for change in done]
-        for number in marks:  # the next run sees marks that are left, but takes a branch for done
+        for number in markers:  # the next run takes a branch without a marker for done
             failure = outcomes[number].error
-            if failure and made[number].order.branch in kept:
+            if failure and prepared[number].order.branch in kept:
                 failure.hint = f"the server keeps the branch: delete it, {failure.hint}"
 
 
-def _words(batch: Batch, made: Made) -> dict[str, str]:
-    """What can stand in braces."""
+def _placeholders(batch: Batch, prepared: Prepared) -> dict[str, str]:
+    """Return the values of the placeholders."""
     return {
-        "branch": made.outcome.branch,
+        "branch": prepared.outcome.branch,
         "base": batch.base,
         "repository": batch.member.name,
-        "package": made.order.fork.place,
-        "version": made.order.target.ref,
-        "title": commit_title([made.report]),
-        "body": _body(made.report),
+        "package": prepared.order.fork.place,
+        "version": prepared.order.target.ref,
+        "title": commit_title([prepared.report]),
+        "body": _body(prepared.report),
     }
 
 
 def _body(report: Report) -> str:
     text = render_markdown(report)
     whole = text.encode()
-    if len(whole) <= _LONGEST_BODY:
+    if len(whole) <= _MAX_BODY:
         return text
-    return f"{whole[:_LONGEST_BODY].decode('utf-8', 'ignore')}\n\n…\n"
+    return f"{whole[:_MAX_BODY].decode('utf-8', 'ignore')}\n\n…\n"
 
 
-def _option(text: str, words: Mapping[str, str]) -> str:
-    """A push option, which has to be one line."""
-    name, mark, value = text.partition(_ENCODED)
-    if mark:
-        return name + mark + b64encode(fill_placeholders(value, words).encode()).decode()
-    return fill_placeholders(text, words, newline="\\n")
+def _option(text: str, values: Mapping[str, str]) -> str:
+    """Fill in a push option, which must be a single line."""
+    name, marker, value = text.partition(_ENCODED)
+    if marker:
+        return name + marker + b64encode(fill_placeholders(value, values).encode()).decode()
+    return fill_placeholders(text, values, newline="\\n")

@@ -1,7 +1,4 @@
-"""What is in the repositories of a fleet: packages, what they follow, and what was handed in.
-
-Everything is read from the trees of the branch, in the cache; nothing is checked out.
-"""
+"""Find the packages and update branches of a fleet's repositories, without a checkout."""
 
 from __future__ import annotations
 
@@ -13,7 +10,7 @@ from typing import Any, Final, NamedTuple
 
 from pkgupdate.document.nodes import Mapping as MappingNode
 from pkgupdate.errors import PkgUpdateError, UpstreamError
-from pkgupdate.fleet.engine import at_work_on
+from pkgupdate.fleet.engine import working_on
 from pkgupdate.fleet.inventory import Member, labels_in
 from pkgupdate.fleet.requests import (
     BRANCHES,
@@ -21,7 +18,7 @@ from pkgupdate.fleet.requests import (
     PENDING,
     REVIEWS,
     Request,
-    branches_of,
+    branch_prefix,
     by_package,
     read_requests,
 )
@@ -45,10 +42,11 @@ _SEEN: Final = regex(rf"{LANDED}(\d{{1,12}})-")
 class Fork:
     """A package in a repository.
 
-    directory: printable, empty for the top. follows: None if it follows nothing. inner: the
-    upstream repositories of packages inside of it. content: changes with any of its files, and with
-    the policies that count for it. error: what is wrong with its Kptfile; text: of one that cannot
-    be read.
+    directory: printable; empty for the repository root.
+    follows: its upstream, if any.
+    inner: the upstream repositories of its subpackages.
+    content: a hash of its files and of the policies that apply to it.
+    error, text: the Kptfile's error, and its text if it is unreadable.
     """
 
     directory: str
@@ -63,19 +61,20 @@ class Fork:
 
     @property
     def place(self) -> str:
-        """The directory as commits name it: `.` for the top."""
+        """The directory as written in trailers: `.` for the root."""
         return self.directory or "."
 
 
 class Survey(NamedTuple):
-    """A repository as it is now.
+    """The current state of a repository.
 
-    branch, tip: to which updates are handed in. requests: those for it, by packages. names: of all
-    branches of updates, and of folders that branches need. pending: commits of the refs that say
-    that the command of a branch has to be run, with the time until which a run may be at it.
-    error: why nothing is known of it. is_default: is that the branch that the repository itself
-    names? landed: when commits were first seen on it. orphans: branches of ours whose package is
-    not there any more.
+    branch, tip, is_default: the target branch, its commit, and whether it is the default branch.
+    requests: the submitted updates for that branch, by package.
+    names: the refs and ref directories that a new branch must avoid.
+    pending: the commit and expiry time of each `PENDING` marker, by branch.
+    error: why the repository is unreadable.
+    landed: when each commit was first seen on the target branch.
+    orphans: sealed branches whose package no longer exists.
     """
 
     member: Member
@@ -97,21 +96,21 @@ class Survey(NamedTuple):
 
 
 def open_member(member: Member, options: UpdateOptions) -> Downstream:
-    """The repository of a member, to be used as a context."""
+    """Open a member's repository, as a context manager."""
     return Downstream(
         member.url, cache_dir=options.cache_dir, offline=options.offline, timeout=options.timeout
     )
 
 
 def survey(member: Member, flags: Mapping[str, Any], *, reviews: bool = False) -> Survey:
-    """Look at a repository, by one question to its server and one fetch of what is new.
+    """Inspect a repository. Errors are returned in the result.
 
-    flags: as `load_config` takes them; all other settings are those of the machine. reviews: look
-    for what was pushed to `refs/for/…`, too. What goes wrong is in the result.
+    flags: as for `load_config`.
+    reviews: also find updates pushed to `refs/for/`.
     """
     try:
         options = UpdateOptions.of(load_config(None, flags))
-        with at_work_on(member.name), open_member(member, options) as repository:
+        with working_on(member.name), open_member(member, options) as repository:
             return _survey(member, repository, reviews)
     except PkgUpdateError as error:
         return Survey(member, member.branch, error=error, is_default=not member.branch)
@@ -128,15 +127,15 @@ def _survey(member: Member, repository: Downstream, reviews: bool) -> Survey:
             raise UpstreamError("repo-empty", f"{repository.repo} is empty")
         what, hint = f"{repository.repo} has no branch '{printable(branch)}'", ""
         if not branch:
-            what = f"the default branch of {repository.repo} is not there"
-            hint = "name one by `branch:` in the inventory; "
+            what = f"the default branch of {repository.repo} does not exist"
+            hint = "set `branch:` in the inventory; "
         known = ", ".join(map(printable, names[:5]))
         raise UpstreamError("ref-unknown", what, hint=f"{hint}among its branches: {known}")
     ours = [(ref, refs[ref]) for ref in _requests(refs)]
     pending = {ref: commit for ref, commit in refs.items() if ref.startswith(PENDING)}
     repository.ensure_trees([tip, *(commit for _, commit in ours), *pending.values()])
     forks, is_default = tuple(_forks(member, repository, tip)), branch == default
-    starts = {branches_of(fork.directory, fork.name): fork.place for fork in forks}
+    starts = {branch_prefix(fork.directory, fork.name): fork.place for fork in forks}
     branches = {ref.removeprefix("refs/heads/") for ref in refs if ref.startswith("refs/heads/")}
     found = read_requests(repository, ours, tip)
     requests = by_package(found, branch, starts, branches, is_default=is_default)
@@ -167,7 +166,7 @@ def _survey(member: Member, repository: Downstream, reviews: bool) -> Survey:
 
 
 def _requests(refs: Collection[str]) -> list[str]:
-    """Branches of updates, and reviews by their numbers, each as it was pushed last."""
+    """Return the update branches, then the latest ref of each review."""
     last: dict[int, tuple[int, str]] = {}
     for ref in refs:
         if found := _REVIEW.fullmatch(ref):
@@ -178,10 +177,7 @@ def _requests(refs: Collection[str]) -> list[str]:
 
 
 def _forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fork]:
-    """The packages that belong to the fleet.
-
-    One that follows nothing and lies in one that does is a part of that.
-    """
+    """Yield the fleet's packages. A subpackage without an upstream is part of its parent fork."""
     tree = repository.tree(tip, "/")
     files = {path: entry for path, entry in tree.items() if path.isprintable()}
     for path in filter(is_kptfile, tree.keys() - files.keys()):
@@ -196,12 +192,12 @@ def _forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fork]:
         path.rpartition("/")[0]: entry.oid for path, entry in files.items() if is_policy_file(path)
     }
     needed = {"", *policies} if "" in places else {*places, *policies}
-    tops = (place for place in needed if needed.isdisjoint(around(place)))
+    tops = (place for place in needed if needed.isdisjoint(parent_directories(place)))
     repository.ensure_all((tip, f"/{place}") for place in tops)
     kptfiles: dict[str, Kptfile | PkgUpdateError] = {}
     inner: dict[str, list[str]] = {}
     for place, (_, content) in zip(places, repository.read(places.values()), strict=True):
-        outer = [folder for folder in around(place) if folder in inner]
+        outer = [folder for folder in parent_directories(place) if folder in inner]
         is_member = member.has(place or ".")
         if not outer and not is_member:
             continue
@@ -216,8 +212,8 @@ def _forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fork]:
             if follows or is_broken:
                 inner[place] = []
     for place, kptfile in kptfiles.items():
-        counting = [policies[folder] for folder in around(place) if folder in policies]
-        state = "\n".join((repository.tree_id(tip, f"/{place}"), *counting))
+        inherited = [policies[folder] for folder in parent_directories(place) if folder in policies]
+        state = "\n".join((repository.tree_id(tip, f"/{place}"), *inherited))
         content_id = hashlib.sha256(state.encode()).hexdigest()
         if isinstance(kptfile, PkgUpdateError):
             text = repository.read_one(places[place]).decode("utf-8", "replace")
@@ -239,15 +235,15 @@ def _in_unusable_folder(place: str) -> Fork:
     place = printable(place)
     error = UpstreamError(
         "unsafe-path",
-        f"the folder '{place}' cannot be named in a commit",
+        f"the folder '{place}' cannot be written in a commit message",
         why="it has control or invisible characters",
         hint="rename it",
     )
     return Fork(place, error=error)
 
 
-def around(place: str) -> Iterator[str]:
-    """The folders around one, from the inside out, the top of the repository last."""
+def parent_directories(place: str) -> Iterator[str]:
+    """Yield a directory's ancestors, ending with the repository root."""
     yield from ancestors(place)
     if place:
         yield ""
@@ -263,7 +259,7 @@ def _read(content: bytes, path: str) -> Kptfile | PkgUpdateError:
 
 
 def _lock_error(kptfile: Kptfile) -> PkgUpdateError | None:
-    """What keeps a package that follows an upstream from being updated."""
+    """Return the error for a package that has an upstream but no lock."""
     try:
         if kptfile.upstream:
             kptfile.require_lock()

@@ -1,4 +1,4 @@
-"""Where each package of a fleet is to go: its group, its wave, and the version that this means."""
+"""Assign each package of a fleet its group, wave and target version."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple, TypeVar
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.fleet.inventory import Fleet, Group, fits
-from pkgupdate.fleet.survey import Fork, Survey, around
+from pkgupdate.fleet.inventory import Fleet, Group, matches
+from pkgupdate.fleet.survey import Fork, Survey, parent_directories
 from pkgupdate.kptfile.kptfile import source_of
 from pkgupdate.planning.package_walk import brings_along
 from pkgupdate.planning.planner import is_older
@@ -35,9 +35,10 @@ _T = TypeVar("_T")
 class Package(NamedTuple):
     """A package of the fleet.
 
-    group: None if none selects it. wave: its number, from 0. target: where it is to go; None if it
-    follows nothing, or with an error. content: of a branch that it follows, what stays the same as
-    long as nothing in the package changes there.
+    group: None if no group selects it.
+    wave: counted from 0.
+    target: None if it has no upstream, or an error.
+    content: the upstream tree ID, if it follows a branch.
     """
 
     survey: Survey
@@ -50,12 +51,12 @@ class Package(NamedTuple):
 
     @property
     def name(self) -> str:
-        """``https://git.example.com/team/config apps/shop``."""
+        """The repository URL and the directory."""
         return f"{self.survey.member.name} {self.fork.directory or '.'}"
 
     @property
     def is_current(self) -> bool:
-        """Is it there already?"""
+        """Whether it is locked at its target."""
         lock, follows = self.fork.lock, self.fork.follows
         return (
             lock is not None
@@ -68,7 +69,7 @@ class Package(NamedTuple):
 
 
 def group_settings(group: Group, flags: Mapping[str, object]) -> Config:
-    """The settings for the packages of a group, before those of their own repositories."""
+    """Return a group's settings, without the policies in its repositories."""
     policies = [parse_policy(group.policy)] if group.policy else []
     return load_config(None, flags, policies=policies)
 
@@ -79,12 +80,10 @@ def find_packages_of(
     repositories: Repositories,
     flags: Mapping[str, object],
 ) -> list[Package]:
-    """Every package with its place in the fleet, in the order of the inventory.
+    """Return each package once, in inventory order, with group, wave and target.
 
-    Each is there once, however often, and in whatever spelling, the inventory has its repository.
-    Each upstream is asked once for its branches and tags. What goes wrong with one package, or with
-    its upstream, is in its `error`. Of a repository that cannot be read, there is what the
-    inventory names.
+    Failures are recorded in `Package.error`. An unreadable repository contributes the packages that
+    the inventory lists.
     """
     packages: dict[tuple[object, ...], Package] = {}
     for survey in surveys:
@@ -93,7 +92,7 @@ def find_packages_of(
             packages.setdefault(place, Package(survey, fork))
     chosen = [_with_group(package, fleet.groups) for package in packages.values()]
     follows = {p.fork.follows.repo: None for p in chosen if p.fork.follows}
-    _ask_all(repositories, follows)
+    _prefetch_refs(repositories, follows)
     found: dict[tuple[object, ...], Resolved | PkgUpdateError] = {}
     targeted = [_with_target(package, repositories, flags, found) for package in chosen]
     return _in_waves(_with_contents(targeted, repositories))
@@ -108,18 +107,18 @@ def _unread(survey: Survey) -> Iterator[Fork]:
 def missing_packages(
     fleet: Fleet, surveys: Iterable[Survey], packages: Iterable[Package]
 ) -> Iterator[str]:
-    """What the inventory names and nobody found, a line for each: often a folder was renamed."""
+    """Yield a note for each package glob or group that matches nothing."""
     for survey in surveys:
         for glob in survey.member.packages if not survey.error else ():
-            if not any(fits(glob, fork.directory) for fork in survey.forks):
+            if not any(matches(glob, fork.directory) for fork in survey.forks):
                 yield f"{survey.member.name} has no package '{glob}'"
     chosen = {package.group for package in packages if package.fork.follows}
     if chosen:
         yield from (f"group '{g.name}' selects no package" for g in fleet.groups if g not in chosen)
 
 
-def _ask_all(repositories: Repositories, addresses: Iterable[str]) -> None:
-    """Ask every upstream for its refs at once; who fails does so again where it is needed."""
+def _prefetch_refs(repositories: Repositories, addresses: Iterable[str]) -> None:
+    """List the refs of all upstreams concurrently. Errors recur when the refs are used."""
 
     def ask(upstream: Upstream) -> None:
         with suppress(PkgUpdateError):
@@ -138,9 +137,9 @@ def _with_group(package: Package, groups: Iterable[Group]) -> Package:
     if fork.follows is None:
         return package
     try:
-        fitting = (group for group in groups if group.select.fits(fork.follows, fork.labels))
-        return package._replace(group=next(fitting, None))
-    except PkgUpdateError as error:  # nobody can tell what it follows
+        selected = (group for group in groups if group.select.matches(fork.follows, fork.labels))
+        return package._replace(group=next(selected, None))
+    except PkgUpdateError as error:  # its upstream address is invalid
         return package._replace(fork=replace(fork, follows=None), error=error)
 
 
@@ -150,7 +149,7 @@ def _with_target(
     flags: Mapping[str, object],
     found: dict[tuple[object, ...], Resolved | PkgUpdateError],
 ) -> Package:
-    """The package with its target; what is the same for many is worked out once."""
+    """Resolve a package's target, using `found` as a cache."""
     fork, group = package.fork, package.group
     if package.error or fork.follows is None:
         return package
@@ -176,18 +175,18 @@ def _target(
     repositories: Repositories,
     prereleases: bool,
 ) -> Resolved:
-    assert lock is not None  # else the survey has found an error
+    assert lock is not None  # checked by the survey
     upstream = repositories.open(follows.repo)
     directory = normal_directory(follows.directory)
     ask, ref = upstream.resolve if wanted else upstream.newest, wanted or check_ref(follows.ref)
     found = ask(ref, directory, fetched=lock, prereleases=prereleases)
     if is_constraint(ref) and found.commit != lock.commit and is_older(upstream, found, lock):
-        return Resolved(lock.commit, lock.ref, found.kind, found.ref)  # a range leads no fork back
+        return Resolved(lock.commit, lock.ref, found.kind, found.ref)  # a range never downgrades
     return found
 
 
 def fetch_histories(packages: Iterable[Package], repositories: Repositories) -> None:
-    """One fetch for each upstream; what fails there is not known afterwards."""
+    """Fetch the needed history once per upstream, ignoring errors."""
     wanted: dict[str, set[str]] = defaultdict(set)
     for package in packages:
         fork, target = package.fork, package.target
@@ -199,7 +198,7 @@ def fetch_histories(packages: Iterable[Package], repositories: Repositories) -> 
 
 
 def _with_contents(packages: Sequence[Package], repositories: Repositories) -> list[Package]:
-    """The packages; to those that follow a branch, only commits that touch them matter."""
+    """Make packages that follow a branch ignore commits that do not touch them."""
     following = [p for p in packages if p.target and p.target.kind == "branch"]
     fetch_histories(following, repositories)
     found: dict[tuple[object, ...], tuple[Resolved, str]] = {}
@@ -218,9 +217,9 @@ def _with_contents(packages: Sequence[Package], repositories: Repositories) -> l
 def _content(
     follows: UpstreamSection, lock: LockSection, target: Resolved, repositories: Repositories
 ) -> tuple[Resolved, str]:
-    """The target, which is what the package has if the branch went on without touching it."""
+    """Return the target and its tree ID. The target is the lock if the tree has not changed."""
     directory, content = normal_directory(follows.directory), ""
-    with suppress(PkgUpdateError):  # the update tells it
+    with suppress(PkgUpdateError):  # the update reports it
         upstream = repositories.open(follows.repo)
         content = upstream.tree_id(target.commit, directory)
         if (
@@ -234,7 +233,7 @@ def _content(
 
 
 def _in_waves(packages: Sequence[Package]) -> list[Package]:
-    """Each package with the number of its wave in its group; the last one has all that is left."""
+    """Assign packages to waves. An implicit last wave takes the rest."""
     members: dict[Group, list[int]] = defaultdict(list)
     for number, package in enumerate(packages):
         if package.group and package.fork.follows:
@@ -243,11 +242,11 @@ def _in_waves(packages: Sequence[Package]) -> list[Package]:
     for group, numbers in members.items():
         left = list(numbers)
         for wave_number, wave in enumerate(group.waves):
-            room = wave.room(len(numbers))
-            fitting = [n for n in left if _is_selected(packages[n], group, wave_number)][:room]
-            for number in fitting:
+            capacity = wave.capacity(len(numbers))
+            selected = [n for n in left if _is_selected(packages[n], group, wave_number)][:capacity]
+            for number in selected:
                 placed[number] = packages[number]._replace(wave=wave_number)
-            taken = set(fitting)
+            taken = set(selected)
             left = [number for number in left if number not in taken]
         for number in left:
             placed[number] = packages[number]._replace(wave=len(group.waves))
@@ -256,20 +255,20 @@ def _in_waves(packages: Sequence[Package]) -> list[Package]:
 
 def _is_selected(package: Package, group: Group, wave: int) -> bool:
     follows = package.fork.follows
-    return follows is not None and group.waves[wave].select.fits(follows, package.fork.labels)
+    return follows is not None and group.waves[wave].select.matches(follows, package.fork.labels)
 
 
-def coming_along(packages: Sequence[Package], repositories: Repositories) -> set[int]:
-    """The numbers of packages that the update of one around them leads elsewhere, too.
+def updated_with_parent(packages: Sequence[Package], repositories: Repositories) -> set[int]:
+    """Return the indexes of packages that their parent's update also updates.
 
-    If that is one of the same group, and of no later wave. One fetch for each upstream.
+    Only parents in the same group, and in the same or an earlier wave, count.
     """
     placed = {(p.survey.member.key, p.survey.branch, p.fork.directory): p for p in packages}
     pairs = [
         (number, outer)
         for number, inner in enumerate(packages)
         if inner.target and inner.group and not inner.is_current
-        for folder in around(inner.fork.directory)
+        for folder in parent_directories(inner.fork.directory)
         if (outer := placed.get((inner.survey.member.key, inner.survey.branch, folder)))
         and (outer.group == inner.group and outer.wave <= inner.wave)
         and (outer.target and not outer.is_current)
@@ -279,23 +278,23 @@ def coming_along(packages: Sequence[Package], repositories: Repositories) -> set
         follows, versions = _versions(outer)
         wanted[follows.repo] |= dict.fromkeys(versions)
     for repo, places in wanted.items():
-        with suppress(PkgUpdateError):  # the update tells it
+        with suppress(PkgUpdateError):  # the update reports it
             repositories.open(repo).ensure_all(places)
     return {
         n
         for n, outer in pairs
-        if _moves_by_itself(packages[n]) or _brings_along(outer, packages[n].fork, repositories)
+        if _follows_branch(packages[n]) or _brings_along(outer, packages[n].fork, repositories)
     }
 
 
-def _moves_by_itself(package: Package) -> bool:
-    """Does any update that touches the package lead it on, along the branch that it follows?"""
+def _follows_branch(package: Package) -> bool:
+    """Return whether the package follows a branch, so that any recursive update advances it."""
     follows, target = package.fork.follows, package.target
     return bool(follows and target and target.kind == "branch" and target.ref == follows.ref)
 
 
 def _versions(package: Package) -> tuple[UpstreamSection, list[tuple[str, str]]]:
-    """What it follows, and where there is what it has and what it is to get."""
+    """Return the upstream, and the commit and directory of the lock and the target."""
     follows, lock, target = package.fork.follows, package.fork.lock, package.target
     assert follows and lock and target
     directory = normal_directory(follows.directory)

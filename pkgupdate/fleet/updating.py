@@ -1,7 +1,6 @@
-"""Updating the packages of one repository, in the process of a worker.
+"""Update the packages of one repository in a worker.
 
-The repository is the unit of work: it is opened once, and what is made for it is pushed in one
-step, so that an interruption leaves it either handed in or untouched.
+The repository is the unit of work: it is opened once and its branches are pushed together.
 """
 
 from __future__ import annotations
@@ -16,12 +15,12 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.fleet.engine import at_work_on, expected
-from pkgupdate.fleet.orders import Batch, Detail, Made, Order
+from pkgupdate.fleet.engine import reportable_error, working_on
+from pkgupdate.fleet.orders import Batch, Detail, Order, Prepared
 from pkgupdate.fleet.outcome import Outcome, State, new_outcome
 from pkgupdate.fleet.overview import text_details
-from pkgupdate.fleet.requests import described
-from pkgupdate.fleet.submit import hand_in
+from pkgupdate.fleet.requests import with_trailers
+from pkgupdate.fleet.submit import submit
 from pkgupdate.fleet.survey import open_member
 from pkgupdate.git.commit import commit_message, step_message
 from pkgupdate.history.stepwise import Walk
@@ -63,7 +62,7 @@ _MODES: Final = {FileKind.FILE: "100644", FileKind.EXEC: "100755", FileKind.LINK
 
 
 class _Run(threading.local):
-    """The upstreams of the present run: each is opened and asked once for a worker."""
+    """A worker's cache of upstreams for the current run."""
 
     def __init__(self) -> None:
         self.name = ""
@@ -72,7 +71,7 @@ class _Run(threading.local):
         self.histories: dict[tuple[str, ...], list[Commit]] = {}
 
     def begin(self, name: str, options: UpdateOptions) -> Repositories:
-        """Forget the run before, if there was one."""
+        """Discard the previous run's cache."""
         if self.repositories:
             self.repositories.__exit__(None, None, None)
         self.__init__()  # type: ignore[misc]
@@ -84,14 +83,14 @@ _run = _Run()
 
 
 def _upstreams(batch: Batch, options: UpdateOptions) -> Repositories:
-    """The upstreams, with all in the cache that this run needs of them: by one fetch for each."""
+    """Return the upstreams, after one fetch from each of all that the run needs."""
     repositories = _run.repositories
     if _run.name != batch.run or repositories is None:
         repositories = _run.begin(batch.run, options)
     for repo, places in batch.needs.items():
         if repo not in _run.fetched:
             _run.fetched.add(repo)
-            with suppress(PkgUpdateError):  # it is told where a package needs it
+            with suppress(PkgUpdateError):  # reported by the packages that need it
                 upstream = repositories.open(repo)
                 upstream.ensure_history(dict.fromkeys(commit for commit, _ in places))
                 upstream.ensure_all(places)
@@ -99,7 +98,7 @@ def _upstreams(batch: Batch, options: UpdateOptions) -> Repositories:
 
 
 def update_repository(batch: Batch) -> list[Outcome]:
-    """Work the updates of a repository out and, but for a dry run, hand them in."""
+    """Prepare a repository's updates, and submit them unless this is a dry run."""
     options = UpdateOptions.of(load_config(None, batch.flags))
     try:
         upstreams = _upstreams(batch, options)
@@ -107,15 +106,15 @@ def update_repository(batch: Batch) -> list[Outcome]:
             repository.ensure_all((batch.tip, f"/{order.fork.directory}") for order in batch.orders)
             files = repository.tree(batch.tip, "/")
             policies = {path: e.oid for path, e in files.items() if is_policy_file(path)}
-            made = []
+            prepared = []
             for order in batch.orders:
-                with at_work_on(f"{batch.member.name} {order.fork.directory}"):
+                with working_on(f"{batch.member.name} {order.fork.directory}"):
                     try:
-                        made.append(_update(batch, order, repository, upstreams, policies))
-                    except Exception as error:  # one package keeps no other from going on
-                        failed = replace(_outcome(batch, order), error=expected(error))
-                        made.append(Made(order, failed, Report("update")))
-            return hand_in(batch, repository, made)
+                        prepared.append(_update(batch, order, repository, upstreams, policies))
+                    except Exception as error:  # one package must not stop the others
+                        failed = replace(_outcome(batch, order), error=reportable_error(error))
+                        prepared.append(Prepared(order, failed, Report("update")))
+            return submit(batch, repository, prepared)
     except PkgUpdateError as error:
         return [replace(_outcome(batch, order), error=error) for order in batch.orders]
 
@@ -131,7 +130,7 @@ def _update(
     repository: Downstream,
     upstreams: Repositories,
     policies: Mapping[str, str],
-) -> Made:
+) -> Prepared:
     config = _config(batch, order, repository, policies)
     values = SourceInput(partial(_read_values, repository, batch.tip, order.fork.directory))
     options = UpdateOptions.of(config, order.target.ref)._replace(source=values)
@@ -152,10 +151,10 @@ def _update(
     if batch.detail is Detail.DOCUMENTS:
         outcome = replace(outcome, page=_page(report, plan, tree, upstreams))
     if refusal := _why_refused(plan, config):
-        return Made(order, replace(outcome, state=State.REFUSED, error=refusal), report)
+        return Prepared(order, replace(outcome, state=State.REFUSED, error=refusal), report)
     if batch.dry_run and not order.is_replacing:
-        return Made(order, outcome, report)
-    return Made(order, outcome, report, [_draft(batch, order, plan.changes, report, changelog)])
+        return Prepared(order, outcome, report)
+    return Prepared(order, outcome, report, [_draft(batch, order, plan.changes, report, changelog)])
 
 
 def _read_values(repository: Downstream, tip: str, package: str, name: str) -> bytes:
@@ -170,13 +169,13 @@ def _read_values(repository: Downstream, tip: str, package: str, name: str) -> b
 
 
 def _page(report: Report, plan: Plan, tree: Tree, upstreams: Repositories) -> PackagePage:
-    """The changed documents."""
+    """Render the changed documents."""
     from pkgupdate.review.package_texts import upstream_versions
     from pkgupdate.review.page import report_page
 
     versions = {**upstream_versions(plan, upstreams), "local": tree}
     page = report_page(PackageReport("", report._replace(versions=versions)))
-    # What they were made of stays here: the page alone travels.
+    # Drop the source items, so that only the page is pickled.
     return page._replace(sections=[(replace(s, items=()), c) for s, c in page.sections])
 
 
@@ -201,8 +200,8 @@ def _walk(
     options: UpdateOptions,
     config: Config,
     upstreams: Repositories,
-) -> Made:
-    """The update as a commit for each step of upstream's history."""
+) -> Prepared:
+    """Prepare the update with one commit per upstream step."""
 
     def decide(merge: Callable[[Policy], Plan]) -> UpdateResult:
         plan = merge(options.policy)
@@ -212,7 +211,7 @@ def _walk(
     way = route(kptfile, None, order.target.ref, Pace(config["walk"]), upstreams, options)
     state = StoppedWalk(order.target.ref, {}, "", "")
     walk = Walk(Path(), way, options, upstreams, decide, state, dry_run=True, tree=tree)
-    is_there = walk.run()
+    is_complete = walk.run()
     report = walk.report((), ())._replace(directory=order.fork.directory)
     outcome = replace(
         _outcome(batch, order),
@@ -220,11 +219,11 @@ def _walk(
         files=len(report.changes),
         counts=dict(report.counts),
     )
-    if not is_there:
+    if not is_complete:
         refusal = warning_refusal(report.warnings) or _refusal(
             [item.decision for item in report.of_kind(Kind.COLLISION)]
         )
-        return Made(order, replace(outcome, state=State.REFUSED, error=refusal), report)
+        return Prepared(order, replace(outcome, state=State.REFUSED, error=refusal), report)
     drafts = [
         Draft(
             batch.tip,
@@ -235,16 +234,16 @@ def _walk(
         )
         for step, plan in walk.merged
     ]
-    drafts[-1] = drafts[-1]._replace(message=_described(batch, order, drafts[-1].message))
-    return Made(order, outcome, report, drafts)
+    drafts[-1] = drafts[-1]._replace(message=_full_message(batch, order, drafts[-1].message))
+    return Prepared(order, outcome, report, drafts)
 
 
 def _config(
     batch: Batch, order: Order, repository: Downstream, policies: Mapping[str, str]
 ) -> Config:
-    """The settings of a package: its own policy, those of the folders around it, the group's.
+    """Load a package's settings from its own, its parents' and its group's policies.
 
-    policies: the policy files of the repository, and their ids.
+    `policies` maps the repository's policy files to blob IDs.
     """
     place = order.fork.directory
     found: list[SettingsFile] = []
@@ -254,12 +253,12 @@ def _config(
             policy = parse_policy(repository.read_one(policies[path]), path)
             found.append(policy.inside(below) if below else policy)
     if order.policy:
-        found.append(parse_policy(order.policy, "the policy of the group"))
+        found.append(parse_policy(order.policy, "the group's policy"))
     return load_config(None, batch.flags, policies=found)
 
 
 def _changelog(plan: Plan, upstreams: Repositories) -> Changelog:
-    """Upstream's commits of the packages that moved; none where their history is out of reach."""
+    """Return the upstream commits of each updated package; none if its history is unavailable."""
     found = {}
     for package in plan.packages:
         if package.from_commit and package.from_commit != package.to_commit:
@@ -280,16 +279,16 @@ def _draft(
     report: Report,
     changelog: Changelog,
 ) -> Draft:
-    """The commit of an update. Raises WriteCheckError `write-check`."""
-    message = _described(batch, order, commit_message([report], [changelog]))
+    """Return the commit of an update. Raises WriteCheckError `write-check`."""
+    message = _full_message(batch, order, commit_message([report], [changelog]))
     edits = list(_edits(order.fork.directory, changes))
     return Draft(batch.tip, batch.author, batch.committer, message, edits)
 
 
-def _described(batch: Batch, order: Order, message: str) -> str:
-    if order.hand_in.for_review:  # Gerrit knows by it that a later commit is the same change
+def _full_message(batch: Batch, order: Order, message: str) -> str:
+    if order.hand_in.for_review:  # lets Gerrit group the versions of a change
         message = f"{message.rstrip()}\n\nChange-Id: {order.change}\n"
-    return described(message, order.purpose, order.plan)
+    return with_trailers(message, order.purpose, order.plan)
 
 
 def _edits(place: str, changes: Sequence[FileChange]) -> Iterator[FileEdit]:

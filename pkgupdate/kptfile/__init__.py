@@ -1,12 +1,8 @@
-"""The Kptfile, which makes a folder a package: its model, its merge, its edits.
-
-`kptfile.Kptfile` reads one and says what a package owns in it; `pipeline` merges two of them.
-"""
+"""Read, validate, merge and edit the Kptfile, which makes a directory a package."""
 
 from typing import Final
 
 KPTFILE: Final = "Kptfile"
-"""The name of the file."""
 PACKAGE_CONTEXT_NAME: Final = "kptfile.kpt.dev"
 """The ConfigMap in which kpt gives functions the name of their package."""
 BASE_FILE: Final = ".pkgupdate-base"
@@ -14,5 +10,5 @@ BASE_FILE: Final = ".pkgupdate-base"
 
 
 def is_kptfile(path: str) -> bool:
-    """Is this the path of a Kptfile?"""
+    """Return whether a path ends in `Kptfile`."""
     return path.rpartition("/")[2] == KPTFILE

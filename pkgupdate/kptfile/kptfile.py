@@ -1,4 +1,4 @@
-"""The model of a Kptfile: what a package is, what it follows and what was last fetched.
+"""Read a package's name, upstream and lock from its Kptfile.
 
     metadata:                      upstreamLock:
       name: …                        type: git
@@ -10,7 +10,7 @@
         ref: …
       updateStrategy: …
 
-Everybody reads Kptfiles here, and `rewrite` changes them.
+`rewrite` edits them.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ from pkgupdate.paths import Path
 from pkgupdate.regex import regex
 
 SECTIONS: Final = ("upstream", "upstreamLock")
-"""What a package follows, and what was fetched from there."""
+"""The sections for the upstream and the last fetched version."""
 
 FOLLOWED: Final[tuple[Path, ...]] = tuple((section,) for section in SECTIONS)
 
@@ -47,15 +47,13 @@ OWN_FIELDS: Final[tuple[Path, ...]] = (
     ("status",),
     ("inventory",),
 )
-"""What a package has for itself: a fetch or a run of its functions writes it, no upstream ever
-changes it, and no difference in it is a local change."""
+"""Fields that tools write for the local package. They are neither merged nor local changes."""
 
 STATUS: Final[Path] = ("status",)
-"""What became of the package when its functions last ran, as kpt and other tools note it. In
-packages inside of another one, it alone is no change."""
+"""The result of the last render. Of a subpackage's own fields, only this one is ignored."""
 
 NEW_KPTFILE: Final = b"apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: package\n"
-"""What a fetch makes where upstream has no Kptfile."""
+"""The Kptfile for an upstream that has none."""
 
 TRACKING_PREFIX: Final = "pkgupdate.dev/"
 SOURCE_KEYS: Final = ("type", "source", "path", "version", "commit", "digest", "base", "helm")
@@ -67,7 +65,7 @@ GIT_FILE: Final = "git-file"
 _API_VERSION = "kpt.dev/v1"
 _OLD_VERSIONS = ("kpt.dev/v1alpha1", "kpt.dev/v1alpha2")
 _MIGRATION = (
-    "kpt brings the package up to date: kpt fn eval PACKAGE --image gcr.io/kpt-fn/fix:v0.2 "
+    "migrate the package: kpt fn eval PACKAGE --image gcr.io/kpt-fn/fix:v0.2 "
     "--include-meta-resources\n(see https://kpt.dev/installation/migration)"
 )
 _PORCH_TAG = regex(r"(?!refs/|drafts/|proposed/)(.+)/v[0-9]+")
@@ -76,7 +74,7 @@ _HINT = "a Kptfile is one YAML document with apiVersion: kpt.dev/v1 and kind: Kp
 
 
 class UpstreamSection(NamedTuple):
-    """What a package follows. Empty `ref`: the default branch; empty `strategy`: the default."""
+    """A package's upstream. An empty `ref` or `strategy` means the default."""
 
     repo: str
     directory: str
@@ -85,7 +83,7 @@ class UpstreamSection(NamedTuple):
 
 
 class LockSection(NamedTuple):
-    """What was last fetched."""
+    """The last fetched version."""
 
     repo: str
     directory: str
@@ -94,11 +92,11 @@ class LockSection(NamedTuple):
 
 
 class Kptfile:
-    """A Kptfile that was read. `document`: its text and nodes; `file`: its path for messages.
+    """A parsed Kptfile. `file` is its path for messages.
 
-    A section is read when it is asked for, so that a broken one does not matter to those who need
-    another; what is asked for raises PackageError `kptfile-broken`, with the line. What is followed
-    and was fetched can be read in Kptfiles of version v1 only, else it is `kptfile-version`.
+    Sections are read lazily, so that an invalid one affects only its users. Reading raises
+    PackageError `kptfile-broken`, or `kptfile-version` for the upstream or lock of a version other
+    than v1.
     """
 
     def __init__(self, document: Document, file: str) -> None:
@@ -116,7 +114,7 @@ class Kptfile:
     @cached_property
     def tracking(self) -> dict[str, str]:
         """The `TRACKING_KEYS` annotations that are set, without their prefix."""
-        metadata = _followed(self._root.get("metadata"))
+        metadata = _resolve_alias(self._root.get("metadata"))
         parent = metadata.get("annotations") if isinstance(metadata, MappingNode) else None
         found = {key: self._text(parent, TRACKING_PREFIX + key) for key in TRACKING_KEYS}
         return {key: value for key, value in found.items() if value}
@@ -143,19 +141,19 @@ class Kptfile:
 
     @property
     def is_independent(self) -> bool:
-        """Does the package follow an upstream of its own?"""
+        """Whether the package has its own upstream."""
         with suppress(PackageError):  # a malformed annotation is reported when it is used
             return self._has_upstream_section or bool(self.source_type)
         return True
 
     @property
     def _has_upstream_section(self) -> bool:
-        section = _followed(self._root.get("upstream"))
+        section = _resolve_alias(self._root.get("upstream"))
         return section is not None and bool(section.data) and not isinstance(section.data, Typed)
 
     @cached_property
     def upstream(self) -> UpstreamSection | None:
-        """What the package follows."""
+        """The package's upstream, if any."""
         self.check_version()
         section = self._map(self._root, "upstream")
         if section is None:
@@ -170,7 +168,7 @@ class Kptfile:
 
     @cached_property
     def lock(self) -> LockSection | None:
-        """What was last fetched; None if no commit is named."""
+        """The last fetched version; None if no commit is recorded."""
         self.check_version()
         if self.source_type:
             lock = self._annotated_lock()
@@ -195,10 +193,10 @@ class Kptfile:
         is_old = version in _OLD_VERSIONS
         raise PackageError(
             "kptfile-version",
-            f"the Kptfile is of {'the old' if is_old else 'an unknown'} version {version!r}",
+            f"the Kptfile has {'the old' if is_old else 'an unknown'} version {version!r}",
             where=Location(self.file, self.line_of("apiVersion")),
-            why=f"only {_API_VERSION} says in this way what was fetched",
-            hint=_MIGRATION if is_old else f"look for a newer pkgupdate, or write {_API_VERSION}",
+            why=f"only {_API_VERSION} is supported",
+            hint=_MIGRATION if is_old else f"upgrade pkgupdate, or use {_API_VERSION}",
         )
 
     def check(self) -> None:
@@ -207,58 +205,58 @@ class Kptfile:
 
     @property
     def shared_data(self) -> Value:
-        """The data without what is the package's own."""
+        """The data without `OWN_FIELDS`."""
         return without_fields(self.document.data)
 
     def require_upstream(self) -> UpstreamSection:
-        """The `upstream` section. Raises PackageError `upstream-missing` if there is none."""
+        """Return the upstream. Raises PackageError `upstream-missing`."""
         if self.upstream is None:
             raise PackageError(
                 "upstream-missing",
-                "the Kptfile does not say what the package follows",
+                "the package has no upstream",
                 where=Location(file=self.file),
-                why="it has no section `upstream`",
+                why="its Kptfile has no `upstream` section",
                 hint="add upstream.git with repo, directory and ref, "
                 "or fetch the package with: pkgupdate get",
             )
         return self.upstream
 
     def require_lock(self) -> LockSection:
-        """What was last fetched. Raises PackageError `lock-missing` if that is not known."""
+        """Return the lock. Raises PackageError `lock-missing`."""
         if self.lock is None:
             raise PackageError(
                 "lock-missing",
-                "the Kptfile does not say what was last fetched",
+                "the Kptfile does not record the last fetched commit",
                 where=Location(self.file, self.line_of("upstreamLock")),
-                why="without the version that the local files come from, nobody can tell which "
+                why="a three-way merge needs the original version to determine which "
                 "differences are local changes",
                 hint="find that version: pkgupdate adopt PACKAGE\n"
-                "or name it: pkgupdate update PACKAGE --original REF\n"
+                "or specify it: pkgupdate update PACKAGE --original REF\n"
                 "or let upstream win wherever files differ: --accept-upstream",
             )
         return self.lock
 
     def functions(self, pipeline_list: str) -> list[Node]:
-        """The functions in `mutators` or `validators`, in order."""
-        pipeline = _followed(self._root.get("pipeline"))
+        """Return the nodes of the `mutators` or `validators`."""
+        pipeline = _resolve_alias(self._root.get("pipeline"))
         functions = pipeline.get(pipeline_list) if isinstance(pipeline, MappingNode) else None
-        functions = _followed(functions)
+        functions = _resolve_alias(functions)
         return [e.value for e in functions.entries] if isinstance(functions, ListNode) else []
 
     def line_of(self, section: str) -> int:
-        """The line on which a section begins, 0 if it is not there."""
+        """Return the first line of a section; 0 if it is missing."""
         index = self._root.index(section)
         key = self._root.entries[index].key if index >= 0 else None
         return self.document.line_of(key.start) if key else 0
 
     def _text(self, parent: Node | None, key: str) -> str:
-        """The scalar below a key as written (`ref: 1.10` is `1.10`), empty if there is none."""
-        parent = _followed(parent)
-        node = _followed(parent.get(key)) if isinstance(parent, MappingNode) else None
+        """Return a scalar as written, so that `1.10` keeps its zero; empty if it is missing."""
+        parent = _resolve_alias(parent)
+        node = _resolve_alias(parent.get(key)) if isinstance(parent, MappingNode) else None
         if node is None:
             return ""
         if not isinstance(node, Scalar):
-            raise self._broken(node, f"{key} has to be a text")
+            raise self._broken(node, f"{key} must be a string")
         return "" if node.text in ("null", "~") and not node.style else node.text
 
     def _directory(self, git: MappingNode) -> str:
@@ -269,7 +267,7 @@ class Kptfile:
     def _git(self, section: MappingNode) -> MappingNode:
         kind = self._text(section, "type")
         if kind not in ("", "git"):
-            raise self._broken(section, f"type {kind!r} is not known; the only one is git")
+            raise self._broken(section, f"type {kind!r} is not supported; only git is")
         git = self._map(section, "git")
         if git is None:
             raise self._broken(section, "`git` with repo, directory and ref is missing")
@@ -282,11 +280,11 @@ class Kptfile:
         return text
 
     def _map(self, parent: MappingNode, key: str) -> MappingNode | None:
-        node = _followed(parent.get(key))
+        node = _resolve_alias(parent.get(key))
         if node is None or (isinstance(node, Scalar) and not isinstance(node.data, str)):
             return None
         if not isinstance(node, MappingNode):
-            raise self._broken(node, f"{key} has to be a map")
+            raise self._broken(node, f"{key} must be a map")
         return node if node.entries else None
 
     def _broken(self, node: Node, why: str) -> PackageError:
@@ -303,12 +301,8 @@ def kptfile_of(package: Folder) -> Kptfile:
 
 
 def read_kptfile(content: bytes, file: str = KPTFILE) -> Kptfile:
-    """Read a Kptfile.
-
-    Raises PackageError `kptfile-broken`, with the line, if it is no YAML map, DocumentError
-    `too-large`.
-    """
-    if len(content) > LIMITS.max_yaml_size:  # as text it would take as much memory again
+    """Parse a Kptfile. Raises PackageError `kptfile-broken` and DocumentError `too-large`."""
+    if len(content) > LIMITS.max_yaml_size:  # decoding would double the memory use
         raise too_long(len(content), file)
     text = decode(content)
     if text is None:
@@ -331,10 +325,7 @@ def full_directory(directory: str, ref: str) -> str:
 
 
 def source_of(section: UpstreamSection | LockSection) -> tuple[tuple[str, str, str], str]:
-    """Repository and directory, equal for two spellings of the same ones.
-
-    Raises UpstreamError `bad-address`.
-    """
+    """Return the normalized repository and directory. Raises UpstreamError `bad-address`."""
     from pkgupdate.upstream.address import normal_directory
     from pkgupdate.upstream.remote import parse_remote
 
@@ -342,7 +333,7 @@ def source_of(section: UpstreamSection | LockSection) -> tuple[tuple[str, str, s
 
 
 def address_of(section: UpstreamSection | LockSection) -> str:
-    """Repository, directory and ref for people: as in a command, without credentials."""
+    """Format repository, directory and ref as on the command line, without credentials."""
     from pkgupdate.printable import printable, redact
     from pkgupdate.upstream.remote import is_source
 
@@ -357,14 +348,14 @@ def address_of(section: UpstreamSection | LockSection) -> str:
 
 
 def git_fields(data: MaybeValue, section: str) -> dict[Value, Value]:
-    """`upstream.git` or `upstreamLock.git` as it is written; empty if that is no map."""
+    """Return the raw `upstream.git` or `upstreamLock.git`; empty if it is not a map."""
     fields = data.get(section) if isinstance(data, dict) else None
     git = fields.get("git") if isinstance(fields, dict) else None
     return git if isinstance(git, dict) else {}
 
 
 def without_fields(data: Value, fields: Sequence[Path] = OWN_FIELDS) -> Value:
-    """The data of a Kptfile without these fields; a `metadata` that gets empty goes, too."""
+    """Remove fields from a Kptfile's data, and `metadata` if that leaves it empty."""
     if not isinstance(data, dict):
         return data
     kept = {key: value for key, value in data.items() if (key,) not in fields}
@@ -377,7 +368,7 @@ def without_fields(data: Value, fields: Sequence[Path] = OWN_FIELDS) -> Value:
     return kept
 
 
-def _followed(node: Node | None) -> Node | None:
+def _resolve_alias(node: Node | None) -> Node | None:
     return node.target if isinstance(node, Alias) else node
 
 

@@ -1,9 +1,8 @@
-"""What tools write into a Kptfile, between two branches of which neither is upstream.
+"""Merge a Kptfile's upstream and lock between two Git branches.
 
-`upstream.git`, `upstream.type` and `upstreamLock` belong together: a commit of one side beside the
-ref of the other would name something that nobody ever fetched. So the unit is decided first, as a
-whole, and then made the same in all three versions; the merge that follows finds nothing to do
-there.
+`upstream.git`, `upstream.type` and `upstreamLock` form one atomic value, the pin: one side's commit
+with the other's ref was never fetched. The pin is decided first and copied into all three versions,
+so the field merge leaves it alone.
 """
 
 from __future__ import annotations
@@ -29,33 +28,33 @@ from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner, decide
 
-_OUTSIDE = ("updateStrategy",)
-"""What `upstream` holds beside the unit; merged like any field."""
+_NOT_PINNED = ("updateStrategy",)
+"""Fields of `upstream` that are not part of the pin."""
 
 IsAncestor = Callable[[str, str, str], bool]
-"""Of (repo, older commit, newer commit): is it known that the first one leads to the second?"""
+"""Takes a repository and two commits; true if the first is known to precede the second."""
 
 
 def unit_of(document: Document) -> MaybeValue:
-    """The unit as one value, `MISSING` if the Kptfile has neither section."""
+    """Return the pin, or `MISSING` if there is none."""
     data = document.data if isinstance(document.data, dict) else {}
-    unit: dict[Value, Value] = {key: data[key] for key in SECTIONS if key in data}
-    follows = unit.get("upstream")
+    pin: dict[Value, Value] = {key: data[key] for key in SECTIONS if key in data}
+    follows = pin.get("upstream")
     if isinstance(follows, dict):
-        unit["upstream"] = {k: v for k, v in follows.items() if k not in _OUTSIDE}
-    unit.update(_source_annotations(document).items())
-    return unit or MISSING
+        pin["upstream"] = {k: v for k, v in follows.items() if k not in _NOT_PINNED}
+    pin.update(_source_annotations(document).items())
+    return pin or MISSING
 
 
 def later_side(sides: Sides[Document], is_ancestor: IsAncestor) -> Winner | None:
-    """The side whose unit stands; None if both sides changed it and neither is the later one."""
-    units = sides.map(unit_of)
-    outcome = decide(*units)
+    """Return the side whose pin wins; None if both changed it and neither is newer."""
+    pins = sides.map(unit_of)
+    outcome = decide(*pins)
     if outcome is None:
         return "local"
     if outcome.kind is not Kind.COLLISION:
         return outcome.winner
-    upstream, local = _fetched(sides.upstream), _fetched(sides.local)
+    upstream, local = _lock_of(sides.upstream), _lock_of(sides.local)
     if upstream is None or local is None or not _is_same_source(upstream, local):
         return None
     if Kptfile(sides.local, sides.local.name).stores_base:
@@ -74,11 +73,8 @@ def higher_side(upstream: str, local: str) -> Winner | None:
 
 
 def with_unit_of(target: Document, source: Document) -> str:
-    """The target's text with the source's unit in it.
-
-    Raises DocumentError if the text cannot be edited safely.
-    """
-    text = with_fields_of(target, source, FOLLOWED, apart=_OUTSIDE)
+    """Return the target's text with the source's pin. Raises DocumentError."""
+    text = with_fields_of(target, source, FOLLOWED, apart=_NOT_PINNED)
     wanted = _source_annotations(source)
     if wanted == _source_annotations(target) or not isinstance(target.root, Mapping):
         return text
@@ -97,10 +93,7 @@ def _source_annotations(document: Document) -> dict[str, str]:
 
 
 def with_changed_status(sides: Sides[Document]) -> Sides[Document]:
-    """The sides, with upstream's `status` on the local one if upstream alone changed it.
-
-    The merge leaves it alone; if both sides ran the functions, the next run writes it anew.
-    """
+    """Copy `status` to the local side if only upstream changed it; the merge skips that field."""
     status = sides.map(
         lambda d: d.data.get(str(STATUS[0]), MISSING) if isinstance(d.data, dict) else MISSING
     )
@@ -112,7 +105,7 @@ def with_changed_status(sides: Sides[Document]) -> Sides[Document]:
 
 
 def line_spans(document: Document) -> list[tuple[int, int]]:
-    """The 0-based line ranges of the sections; sections that follow each other are one range."""
+    """Return the 0-based line ranges of the pin, joining adjacent sections."""
     spans: list[tuple[int, int]] = []
     root = document.root
     if not isinstance(root, Mapping):
@@ -130,7 +123,7 @@ def line_spans(document: Document) -> list[tuple[int, int]]:
     return spans
 
 
-def _fetched(document: Document) -> LockSection | None:
+def _lock_of(document: Document) -> LockSection | None:
     try:
         return Kptfile(document, document.name).lock
     except PackageError:

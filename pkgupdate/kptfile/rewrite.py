@@ -1,7 +1,4 @@
-"""Changes to a Kptfile's text: only values that differ change, comments and layout stay.
-
-What is missing is added where kpt would write it.
-"""
+"""Edit a Kptfile, preserving comments and layout. New fields go where kpt writes them."""
 
 from __future__ import annotations
 
@@ -43,7 +40,7 @@ _ORDER = (
 
 
 def set_upstream(kptfile: Kptfile, upstream: UpstreamSection, lock: LockSection) -> bytes:
-    """The Kptfile with these sections. An empty strategy leaves the one that is there.
+    """Return the Kptfile with this upstream and lock. An empty strategy keeps the current one.
 
     Raises DocumentError `edit-failed` if the text cannot be edited safely, and PackageError
     `kptfile-version`.
@@ -101,25 +98,25 @@ def set_tracking(kptfile: Kptfile, values: Mapping[str, str]) -> bytes:
 
 
 def set_name(kptfile: Kptfile, name: str) -> bytes:
-    """The Kptfile with this `metadata.name`. Raises DocumentError `edit-failed`."""
+    """Return the Kptfile with this `metadata.name`. Raises DocumentError `edit-failed`."""
     return _with(kptfile.document, {"metadata": {"name": name}})
 
 
 def with_fields_of(
     target: Document, source: Document, fields: Sequence[Path], *, apart: Sequence[str] = ()
 ) -> str:
-    """The target's text with what the source has in these fields, as it is written there.
+    """Copy fields from source to target, with their formatting. Raises DocumentError.
 
-    fields: those in one map stand side by side. apart: keys below them that stay the target's.
-    Raises DocumentError `edit-failed`.
+    fields: paths, with those of one map adjacent.
+    apart: keys below those paths that are not copied.
     """
     edits: list[Edit] = []
     for parent, paths in groupby(fields, lambda path: path[:-1]):
-        here, there = (_map_at(document, parent) for document in (target, source))
-        if here is not None and there is not None:
+        in_target, in_source = (_map_at(document, parent) for document in (target, source))
+        if in_target is not None and in_source is not None:
             keys: list[Value] = [str(path[-1]) for path in paths]
             order: Sequence[Value] = keys if parent else _ORDER
-            edits += _copies(here, there, source, keys, order, apart)
+            edits += _copies(in_target, in_source, source, keys, order, apart)
     return _edited(target, edits)
 
 
@@ -137,17 +134,17 @@ def _edited(document: Document, edits: list[Edit]) -> str:
 
 
 def _edits(node: MappingNode, fields: _Fields, order: Sequence[Value]) -> Iterator[Edit]:
-    """What makes the fields of a map equal to `fields`; `order` says where new ones go."""
+    """Yield the edits that set `fields` in a map. `order` positions new keys."""
     from pkgupdate.document.write.edits import FromData, InsertEntry, SetValue
 
     for key, value in fields.items():
         index = node.index(key)
         if index < 0:
-            yield InsertEntry(node, _place(node, key, order), key, FromData(_data(value)))
+            yield InsertEntry(node, _insertion_index(node, key, order), key, FromData(_data(value)))
             continue
         present = node.entries[index].value
         if isinstance(value, str):
-            target = _followed(present)
+            target = _resolve_alias(present)
             if not isinstance(target, Scalar) or target.text != value:
                 yield SetValue(node, index, FromData(value))
         elif isinstance(present, MappingNode):
@@ -164,31 +161,31 @@ def _copies(
     order: Sequence[Value],
     apart: Sequence[str],
 ) -> Iterator[Edit]:
-    """What makes the target's entries of these keys equal to the source's, in `document`."""
+    """Yield the edits that copy these keys from `source`, a map in `document`."""
     from pkgupdate.document.write.edits import DeleteEntry, FromEntry, InsertEntry, SetValue
 
     for key in keys:
-        here, there = target.index(key), source.index(key)
-        if there < 0:
-            if here >= 0:
-                yield DeleteEntry(target, here)
+        in_target, in_source = target.index(key), source.index(key)
+        if in_source < 0:
+            if in_target >= 0:
+                yield DeleteEntry(target, in_target)
             continue
-        if here < 0:
-            place = _place(target, key, order)
-            yield InsertEntry(target, place, key, FromEntry(document, source, there))
+        if in_target < 0:
+            place = _insertion_index(target, key, order)
+            yield InsertEntry(target, place, key, FromEntry(document, source, in_source))
             continue
-        old, new = target.entries[here].value, source.entries[there].value
+        old, new = target.entries[in_target].value, source.entries[in_source].value
         if old.data == new.data:
             continue
         if isinstance(old, MappingNode) and isinstance(new, MappingNode):
             inner = [k for k in dict.fromkeys((*_keys(new), *_keys(old))) if k not in apart]
             yield from _copies(old, new, document, inner, inner, apart)
         else:
-            yield SetValue(target, here, FromEntry(document, source, there))
+            yield SetValue(target, in_target, FromEntry(document, source, in_source))
 
 
-def _place(node: MappingNode, key: Value, order: Sequence[Value]) -> int:
-    """The entry after which a new one goes: the last of those that precede it in the order."""
+def _insertion_index(node: MappingNode, key: Value, order: Sequence[Value]) -> int:
+    """Return the index of the entry after which a new key belongs."""
     before = order[: order.index(key)]
     return max((node.index(known) for known in before), default=-1)
 
@@ -204,7 +201,7 @@ def _keys(node: MappingNode) -> Iterator[Value]:
     return (entry.key.data for entry in node.entries if entry.key is not None)
 
 
-def _followed(node: Node) -> Node:
+def _resolve_alias(node: Node) -> Node:
     return node.target if isinstance(node, Alias) else node
 
 

@@ -1,8 +1,7 @@
-"""The annotations by which a pipeline keeps track of items: file, index, and its own ids.
+"""Remove and restore the annotations with which kpt and kustomize track items.
 
-kpt writes path and index twice, under `internal.config.kubernetes.io/` and in their legacy form;
-both have to say the same. None of them belongs to the resource, so they are taken off before a
-merge and put back afterwards.
+They are not part of a resource, so they take no part in a merge. Path and index have an internal
+and a legacy form, which must agree.
 """
 
 from __future__ import annotations
@@ -32,7 +31,7 @@ _OTHER_TRACKING = (*PATHS, *INDEXES, "config.k8s.io/id", KUSTOMIZE_ID, _SELECTIO
 
 
 def annotations_of(data: Value) -> dict[str, str]:
-    """The annotations of an item that are texts or numbers, as texts."""
+    """Return an item's scalar annotations as strings."""
     found = data
     for key in ("metadata", "annotations"):
         found = found.get(key, {}) if isinstance(found, dict) else {}
@@ -46,15 +45,12 @@ def annotations_of(data: Value) -> dict[str, str]:
 
 
 def tracking(data: Value) -> dict[str, str]:
-    """Those of an item's annotations that belong to the pipeline."""
+    """Return an item's tracking annotations."""
     return {key: value for key, value in annotations_of(data).items() if _is_tracking(key)}
 
 
 def without_tracking(text: str) -> str:
-    """The text of an item without the annotations of the pipeline, and without what held only them.
-
-    Raises DocumentError if the text is no YAML.
-    """
+    """Remove the tracking annotations, and maps that become empty. Raises DocumentError."""
     document = Document(text)
     root = document.root
     metadata = _map(root, "metadata")
@@ -62,11 +58,11 @@ def without_tracking(text: str) -> str:
     if not isinstance(root, MapNode) or metadata is None or annotations is None:
         plain = _without(document.data)
         return text if plain == document.data else data_text(plain)
-    doomed = [i for i, entry in enumerate(annotations.entries) if _is_tracking(_key(entry.key))]
-    if not doomed:
+    removed = [i for i, entry in enumerate(annotations.entries) if _is_tracking(_key(entry.key))]
+    if not removed:
         return text
-    edits: Iterable[Edit] = [DeleteEntry(annotations, index) for index in doomed]
-    if len(doomed) == len(annotations.entries):
+    edits: Iterable[Edit] = [DeleteEntry(annotations, index) for index in removed]
+    if len(removed) == len(annotations.entries):
         edits = [DeleteEntry(metadata, metadata.index("annotations"))]
         if len(metadata.entries) == 1:
             edits = [DeleteEntry(root, root.index("metadata"))]
@@ -74,7 +70,7 @@ def without_tracking(text: str) -> str:
 
 
 def with_tracking(text: str, values: Mapping[str, str]) -> str:
-    """The text of an item with these annotations. Raises DocumentError if it is no YAML."""
+    """Add annotations to an item's text. Raises DocumentError."""
     document = Document(text)
     intended = _with(document.data, values)
     if intended == document.data:
@@ -108,7 +104,7 @@ def _put(parent: MapNode, key: str, value: Value) -> Iterator[Edit]:
 
 
 def _edited(document: Document, edits: Iterable[Edit], intended: Value) -> str:
-    """The document after the edits; if they cannot be written, its value alone."""
+    """Apply the edits, or serialize `intended` if the text cannot be edited."""
     try:
         return apply_edits(document, edits)
     except DocumentError:
@@ -149,6 +145,6 @@ def _key(node: Node | None) -> Value:
 
 
 def _map(node: Node | None, key: str) -> MapNode | None:
-    """The map with entries of its own below a key (no alias, which others would share)."""
+    """Return the map at a key, unless it is an alias: editing that would affect other fields."""
     value = node.get(key) if isinstance(node, MapNode) else None
     return value if isinstance(value, MapNode) else None

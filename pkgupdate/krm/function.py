@@ -1,4 +1,4 @@
-"""One run of the function: a list in, a list with results out."""
+"""Run the function on one ResourceList."""
 
 from __future__ import annotations
 
@@ -52,23 +52,19 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True)
 class Outcome:
-    """text: the list that goes out. results: its results. has_failed: does the function exit 1?"""
+    """The output ResourceList as text, and its results."""
 
     text: str
     results: list[Result] = field(default_factory=list)
 
     @property
     def has_failed(self) -> bool:
-        """Is there an error among the results?"""
+        """Whether any result is an error."""
         return any(found["severity"] == ERROR for found in self.results)
 
 
 def run_function(data: bytes) -> Outcome:
-    """Carry out what a `ResourceList` asks for.
-
-    Failures that a user can understand end as one result of severity error, with the items as they
-    came (none, if the list cannot be read).
-    """
+    """Process a ResourceList. On an error result, the items are returned unchanged."""
     source = ResourceList()
     try:
         text = decode(data)
@@ -89,7 +85,7 @@ def run_function(data: bytes) -> Outcome:
 
 @dataclass(slots=True)
 class _Merged:
-    """What a merge found: the report of it, changes of files, files that cannot be items."""
+    """The result of a merge. `left_out` lists changed files that cannot be items."""
 
     report: Report
     changes: list[FileChange]
@@ -97,7 +93,7 @@ class _Merged:
 
 
 class _Run:
-    """The run on one list."""
+    """The state of one invocation."""
 
     def __init__(self, source: ResourceList) -> None:
         self._items = source.items
@@ -109,9 +105,9 @@ class _Run:
         self._item_trees = ItemTrees(self._local)
 
     def run(self) -> tuple[list[str], list[Result]]:
-        """All items as the list holds them, and the results."""
+        """Return the serialized output items and the results."""
         settings = self._settings()
-        fails = settings["on_conflict"] in ("fail", "ask")  # nobody can be asked here
+        fails = settings["on_conflict"] in ("fail", "ask")  # a function cannot prompt
         findings = list(self._findings()) if self._config.mode is Mode.CHECK else []
         merged = self._merge(settings)
         for change in merged.changes:
@@ -131,7 +127,7 @@ class _Run:
         return texts, results
 
     def _read_sets(self) -> dict[str, list[int]]:
-        """The positions of the items of `original` and `upstream`; empty without such sets."""
+        """Return the item indexes of `original` and `upstream`; empty for a `PackageUpdate`."""
         if self._config.kind != MERGE:
             return {}
         sides = {name: side for side, name in self._config.sets.items()}
@@ -143,7 +139,7 @@ class _Run:
             if name not in sides:
                 raise PackageError(
                     "set-unknown",
-                    f"an item is of the set {name!r}, which the configuration does not name",
+                    f"an item belongs to the set {name!r}, which is not in the function config",
                     where=Location(annotations_of(item.data).get(PATHS[0], "")),
                     hint=near_match(name, tuple(sides)) or f"known: {', '.join(sides)}",
                 )
@@ -152,13 +148,13 @@ class _Run:
             if not found[side]:
                 raise PackageError(
                     "set-missing",
-                    f"no item is of the set {name!r}, which is to be {side}",
+                    f"the {side} set {name!r} has no items",
                     hint=f"annotate its items with {SET}: {name}",
                 )
         return found
 
     def _settings(self) -> Config:
-        """Configuration of the function over environment over policy file, as for `update`."""
+        """Load the settings. The function config takes the place of command-line flags."""
         from pkgupdate.settings.config import load_config
 
         for path in filter(is_kptfile, self._local.files):
@@ -183,18 +179,18 @@ class _Run:
         )
 
     def _merge(self, settings: Config) -> _Merged:
-        is_trial = self._config.mode is not Mode.UPDATE
+        dry_run = self._config.mode is not Mode.UPDATE
         if self._config.kind == MERGE:
-            return self._merge_sets(settings, is_trial)
+            return self._merge_sets(settings, dry_run)
         from pkgupdate.planning.plan import plan_tree
         from pkgupdate.planning.update_options import UpdateOptions
 
         options = UpdateOptions.of(settings, self._config.ref)
         plan = plan_tree(self._local, options, self._item_trees)
-        report = report_plan("fn", plan, dry_run=is_trial)
+        report = report_plan("fn", plan, dry_run=dry_run)
         return _Merged(report, plan.changes, self._item_trees.left_out)
 
-    def _merge_sets(self, settings: Config, is_trial: bool) -> _Merged:
+    def _merge_sets(self, settings: Config, dry_run: bool) -> _Merged:
         from pkgupdate.package.package_merge import merge_trees
 
         original, upstream = (
@@ -209,12 +205,12 @@ class _Run:
             merge_comments=settings["merge_comments"],
         )
         report = make_report(
-            "fn", merge.decisions, merge.changes, dry_run=is_trial, warnings=merge.warnings
+            "fn", merge.decisions, merge.changes, dry_run=dry_run, warnings=merge.warnings
         )
         return _Merged(report, merge.changes, [])
 
     def _findings(self) -> Iterator[Result]:
-        """What an earlier merge or an edit left half done, in every package of the list."""
+        """Yield the errors that `check` finds in each package."""
         from pkgupdate.git.checks import check_package, placed
         from pkgupdate.git.findings import Code
         from pkgupdate.package.load.subpackages import package_dirs, without
@@ -235,7 +231,7 @@ class _Run:
                 yield result(message, ERROR, file=found.file, tags=tags)
 
     def _documents(self, changes: Iterable[FileChange]) -> Iterator[tuple[str, int, Identity, str]]:
-        """All resources by file: those that the changes leave first, then those that came in."""
+        """Yield the resources of the changed files, then those of the input."""
         for change in changes:
             if change.after is not None:
                 yield from _resources(change.path, lenient_text(change.after.content))
@@ -255,7 +251,7 @@ def _resources(path: str, text: str) -> Iterator[tuple[str, int, Identity, str]]
 def _refused(error: OSError) -> PkgUpdateError:
     return PkgUpdateError(
         "system-refused",
-        "the system refused to read or write",
+        "a file operation failed",
         where=Location(str(error.filename or "")),
         why=error,
     )
@@ -263,8 +259,8 @@ def _refused(error: OSError) -> PkgUpdateError:
 
 def _left_out(path: str) -> Result:
     return result(
-        f"{path}: changed upstream, but it is no resource and so not among the items; "
-        "`pkgupdate update` takes such files along",
+        f"{path}: changed upstream, but a function cannot update this file; "
+        "`pkgupdate update` merges all files",
         WARNING,
         file=path,
     )

@@ -1,7 +1,4 @@
-"""The function's configuration: `PackageUpdate`, `PackageMerge`, or a ConfigMap of plain texts.
-
-`reference` tells all of it; docs/krm-function.md holds the same text.
-"""
+"""Read the function config: a `PackageUpdate`, a `PackageMerge` or a ConfigMap."""
 
 from __future__ import annotations
 
@@ -23,7 +20,7 @@ UPDATE: Final = "PackageUpdate"
 MERGE: Final = "PackageMerge"
 CONFIG_MAP: Final = "ConfigMap"
 NAME: Final = "functionConfig"
-"""What messages call the configuration."""
+"""The config's name in error locations."""
 DEFAULT_SETS: Final = {"original": "original", "upstream": "upstream"}
 
 _HEADER = ("apiVersion", "kind", "metadata")
@@ -31,7 +28,7 @@ _SEPARATOR = regex(r"[\n,](?![^\[]*\])")
 
 
 class Mode(StrEnum):
-    """What the function does with what it finds."""
+    """Whether the function applies, reports or only checks an update."""
 
     UPDATE = "update"
     PLAN = "plan"
@@ -48,13 +45,15 @@ class Key:
 
 
 KEYS: Final = (
-    Key("ref", (UPDATE,), "Where to update to; without it, the ref in the Kptfile."),
-    Key("strategy", (UPDATE,), "How to update; without it, as the Kptfile says."),
-    Key("original", (MERGE,), "The set of items as they were fetched; `original` by default."),
-    Key("upstream", (MERGE,), "The set of items as upstream has them; `upstream` by default."),
-    Key("onConflict", (UPDATE, MERGE), "Who wins a collision: rules, upstream, local, or fail."),
-    Key("protect", (UPDATE, MERGE), "Places where local always wins, as `RESOURCE:PATH`."),
-    Key("scope", (UPDATE, MERGE), "The only places that take upstream's changes."),
+    Key("ref", (UPDATE,), "The target version. Default: the ref in the Kptfile."),
+    Key("strategy", (UPDATE,), "The update strategy. Default: the one in the Kptfile."),
+    Key("original", (MERGE,), "The set with the last fetched version. Default: `original`."),
+    Key("upstream", (MERGE,), "The set with the new version. Default: `upstream`."),
+    Key(
+        "onConflict", (UPDATE, MERGE), "How to settle collisions: rules, upstream, local, or fail."
+    ),
+    Key("protect", (UPDATE, MERGE), "Fields that always keep the local value, as `RESOURCE:PATH`."),
+    Key("scope", (UPDATE, MERGE), "The only resources or fields that take upstream's changes."),
     Key(
         "mode",
         (UPDATE, MERGE),
@@ -66,7 +65,7 @@ KEYS: Final = (
 
 @dataclass(frozen=True, slots=True)
 class FunctionConfig:
-    """What one run is to do.
+    """A parsed function config.
 
     kind: `PackageUpdate` or `PackageMerge`. settings: those of `pkgupdate.settings` by name.
     sets: the names of the sets `original` and `upstream`.
@@ -82,10 +81,10 @@ class FunctionConfig:
 
 
 def read_config(config: Value | None) -> FunctionConfig:
-    """Read the value of `functionConfig`; None, or an empty map, takes every default.
+    """Parse `functionConfig`. None or an empty map gives the defaults.
 
-    Raises UsageError `config-kind`, `config-key`, `config-value`, and `path-syntax` for a broken
-    place; PolicyError `bad-setting`. Near matches are named.
+    Raises UsageError `config-kind`, `config-key`, `config-value` or `path-syntax`, and PolicyError
+    `bad-setting`.
     """
     data = to_plain(config) if config is not None else {}
     if not data:
@@ -95,7 +94,7 @@ def read_config(config: Value | None) -> FunctionConfig:
     for name in fields:
         if name not in known:
             hint = near_match(str(name), known) or "known: " + ", ".join(known)
-            raise _fault("config-key", f"{kind} has no key {name!r}", name, hint)
+            raise _config_error("config-key", f"{kind} has no key {name!r}", name, hint)
     given = {name: value for name, value in fields.items() if value is not None}
     settings = {
         BY_KEY[name].name: checked(BY_KEY[name], given[name], Location(NAME, path=name))
@@ -103,7 +102,9 @@ def read_config(config: Value | None) -> FunctionConfig:
         if name in given
     }
     if settings.get("on_conflict") == "ask":
-        raise _fault("config-value", "a function cannot ask", "onConflict", "write fail instead")
+        raise _config_error(
+            "config-value", "a function cannot prompt", "onConflict", "write fail instead"
+        )
     return FunctionConfig(
         kind,
         _mode(given.get("mode", "update")),
@@ -116,31 +117,29 @@ def read_config(config: Value | None) -> FunctionConfig:
 
 
 def _fields(data: Any) -> tuple[str, dict[str, Any]]:
-    """The kind that decides which keys there are, and the keys that are given."""
+    """Return the config's effective kind and its keys."""
     kind, api_version = data.get("kind"), data.get("apiVersion")
     if kind == CONFIG_MAP:
         fields = data.get("data") or {}
     elif kind in (UPDATE, MERGE):
         if api_version != API_VERSION:
             hint = f"write apiVersion: {API_VERSION}"
-            raise _fault(
-                "config-kind", f"there is no {kind} of {api_version!r}", "apiVersion", hint
+            raise _config_error(
+                "config-kind", f"unknown apiVersion {api_version!r} for {kind}", "apiVersion", hint
             )
         fields = data.get("spec") or {}
         for name in data:
             if name not in (*_HEADER, "spec"):
                 hint = near_match(name, (*_HEADER, "spec")) or "the keys belong below `spec`"
-                raise _fault("config-key", f"{kind} has no field {name!r}", name, hint)
+                raise _config_error("config-key", f"{kind} has no field {name!r}", name, hint)
     else:
         kinds = (UPDATE, MERGE, CONFIG_MAP)
         hint = near_match(str(kind), kinds) or "known: " + ", ".join(kinds)
-        raise _fault(
-            "config-kind", f"the function takes no configuration of kind {kind!r}", "kind", hint
-        )
+        raise _config_error("config-kind", f"unknown function config kind {kind!r}", "kind", hint)
     if not isinstance(fields, dict):
-        raise _fault(
+        raise _config_error(
             "config-value",
-            "a map of keys is expected here",
+            "expected a map",
             "data" if kind == CONFIG_MAP else "spec",
         )
     return (UPDATE if kind == CONFIG_MAP else kind), fields
@@ -150,22 +149,22 @@ def _mode(value: object) -> Mode:
     if isinstance(value, str) and value in tuple(Mode):
         return Mode(value)
     hint = near_match(str(value), tuple(mode.value for mode in Mode)) or "known: " + ", ".join(Mode)
-    raise _fault("config-value", f"there is no mode {value!r}", "mode", hint)
+    raise _config_error("config-value", f"unknown mode {value!r}", "mode", hint)
 
 
 def _text(given: Mapping[str, Any], name: str, default: str | None) -> str | None:
     value = given.get(name, default)
     if value is None or (isinstance(value, str) and value):
         return value
-    raise _fault("config-value", f"{name} has to be a text", name, "put it in quotes")
+    raise _config_error("config-value", f"{name} must be a string", name, "put it in quotes")
 
 
 def _targets(given: Mapping[str, Any], name: str) -> tuple[Target, ...]:
-    """Places, as a list of texts or of maps as in a policy file, or in one text."""
+    """Parse targets from a list, as in a policy file, or from a delimited string."""
     value = given.get(name, [])
     found: Iterable[object] = _SEPARATOR.split(value) if isinstance(value, str) else value
     if not isinstance(found, list):
-        raise _fault("config-value", f"{name} has to be a list", name)
+        raise _config_error("config-value", f"{name} must be a list", name)
     return tuple(_target(item, name) for item in found if item != "")
 
 
@@ -178,15 +177,15 @@ def _target(item: object, name: str) -> Target:
     except PkgUpdateError as e:
         e.where = Location(NAME, path=name)
         raise
-    raise _fault(
+    raise _config_error(
         "config-value",
-        f"an entry of {name} names a resource and perhaps a path",
+        f"an entry of {name} must have a resource and may have a path",
         name,
         "write RESOURCE:PATH, or the fields resource and path",
     )
 
 
-def _fault(code: str, what: str, path: str, hint: str = "") -> UsageError:
+def _config_error(code: str, what: str, path: str, hint: str = "") -> UsageError:
     return UsageError(code, what, where=Location(NAME, path=path), hint=hint)
 
 
@@ -208,8 +207,8 @@ The function config is of kind {update} or a ConfigMap with the same keys:
 
 {update_keys}
 
-{merge} needs no network. Two more sets of items come in the same list,
-marked by the annotation {set}; they do not go out again:
+{merge} needs no network. The list also holds two sets of items that are
+marked by the annotation {set} and omitted from the output:
 
     apiVersion: {api}
     kind: {merge}
@@ -225,7 +224,7 @@ _WIDTH = 12
 
 
 def reference() -> str:
-    """The text, made from the table of keys."""
+    """Return the text that `pkgupdate fn doc` prints."""
     return _TEXT.format(
         api=API_VERSION,
         update=UPDATE,

@@ -1,8 +1,7 @@
-"""The items of a list as the files of a package: a tree that a merge can read.
+"""Present the items of a ResourceList as a tree of files.
 
-The items with one path are the documents of one file, in the order of their indexes. Paths are
-relative to the package that an item names (kpt does that in `render`, where a package and those in
-it come together), else to where the list was read.
+Items with the same path form one file, ordered by index. Paths are relative to an item's
+package-path annotation, which `kpt fn render` sets, or else to the list's root.
 """
 
 from __future__ import annotations
@@ -37,24 +36,21 @@ from pkgupdate.package.upstream_paths import check_upstream_paths
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
-    """Where an item lies: its file, from where the list was read, and its index in it."""
+class ItemLocation:
+    """An item's file, relative to the list's root, and its index in that file."""
 
     path: str
     index: int
 
 
 class ItemPackage:
-    """The package that some items of a list are; a tree of files.
+    """The package formed by the `chosen` items (default: all). `is_required` demands a Kptfile.
 
-    items: the whole list. chosen: the positions of those that can belong to the package; None takes
-    all. is_required: a Kptfile has to be among them.
+    directory: the package's path, relative to the list's root.
+    files: the item indexes of each file. Items without a path or outside the package are omitted.
+    is_flat: the items come from kustomize, so their paths are made up.
 
-    directory: where the package lies, from where the list was read. files: the positions of the
-    documents of each file, by path in the package. Items without a path, and those of other
-    directories, are no part of it.
-
-    Raises PackageError `kptfile-missing`, `kptfile-repeated`, `several-packages`, `unsafe-path`.
+    Raises PackageError `kptfile-missing`, `kptfile-repeated`, `several-packages` or `unsafe-path`.
     """
 
     def __init__(
@@ -66,12 +62,16 @@ class ItemPackage:
     ) -> None:
         self._items = items
         numbers = range(len(items)) if chosen is None else chosen
-        notes = {number: annotations_of(items[number].data) for number in numbers}
-        self._packages = _package_directories(notes.values())
-        self.is_flat = any(KUSTOMIZE_ID in found for found in notes.values())
+        annotated = {number: annotations_of(items[number].data) for number in numbers}
+        self._packages = _package_directories(annotated.values())
+        self.is_flat = any(KUSTOMIZE_ID in found for found in annotated.values())
         places = {}
-        for number, found in notes.items():
-            place = Place(path_for(items[number].data), 0) if self.is_flat else self._place(found)
+        for number, found in annotated.items():
+            place = (
+                ItemLocation(path_for(items[number].data), 0)
+                if self.is_flat
+                else self._place(found)
+            )
             if place is not None:
                 places[number] = place
         _check_paths({place.path for place in places.values()})
@@ -98,28 +98,28 @@ class ItemPackage:
         return Entries(self.files, look_up)
 
     def read(self, path: str) -> bytes:
-        """The content of a file."""
+        """Return the content of a file."""
         numbers = self.files[path]
         if route_of(path) is Route.JSON and len(numbers) == 1:
             return self._as_json(numbers[0]).encode()
         return "---\n".join(self.document(number) for number in numbers).encode()
 
     def document(self, number: int) -> str:
-        """The text of an item without the annotations of the pipeline."""
+        """Return an item's text without tracking annotations."""
         if number not in self._stripped:
             self._stripped[number] = without_tracking(self._items[number].text)
         return self._stripped[number]
 
     def identity(self, number: int) -> Identity | None:
-        """The identity of an item, None for what is no resource."""
+        """Return an item's identity, or None if it is not a resource."""
         return identity_of(self._items[number].data)
 
     def path_of(self, number: int) -> str:
-        """The path of an item's file in the package."""
+        """Return an item's path within the package."""
         return self._inside(self.places[number].path)
 
     def annotations(self, path: str, index: int) -> dict[str, str]:
-        """What has to be noted on a new item that is a document of a file of the package."""
+        """Return the tracking annotations for a new item."""
         full = path_in(self.directory, path)
         inside = [d for d in self._packages if below(full, d)]
         directory = max(inside, key=len, default="")
@@ -130,25 +130,22 @@ class ItemPackage:
         return values
 
     def kept_annotations(self, number: int, path: str, index: int) -> dict[str, str]:
-        """What has to be noted on an item that is already there, perhaps in another place.
-
-        Of path and index, those forms that it came with.
-        """
+        """Return an existing item's tracking annotations, with its new path and index."""
         before = tracking(self._items[number].data)
         after = self.annotations(path, index)
         if index and not any(key in before for key in INDEXES):
             before |= dict.fromkeys(INDEXES, "")
         return before | {key: value for key, value in after.items() if key in before}
 
-    def _place(self, notes: Mapping[str, str]) -> Place | None:
-        path = notes.get(INTERNAL + "path") or notes.get(PATHS[0])
+    def _place(self, annotated: Mapping[str, str]) -> ItemLocation | None:
+        path = annotated.get(INTERNAL + "path") or annotated.get(PATHS[0])
         if path is None:
             return None
-        index = notes.get(INTERNAL + "index") or notes.get(INDEXES[0]) or "0"
-        package_path = notes.get(PACKAGE_PATH)
+        index = annotated.get(INTERNAL + "index") or annotated.get(INDEXES[0]) or "0"
+        package_path = annotated.get(PACKAGE_PATH)
         directory = next((d for d, p in self._packages.items() if p == package_path), "")
         full = path_in(directory, path)
-        return Place(full, int(index) if index.isdecimal() else 0)
+        return ItemLocation(full, int(index) if index.isdecimal() else 0)
 
     def _inside(self, path: str) -> str:
         return path[len(self.directory) + 1 :] if self.directory else path
@@ -162,10 +159,12 @@ class ItemPackage:
         return text
 
 
-def _package_directories(notes: Iterable[Mapping[str, str]]) -> dict[str, str]:
-    """The directories of the packages that items name (from the outermost), and those names."""
+def _package_directories(annotated: Iterable[Mapping[str, str]]) -> dict[str, str]:
+    """Map package directories, relative to the outermost, to their package-path annotations."""
     named = {
-        posixpath.normpath(n[PACKAGE_PATH]): n[PACKAGE_PATH] for n in notes if n.get(PACKAGE_PATH)
+        posixpath.normpath(n[PACKAGE_PATH]): n[PACKAGE_PATH]
+        for n in annotated
+        if n.get(PACKAGE_PATH)
     }
     if not named or len({path.startswith("/") for path in named}) > 1:
         return {}
@@ -184,7 +183,7 @@ def _check_paths(paths: set[str]) -> None:
     except PackageError as e:
         raise PackageError(
             e.code,
-            f"an item has a path that cannot be placed safely: {e.where.file}",
+            f"an item has an unsafe path: {e.where.file}",
             where=e.where,
             why=e.why,
             hint="correct its path annotation",
@@ -192,7 +191,7 @@ def _check_paths(paths: set[str]) -> None:
 
 
 def _root(kptfiles: Sequence[str], *, is_required: bool) -> str:
-    """The directory of the outermost package."""
+    """Return the directory of the outermost package."""
     repeated = sorted({path for path in kptfiles if kptfiles.count(path) > 1})
     if repeated:
         raise PackageError(
@@ -206,7 +205,7 @@ def _root(kptfiles: Sequence[str], *, is_required: bool) -> str:
     if len(outer) > 1:
         raise PackageError(
             "several-packages",
-            "the items are several packages, none of which holds the others",
+            "the items form several top-level packages",
             why=", ".join(sorted(outer)),
             hint="run the function on one package at a time",
         )

@@ -1,8 +1,7 @@
-"""The three trees of a merge made fit for a local side that consists of items.
+"""Adapt the three trees of a merge to a local side that consists of items.
 
-- Files that are no resources never become items. They are left out on all sides, so that the merge
-  does not take them for deleted; what upstream changed in them is remembered.
-- Documents get back, for the time of the merge, what kpt dropped and rewrote (see `kpt_layout`).
+Files that cannot be items are hidden on all sides, so that they do not look deleted. `kpt_layout`
+and `kustomize_layout` compensate for the way in which each tool rewrites documents.
 """
 
 from __future__ import annotations
@@ -33,14 +32,14 @@ from pkgupdate.package.load.sources import FilteredTree
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
 
 _NAMELESS_GROUP = "kustomize.config.k8s.io"
-"""kpt takes resources of this group without a name."""
+"""kpt accepts resources of this group without a name."""
 
 
 class ItemTrees:
-    """Makes the trees of each package of an update so, and remembers what that means.
+    """Adapts the trees of each package in an update.
 
-    left_out: files that upstream changed and that cannot be items, by path in the root package.
-    restored: by the position of an item, what it got back.
+    left_out: files that upstream changed but that cannot be items.
+    restored: the formatting restored to each item, by index.
     """
 
     def __init__(self, package: ItemPackage) -> None:
@@ -49,7 +48,7 @@ class ItemTrees:
         self.restored: dict[int, Restored] = {}
 
     def __call__(self, directory: str, sides: Sides[Tree]) -> Sides[Tree]:
-        """The trees of the package in a directory as the merge has to see them."""
+        """Return the trees to merge for the package in a directory."""
         prefix = f"{directory}/" if directory else ""
         original, upstream, local = sides
         changed = [
@@ -80,7 +79,7 @@ class ItemTrees:
     def _restore_all(
         self, prefix: str, fetched: Mapping[str, _Fetched], local: Tree
     ) -> dict[str, bytes]:
-        """Restore every item that upstream changed, wherever it lies now; gives the files."""
+        """Return the local files with restored formatting, for items that upstream changed."""
         anywhere = _by_identity(text for file in fetched.values() for text in file.documents)
         found = {}
         for path in local.entries:
@@ -90,7 +89,7 @@ class ItemTrees:
             if not numbers or not is_known:
                 continue
             if local.read(path) != self._package.read(prefix + path):
-                continue  # planned anew already
+                continue  # already changed by this update
             content = self._restore(numbers, fetched.get(path, _Fetched(b"", [])), anywhere)
             if content is not None:
                 found[path] = content
@@ -99,7 +98,7 @@ class ItemTrees:
     def _restore(
         self, numbers: list[int], file: _Fetched, anywhere: Mapping[Identity | None, str]
     ) -> bytes | None:
-        """The content of a file with what its documents have lost; None if that is nothing."""
+        """Return a file with its lost formatting restored; None if nothing was lost."""
         own = [self._package.document(number) for number in numbers]
         known = {**anywhere, **_by_identity(file.documents)}
         texts = list(own)
@@ -127,7 +126,7 @@ class _Fetched:
 
 
 def _documents(tree: Tree, paths: Iterable[str]) -> dict[str, _Fetched]:
-    """Those of the files that are there and can be read as YAML."""
+    """Split the given files into documents, skipping missing and non-YAML files."""
     found = {}
     for path in paths:
         entry = tree.entries.get(path)
@@ -141,7 +140,7 @@ def _documents(tree: Tree, paths: Iterable[str]) -> dict[str, _Fetched]:
 
 
 class _RestoredTree:
-    """A tree in which some files have another content."""
+    """A tree with some file contents replaced."""
 
     def __init__(self, tree: Tree, contents: Mapping[str, bytes]) -> None:
         self._tree = tree
@@ -151,7 +150,7 @@ class _RestoredTree:
         self.entries: Mapping[str, FileEntry] = Entries(entries, lambda p: own.get(p) or entries[p])
 
     def read(self, path: str) -> bytes:
-        """The content of a file, or the target of a link."""
+        """Return the content of a file, or the target of a link."""
         return self._contents[path] if path in self._contents else self._tree.read(path)
 
 
@@ -167,7 +166,7 @@ def _build_inputs(tree: Tree) -> list[str]:
 
 
 def _can_be_items(tree: Tree, path: str) -> bool:
-    """Would kpt read this file into a list of items, and take it back? (A submodule passes.)"""
+    """Return whether kpt can pass a file as items. Missing files and submodules qualify."""
     entry = tree.entries.get(path)
     if entry is None or entry.kind is FileKind.SUBMODULE or route_of(path) is Route.KPTFILE:
         return True
@@ -187,7 +186,7 @@ def _can_be_item(data: Value) -> bool:
 
 
 def _by_identity(documents: Iterable[str]) -> dict[Identity | None, str]:
-    """The documents whose identity no other one of the file has."""
+    """Index the documents that have a unique identity."""
     found = [(identity_of_part(Part(text, "", 1)), text) for text in documents]
     counts = Counter(identity for identity, _ in found)
     return {identity: text for identity, text in found if counts[identity] == 1}

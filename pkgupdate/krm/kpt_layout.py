@@ -1,8 +1,7 @@
-"""What kpt dropped or rewrote when it listed items, restored while they are merged.
+"""Restore, for the duration of a merge, the formatting that kpt removed from items.
 
-kpt writes every item in its own layout, and drops most comments around the first and the last line
-of a document. As they come, items would look as if someone had edited them. What was restored is
-undone afterwards where the merge left it as it was.
+kpt reformats every item and drops most comments at its start and end, which would look like local
+edits. The restoration is undone wherever the merge changed nothing.
 """
 
 from __future__ import annotations
@@ -21,10 +20,10 @@ from pkgupdate.package.load.normalize import is_unchanged
 
 
 class Restored(Protocol):
-    """What an item got back."""
+    """Formatting that was restored to an item."""
 
     def undo(self, text: str) -> str:
-        """The merged text without what was restored, as far as the merge did not change it."""
+        """Remove the restored formatting, unless the merge changed it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,13 +34,13 @@ class FetchedText:
     own: str
 
     def undo(self, text: str) -> str:
-        """The item's own text, unless the document was changed."""
+        """Return the item's own text, unless the merge changed the document."""
         return self.own if text == self.fetched else text
 
 
 @dataclass(frozen=True, slots=True)
 class OuterComments:
-    """head, foot: what stands before and after a document for the merge, and what stood there."""
+    """The restored comments before and after a document, and the item's own."""
 
     head: str
     own_head: str
@@ -49,7 +48,7 @@ class OuterComments:
     own_foot: str
 
     def undo(self, text: str) -> str:
-        """The text with the item's own comments around it."""
+        """Put the item's own comments back."""
         if text.startswith(self.head):
             text = self.own_head + text[len(self.head) :]
         if self.foot and text.endswith(self.foot):
@@ -58,7 +57,7 @@ class OuterComments:
 
 
 def counts_as_fetched(fetched: str, item: str) -> bool:
-    """Does the restored item differ from the fetched document in layout alone?"""
+    """Return whether an item differs from the fetched document only in layout."""
     if read_merge_comment(fetched) != read_merge_comment(item):
         return False
     original, local = Part(fetched, "", 1), Part(item, "", 1)
@@ -68,16 +67,13 @@ def counts_as_fetched(fetched: str, item: str) -> bool:
 
 
 def restore_comments(fetched: str, item: str) -> tuple[str, OuterComments] | None:
-    """The item's text with the outer comments of the document as it was fetched.
-
-    None if it has lost none, or has others.
-    """
+    """Give an item the fetched document's outer comments; None if it lost none or has others."""
     original, local = _split(fetched), _split(item)
     if original is None or local is None:
         return None
     (head, _, foot), (own_head, body, own_foot) = original, local
-    head = head if "#" in head and _holds(head, own_head) else own_head
-    foot = foot if "#" in foot and _holds(foot, own_foot) else own_foot
+    head = head if "#" in head and _contains_lines(head, own_head) else own_head
+    foot = foot if "#" in foot and _contains_lines(foot, own_foot) else own_foot
     if (head, foot) == (own_head, own_foot):
         return None
     before, now = _comments(fetched), _comments(item)
@@ -88,7 +84,7 @@ def restore_comments(fetched: str, item: str) -> tuple[str, OuterComments] | Non
 
 
 def _split(text: str) -> tuple[str, str, str] | None:
-    """The lines before, of and after the content of a document."""
+    """Split a document into leading comments, content and trailing comments."""
     try:
         document = Document(text)
     except DocumentError:
@@ -103,7 +99,7 @@ def _split(text: str) -> tuple[str, str, str] | None:
     return without_marker(head), text[start:end], foot if foot.strip() else ""
 
 
-def _holds(outer: str, inner: str) -> bool:
+def _contains_lines(outer: str, inner: str) -> bool:
     return not _lines(inner) - _lines(outer)
 
 

@@ -1,8 +1,4 @@
-"""The `ResourceList` of the KRM functions specification: read, and written again without loss.
-
-Every item keeps its own text, taken from the list by its span, so that comments and layout of items
-survive and an item that nothing touches leaves with the bytes with which it came.
-"""
+"""Read and write a KRM `ResourceList`. Unchanged items keep their bytes."""
 
 from __future__ import annotations
 
@@ -26,22 +22,22 @@ from pkgupdate.settings.field_reader import refuse_duplicate_keys
 API_VERSION: Final = "config.kubernetes.io/v1"
 KIND: Final = "ResourceList"
 NAME: Final = "ResourceList"
-"""What messages call the text that came in."""
+"""The input's name in error locations."""
 
 _GROUP = "config.kubernetes.io/"
 _INDENT = 2
 _MARKER = regex(r"^---[ \t]*(?:\n|(?=#)|\Z)", re.MULTILINE)
 _END = regex(r"^\.\.\.(?:[ \t]*\n|[ \t]+|\Z)", re.MULTILINE)
-_MARKS = regex(r"[*\t\r]")
-"""What may make an item mean something else once it stands for itself, as an alias does."""
+_CONTEXT_DEPENDENT = regex(r"[*\t\r]")
+"""Characters that may change an item's meaning outside the list, as an alias does."""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Item:
-    """One item.
+    """An item of the list.
 
-    text: a YAML document at the left margin, with a line end. data: its value. listed: the item as
-    it goes out again if nothing touches it, byte for byte as it came where that is possible.
+    text: the item as a standalone YAML document.
+    listed: the item as a list entry, with its original bytes if possible.
     """
 
     text: str
@@ -51,11 +47,7 @@ class Item:
 
 @dataclass(slots=True)
 class ResourceList:
-    """A list as it was read.
-
-    function_config: the value, None if there is none. others: the text of further fields by name;
-    they are written again as they came.
-    """
+    """A parsed list. `others` holds the text of the remaining fields, which pass through."""
 
     api_version: str = API_VERSION
     items: list[Item] = field(default_factory=list)
@@ -64,23 +56,20 @@ class ResourceList:
 
 
 def read_resource_list(text: str) -> ResourceList:
-    """Read a list, in YAML or JSON.
-
-    Raises DocumentError: `yaml-syntax` and other faults of YAML, `not-a-resource-list`.
-    """
+    """Parse YAML or JSON. Raises DocumentError, such as `not-a-resource-list`."""
     text = text.replace("\r\n", "\n")
-    # Some programs end the list as if another document came.
+    # Some programs end the list with a document separator.
     parts = [part for part in Stream(text, name=NAME).parts if not part.is_empty]
     document = parts[0].document if len(parts) == 1 else Document(text, name=NAME)
     root = document.root
     data = document.data
     if not isinstance(root, MapNode) or not isinstance(data, dict):
-        raise _no_list("it is not a map")
+        raise _not_a_list("it is not a map")
     api_version, kind = data.get("apiVersion"), data.get("kind")
     if kind != KIND:
-        raise _no_list(f"its kind is {kind!r}" if isinstance(kind, str) else "it has no kind")
+        raise _not_a_list(f"its kind is {kind!r}" if isinstance(kind, str) else "it has no kind")
     if not isinstance(api_version, str) or not api_version.startswith(_GROUP):
-        raise _no_list(f"its apiVersion does not begin with {_GROUP}")
+        raise _not_a_list(f"its apiVersion does not begin with {_GROUP}")
     found = ResourceList(api_version)
     for name, value in data.items():
         node = root.get(name)
@@ -99,7 +88,7 @@ def read_resource_list(text: str) -> ResourceList:
 def write_resource_list(
     source: ResourceList, items: Iterable[str], results: Iterable[Mapping[str, Any]]
 ) -> str:
-    """The list with these items, as `Item.listed` and `as_list_item` give them, and results."""
+    """Serialize a list. `items` are in the form that `as_list_item` returns."""
     texts, found = list(items), list(results)
     parts = [f"apiVersion: {source.api_version}\nkind: {KIND}\n"]
     parts.append("items:\n" if texts else "items: []\n")
@@ -114,23 +103,22 @@ def write_resource_list(
 
 
 def as_list_item(text: str) -> str:
-    """The text of a document as an item of a block list at the left margin."""
+    """Format a document as an entry of an unindented block list."""
     lines = indented(text.removesuffix("\n").split("\n"), _INDENT)
     return "-" + lines[0][1:] + "".join("\n" + line for line in lines[1:]) + "\n"
 
 
 def data_text(value: Value) -> str:
-    """The text of a document with this value; without comments, but always right."""
+    """Serialize a value as a document, without comments."""
     if isinstance(value, dict | list) and value:
         return "".join(line + "\n" for line in block_lines(value))
     return flow_text(value) + "\n"
 
 
 def plain_documents(content: str, name: str) -> list[str]:
-    """The documents of a file that are more than comments, as they can stand in a list.
+    """Return a file's non-empty documents without markers, directives, BOM or CRLF.
 
-    That is without `---`, `...`, directives and byte order mark, with plain line ends. Raises
-    DocumentError for what is no YAML.
+    Raises DocumentError.
     """
     parts = [part for part in Stream(content, name=name).parts if not part.is_empty]
     return [_plain(part) for part in parts]
@@ -147,14 +135,14 @@ def _items(document: Document, node: Node) -> Iterator[Item]:
     if not isinstance(node, Sequence):
         if isinstance(node.data, Typed) and node.data.value is None:
             return
-        raise _no_list("`items` is not a list", document.line_of(node.start))
+        raise _not_a_list("`items` is not a list", document.line_of(node.start))
     texts = _flow_texts(document, node) if node.flow else _block_texts(document, node)
     for index, (entry, (text, listed)) in enumerate(zip(node.entries, texts, strict=True)):
         value = entry.value
         if not isinstance(value.data, dict):
-            raise _no_list(f"item {index} is not a map", document.line_of(value.start))
+            raise _not_a_list(f"item {index} is not a map", document.line_of(value.start))
         if not text or not (listed or reads_as(text, value.data)):
-            text = data_text(value.data)  # an alias, say, that leads out of the item
+            text = data_text(value.data)  # for example, an alias to another item
         yield Item(text, value.data, listed or as_list_item(text))
 
 
@@ -164,7 +152,7 @@ def _flow_texts(document: Document, items: Sequence) -> Iterator[tuple[str, str]
 
 
 def _block_texts(document: Document, items: Sequence) -> Iterator[tuple[str, str]]:
-    """Each item as a document and as it is in the list; empty where its text cannot tell it."""
+    """Yield each item as a document and as a list entry; empty if the text is not reusable."""
     geometry, count = document.geometry, len(items.entries)
     try:
         dashes = [geometry.start(items, index) for index in range(count)]
@@ -177,12 +165,12 @@ def _block_texts(document: Document, items: Sequence) -> Iterator[tuple[str, str
         margin, width = geometry.column(dash), geometry.column(entry.value.start)
         source = geometry.text[dash:end].removesuffix("\n") + "\n"
         lines = (" " * (margin + 1) + source[1:]).split("\n")
-        is_kept = margin == 0 and width == _INDENT and not _MARKS.search(source)
+        is_kept = margin == 0 and width == _INDENT and not _CONTEXT_DEPENDENT.search(source)
         yield "\n".join(dedented(lines, width)), source if is_kept else ""
 
 
 def _text_of(document: Document, node: Node) -> str:
-    """The text of a field's value at the left margin."""
+    """Return the dedented text of a value."""
     geometry = document.geometry
     if is_block(node):
         try:
@@ -197,18 +185,18 @@ def _text_of(document: Document, node: Node) -> str:
 
 
 def reads_as(text: str, data: Value) -> bool:
-    """Is the text YAML with this value?"""
+    """Return whether the text is YAML with this value."""
     try:
         return Document(text).data == data
     except DocumentError:
         return False
 
 
-def _no_list(why: str, line: int = 0) -> DocumentError:
+def _not_a_list(why: str, line: int = 0) -> DocumentError:
     return DocumentError(
         "not-a-resource-list",
-        "the input is no ResourceList",
+        "the input is not a ResourceList",
         where=Location(NAME, line),
         why=why,
-        hint="pipe in what `kpt fn source PKG` prints, or let `kpt fn eval` start the function",
+        hint="pipe in the output of `kpt fn source PKG`, or let `kpt fn eval` start the function",
     )

@@ -1,4 +1,4 @@
-"""Entries of `results`: what a person must see of a merge, a summary, or what is wrong.
+"""Build the `results` of a ResourceList.
 
     message       one line, as in the other reports
     severity      error, warning or info
@@ -7,7 +7,7 @@
     file          path and index of the document
     tags          kind, rule and winner of the decision, or the code of the error
 
-Nothing secret is in them: decisions come from a report, which has taken it out.
+Decisions come from a report, which has already masked secrets.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from pkgupdate.report.report import Item, Report, package_line, summary
 
 Result: TypeAlias = "dict[str, Any]"
 Locate: TypeAlias = Callable[[str, str], "tuple[dict[str, str], int] | None"]
-"""Given file and resource as decisions name them: `resourceRef`, and the index in the file."""
+"""Takes a decision's file and resource; returns the `resourceRef` and the index in the file."""
 
 ERROR = "error"
 WARNING = "warning"
@@ -35,7 +35,7 @@ INFO = "info"
 
 
 def result(message: str, severity: str, *, file: str = "", **more: Any) -> Result:
-    """An entry; `more` are further fields."""
+    """Build a result with optional further fields."""
     found: Result = {"message": message, "severity": severity}
     if file:
         found["file"] = {"path": file}
@@ -43,7 +43,7 @@ def result(message: str, severity: str, *, file: str = "", **more: Any) -> Resul
 
 
 def error_result(error: PkgUpdateError) -> Result:
-    """What went wrong, in one entry."""
+    """Convert an error to a result."""
     parts = [error.what, error.why, error.hint]
     message = "; ".join(part.strip().replace("\n", ", ") for part in parts if part)
     where = error.where
@@ -59,12 +59,12 @@ def error_result(error: PkgUpdateError) -> Result:
 
 
 def report_results(report: Report, locate: Locate, *, collisions_fail: bool) -> Iterator[Result]:
-    """The decisions of a report that a person must see, its notes, and its summary.
+    """Yield a report's collisions, withheld changes, warnings, notes and summary.
 
-    Errors are those that keep everything from being written (see `Decision.keeps_from_writing`).
+    A result is an error if it prevents writing (see `Decision.keeps_from_writing`).
     """
     for item in report.items:
-        if must_be_seen(item.decision):
+        if needs_attention(item.decision):
             is_error = item.decision.keeps_from_writing(collisions_fail=collisions_fail)
             yield _decision(item, locate, ERROR if is_error else WARNING)
     for warning in report.warnings:
@@ -84,8 +84,8 @@ def report_results(report: Report, locate: Locate, *, collisions_fail: bool) -> 
     yield result(summary(report), INFO)
 
 
-def must_be_seen(decision: Decision) -> bool:
-    """Did upstream change something that was not taken, or that the local side changed too?"""
+def needs_attention(decision: Decision) -> bool:
+    """Return whether a decision is a collision or a withheld change."""
     return decision.kind in (Kind.COLLISION, Kind.WITHHELD)
 
 
@@ -110,7 +110,7 @@ def _decision(item: Item, locate: Locate, severity: str) -> Result:
 
 
 def resource_ref(identity: Identity, api_version: str) -> dict[str, str]:
-    """How the specification names a resource."""
+    """Return the `resourceRef` of a resource."""
     fields = {
         "apiVersion": api_version,
         "kind": identity.kind,
@@ -121,9 +121,9 @@ def resource_ref(identity: Identity, api_version: str) -> dict[str, str]:
 
 
 def located(documents: Iterable[tuple[str, int, Identity, str]]) -> Locate:
-    """Look resources up among documents: file, index, identity and API version of each.
+    """Index documents, given as file, index, identity and API version.
 
-    Earlier ones count first. A resource that has left its file is found in another one.
+    The first match wins. A resource that moved is found in any file.
     """
     exact: dict[tuple[str, str], tuple[dict[str, str], int]] = {}
     anywhere: dict[str, tuple[dict[str, str], int]] = {}

@@ -1,8 +1,7 @@
-"""From changed files back to items: which document is which item, and what becomes of the list.
+"""Convert changed files back to items.
 
-An item that stays keeps its position, its tracking annotations and, if the merge did not touch it,
-every byte. What is new comes right after the item that precedes it in its file; a new file comes
-after all others.
+Existing items keep their position and tracking annotations. A new item follows its predecessor in
+its file, and new files go last.
 """
 
 from __future__ import annotations
@@ -29,8 +28,8 @@ from pkgupdate.package.load.identity import identity_of_part
 
 
 @dataclass(frozen=True, slots=True)
-class _Spot:
-    """A document of a changed file, and the item that it is (None: a new one)."""
+class _Output:
+    """A document of a changed file. `number` is its item's index, or None if it is new."""
 
     path: str
     index: int
@@ -46,11 +45,10 @@ def write_back(
     *,
     left_out: Collection[int] = (),
 ) -> list[str]:
-    """All items after these changes, as a list holds them; paths are relative to the package.
+    """Return all items after the changes, as list entries. Raises DocumentError.
 
-    restored: what items got back for the merge, by their position. left_out: items that do not go
-    out again. Raises DocumentError if a document
-    cannot be an item.
+    restored: the formatting restored for the merge, by item index.
+    left_out: items to omit from the output.
     """
     after = {change.path: change.after for change in changes}
     touched = {number for path in after for number in package.files.get(path, ())}
@@ -64,18 +62,18 @@ def write_back(
     texts: dict[int, str] = {n: item.listed for n, item in enumerate(items) if n not in gone}
     following: dict[int, list[str]] = defaultdict(list)
     last: dict[str, int] = {}
-    for spot in _matched(documents, package, sorted(touched), restored):
-        if spot.number is None:
-            noted = package.annotations(spot.path, spot.index)
-            place = last.get(spot.path, _start(package, spot.path, len(items)))
-            following[place].append(_listed(with_tracking(spot.text, noted)))
+    for output in _matched(documents, package, sorted(touched), restored):
+        if output.number is None:
+            tracking = package.annotations(output.path, output.index)
+            place = last.get(output.path, _start(package, output.path, len(items)))
+            following[place].append(_listed(with_tracking(output.text, tracking)))
             continue
-        last[spot.path] = spot.number
-        noted = package.kept_annotations(spot.number, spot.path, spot.index)
-        before = items[spot.number]
-        is_same = spot.text == package.document(spot.number)
-        text = with_tracking(before.text if is_same else spot.text, noted)
-        texts[spot.number] = before.listed if text == before.text else _listed(text)
+        last[output.path] = output.number
+        tracking = package.kept_annotations(output.number, output.path, output.index)
+        before = items[output.number]
+        is_same = output.text == package.document(output.number)
+        text = with_tracking(before.text if is_same else output.text, tracking)
+        texts[output.number] = before.listed if text == before.text else _listed(text)
     return [
         text
         for number in range(-1, len(items) + 1)
@@ -84,7 +82,7 @@ def write_back(
 
 
 def _start(package: ItemPackage, path: str, end: int) -> int:
-    """The position after which a document goes that none of its file precedes."""
+    """Return the index after which the first document of a file is inserted."""
     return min(package.files[path]) - 1 if path in package.files else end
 
 
@@ -93,7 +91,7 @@ def _matched(
     package: ItemPackage,
     touched: list[int],
     restored: Mapping[int, Restored],
-) -> list[_Spot]:
+) -> list[_Output]:
     """Find the item of each document: by its identity in the same file, then in another one."""
     free: dict[Hashable, list[int]] = defaultdict(list)
     for number in touched:
@@ -110,21 +108,21 @@ def _matched(
             if candidates:
                 taken[position] = candidates[0]
                 used.add(candidates[0])
-    spots = []
+    outputs = []
     for position, (path, index, text) in enumerate(documents):
         item = taken.get(position)
         layout = None if item is None else restored.get(item)
-        spots.append(_Spot(path, index, layout.undo(text) if layout else text, item))
-    return spots
+        outputs.append(_Output(path, index, layout.undo(text) if layout else text, item))
+    return outputs
 
 
 def _keys(path: str, text: str) -> list[Hashable]:
-    """What a document is found by, the surest first."""
+    """Return a document's lookup keys, the most specific first."""
     identity = identity_of_part(Part(text, path, 1))
     return [(path, identity), identity] if identity and identity.is_named else [(path, identity)]
 
 
 def _listed(text: str) -> str:
-    """A document as an item of a list; by its value, if its text would mean something else."""
+    """Format a document as a list entry, from its data if indenting would change its meaning."""
     data, listed = Document(text).data, as_list_item(text)
     return listed if reads_as(listed, [data]) else as_list_item(data_text(data))

@@ -17,14 +17,14 @@ from small_fleet import BASE, Fleet
 from synthetic_fleet import inventory
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.fleet.engine import at_work_on, open_engine
+from pkgupdate.fleet.engine import open_engine, working_on
 
 pytestmark = pytest.mark.slow
 
 
 def once(flag: Path, number: int) -> int:
     """Die the first time that the third item is worked on."""
-    with at_work_on(str(number)):
+    with working_on(str(number)):
         if number == 2 and not flag.exists():
             flag.touch()
             os.kill(os.getpid(), signal.SIGKILL)
@@ -46,7 +46,7 @@ def test_the_work_of_a_killed_process_is_done_by_another_one(tmp_path: Path) -> 
 
 
 def wait(number: int) -> None:
-    with at_work_on(str(number)):
+    with working_on(str(number)):
         time.sleep(60)
 
 
@@ -62,7 +62,7 @@ def test_what_only_reads_is_given_up_at_once() -> None:
 
 def talk(number: int) -> int:
     for _ in range(3000):
-        with at_work_on("one of very many packages with a long name"):
+        with working_on("one of very many packages with a long name"):
             number += 1
     return number
 

@@ -57,7 +57,7 @@ def test_forks_inside_of_forks_count_and_come_along_or_get_a_branch(fleet: Fleet
     assert "\n5 forks, 5 behind.\n" in run("status").out
     outcome = run("update")
     assert "5 packages: 3 handed in, 2 waiting.\n" in outcome.out
-    assert outcome.err == "note: who is changed by the update of a package around it waits\n"
+    assert outcome.err == "note: subpackages wait if their parent's update also changes them\n"
     assert "apps/shop/own-v1.1.0" in fleet.branches("team-0")
     changed = fleet.git("team-0", "diff", "--name-only", "main", "pkgupdate/apps/shop-v1.1.0")
     assert "apps/shop/moving/Kptfile" in changed

@@ -61,7 +61,7 @@ def test_a_branch_is_made_anew_only_if_its_update_would_be_another_one(
     outcome = run("update")
     assert outcome.code == 1  # somebody has to look at what a person has taken over
     assert "6 packages: 1 taken over, 1 handed in, 4 in review.\n" in outcome.out
-    assert f"team-2:apps/shop: pkgupdate/{SHOP} has commits of others; left alone" in outcome.out
+    assert f"team-2:apps/shop: pkgupdate/{SHOP} has manual commits; left alone" in outcome.out
     assert fleet.branches("team-0") == before["team-0"]
     assert fleet.branches("team-2") == taken
     after = fleet.branches("team-1")
@@ -218,7 +218,7 @@ def test_what_people_pushed_to_is_named_whatever_upstream_does(fleet: Fleet, run
     outcome = run("update", "--prune", "--log", "log.jsonl")
     assert outcome.code == 1
     assert "6 packages: 6 handed in.\n" in outcome.out
-    assert f"team-0:apps/shop: pkgupdate/{SHOP} has commits of others; left alone" in outcome.out
+    assert f"team-0:apps/shop: pkgupdate/{SHOP} has manual commits; left alone" in outcome.out
     assert f"team-1:apps/shop-1: pkgupdate/{OTHER} has commits of others" in outcome.out
     assert outcome.out.count("left alone") == 2
     assert f'"takenOver": ["pkgupdate/{SHOP}"]' in Path("log.jsonl").read_text()
@@ -288,7 +288,7 @@ def test_landed_branches_are_deleted_by_request(fleet: Fleet, run: Run) -> None:
     outcome = run("update", "--prune", "--quiet")
     assert outcome.code == 3
     assert outcome.out == "6 packages: 5 in review, 1 up to date.\n"
-    assert f"does not let go of pkgupdate/{SHOP}" in outcome.err
+    assert f"refused to delete pkgupdate/{SHOP}" in outcome.err
     assert "why: deletion prohibited" in outcome.err
     fleet.git("team-0", "config", "receive.denyDeletes", "false")
     assert "deleted 1 branch that" in run("update", "--prune").err
@@ -435,7 +435,7 @@ def test_a_plan_tells_what_would_arrive_and_pushes_nothing(fleet: Fleet, run: Ru
     outcome = run("plan")
     assert outcome.code == 0
     assert outcome.out.count("+ readinessProbe") == 2  # alike packages are told together
-    assert "; as in team-0:apps/shop but for these\n  Deployment web " in outcome.out
+    assert "; as in team-0:apps/shop except for these\n  Deployment web " in outcome.out
     assert outcome.out.count("+ mutators set-labels") == 1
     assert "==> team-2:apps/shop, team-2:apps/shop-1 <==\n\nCollisions (1)" in outcome.out
     assert fleet.branches("team-0") == {}

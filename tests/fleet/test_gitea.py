@@ -136,4 +136,4 @@ def test_pull_requests_are_opened_replaced_and_left_to_people(
     gitea.ask("team-1/pulls/1/merge", Do="squash")
     outcome = run("update")
     assert "3 packages: 1 taken over, 1 in review, 1 up to date.\n" in outcome.out
-    assert "team-0:apps/shop: refs/pull/1/head has commits of others; left alone" in outcome.out
+    assert "team-0:apps/shop: refs/pull/1/head has manual commits; left alone" in outcome.out

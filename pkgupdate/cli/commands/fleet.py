@@ -23,7 +23,7 @@ from pkgupdate.fleet.engine import Engine, open_engine
 from pkgupdate.fleet.inventory import Member, read_fleet
 from pkgupdate.fleet.orders import Detail
 from pkgupdate.fleet.outcome import Outcome, exit_code, outcome_data, place_of
-from pkgupdate.fleet.overview import place, render_outcomes, short_names, summary, who
+from pkgupdate.fleet.overview import package_label, place, render_outcomes, short_names, summary
 from pkgupdate.fleet.rollout import Deletion, Rollout, delete_branches
 from pkgupdate.fleet.standing import render_standing, standing_data, standing_of, standing_summary
 from pkgupdate.fleet.survey import Survey, survey
@@ -298,10 +298,10 @@ class _Run(NamedTuple):
         self, detail: Detail | None = None, *, again: bool = False, commits: bool = False
     ) -> Rollout:
         """See `Rollout`. commits: it is to make some."""
-        who = identity() if commits else ("pkgupdate <> 0 +0000",) * 2
+        package_label = identity() if commits else ("pkgupdate <> 0 +0000",) * 2
         detail = detail or Detail.NOTHING
         rollout = Rollout(
-            self.packages, self.repositories, self.options, self.flags, who, detail, again
+            self.packages, self.repositories, self.options, self.flags, package_label, detail, again
         )
         self.expect(rollout.size, "packages")
         return rollout
@@ -309,7 +309,7 @@ class _Run(NamedTuple):
     def failures(self, outcomes: Iterable[Outcome]) -> list[tuple[str, PkgUpdateError | None]]:
         """What went wrong, and where."""
         short = self.short
-        return [(who(outcome, short), outcome.error) for outcome in outcomes]
+        return [(package_label(outcome, short), outcome.error) for outcome in outcomes]
 
     def tell_errors(self, outcomes: Sequence[Outcome]) -> int:
         """Say what went wrong, and give the exit code of the worst."""
