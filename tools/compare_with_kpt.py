@@ -244,7 +244,7 @@ def describe(versions: Input, outcomes: dict[str, Outcome]) -> str:
         },
         "comments lost": versions.comments_lost,
         "values lost that nobody changed": versions.values_lost,
-        f"upstream's {len(versions.uncontested)} changes that collide with nothing: arrived": (
+        f"upstream's {len(versions.uncontested)} changes that collide with nothing: applied": (
             lambda outcome: len(versions.uncontested & outcome.package.facts)
         ),
     }
@@ -259,8 +259,10 @@ def describe(versions: Input, outcomes: dict[str, Outcome]) -> str:
         "",
         *head(""),
         *(row(what, *map(measure, outcomes.values())) for what, measure in measures.items()),
+    ]
+    details = [
         "",
-        "What became of the local values that at least one of them overwrote:",
+        "Local values that at least one tool overwrote:",
         "",
         *head("resource", "path", "local value"),
         *(
@@ -273,7 +275,7 @@ def describe(versions: Input, outcomes: dict[str, Outcome]) -> str:
             for resource, path, value in sorted(contested)
         ),
     ]
-    return "\n".join(lines) + "\n"
+    return "\n".join(lines + details if "--details" in sys.argv else lines) + "\n"
 
 
 def _rivals(fact: Fact, facts: set[Fact]) -> bool:
@@ -283,10 +285,10 @@ def _rivals(fact: Fact, facts: set[Fact]) -> bool:
 
 
 def main() -> None:
-    """Print the comparison, or put it into a page."""
+    """Print the comparison, with `--details` for each value, or put it into a page."""
     with tempfile.TemporaryDirectory() as folder:
         text = compare(Place(Path(folder)))
-    if len(sys.argv) < 2:
+    if sys.argv[1:] in ([], ["--details"]):
         sys.stdout.write(text)
         return
     page = Path(sys.argv[1])

@@ -29,7 +29,7 @@ def set_labels_v01(resources: Sequence[Map], config: Map) -> None:
 def set_labels_v02(resources: Sequence[Map], config: Map) -> None:
     """Label deployable resources. In optional selectors, only existing labels are updated."""
     if "metadata" in config and not config.get("labels") and not config.get("data"):
-        return  # only an inline config must have labels
+        raise Unsupported("its config has no labels")
     values = _values(config, "labels")
     specs = [{"path": "metadata/labels", "create": True}, *_specs("labels-v0.2")]
     deployable = [resource for resource in resources if not is_local_config(resource)]

@@ -58,10 +58,11 @@ class Resources:
         self.items: list[Item] = []
         ignore = Ignore(tree)
         for path, entry in sorted(tree.entries.items()):
-            is_read = route_of(path) in (Route.RESOURCES, Route.KPTFILE)
-            if not entry.kind.is_file or not is_read or ignore.covers(path):
+            route = route_of(path)
+            if not entry.kind.is_file or route is Route.PLAIN or ignore.covers(path):
                 continue
-            if (text := decode(tree.read(path))) is not None:
+            text = decode(tree.read(path))
+            if text is not None and (route is not Route.JSON or '"apiVersion"' in text):
                 stream = self._streams[path] = Stream(text, name=path)
                 self.items += (i for i in items_in(stream, path) if identity_of(i.document.data))
 

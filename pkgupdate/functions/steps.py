@@ -10,7 +10,7 @@ from pkgupdate.document.encoding import lenient_text
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import to_plain
 from pkgupdate.errors import Location, PackageError
-from pkgupdate.functions.failures import InvalidConfig
+from pkgupdate.functions.failures import InvalidConfig, Unsupported
 from pkgupdate.functions.resources import Item, Resources, items_in
 from pkgupdate.functions.selection import map_at, scalar_text
 from pkgupdate.kptfile import KPTFILE
@@ -54,7 +54,12 @@ class Step(NamedTuple):
         root = item.document.data
         if not isinstance(root, dict) or not map_at(root, "metadata").get("name"):
             raise InvalidConfig(f"{item.path} is not a resource with a name")
-        return item.read() | {name: texts_of(root[name]) for name in _STRING_MAPS if name in root}
+        config = item.read()
+        for name in config.keys() & _STRING_MAPS:
+            if any(isinstance(value, dict | list) for value in map_at(config, name).values()):
+                raise Unsupported(f"`{name}` of its config has a value that is not a string")
+            config[name] = texts_of(root.get(name))
+        return config
 
     def config_item(self, resources: Resources) -> Item | None:
         """Resolve `configPath` or `configRef`. Raises InvalidConfig."""

@@ -299,7 +299,7 @@ def test_the_next_wave_waits_for_the_first(
     assert "1 handed in, 2 waiting" in run("update").out
     outcome = run("update")
     assert "1 in review, 2 waiting" in outcome.out
-    assert outcome.err == "note: the rest of group 'all' waits: wave 1 has not landed\n"
+    assert outcome.err == "note: the rest of group 'all' waits: wave 1 is not merged yet\n"
     fleet.git("team-0", "update-ref", "refs/heads/main", f"refs/heads/pkgupdate/{SHOP}")
     assert "2 waiting, 1 up to date" in run("plan").out
     assert not fleet.git("team-0", "for-each-ref", "refs/pkgupdate/")

@@ -81,8 +81,8 @@ def test_a_repository_without_its_default_branch_needs_another_one(fleet: Fleet,
     fleet.git("team-0", "symbolic-ref", "HEAD", "refs/heads/gone")
     outcome = run("discover", f"{BASE}/team-0.git")
     assert outcome.code == 3
-    assert f"the default branch of {BASE}/team-0.git is not there\n" in outcome.err
-    assert "name one by `branch:` in the inventory; among its branches: main" in outcome.err
+    assert f"the default branch of {BASE}/team-0.git does not exist\n" in outcome.err
+    assert "set `branch:` in the inventory; among its branches: main" in outcome.err
 
 
 GROUPS = """\

@@ -186,7 +186,7 @@ def test_a_branch_that_a_person_made_stays_whatever_it_is_called(fleet: Fleet, r
     before = fleet.branches("team-0")
     outcome = run("update", "--prune")
     assert "1 handed in, 4 in review, 1 up to date.\n" in outcome.out
-    assert f"team-0:apps/shop-1: pkgupdate/{mine} has commits of others" in outcome.out
+    assert f"team-0:apps/shop-1: pkgupdate/{mine} has manual commits" in outcome.out
     after = fleet.branches("team-0")
     assert after[mine] == before[mine] and after[OTHER] != before[OTHER]
 
@@ -219,7 +219,7 @@ def test_what_people_pushed_to_is_named_whatever_upstream_does(fleet: Fleet, run
     assert outcome.code == 1
     assert "6 packages: 6 handed in.\n" in outcome.out
     assert f"team-0:apps/shop: pkgupdate/{SHOP} has manual commits; left alone" in outcome.out
-    assert f"team-1:apps/shop-1: pkgupdate/{OTHER} has commits of others" in outcome.out
+    assert f"team-1:apps/shop-1: pkgupdate/{OTHER} has manual commits" in outcome.out
     assert outcome.out.count("left alone") == 2
     assert f'"takenOver": ["pkgupdate/{SHOP}"]' in Path("log.jsonl").read_text()
     assert set(fleet.branches("team-0")) == {SHOP, "apps/shop-v1.2.0", "apps/shop-1-v1.2.0"}

@@ -1,13 +1,16 @@
 """A built-in function gives the result of the version in the pipeline, or does not run."""
 
+import json
 import shutil
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 import yaml
 from conda_programs import program
 
+from pkgupdate import profiles
 from pkgupdate.errors import PackageError
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.package.tree import MemoryTree
@@ -152,6 +155,30 @@ def test_functions_that_kpt_runs_read_and_write_the_kptfile():
     assert result["kptfile.kpt.dev"]["data"]["name"] == "shop"
     assert result["shop"]["info"] == {"description": "ready"}
     assert result["shop"]["pipeline"] == {"mutators": mutators}
+
+
+def test_a_json_resource_is_rendered_and_stays_json():
+    files = {
+        "Kptfile": yaml.safe_dump_all(kptfile(LABEL)),
+        "a.json": json.dumps(resource("a"), indent=2),
+    }
+    tree = MemoryTree({path: text.encode() for path, text in files.items()})
+    content = run_pipelines(tree, BUILT_IN).changes[-1].after.content
+    assert json.loads(content) == resource("a", meta={"labels": {"a": "b"}})
+
+
+def test_a_nested_config_value_is_not_ignored():
+    config = resource("c", data={"a": "b", "c": ["d"]})
+    with pytest.raises(PackageError, match="not a string"):
+        run({"image": LABEL["image"], "configPath": "r.yaml"}, config)
+
+
+def test_the_manual_lists_the_supported_versions():
+    page = (Path(__file__).parents[2] / "docs" / "kpt-compat.md").read_text()
+    rows = profiles.rows("functions", "version")
+    for name in {row["name"] for row in rows}:
+        tags = [tag for row in rows if row["name"] == name for tag in row["tags"]]
+        assert f"| `{name}` | {', '.join(tags)} |" in page
 
 
 def targets():

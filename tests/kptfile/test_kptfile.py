@@ -109,11 +109,11 @@ def test_refs_are_read_as_written() -> None:
     ("text", "line", "why"),
     [
         (b"a: [\n", 2, "did not find"),
-        (b"kind: Kptfile\nupstream: git\n", 2, "upstream has to be a map"),
+        (b"kind: Kptfile\nupstream: git\n", 2, "upstream must be a map"),
         (b"kind: Kptfile\nupstream:\n  type: git\n", 3, "`git`"),
         (b"kind: Kptfile\nupstream:\n  git:\n    ref: v1\n", 4, "upstream.git.repo is missing"),
         (b"kind: Kptfile\nupstream:\n  type: oci\n  git: {repo: r}\n", 3, "'oci'"),
-        (b"kind: Kptfile\nupstream:\n  git:\n    repo: [r]\n", 4, "repo has to be a text"),
+        (b"kind: Kptfile\nupstream:\n  git:\n    repo: [r]\n", 4, "repo must be a string"),
         (b"- a\n", 1, "not a map"),
         (b"", 1, "not a map"),
         (b"a: 1\n# \xfc\n", 2, "UTF-8"),
@@ -129,6 +129,6 @@ def test_broken_kptfiles_say_where_and_why(text: bytes, line: int, why: str) -> 
 
 
 def test_missing_upstream() -> None:
-    with pytest.raises(PackageError, match="does not say") as caught:
+    with pytest.raises(PackageError, match="has no upstream") as caught:
         read_kptfile(b"kind: Kptfile\n").require_upstream()
     assert caught.value.code == "upstream-missing"
