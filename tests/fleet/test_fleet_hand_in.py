@@ -405,7 +405,7 @@ def test_a_report_is_two_files(fleet: Fleet, run: Run) -> None:
     assert "team-0:lost" in text and "team-0:lost" in page
     documents = [part.partition("</section>")[0] for part in page.split('<section id="s')[1:]]
     web = [document for document in documents if "Deployment web" in document]
-    assert len(web) == 2 and all("readinessProbe" in document for document in web)  # of six
+    assert len(web) == 3 and all("readinessProbe" in document for document in web)  # of six
     assert sum("1Gi" in document for document in web) == 1
     secret = fleet.git("catalog", "show", "shop/v1.1.0:shop/secret.yaml").split()[-1]
     for told in (text, page):

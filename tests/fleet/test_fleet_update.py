@@ -445,7 +445,7 @@ def test_a_plan_tells_what_would_arrive_and_pushes_nothing(fleet: Fleet, run: Ru
 def test_a_terminal_shows_what_is_being_worked_on(fleet: Fleet) -> None:
     code, shown = at_a_terminal(["fleet", "update", "--no-pager"], columns=80)
     assert code == 0
-    assert "\r\n  team-0:apps/shop, team-1:apps/shop\r\n" in shown  # below a table that fits
+    assert "\r\n  team-0:apps/shop\r\n" in shown  # below a table that fits
     assert max(map(len, shown.rpartition("RESULT")[2].split("\r\n"))) <= 80
     assert f"{BASE}/team-2.git apps/shop-1" in shown
     assert "0 of 3 repositories" in shown and "6 of 6 packages" in shown

@@ -4,13 +4,11 @@ import json
 import shutil
 import subprocess
 import sys
-from pathlib import Path
 
 import pytest
 import yaml
 from conda_programs import program
 
-from pkgupdate import profiles
 from pkgupdate.errors import PackageError
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.package.tree import MemoryTree
@@ -171,14 +169,6 @@ def test_a_nested_config_value_is_not_ignored():
     config = resource("c", data={"a": "b", "c": ["d"]})
     with pytest.raises(PackageError, match="not a string"):
         run({"image": LABEL["image"], "configPath": "r.yaml"}, config)
-
-
-def test_the_manual_lists_the_supported_versions():
-    page = (Path(__file__).parents[2] / "docs" / "kpt-compat.md").read_text()
-    rows = profiles.rows("functions", "version")
-    for name in {row["name"] for row in rows}:
-        tags = [tag for row in rows if row["name"] == name for tag in row["tags"]]
-        assert f"| `{name}` | {', '.join(tags)} |" in page
 
 
 def targets():

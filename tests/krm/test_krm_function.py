@@ -200,7 +200,9 @@ def test_files_that_are_no_items_are_named(shop: Shop) -> None:
     program("update", f"{shop.root}@v3")
     (shop.root / "values.yaml").unlink()
     outcome, data = call(with_config(listed(shop.root), update_config(ref="v4")))
-    warned = {f["file"]["path"] for f in outcome.results if "cannot update this file" in f["message"]}
+    warned = {
+        f["file"]["path"] for f in outcome.results if "cannot update this file" in f["message"]
+    }
     assert warned == {"README.md", "values.yaml"}
     assert "README.md" not in {path for _, path, _ in places(data)}
     assert data["items"][0]["upstream"]["git"]["ref"] == "v4"
