@@ -229,10 +229,11 @@ def _walk(
             batch.tip,
             batch.author,
             batch.committer,
-            step_message(report_plan("update", plan), step.commit, step.ref),
+            step_message(report_plan("update", plan), step.commit, step.ref)
+            + replay.trailers(order.fork.directory),
             list(_edits(order.fork.directory, plan.changes)),
         )
-        for step, plan in walk.merged
+        for step, plan, replay in walk.merged
     ]
     drafts[-1] = drafts[-1]._replace(message=_full_message(batch, order, drafts[-1].message))
     return Prepared(order, outcome, report, drafts)

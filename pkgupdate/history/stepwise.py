@@ -92,7 +92,7 @@ class Walk:
     steps: list[StepLine] = field(default_factory=list)
     tree: Tree | None = None
     """The in-memory package of a dry run. None means the files on disk."""
-    merged: list[tuple[UpstreamStep, Plan]] = field(default_factory=list)
+    merged: list[tuple[UpstreamStep, Plan, StepReplay]] = field(default_factory=list)
     """The steps of a dry run that would be commits."""
     _replay: StepReplay = field(init=False)
     """The function replay of the current step."""
@@ -166,7 +166,7 @@ class Walk:
         plan = result.plan
         if self.dry_run:
             self.tree = changed_tree(self.tree or DiskTree(self.root), plan.changes)
-            self.merged.append((step, plan))
+            self.merged.append((step, plan, self._replay))
             self._record(step, outcome, plan)
             self.state = self.state._replace(base="")
             return
