@@ -54,6 +54,11 @@ def reordered_history(source: str, limit: int) -> Iterator[Input]:
             done = subprocess.run([*command, *words], capture_output=True, text=True, check=False)
             return "" if done.returncode else done.stdout.strip()
 
+        def merge(original: str, *trees: str) -> str:
+            base = git("commit-tree", "-mbase", original)
+            sides = (git("commit-tree", "-mside", "-p", base, tree) for tree in trees)
+            return git("merge-tree", "--write-tree", *sides)
+
         git("clone", "--bare", "--shared", str(Path(repository).resolve()), ".")
         for directory in [folder] if folder else package_directories(clone):
             commits = git(
@@ -62,12 +67,10 @@ def reordered_history(source: str, limit: int) -> Iterator[Input]:
             trees = [f"{commit}:{directory}" for commit in commits.split()[:limit]]
             history = History(clone, "")
             for i in range(1, len(trees) - 1):
-                base = git("commit-tree", "-mB", trees[i])
                 for later in dict.fromkeys(trees[min(i + n, len(trees) - 1)] for n in DISTANCES):
-                    sides = (
-                        git("commit-tree", "-mX", "-p", base, t) for t in (trees[i - 1], later)
-                    )
-                    if local := git("merge-tree", "--write-tree", *sides):
+                    local = merge(trees[i], trees[i - 1], later)
+                    # The round trip fails if a later commit undid the change.
+                    if local and merge(trees[i - 1], trees[i], local) == git("rev-parse", later):
                         yield (
                             trees[i],
                             [*map(history.files, (trees[i - 1], trees[i], local, later))],

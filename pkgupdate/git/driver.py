@@ -107,7 +107,7 @@ def main(words: Sequence[str]) -> int:
 
 
 def _read_policy(folder: Path, settings: Settings) -> Policy:
-    """Read `protect` and `preferNewer` from the policy files in and above a folder.
+    """Read `protect`, `matching` and `preferNewer` from the policy files in and above a folder.
 
     `folder` and the returned targets are relative to the top of the work tree, where Git runs
     the driver. Raises PolicyError or DocumentError.
@@ -116,7 +116,9 @@ def _read_policy(folder: Path, settings: Settings) -> Policy:
     files = {"/".join(f.parts): found for f in folders if (found := read_policy_file(f))}
     config = load_config(flags={"prefer_newer": settings.prefer_newer}, policies=[*files.values()])
     protected = (t._replace(directory=at) for at, file in files.items() for t in file.protected)
-    return Policy(protected=tuple(protected), prefer_newer=config["prefer_newer"])
+    return Policy(
+        protected=tuple(protected), prefer_newer=config["prefer_newer"], matching=config["matching"]
+    )
 
 
 def _may_be_protected(path: str, content: bytes, policy: Policy) -> bool:
@@ -212,7 +214,8 @@ def merge_contents(
             raise NotStructural("it has conflict markers already")
         texts.append(text)
     merged = merge_file(Sides(*texts), path, policy=policy or Policy())
-    if by_lines and (text := decode(by_lines)):
+    is_strict = policy is not None and not policy.guesses and not merged.is_clean
+    if by_lines and not is_strict and (text := decode(by_lines)):
         is_same = text == merged.local == merged.upstream
         if not is_same and is_sound(text, Sides(*texts), merged, path):
             return by_lines, TwoWays(text, text)
@@ -241,6 +244,9 @@ def _merge_structurally(
     )
     _write(arguments.files.local, result)
     winner = "" if merged.protected else settings.winner
+    guesses = (p.matched_by for d in merged.decisions for p in d.places if p.matched_by)
+    for assumption in dict.fromkeys(guess.assumption for guess in guesses):
+        _say(f"{arguments.path}: heuristic-match: {assumption}")
     for decision in merged.collisions:
         if decision.kind is Kind.COLLISION and not decision.is_unsettled:
             _report(arguments.path, decision, "the higher version was taken")

@@ -176,6 +176,14 @@ class MatchedBy(NamedTuple):
     new: str = ""
     path: Path = ()
 
+    @property
+    def assumption(self) -> str:
+        """The guess in words."""
+        if self.old != self.new:
+            return f"the {self.side} `{self.new}` is assumed to be the original `{self.old}`"
+        item = f"item `{self.new}`" if self.new else "item"
+        return f"the changed {self.side} {item} is assumed to be the original one"
+
 
 class Decision(NamedTuple):
     """What the merge decided at one location.

@@ -38,7 +38,7 @@ from pkgupdate.merge.match.split_join import Regrouped
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import EditFilter, Record
 from pkgupdate.merge.rules import maps, partial_policy
-from pkgupdate.merge.rules.context import Context, Node, Options
+from pkgupdate.merge.rules.context import Context, Node, Options, Proposal
 from pkgupdate.merge.rules.renamed_keys import merge_key, renamed_keys
 from pkgupdate.merge.rules.secrets import shadowing_paths
 from pkgupdate.merge.rules.setters import (
@@ -233,6 +233,8 @@ class Walk:
     def _merge_atomic(self, node: Node, collision: Rule) -> bool:
         """Decide one value, splitting it only if the policy withholds part of it."""
         proposal = propose(node, collision)
+        if proposal.combined and node.path in self._guesses.atomic:
+            proposal = Proposal(decide(*node.values))
         if (outcome := proposal.outcome) is None:
             return True
         restriction = self.record.restriction_at(node.path, is_leaf=not node.has_parts)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from functools import cached_property, partial
-from itertools import product, zip_longest
+from itertools import chain, product, zip_longest
 from typing import Final, TypeAlias
 
 from pkgupdate.document.alignment import align, align_most
@@ -144,10 +144,9 @@ def _by_similarity(m: SideMatcher) -> Pairs[int]:
         found = _align_gap(m, olds, news, m.score)
         olds, news = sorted({*olds} - found.keys()), sorted({*news} - {*found.values()})
         for x, y in found.items():
-            rivals = [*product([x], news), *product(olds, [y])]
-            m.scores[x, y] = m.score(x, y)
-            distance = thresholds.RIVAL_DISTANCE * (1 - m.scores[x, y])
             is_scalar = not isinstance(m.before[x], dict | list)  # two edits of it always collide
+            rivals = chain(((x, new) for new in news), ((old, y) for old in olds))
+            distance = 0 if is_scalar else thresholds.RIVAL_DISTANCE * (1 - m.score(x, y))
             if is_scalar or all(1 - m.score(*rival) >= distance for rival in rivals):
                 yield x, y
             else:

@@ -22,7 +22,7 @@ from pkgupdate.package.load.file_types import (
 from pkgupdate.package.load.sources import Sources, folders_of, path_in
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.directories import find_left_behind, guess_around
-from pkgupdate.package.match.files import judge_move
+from pkgupdate.package.match.files import judge_move, refusal
 from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.write_check import check_write
@@ -105,6 +105,9 @@ def _follow_directories(loaded: Loaded, draft: Draft) -> None:
         old, new = move.paths.local, move.path
         state = files.get(old, local.state(old))
         if state is None or files.get(new) or new in local.paths or new in loaded.blocked:
+            continue
+        if move.guess and not loaded.policy.guesses:
+            draft.decisions.extend(refusal(old, move.guess))
             continue
         verdict = judge_move(move.paths, Rule.MOVED, loaded.policy)
         if is_followed := verdict.winner == "upstream":

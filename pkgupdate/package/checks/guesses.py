@@ -20,11 +20,5 @@ def heuristic_matches(ctx: CheckContext) -> Iterator[Finding]:
             if key not in seen:
                 seen.add(key)
                 other = "local" if match.side == "upstream" else "upstream"
-                subject = (
-                    f"the {match.side} `{match.new}` is assumed to be the original `{match.old}`"
-                )
-                if match.old == match.new:
-                    item = f"item `{match.new}`" if match.new else "item"
-                    subject = f"the changed {match.side} {item} is assumed to be the original one"
-                message = f"{subject}, so {other} changes apply to it ({match.name})"
+                message = f"{match.assumption}, so {other} changes apply to it ({match.name})"
                 yield Finding(place, message, path)

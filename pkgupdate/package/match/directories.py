@@ -65,9 +65,9 @@ def find_local_renames(loaded: Loaded) -> tuple[dict[str, str], dict[str, Matche
 class Successors:
     """Tracks where the original's files and directories are in another version."""
 
-    def __init__(self, loaded: Loaded, other: Source) -> None:
+    def __init__(self, loaded: Loaded, other: Source, *, guesses: bool = True) -> None:
         self._sources, self._finder, self._is_plain = loaded.sources, loaded.finder, loaded.is_plain
-        self._may_guess, self.other = loaded.policy.guesses, other
+        self._may_guess, self.other = guesses, other
         self.guesses: dict[str, MatchedBy] = {}
         """The heuristic directory matches found so far, by new name."""
         self.guessed_files: set[str] = set()

@@ -13,11 +13,11 @@ from pkgupdate.matching.scores import Features, by_score
 from pkgupdate.matching.thresholds import MAX_CANDIDATES
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, Verdict, judge, remark
-from pkgupdate.merge.match.guesses import matched_by
+from pkgupdate.merge.match.guesses import matched_by, refused
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import decide
+from pkgupdate.merge.three_way import contested, decide
 from pkgupdate.package.load.sources import (
     Source,
     Sources,
@@ -98,6 +98,13 @@ def guess_of(m: Matcher[str], old: str, side: int) -> MatchedBy | None:
         if found and found.basis == "heuristic"
         else None
     )
+
+
+def refusal(path: str, guess: MatchedBy, subject: Subject = Subject.FILE) -> list[Decision]:
+    """Return the collision for a rename that exact matching does not follow. It edits nothing."""
+    paths = Sides(guess.old, guess.new if guess.side == "upstream" else guess.old, path)
+    case = Case(Place(path), subject=subject, values=Sides(*paths))
+    return refused([judge(contested(Rule.AMBIGUOUS, "local"), Policy(), case).decision()], guess)
 
 
 class FileMatcher(Matcher[str]):

@@ -72,9 +72,7 @@ class ResourceMatcher(Matcher[Resource]):
 
         def is_certain(old: Resource, new: Resource) -> bool:
             is_same = old.is_named and old.identity == new.identity
-            return (is_same and not self.around.namesakes(old, new)) or self.have_unique_text(
-                old, new
-            )
+            return (is_same and self.around.is_unique(old, new)) or self.have_unique_text(old, new)
 
         return [old for old in super().guessed() if not is_certain(old, self.pairs[old])]
 
@@ -91,7 +89,7 @@ class ResourceMatcher(Matcher[Resource]):
         assert old.identity
         if not old.identity.is_of_cluster and self.around.left_its_neighbours(old, new):
             return False
-        is_unique = not self.around.namesakes(old, new) or self.have_unique_text(old, new)
+        is_unique = self.around.is_unique(old, new) or self.have_unique_text(old, new)
         return is_unique or self._keeps_distinctive_features(old, new)
 
     def is_in_renamed_directory(self, old: Resource, new: Resource) -> bool:
@@ -114,9 +112,7 @@ class ResourceMatcher(Matcher[Resource]):
 
     def have_unique_text(self, old: Resource, new: Resource) -> bool:
         """Return whether both have the same text, and no namesake has."""
-        return old.core == new.core and all(
-            r.core != old.core for r in self.around.namesakes(old, new)
-        )
+        return old.core == new.core and self.around.is_unique(old, new, by_text=True)
 
     def may_be_one_file(self, old: Resource, new: Resource) -> bool:
         """Rule out non-KRM files that are variants, or that share only keys and comments."""
@@ -298,8 +294,8 @@ def _renamed(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
     """Match resources whose strings differ only by the name, if the package confirms a rename."""
     for olds, news in m.groups(partial(_identity_without, "name", lambda r: (scope(r), r.role))):
         size, similar = len(olds) * len(news), []
-        for old, new in product(olds, news) if size <= thresholds.MAX_NAME_PAIRS else ():
-            a, b = name_of(old), name_of(new)
+        named = map(_with_names, (olds, news))
+        for (old, a), (new, b) in product(*named) if size <= thresholds.MAX_NAME_PAIRS else ():
             is_candidate = a != b and (size <= thresholds.MAX_RENAME_PAIRS or a in b or b in a)
             if (
                 is_candidate
@@ -315,6 +311,10 @@ def _renamed(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
                 m.around, old, new, own, is_edited=is_edited
             ):
                 yield old, new
+
+
+def _with_names(resources: list[Resource]) -> list[tuple[Resource, str]]:
+    return [(resource, name_of(resource)) for resource in resources]
 
 
 def _same_listed_files(m: ResourceMatcher) -> Pairs[Resource]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from pkgupdate.merge.decisions import Decision, Kind, MatchedBy
+from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.file_types import Route
@@ -12,7 +12,7 @@ from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import resources_of, unnamed_in
 from pkgupdate.package.load.stage import Loaded, load
 from pkgupdate.package.match.directories import Successors, find_local_renames
-from pkgupdate.package.match.files import Move, find_moves
+from pkgupdate.package.match.files import Move, find_moves, refusal
 from pkgupdate.package.match.resources import match as match_resources
 from pkgupdate.package.match.subpackages import (
     RenamedTree,
@@ -50,10 +50,7 @@ def match(loaded: Loaded) -> Matched:
     sources, finder = loaded.sources, loaded.finder
     follows = loaded.policy.refinements.follows_files
     finder.leave_out(set())
-    moves, notes = find_moves(sources, loaded.merges_by_lines) if follows else ([], [])
-    moves = [move for move in moves if move.path not in loaded.blocked]
-    file_guesses = {path: move.guess for move in moves if move.guess for path in move.paths}
-    moves = [move for move in moves if loaded.policy.guesses or not move.guess]
+    moves, notes, file_guesses = _moved_files(loaded) if follows else ([], [], {})
     files, pool = _partition(loaded, {path for move in moves for path in move.paths})
     units, unit_guesses = [], {}
     if pool:
@@ -77,8 +74,25 @@ def match(loaded: Loaded) -> Matched:
             units = [unit for unit, _ in reviewed]
             unit_guesses = {i: guess for i, (_, guess) in enumerate(reviewed) if guess}
         notes += matching.notes
-    in_upstream, in_local = (Successors(loaded, side) for side in sources[1:])
+    in_upstream, in_local = (
+        Successors(loaded, side, guesses=loaded.policy.guesses) for side in sources[1:]
+    )
     return Matched(files, moves, units, notes, in_upstream, in_local, unit_guesses, file_guesses)
+
+
+def _moved_files(loaded: Loaded) -> tuple[list[Move], list[Decision], dict[str, MatchedBy]]:
+    """Return the moves to follow, notes on doubtful ones, and the guesses by path."""
+    found, notes = find_moves(loaded.sources, loaded.merges_by_lines)
+    moves = []
+    guesses: dict[str, MatchedBy] = {}
+    for move in (move for move in found if move.path not in loaded.blocked):
+        if move.guess:
+            guesses |= dict.fromkeys(move.paths, move.guess)
+        if loaded.policy.guesses or not move.guess:
+            moves.append(move)
+        elif len({*move.paths}) == len(move.paths):  # no deletion collides with an edit here
+            notes += refusal(move.path, move.guess)
+    return moves, notes, guesses
 
 
 def _partition(loaded: Loaded, moved: set[str]) -> tuple[list[str], list[str]]:
@@ -111,11 +125,18 @@ def align_subpackages(
 ) -> tuple[Sides[Tree], Sides[dict[str, str]], dict[str, MatchedBy], list[Decision]]:
     """Give each renamed subpackage one path. Return the trees, renames, guesses and decisions."""
     renamed: Sides[dict[str, str]] = Sides({}, {}, {})
-    decisions, guesses, found = [], {}, find_renamed(trees, policy)
+    decisions, guesses, found = [], {}, find_renamed(trees)
     for paths, verdict in judge_renamed(found, policy, trees.local):
         is_followed = verdict.winner == "upstream"
         end = paths.upstream if is_followed else paths.local
         if guess := found[paths]:
+            if not policy.guesses:
+                decisions += (
+                    refusal(paths.local, guess, Subject.PACKAGE)
+                    if paths.local != paths.original
+                    else []
+                )
+                continue
             guesses[end] = guess
         for names, path in zip(renamed, paths, strict=True):
             if path != end:
@@ -136,6 +157,9 @@ def align_directories(loaded: Loaded) -> Loaded:
     if not policy.refinements.follows_files:
         return loaded
     folders, guesses = find_local_renames(loaded)
+    if guesses and not policy.guesses:
+        loaded.decisions += (d for path, guess in guesses.items() for d in refusal(path, guess))
+        return loaded
     if not folders:
         return loaded
     original, upstream = (RenamedTree(tree, folders) for tree in trees[:2])

@@ -32,7 +32,7 @@ from pkgupdate.package.match.paths import suffixes
 from pkgupdate.package.tree import Entries, FileEntry, FileState, Tree, state_in
 
 
-def find_renamed(trees: Sides[Tree], policy: Policy) -> dict[Sides[str], MatchedBy | None]:
+def find_renamed(trees: Sides[Tree]) -> dict[Sides[str], MatchedBy | None]:
     """Return the directories of each renamed subpackage whose new path is free, with any guess."""
     dirs = trees.map(lambda tree: kptfile_dirs(tree.entries))
     if dirs.original <= dirs.upstream and dirs.original <= dirs.local:
@@ -44,7 +44,7 @@ def find_renamed(trees: Sides[Tree], policy: Policy) -> dict[Sides[str], Matched
         ).run(PACKAGE_PASSES)
         for tree, present, occupied in zip(trees[1:], dirs[1:], taken[1:], strict=True)
     )
-    upstream, local = (m.result(guesses=policy.guesses) for m in (theirs, ours))
+    upstream, local = theirs.pairs, ours.pairs
     found = {}
     for old in sorted(upstream.keys() | local.keys()):
         places = Sides(old, upstream.get(old, old), local.get(old, old))
@@ -54,8 +54,15 @@ def find_renamed(trees: Sides[Tree], policy: Policy) -> dict[Sides[str], Matched
             and places.local not in taken.upstream - {old}
         )
         if exists and is_free:
-            found[places] = guess_of(theirs, old, UPSTREAM) or guess_of(ours, old, LOCAL)
+            guess = guess_of(theirs, old, UPSTREAM) or guess_of(ours, old, LOCAL)
+            carries_edits = guess and len({*map(_contents, trees, places)}) == len(trees)
+            found[places] = guess if carries_edits else None
     return found
+
+
+def _contents(tree: Tree, directory: str) -> frozenset[tuple[str, FileEntry]]:
+    paths = files_of([directory], tree.entries)[directory]
+    return frozenset((path.removeprefix(directory), tree.entries[path]) for path in paths)
 
 
 def judge_renamed(

@@ -78,8 +78,12 @@ class Surroundings:
 
     def namesakes(self, old: Resource, new: Resource) -> list[Resource]:
         """Return the resources in other files that have the old resource's identity."""
-        same = (r for r in self._by_kind[kind_of(old)] if r.identity == old.identity)
-        return [r for r in same if r.path not in (old.path, new.path)]
+        return [r for r in self._by_identity[old.identity] if r.path not in (old.path, new.path)]
+
+    def is_unique(self, old: Resource, new: Resource, *, by_text: bool = False) -> bool:
+        """Return whether no other file has the old resource's identity, or its text."""
+        same = self._by_text[old.core] if by_text else self._by_identity[old.identity]
+        return all(r.path in (old.path, new.path) for r in same)
 
     def siblings(self, olds: list[Resource], news: list[Resource]) -> Iterator[Resource]:
         """Yield the other resources of the candidates' kind, once each."""
@@ -141,8 +145,20 @@ class Surroundings:
         return [index_by_token(side, lambda r: r.part.text) for side in sides]
 
     @cached_property
+    def _all(self) -> list[Resource]:
+        return [*self._before.changed, *self._after.changed, *self._before.load()]
+
+    @cached_property
     def _by_kind(self) -> _Index:
-        return index(chain(self._before.changed, self._after.changed, self._before.load()), kind_of)
+        return index(self._all, kind_of)
+
+    @cached_property
+    def _by_identity(self) -> _Index:
+        return index(self._all, lambda r: r.identity)
+
+    @cached_property
+    def _by_text(self) -> _Index:
+        return index(self._all, lambda r: r.core)
 
 
 def kind_of(resource: Resource) -> tuple[str, ...] | None:

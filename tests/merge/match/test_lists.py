@@ -1,4 +1,4 @@
-"""How items pair, what becomes of them, and in which order."""
+"""Matching, merging and ordering of list items."""
 
 from __future__ import annotations
 
@@ -374,7 +374,7 @@ def test_lists(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_each_decision_has_a_key_of_its_own(name: str) -> None:
+def test_decision_keys_are_unique(name: str) -> None:
     schema, *lists, _, _ = CASES[name]
     texts = ["x: 1\n" if text is None else f"x: 1\nl: {text}\n" for text in lists]
     keys = [decision.key for decision in merge(*texts, schema=schema).decisions]
@@ -389,8 +389,8 @@ FILES = {
 
 
 @pytest.mark.parametrize("name", FILES)
-def test_each_file_in_a_list_counts_alone(name: str) -> None:
-    """As in the `resources` of a kustomization: another file is no edit of the one in its place."""
+def test_file_entries_merge_independently(name: str) -> None:
+    """A different file in the same position is not an edit."""
     files = [[f"{file}.yaml" for file in names.split()] for names in FILES[name]]
     *sides, expected = (f"resources: [{', '.join(names)}]\n" for names in files)
     merged = merge(*sides)
@@ -449,9 +449,7 @@ def test_new_keys_of_a_map_follow_their_neighbour_and_old_keys_stay() -> None:
         ("port: 81", "port: 8080", 1),
     ],
 )
-def test_an_only_port_without_a_name_stays_the_same_one(
-    local: str, expected: str, collisions: int
-) -> None:
+def test_a_lone_unnamed_port_is_matched(local: str, expected: str, collisions: int) -> None:
     head = "apiVersion: v1\nkind: Service\nspec:\n  ports:\n  - "
     merged = merge(*(f"{head}{{{port}}}\n" for port in ("port: 80", "port: 8080", local)))
     assert merged.text == f"{head}{{{expected}}}\n"
@@ -467,10 +465,10 @@ def test_an_only_port_without_a_name_stays_the_same_one(
         ("--p=1, --set=a=1", "--p=1, --set=b=1", "--p=1, --set=b=1, --set=a=1", 0),
     ],
 )
-def test_an_option_that_both_sides_added_with_another_value(
+def test_a_flag_added_with_different_values(
     upstream: str, local: str, expected: str, collisions: int
 ) -> None:
-    """Most programs heed the last one only; some options may come again, and look like it."""
+    """Most programs use the last value, but some flags are repeatable."""
     merged = merge("args: [--p=1]\n", f"args: [{upstream}]\n", f"args: [{local}]\n")
     assert merged.text == f"args: [{expected}]\n"
     assert len(merged.collisions) == collisions
@@ -481,7 +479,7 @@ MOUNT = "  containers:\n  - name: a\n    volumeMounts:\n    - {name: old, mountP
 
 
 @pytest.mark.parametrize("rest", ["", "  - {name: other, emptyDir: {}}\n"])
-def test_a_volume_of_which_the_other_side_added_a_mount(rest: str) -> None:
+def test_a_deleted_volume_with_a_new_mount(rest: str) -> None:
     """Without the volume, Kubernetes refuses the pod."""
     old = VOLUMES + rest + "  - {name: old, emptyDir: {}}\n"
     without = VOLUMES + rest if rest else "apiVersion: v1\nkind: Pod\nspec:\n  hostIPC: true\n"
@@ -511,7 +509,7 @@ PORTS = {
 
 
 @pytest.mark.parametrize("name", PORTS)
-def test_a_port_that_the_other_side_gave_to_a_probe(name: str) -> None:
+def test_a_removed_port_with_a_new_probe(name: str) -> None:
     """The pod would never become ready."""
     one, other, rule = PORTS[name]
     for sides in ((one, other), (other, one)):
@@ -545,7 +543,7 @@ CFG = "  - {{name: {}, configMap: {{name: web-config{}}}}}\n"
 @pytest.mark.parametrize("is_first", [True, False])
 @pytest.mark.parametrize("edit", ["", ", defaultMode: 420"])
 @pytest.mark.parametrize("new", ["", "config"])
-def test_a_volume_that_a_container_mounts_which_stays(edit: str, new: str, is_first: bool) -> None:
+def test_a_volume_mounted_by_a_retained_container(edit: str, new: str, is_first: bool) -> None:
     """Upstream deleted the container, which was edited here, and deleted or renamed the volume."""
     merged = merge(
         pod_with(CFG.format("cfg", ""), "cfg" if new else "main", "", is_first=is_first),
@@ -562,7 +560,7 @@ def test_a_volume_that_a_container_mounts_which_stays(edit: str, new: str, is_fi
 
 
 @pytest.mark.parametrize("main", ["", "  - metadata: {name: main}\n"])
-def test_a_claim_that_a_container_mounts_which_stays(main: str) -> None:
+def test_a_claim_mounted_by_a_retained_container(main: str) -> None:
     def text(sidecar: str | None) -> str:
         head = "apiVersion: apps/v1\nkind: StatefulSet\nspec:\n"
         claims = main + ("" if sidecar is None else "  - metadata: {name: cfg}\n")
@@ -643,9 +641,7 @@ SPACES = {
 @pytest.mark.parametrize("kind", ["List", "ConfigMapList"])
 @pytest.mark.parametrize("is_local", [True, False])
 @pytest.mark.parametrize("name", SPACES)
-def test_resources_in_a_list_that_went_into_another_namespace(
-    name: str, is_local: bool, kind: str
-) -> None:
+def test_list_resources_follow_a_renamed_namespace(name: str, is_local: bool, kind: str) -> None:
     spaces, is_told = SPACES[name]
 
     def items(names: Iterable[str], value: int) -> str:
@@ -689,9 +685,7 @@ def item(**fields: int) -> Value:
         ([item(a=1, b=1, c=1), item(x=1)], [item(a=1, b=1, d=1, e=1), item(y=1)], False),
     ],
 )
-def test_an_item_is_an_edited_one_from_some_similarity_on(
-    before: list[Value], after: list[Value], pairs: bool
-) -> None:
+def test_item_similarity_thresholds(before: list[Value], after: list[Value], pairs: bool) -> None:
     rows = match_items(Sides(before, after, before)).rows
     assert (Sides(0, 0, 0) in rows) is pairs
 
@@ -748,7 +742,7 @@ REPLACED = {
 
 
 @pytest.mark.parametrize("name", REPLACED)
-def test_a_list_that_a_side_replaced_is_one_value(name: str) -> None:
+def test_a_replaced_list_is_atomic(name: str) -> None:
     *sides, expected = (f"l: {side}\n" for side in REPLACED[name])
     merged = merge(*sides)
     assert merged.told == ["collision list-replaced l"]
@@ -766,7 +760,7 @@ def test_a_list_that_a_side_replaced_is_one_value(name: str) -> None:
         ("[a1, b1]", "[c2, d2]", "[a1, b1]", "[c2, d2]"),
     ],
 )
-def test_a_list_of_which_something_stays_merges_by_its_items(
+def test_a_partly_kept_list_merges_by_item(
     original: str, upstream: str, local: str, expected: str
 ) -> None:
     merged = merge(f"l: {original}\n", f"l: {upstream}\n", f"l: {local}\n")
@@ -791,10 +785,10 @@ status:
         (("shop", "prod"), ("own", "team"), None),
     ],
 )
-def test_the_only_item_of_a_list_may_have_another_name(
+def test_a_lone_item_can_be_renamed(
     theirs: tuple[str, str], ours: tuple[str, str], expected: tuple[str, str] | None
 ) -> None:
-    """If all the rest is the same. Else it is another one, and nothing is put together of both."""
+    """Only if nothing else changed; otherwise the list collides."""
     sides = REFERENCE % theirs, REFERENCE % ours
     for upstream, local in (sides, sides[::-1]):
         merged = merge(REFERENCE % ("web", "prod"), upstream, local)
@@ -864,8 +858,8 @@ def test_edits_follow_a_renamed_item(name: str) -> None:
 
 
 @pytest.mark.parametrize("local", [("containers", "name: ours, image: a, args: [-v]"), None])
-def test_a_renamed_item_that_has_another_name_here_or_is_gone(local: tuple[str, str]) -> None:
-    """There must not be two of it then, and it must not come back without a word."""
+def test_a_rename_against_a_local_rename_or_deletion(local: tuple[str, str]) -> None:
+    """The item must not be duplicated or silently restored."""
     item = "name: web, image: a, args: [-v]"
     rest = pod("initContainers", "name: x, image: x")
     original, upstream = (
@@ -888,7 +882,7 @@ def test_a_renamed_item_keeps_its_place_in_a_new_order() -> None:
     assert merge(sides[0], sides[2], sides[1]).text == names("a", "new-c", "b")
 
 
-def test_what_one_side_puts_before_an_item_stays_there_if_the_other_one_renames_that() -> None:
+def test_an_insertion_stays_before_a_renamed_item() -> None:
     def steps(*names: str) -> str:
         return "l:\n" + "".join(f"- {{name: {n}, run: /bin/{n[-1]} up}}\n" for n in names)
 
@@ -950,7 +944,7 @@ UNSURE = {
 
 
 @pytest.mark.parametrize("name", UNSURE)
-def test_an_item_that_cannot_be_told_was_not_renamed(name: str) -> None:
+def test_a_rename_needs_distinctive_content(name: str) -> None:
     original, upstream, local = (f"l:\n- {{{item}}}\n" for item in UNSURE[name])
     assert merge(original, upstream, local).told == [
         "collision delete-edit l[name=A]",
@@ -958,7 +952,7 @@ def test_an_item_that_cannot_be_told_was_not_renamed(name: str) -> None:
     ]
 
 
-def test_two_items_that_are_alike_were_not_renamed() -> None:
+def test_identical_candidates_prevent_a_rename() -> None:
     sides = (
         ["name: A, x: a", "name: B, x: a"],
         ["name: C, x: a"],
@@ -977,10 +971,8 @@ def test_two_items_that_are_alike_were_not_renamed() -> None:
         pytest.param("{args: [--from=$(volumes.data.path)]}", False, id="names-it-in-a-text"),
     ],
 )
-def test_edits_follow_no_item_that_something_new_names_by_the_old_name(
-    added: str, *, follows: bool
-) -> None:
-    """What was added would name nothing any more."""
+def test_a_new_reference_prevents_a_rename(added: str, *, follows: bool) -> None:
+    """The new reference would dangle."""
 
     def text(name: str, size: int, more: str = "") -> str:
         volume = f"{{name: {name}, secret: {{secretName: shop, mode: {size}}}}}"

@@ -1,4 +1,4 @@
-"""Maps that got another key on one side, while the other one edited them."""
+"""Map keys that one side renamed while the other edited the value."""
 
 from __future__ import annotations
 
@@ -57,14 +57,14 @@ def test_a_renamed_job_may_have_newer_actions() -> None:
     assert merge(before, after, f"{before}    - run: ours\n").text == f"{after}    - run: ours\n"
 
 
-def test_the_key_stays_as_it_is_written_here() -> None:
+def test_a_key_keeps_its_local_style() -> None:
     local = '{"jobs": {"build": {"run": "make all", "on": "push to main", "retry": 3}}}\n'
     original = local.replace("3", "1")
     merged = merge(original, original.replace("build", "compile"), local)
     assert merged.text == local.replace("build", "compile")
 
 
-def test_keys_within_a_map_may_have_other_names_too() -> None:
+def test_nested_keys_can_be_renamed_too() -> None:
     before = "main:\n  reload: 'true'\n  parts:\n    main: {image: shop/web:1, zone: UTC}\n"
     after = before.replace("\n    main", "\n    app").replace("main:\n  r", "web:\n  r")
     local = before.replace("UTC", "CET")
@@ -137,7 +137,7 @@ def test_nothing_is_guessed(name: str) -> None:
         ("needs: build-docs", False),
     ],
 )
-def test_a_job_that_something_of_our_own_names_stays(more: str, *, is_reference: bool) -> None:
+def test_a_locally_referenced_job_is_kept(more: str, *, is_reference: bool) -> None:
     merged = merge(OLD, NAMED, f"{EDITED}  deploy:\n    {more}\n")
     rules = [str(decision.rule) for decision in merged.collisions]
     assert rules == (["delete-edit"] if is_reference else [])

@@ -1,4 +1,4 @@
-"""Items that one side only put into other items of a list, against sets of what is allowed."""
+"""Regrouped list entries, checked against the expected set of routes."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def allowed(text: str) -> set[tuple[str, str]]:
 
 @pytest.mark.parametrize("is_cut_here", [True, False])
 @pytest.mark.slow
-def test_what_one_side_deleted_stays_deleted_and_nothing_else(is_cut_here: bool) -> None:
+def test_regrouping_preserves_exactly_the_deletions(is_cut_here: bool) -> None:
     random = Random(5)
     for _ in range(300):
         paths = random.sample("abcdefg", 6)
@@ -67,7 +67,7 @@ def test_what_one_side_deleted_stays_deleted_and_nothing_else(is_cut_here: bool)
         )
 
 
-def test_a_new_item_that_holds_something_deleted_says_so() -> None:
+def test_a_restored_entry_is_reported() -> None:
     original, new, less = (
         [("web", ["a", "b"])],
         [("web", ["a"]), ("web", ["b", "c"])],

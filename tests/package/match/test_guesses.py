@@ -94,7 +94,24 @@ def test_a_match_that_carries_nothing_is_silent(name: str, policy: Policy) -> No
 def test_a_subpackage_matched_by_its_objects_is_reported(side: str) -> None:
     sides = versions({"scratch/Kptfile": KPTFILE, "scratch/web.yaml": WEB}, side)
     assert len(warnings(merge(*sides))) == 1
-    assert not warnings(merge(*sides, EXACT))
+    exact = merge(*sides, EXACT)  # identity alone finds a resource that upstream moved
+    assert bool(collisions(exact)) is (side == "local") and not warnings(exact)
+
+
+@pytest.mark.parametrize("is_local", [False, True])
+def test_an_addition_follows_a_guessed_directory(is_local: bool) -> None:
+    original: Files = {f"old/{name}.yaml": resource(name) for name in "abc"}
+    renamed: Files = {f"new/{name}.yaml": resource(name) for name in "ab"}
+    extended = original | {"old/d.txt": "d\n"}
+    sides = (original, extended, renamed) if is_local else (original, renamed, extended)
+    followed, exact = merge(*sides), merge(*sides, EXACT)
+    assert "new/d.txt" in texts(sides[2], followed) and len(warnings(followed)) == 1
+    assert "old/d.txt" in texts(sides[2], exact) and len(collisions(exact)) == 1
+
+
+def test_a_file_that_both_sides_renamed_and_edited_collides() -> None:
+    original, upstream, edited = versions({"scratch.txt": NOTES})
+    assert collisions(merge(original, upstream, {"own.txt": edited["scratch.txt"]}, EXACT))
 
 
 @pytest.mark.parametrize(

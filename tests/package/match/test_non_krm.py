@@ -35,7 +35,7 @@ def merged(
         (OLD.replace("80", "8080"), OLD.replace("info", "debug")),
     ],
 )
-def test_one_that_upstream_renamed_keeps_the_edits(theirs: str, ours: str) -> None:
+def test_edits_follow_an_upstream_rename(theirs: str, ours: str) -> None:
     files, rules = merged({"values.yaml": OLD}, {"conf/shop.yaml": theirs}, {"values.yaml": ours})
     assert files == {"conf/shop.yaml": theirs.replace("info", "debug")}
     assert "file-moved" in rules
@@ -43,9 +43,7 @@ def test_one_that_upstream_renamed_keeps_the_edits(theirs: str, ours: str) -> No
 
 @pytest.mark.parametrize("now", [None, "instance/app/web.yaml", "old/web.yaml"])
 @pytest.mark.parametrize("new", ["defaults.yaml", "instance/app/helm/values.yaml"])
-def test_one_is_followed_whatever_became_of_the_resources_beside_it(
-    new: str, now: str | None
-) -> None:
+def test_a_file_is_followed_without_its_neighbours(new: str, now: str | None) -> None:
     service = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\n"
     ours = OLD.replace("info", "debug")
     beside, there = {"instance/web.yaml": service}, {now: service} if now else {}
@@ -58,7 +56,7 @@ def test_one_is_followed_whatever_became_of_the_resources_beside_it(
     assert "delete-edit" not in rules
 
 
-def test_one_of_several_with_the_same_text_is_where_its_resources_are() -> None:
+def test_neighbours_distinguish_identical_files() -> None:
     service = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\n"
     base, ours = {"base/values.yaml": OLD}, OLD.replace("info", "debug")
     there = {"prod/web.yaml": service, "stage/values.yaml": OLD}
@@ -72,7 +70,7 @@ def test_one_of_several_with_the_same_text_is_where_its_resources_are() -> None:
 
 
 @pytest.mark.parametrize("end", ["yaml", "md"])
-def test_one_of_several_alike_that_went_is_not_the_one_that_came(end: str) -> None:
+def test_a_replaced_variant_is_not_matched(end: str) -> None:
     """An edit for production must not end in the file of another environment."""
 
     def file(name: str) -> dict[str, str]:
@@ -106,10 +104,8 @@ VARIANTS = {
 
 @pytest.mark.parametrize("name", VARIANTS)
 @pytest.mark.parametrize("size", ["3", "9"])
-def test_variants_of_one_file_are_the_same_one_only_by_their_whole_text(
-    name: str, size: str
-) -> None:
-    """There is no third file beside them that would tell what all variants have."""
+def test_variants_match_only_by_equal_text(name: str, size: str) -> None:
+    """No third file shows which content is boilerplate."""
     old, new, is_one = VARIANTS[name]
     ours, theirs = OLD.replace("info", "debug"), OLD.replace("3", size)
     files, rules = merged({old: OLD}, {new: theirs}, {old: ours})
@@ -151,7 +147,7 @@ FOLDERS: dict[str, tuple[dict[str, str], dict[str, str], dict[str, str], bool]] 
         (["prod/all", "stage/all"], ["dev/all"], None),
     ],
 )
-def test_one_of_several_with_the_same_text_is_told_by_the_words_of_its_path(
+def test_path_words_distinguish_identical_files(
     old: list[str], new: list[str], end: int | None, kind: str
 ) -> None:
     before, after = ({f"{name}.{kind}": OLD for name in names} for names in (old, new))
@@ -169,9 +165,7 @@ def test_one_of_several_with_the_same_text_is_told_by_the_words_of_its_path(
         ("size-label.yaml", "size-check.yaml", False),
     ],
 )
-def test_words_of_a_name_tell_it_among_others_that_are_alike(
-    old: str, new: str, *, is_one: bool
-) -> None:
+def test_name_words_distinguish_similar_files(old: str, new: str, *, is_one: bool) -> None:
     beside = {"other.yaml": OLD.replace("shop", "web")}
     ours, theirs = OLD.replace("info", "debug"), OLD.replace("shop", "store")
     files, _ = merged({old: OLD} | beside, {new: theirs} | beside, {old: ours} | beside)
@@ -181,8 +175,8 @@ def test_words_of_a_name_tell_it_among_others_that_are_alike(
 
 @pytest.mark.parametrize("name", FOLDERS)
 @pytest.mark.parametrize("file", ["values.yaml", "README.md", "templates/all.yaml"])
-def test_edits_follow_a_folder_that_went_as_a_whole(name: str, file: str) -> None:
-    """What else was in it tells that it is no variant, if nothing but these two folders has it."""
+def test_edits_follow_a_renamed_directory(name: str, file: str) -> None:
+    """Unique neighbours that moved too show that it is not a variant."""
     before, after, beside, is_one = FOLDERS[name]
     old = TEMPLATE if "/" in file else OLD
     ours, theirs = old.replace("info", "debug"), old.replace("3", "9")
@@ -207,7 +201,7 @@ def test_edits_follow_a_folder_that_went_as_a_whole(name: str, file: str) -> Non
 
 @pytest.mark.parametrize("end", ["yaml", "md"])
 @pytest.mark.parametrize("key", ["web", "shop"])
-def test_what_may_be_a_variant_is_named(end: str, key: str) -> None:
+def test_a_possible_variant_is_reported(end: str, key: str) -> None:
     old, new = f"values-prod.{end}", f"values-stage.{end}"
     before, after = ("\n  ".join([f"{k}:", *OLD.splitlines()]) for k in ("web", key))
     edited, variant = {old: before.replace("info", "debug")}, {new: after.replace("3", "9")}
@@ -275,7 +269,7 @@ def test_another_file_is_not_taken_for_a_renamed_one(old: str, other: str) -> No
     assert files == {"a.yaml": edited, "b.yaml": other}
 
 
-def test_one_that_was_renamed_here_gets_the_changes() -> None:
+def test_a_locally_renamed_file_gets_updates() -> None:
     files, _ = merged(
         {"values.yaml": OLD},
         {"values.yaml": OLD.replace("80", "8080")},
@@ -341,9 +335,7 @@ def test_not_under_kpt_compat() -> None:
 @pytest.mark.parametrize("end", ["yaml", "md"])
 @pytest.mark.parametrize("ours", [OLD, OLD.replace("info", "debug")])
 @pytest.mark.parametrize("names", [("there", "here"), ("there/shop", "here/shop")])
-def test_one_that_both_sides_renamed_stays_where_it_is_here(
-    end: str, ours: str, names: tuple[str, str]
-) -> None:
+def test_the_local_name_wins_if_both_renamed(end: str, ours: str, names: tuple[str, str]) -> None:
     there, here = (f"{name}.{end}" for name in names)
     theirs = OLD.replace("80", "8080")
     files, rules = merged({f"shop.{end}": OLD}, {there: theirs}, {here: ours})
@@ -354,8 +346,8 @@ def test_one_that_both_sides_renamed_stays_where_it_is_here(
 @pytest.mark.parametrize(
     "theirs", [{}, {"there.yaml": OLD.replace("shop", "web").replace("80", "1")}]
 )
-def test_one_that_was_renamed_here_does_not_go_with_upstreams(theirs: dict[str, str]) -> None:
-    """Its name is all that it is known by, and who gave it a new one needs it."""
+def test_a_local_rename_collides_with_a_deletion(theirs: dict[str, str]) -> None:
+    """The path is the file's identity, so a rename is an edit."""
     files, rules = merged({"shop.yaml": OLD}, theirs, {"here.yaml": OLD})
     assert files == {"here.yaml": OLD, **theirs}
     assert "delete-edit" in rules
@@ -364,7 +356,7 @@ def test_one_that_was_renamed_here_does_not_go_with_upstreams(theirs: dict[str, 
 def remarks(
     original: dict[str, str], upstream: dict[str, str], local: dict[str, str]
 ) -> set[tuple[str, str]]:
-    """What is said about files where several could be meant."""
+    """Return the notes about ambiguous files."""
     sides = [
         ROOT | {name: text.encode() for name, text in side.items()}
         for side in (original, upstream, local)
@@ -380,9 +372,7 @@ def remarks(
         ("{}.yaml", "{}-dev.yaml", "{}-prod.yaml"),
     ],
 )
-def test_a_copy_that_upstreams_change_does_not_reach_is_named(
-    old: str, new: str, copy: str
-) -> None:
+def test_a_stale_copy_is_reported(old: str, new: str, copy: str) -> None:
     original = {old.format(name): f"{OLD}name: {name}\n" for name in ("web", "db")}
     web = old.format("web")
     upstream = original | {web: original[web].replace("info", "warn")}
@@ -395,7 +385,7 @@ def test_a_copy_that_upstreams_change_does_not_reach_is_named(
     assert not remarks(original, upstream, moved | {copy.format("web"): "a: 1\nb: 2\n"})
 
 
-def test_what_was_deleted_here_and_arrives_under_another_name_is_named() -> None:
+def test_a_deleted_file_that_returns_is_reported() -> None:
     original, changed = {"publish-images.yaml": OLD}, OLD.replace("info", "warn")
     note = "release-images.yaml may be upstream's new name for this locally deleted file"
     assert remarks(original, {"release-images.yaml": changed}, {}) == {

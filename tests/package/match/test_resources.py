@@ -1,4 +1,4 @@
-"""No edit ends in another resource: who is whose partner, where several could be."""
+"""Matching of resources with several candidates."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def test_boilerplate_makes_no_rename(before: Files, after: Files) -> None:
     ]
 
 
-def test_resource_that_is_alike_in_what_is_its_own_is_the_same_one() -> None:
+def test_distinctive_content_identifies_a_resource() -> None:
     def web(name: str, image: str, more: str = "") -> str:
         body = f"spec:\n  replicas: 1\n  image: {image}\n  port: 8443\n  path: /srv\n{more}"
         return resource(name, body, kind="Web")
@@ -72,8 +72,8 @@ def binding(name: str, role: str, more: str = "") -> str:
 
 
 @pytest.mark.parametrize(("role", "arrives"), [("view", True), ("cluster-admin", False)])
-def test_binding_to_another_role_is_another_one(role: str, *, arrives: bool) -> None:
-    """Who was let in here must not get the rights of what took its place."""
+def test_a_changed_role_ref_prevents_a_rename(role: str, *, arrives: bool) -> None:
+    """Locally added subjects must not receive the new role."""
     mine = "- {kind: User, name: mine}\n"
     merged = texts(
         local := {"r.yaml": binding("viewer", "view", mine)},
@@ -111,7 +111,7 @@ def test_same_file_comes_first() -> None:
     assert "team: ours" in merged["gke/api.yaml"] and "namespace: control" in merged["gke/api.yaml"]
 
 
-def test_each_file_keeps_its_own_of_two_of_one_name() -> None:
+def test_namesakes_match_within_their_files() -> None:
     def web(version: str, replicas: int, image: str) -> str:
         body = f"spec:\n  replicas: {replicas}\n  image: {image}\n  port: 80\n"
         return resource("web", body, kind="Deployment", version=version)
@@ -295,7 +295,7 @@ def ingress(backend: str) -> str:
     ],
 )  # fmt: skip
 @pytest.mark.parametrize("is_apart", [False, True])
-def test_references_tell_a_renamed_resource_from_another_one(
+def test_references_distinguish_a_rename_from_a_replacement(
     before: list[str], after: list[str], edit: tuple[str, str], *, is_one: bool, is_apart: bool
 ) -> None:
     """is_apart: each kind has a file of its own, so that some of them change on no side."""
@@ -320,7 +320,7 @@ def test_references_tell_a_renamed_resource_from_another_one(
 
 
 @pytest.mark.parametrize(("more", "is_one"), [([], True), ([workload("web")], False)])
-def test_what_nobody_edited_is_renamed_unless_others_use_the_name(
+def test_an_unedited_resource_is_renamed_if_its_name_is_retired(
     more: list[str], *, is_one: bool
 ) -> None:
     before, after = (
@@ -345,7 +345,7 @@ def test_merge_comments_do_not_decide_what_is_a_rename(merge_comments: bool) -> 
     assert merged == upstream | {"new-a.yaml": resource("new-a", body.replace("v3", "mine"))}
 
 
-def test_of_two_of_one_name_the_one_beside_it_is_followed() -> None:
+def test_the_namesake_in_the_same_directory_wins() -> None:
     base, patch = (
         resource("web", f"spec:\n  roles: [{role}]\n", kind="Service") for role in ("view", "edit")
     )
@@ -356,8 +356,8 @@ def test_of_two_of_one_name_the_one_beside_it_is_followed() -> None:
 
 
 @pytest.mark.parametrize("is_alone", [True, False])
-def test_a_patch_goes_where_its_text_is_now_unless_others_have_it(is_alone: bool) -> None:
-    """A base and its patches have the same name, and next to nothing of their own."""
+def test_a_patch_is_matched_by_unique_text(is_alone: bool) -> None:
+    """A base and its patches share a name and have few distinctive fields."""
     patch = resource("shop", "$patch: delete\n", kind="Namespace")
     rest: Files = {"base/shop.yaml": resource("shop", "spec: {}\n", kind="Namespace")}
     if not is_alone:
@@ -370,7 +370,7 @@ def test_a_patch_goes_where_its_text_is_now_unless_others_have_it(is_alone: bool
     }
 
 
-def test_a_patch_added_here_is_not_taken_for_what_was_moved_here() -> None:
+def test_a_new_patch_is_not_a_moved_resource() -> None:
     def web(body: str) -> str:
         return resource("web", f"spec:\n{body}", kind="Deployment", version="apps/v1")
 
@@ -383,7 +383,7 @@ def test_a_patch_added_here_is_not_taken_for_what_was_moved_here() -> None:
     assert texts(local, result) == {"base/parts/web.yaml": data(2, 3)} | patch
 
 
-def test_a_kustomization_is_the_one_that_names_the_same_files() -> None:
+def test_a_kustomization_is_matched_by_its_files() -> None:
     def folder(path: str, file: str, *lines: str) -> Files:
         listed = f"resources:\n- {file}\n" + "".join(f"{line}\n" for line in lines)
         return {f"{path}/kustomization.yaml": listed, f"{path}/{file}": resource("web")}
@@ -396,7 +396,7 @@ def test_a_kustomization_is_the_one_that_names_the_same_files() -> None:
 
 @pytest.mark.parametrize("name", ["a.yaml", "values.yaml", "a.txt"])
 @pytest.mark.parametrize("is_back", [False, True])
-def test_the_path_tells_apart_what_went_into_one_folder(name: str, is_back: bool) -> None:
+def test_paths_distinguish_identical_moved_resources(name: str, is_back: bool) -> None:
     """Both have the same text, and each gets its own edits."""
 
     def files(parent: str, dev: str = "1", prod: str = "1", port: int = 80) -> Files:
@@ -416,7 +416,7 @@ def test_the_path_tells_apart_what_went_into_one_folder(name: str, is_back: bool
 @pytest.mark.parametrize("is_local", [True, False])
 @pytest.mark.parametrize("is_left", [True, False])
 def test_a_package_in_another_namespace(is_left: bool, is_local: bool) -> None:
-    """What else changed there does not matter, unless something stayed in the old one."""
+    """Other changes do not matter, unless the old namespace is still in use."""
     head, edited = (resource("web", f"  namespace: {name}\ndata:\n") for name in ("a", "b"))
     before = {"web.yaml": f"{head}  url: a\n  level: b\n  mode: c\n"}
     moved = {"web.yaml": f"{edited}  url: d\n  level: e\n  mode: f\n"}
@@ -444,7 +444,7 @@ def test_one_name_in_several_namespaces_that_were_renamed(is_local: bool) -> Non
 
 
 def overlay(folder: str, level: str, image: str = "shop:1", more: str = "") -> Files:
-    """A kustomization, a patch and a text; `level` is all that tells it from others."""
+    """Build an overlay that only `level` distinguishes from others."""
     head = "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n"
     return {
         f"{folder}/kustomization.yaml": f"{head}resources: [../base]\npatches: [web.yaml]\n",
@@ -466,10 +466,8 @@ def overlay(folder: str, level: str, image: str = "shop:1", more: str = "") -> F
     ],
 )
 @pytest.mark.parametrize("image", ["shop:1", "shop:2"])
-def test_folders_of_much_the_same_content_that_got_other_names(
-    old: str, new: str, levels: str, image: str
-) -> None:
-    """Each takes along what was changed in it, and what was added."""
+def test_similar_directories_can_be_renamed(old: str, new: str, levels: str, image: str) -> None:
+    """Edits and additions follow each directory."""
 
     def package(name: str, image: str = "shop:1", *, is_mine: bool = False) -> Files:
         mine = [f"  mine: {i}\n" if is_mine else "" for i in range(2)]
@@ -487,7 +485,7 @@ def test_folders_of_much_the_same_content_that_got_other_names(
     assert not collisions(result)
 
 
-def test_folders_that_only_their_texts_tell_apart() -> None:
+def test_content_distinguishes_renamed_directories() -> None:
     def package(stage: str, live: str, scale: int) -> Files:
         return {
             f"{folder}/web.yaml": resource("web", f"spec:\n  scale: {n}\n", kind="Deployment")
@@ -516,7 +514,7 @@ def test_another_application_of_the_same_structure_gets_no_edits(name: str) -> N
     assert texts(local, result) == app("blog") | app("other") | {path: local[path]}
 
 
-def test_setters_that_move_are_where_their_function_looks_for_them() -> None:
+def test_setters_follow_their_config_path() -> None:
     def package(path: str, tag: str, env: str) -> Files:
         return {
             path: resource("setters", f"data:\n  env: {env}\n  tag: '{tag}'\n"),
@@ -532,7 +530,7 @@ def test_setters_that_move_are_where_their_function_looks_for_them() -> None:
 
 
 def test_setters_of_another_folder_are_other_setters() -> None:
-    """Many folders have a resource of one name; only what is a folder's own tells them apart."""
+    """Only distinctive content separates namesakes in different directories."""
 
     def setters(folder: str, value: str = "1") -> Files:
         body = f'data:\n  name: {folder}\n  region: eu\n  size: "{value}"\n  zone: a\n'
@@ -560,9 +558,7 @@ def kustomization(own: int, more: str = "") -> str:
 
 
 @pytest.mark.parametrize(("own", "is_followed"), [(1, True), (2, False)])
-def test_what_has_no_name_is_followed_if_little_was_rewritten(
-    own: int, *, is_followed: bool
-) -> None:
+def test_an_unnamed_resource_is_matched_by_similarity(own: int, *, is_followed: bool) -> None:
     before, after = kustomization(0), kustomization(own)
     local: Files = {"a/kustomization.yaml": kustomization(0, "namePrefix: mine-\n")}
     result = merge({"a/kustomization.yaml": before}, {"b/kustomization.yaml": after}, local)
@@ -572,14 +568,14 @@ def test_what_has_no_name_is_followed_if_little_was_rewritten(
     )
 
 
-def test_what_has_no_name_and_was_edited_by_nobody_moved_too() -> None:
+def test_an_unedited_unnamed_resource_moves() -> None:
     before, after = {"a/k.yaml": kustomization(0)}, {"b/k.yaml": kustomization(1)}
     result = merge(before, after, before)
     assert texts(before, result) == after
     assert Rule.MOVED in {d.rule for d in result.decisions}
 
 
-def test_what_has_no_name_is_not_followed_to_where_an_unedited_one_went() -> None:
+def test_an_unnamed_resource_does_not_take_a_siblings_match() -> None:
     before = {"a/k.yaml": kustomization(1), "b/k.yaml": kustomization(0)}
     local: Files = before | {"a/k.yaml": kustomization(1, "namePrefix: mine-\n")}
     after: Files = {"c/k.yaml": kustomization(0)}
@@ -611,7 +607,7 @@ def pair_similar(old, new, *options):
 
 
 def ten(same: int, mark: str = "x") -> Features:
-    """Ten places, `same` of them as in every other one."""
+    """Build ten features, of which `same` have a fixed value."""
     return marks(**{f"k{i}": "s" if i < same else mark for i in range(10)})
 
 
@@ -643,8 +639,8 @@ def test_a_rename_has_to_be_clear(
 
 
 @pytest.mark.parametrize(("second", "is_clear"), [("mn", True), ("mno", False)])
-def test_the_best_partner_is_a_tenth_better_than_the_next(second: str, is_clear: bool) -> None:
-    """What all have does not count: the first has 4 of 5 places, the second 2 of 3 or 3 of 4."""
+def test_the_best_match_needs_a_margin(second: str, is_clear: bool) -> None:
+    """Boilerplate is ignored: the first scores 4/5, the second 2/3 or 3/4."""
     things = {
         name: marks(**dict.fromkeys(f"abcdefgh{own}", "s"))
         for name, own in {"it": f"ijkl{second}z", "first": "ijkl", "second": second}.items()
@@ -655,7 +651,7 @@ def test_the_best_partner_is_a_tenth_better_than_the_next(second: str, is_clear:
     assert pair_similar(both, ["it"], marks_of) == ([("first", "it")] if is_clear else [], [])
 
 
-def test_nothing_is_compared_where_that_would_take_too_long() -> None:
+def test_scoring_stops_at_the_work_limit() -> None:
     many = [ten(10, str(i)) for i in range(MAX_CANDIDATES + 1)]
     assert pair_similar([0], range(len(many)), many.__getitem__) == ([], [])
     assert pair_similar([0], range(MAX_CANDIDATES), many.__getitem__) != ([], [])
@@ -668,9 +664,7 @@ def config(same: int, mark: str, name: str = "a") -> str:
 
 
 @pytest.mark.parametrize(("same", "is_moved"), [(4, True), (3, False)])
-def test_one_name_in_another_folder_is_one_thing_if_half_of_it_is_the_same(
-    same: int, is_moved: bool
-) -> None:
+def test_namesake_similarity_threshold(same: int, is_moved: bool) -> None:
     """Of eleven places, eight are data; the name and the name of the file are the same."""
     local: Files = {"one/a.yaml": config(8, "-") + "more: mine\n"}
     result = merge({"one/a.yaml": config(8, "-")}, {"two/a.yaml": config(same, "u")}, local)
@@ -681,14 +675,14 @@ def test_one_name_in_another_folder_is_one_thing_if_half_of_it_is_the_same(
     assert len(named) == (not is_moved)
 
 
-def test_what_both_sides_add_in_different_folders_are_two_things() -> None:
+def test_additions_in_different_directories_are_distinct() -> None:
     local: Files = {"here/a.yaml": config(8, "-") + "more: mine\n"}
     upstream: Files = {"there/a.yaml": config(8, "-")}
     marked = {"there/a.yaml": config(8, "-").replace("metadata:", "metadata: # kpt-merge: /a")}
     assert texts(local, merge({}, upstream, local, merge_comments=True)) == local | marked
 
 
-def test_of_several_places_where_it_may_have_gone_none_is_taken() -> None:
+def test_an_ambiguous_move_is_not_followed() -> None:
     original: Files = {"a.yaml": config(8, "-")}
     local: Files = {"b.yaml": config(7, "b"), "c.yaml": config(7, "c")}
     result = merge(original, {"a.yaml": config(8, "-") + "more: new\n"}, local)
@@ -712,21 +706,21 @@ def test_of_several_places_where_it_may_have_gone_none_is_taken() -> None:
         ),
     ],
 )
-def test_where_a_resource_that_was_moved_here_is_found(local: Files, followed: str) -> None:
+def test_finding_a_locally_moved_resource(local: Files, followed: str) -> None:
     original: Files = {"a.yaml": config(8, "-")}
     upstream: Files = {"a.yaml": config(8, "-") + "more: new\n"}
     merged = texts(local, merge(original, upstream, local))
     assert "".join(path for path, text in merged.items() if "more: new" in text) == followed
 
 
-def test_a_deleted_resource_did_not_go_where_one_of_its_name_was_before() -> None:
+def test_an_existing_namesake_is_not_a_move() -> None:
     original: Files = {"a.yaml": config(8, "-"), "d/a.yaml": config(8, "-")}
     upstream = original | {"a.yaml": config(8, "-") + "more: new\n"}
     local: Files = {"d/a.yaml": config(8, "-") + "mine: 1\n"}
     assert texts(local, merge(original, upstream, local)) == local
 
 
-def test_a_file_whose_one_resource_gave_way_to_another_one() -> None:
+def test_a_replaced_lone_resource() -> None:
     original, upstream = {"a.yaml": config(8, "-")}, {"a.yaml": config(0, "u", "b")}
     local: Files = {"a.yaml": config(7, "mine")}
     result = merge(original, upstream, local)
@@ -748,7 +742,7 @@ FETCHED = CONFIG_MAP.replace("metadata:", "metadata: # kpt-merge: default/web").
 
 
 @pytest.mark.parametrize("upstream", LISTS)
-def test_a_resource_that_gave_way_to_a_list_leaves_nothing_in_it(upstream: str) -> None:
+def test_a_resource_replaced_by_a_list(upstream: str) -> None:
     for local in (CONFIG_MAP, FETCHED):
         result = merge({"a.yaml": CONFIG_MAP}, {"a.yaml": upstream}, {"a.yaml": local})
         assert texts({"a.yaml": local}, result) == {"a.yaml": upstream}
@@ -756,7 +750,7 @@ def test_a_resource_that_gave_way_to_a_list_leaves_nothing_in_it(upstream: str) 
 
 
 @pytest.mark.parametrize("upstream", LISTS)
-def test_an_edited_resource_that_gave_way_to_a_list_stays_beside_it(upstream: str) -> None:
+def test_an_edited_resource_replaced_by_a_list_is_kept(upstream: str) -> None:
     local: Files = {"a.yaml": FETCHED.replace("old", "mine")}
     result = merge({"a.yaml": CONFIG_MAP}, {"a.yaml": upstream}, local)
     documents = texts(local, result)["a.yaml"].split("---\n")
@@ -782,7 +776,7 @@ def test_nameless_resources_of_other_groups_are_two_things() -> None:
         pytest.param("apiVersion: v1\n", "", id="lost-its-identity"),
     ],
 )
-def test_the_one_document_of_a_file_stays_the_same_one(before: str, after: str) -> None:
+def test_a_lone_document_is_matched(before: str, after: str) -> None:
     body = "resources:\n- a.yaml\n- b.yaml\n- c.yaml\n"
     start = "".join(
         line
@@ -797,7 +791,7 @@ def test_the_one_document_of_a_file_stays_the_same_one(before: str, after: str) 
 
 
 @pytest.mark.parametrize(("same", "is_moved"), [(2, True), (1, False)])
-def test_a_package_is_the_same_one_if_half_of_its_files_are(same: int, is_moved: bool) -> None:
+def test_a_package_is_matched_by_half_of_its_files(same: int, is_moved: bool) -> None:
     def package(folder: str, mark: str) -> Files:
         kptfile = resource(folder, "", kind="Kptfile", version="kpt.dev/v1")
         names = [f"r{i}" if i < same else f"{mark}{i}" for i in range(3)]
@@ -823,7 +817,7 @@ def test_packages_that_share_all_their_files_with_others_are_not_guessed() -> No
     assert texts(local, merge(top | package("old"), upstream, local)) == upstream | local
 
 
-def test_group_that_was_dissolved_needs_no_similarity() -> None:
+def test_a_retired_group_needs_no_similarity() -> None:
     def ingress(version: str, body: str) -> str:
         return resource("web", f"spec:\n{body}", kind="Ingress", version=version)
 
@@ -836,7 +830,7 @@ def test_group_that_was_dissolved_needs_no_similarity() -> None:
     }
 
 
-def test_what_both_sides_add_in_different_folders_stays_two_in_files_that_both_changed() -> None:
+def test_additions_to_changed_files_in_different_directories_are_distinct() -> None:
     mine = config(8, "-") + "more: mine\n"
     original: Files = {"here/x.yaml": resource("x")}
     upstream: Files = {"here/x.yaml": resource("x", "data: {}\n"), "there/a.yaml": config(8, "-")}
@@ -858,7 +852,7 @@ def test_an_edit_does_not_follow_the_renaming_of_a_neighbour() -> None:
     assert [d.rule for d in collisions(result)] == [Rule.DELETE_EDIT]
 
 
-def test_what_both_sides_add_to_one_folder_is_one_thing() -> None:
+def test_additions_in_one_directory_match() -> None:
     mine, theirs = config(8, "-"), config(8, "-") + "more: theirs\n"
     original: Files = {"x.yaml": resource("x")}
     upstream: Files = {"x.yaml": resource("x", "data: {}\n"), "a.yaml": theirs}
@@ -891,7 +885,7 @@ def test_an_object_of_a_cluster_is_followed_however_much_was_rewritten(
 
 @pytest.mark.parametrize("other", ["", "other"])
 def test_a_file_renamed_here_in_a_package_with_another_namespace(other: str) -> None:
-    """What was put elsewhere as a whole still gets upstream's changes."""
+    """A relocated package still receives upstream's changes."""
 
     def version(path: str, namespace: str, value: str) -> Files:
         body = f"  namespace: {namespace}\ndata:\n  A: {value}\n"
