@@ -8,6 +8,7 @@ from typing import TypeAlias
 from pkgupdate.functions.resources import Resources, in_original_layout, with_files
 from pkgupdate.functions.selection import map_at
 from pkgupdate.functions.steps import Step, read_items
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.pipeline import RENDERED
 from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.tree import Tree
@@ -22,7 +23,8 @@ def run_externally(
 ) -> Resources:
     """Return the resources after the step. `configs` is the package that defines the step."""
     tree = resources.tree()
-    borrowed = {}
+    missing = {KPTFILE, step.kptfile} - tree.entries.keys()  # an upstream need not have a Kptfile
+    borrowed = {path: configs.tree().read(path) for path in missing & configs.tree().entries.keys()}
     if configs is not resources and (config := step.config_item(configs)):
         borrowed[config.path] = configs.tree().read(config.path)
     copy = Resources(with_files(tree, borrowed))

@@ -4,11 +4,13 @@ import json
 import shutil
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 import yaml
 from conda_programs import program
 
+from pkgupdate import profiles
 from pkgupdate.errors import PackageError
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.package.tree import MemoryTree
@@ -155,6 +157,16 @@ def test_functions_that_kpt_runs_read_and_write_the_kptfile():
     assert result["shop"]["pipeline"] == {"mutators": mutators}
 
 
+@pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed")
+def test_kpt_runs_a_local_function_on_an_upstream_without_a_kptfile():
+    local = MemoryTree(
+        {"Kptfile": yaml.safe_dump_all(kptfile({"exec": "sed s/old/new/"})).encode()}
+    )
+    upstream = MemoryTree({"a.yaml": yaml.safe_dump(resource("a", data={"a": "old"})).encode()})
+    (change,) = run_pipelines(upstream, RenderSettings(allow_exec=True), local).changes
+    assert b"a: new" in change.after.content
+
+
 def test_a_json_resource_is_rendered_and_stays_json():
     files = {
         "Kptfile": yaml.safe_dump_all(kptfile(LABEL)),
@@ -169,6 +181,14 @@ def test_a_nested_config_value_is_not_ignored():
     config = resource("c", data={"a": "b", "c": ["d"]})
     with pytest.raises(PackageError, match="not a string"):
         run({"image": LABEL["image"], "configPath": "r.yaml"}, config)
+
+
+def test_the_manual_lists_the_supported_versions():
+    page = (Path(__file__).parents[2] / "docs" / "kpt-compat.md").read_text()
+    rows = profiles.rows("functions", "version")
+    for name in {row["name"] for row in rows}:
+        tags = [tag for row in rows if row["name"] == name for tag in row["tags"]]
+        assert f"| `{name}` | {', '.join(tags)} |" in page
 
 
 def targets():

@@ -158,18 +158,13 @@ def expected(name: str) -> dict[str, str]:
 def table() -> str:
     """Every case in which the results differ, as Markdown."""
     rows = [
-        f"| {case['about']} | {_stops(case['kpt'])}{case['why']} |"
+        f"| {case['about']} | {case['why']}{' kpt fails.' * ('error' in case['kpt'])} |"
         for case in map(load, names())
         if "why" in case
     ]
-    same = (
-        f"{len(names())} packages were updated by both, and {len(names()) - len(rows)} ended alike."
-    )
-    return "\n".join([same, "", "| what happened | the difference |", "|---|---|", *rows])
-
-
-def _stops(kpt: Mapping[str, Any]) -> str:
-    return f"kpt stops with `{kpt['error'].strip()}` " if "error" in kpt else ""
+    total = len(names())
+    same = f"Both tools give the same result on {total - len(rows)} of {total} test packages."
+    return "\n".join([same, "", "| situation | result |", "|---|---|", *rows])
 
 
 def main(chosen: list[str]) -> None:

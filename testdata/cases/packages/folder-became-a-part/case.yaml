@@ -1,4 +1,4 @@
-about: Upstream made a folder a package, and it was edited here.
+about: Upstream made an edited directory a subpackage.
 original:
   web.yaml: A=1
   sub/cm.yaml: A=1 B=1
@@ -11,4 +11,4 @@ here:
   web.yaml: A=1
   sub/Kptfile: sub
   sub/cm.yaml: A=2 B=5
-why: Here the new Kptfile arrives, and the files merge.
+why: It is merged.

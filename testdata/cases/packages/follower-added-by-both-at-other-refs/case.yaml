@@ -1,4 +1,4 @@
-about: Upstream added what the team had fetched in the same place, at another ref.
+about: Both fetched a subpackage at different refs.
 original:
   web.yaml: A=1 B=1
 upstream:
@@ -10,4 +10,4 @@ here:
   web.yaml: A=1 B=1
   queue/Kptfile: queue@v3 at v3
   queue/q.yaml: A=3
-why: Here the team's stays, and a note says so.
+why: Local stays.

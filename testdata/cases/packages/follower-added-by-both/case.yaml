@@ -1,4 +1,4 @@
-about: Upstream added what the team had fetched in the same place.
+about: Both fetched the same subpackage.
 original:
   web.yaml: A=1 B=1
 upstream:
@@ -10,4 +10,4 @@ here:
   web.yaml: A=1 B=1
   queue/Kptfile: queue@v1 at v1
   queue/q.yaml: A=1
-why: Here the team's stays, and a note says so.
+why: Local stays.

@@ -1,4 +1,4 @@
-about: Upstream added a package where the team had fetched another one.
+about: Both added different subpackages at one path.
 original:
   web.yaml: A=1 B=1
 upstream:
@@ -11,4 +11,4 @@ here:
   web.yaml: A=1 B=1
   queue/Kptfile: queue@v1 at v1
   queue/q.yaml: A=1
-why: Here the team's stays; the report names both.
+why: Local stays.

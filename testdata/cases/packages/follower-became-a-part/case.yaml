@@ -1,4 +1,4 @@
-about: A fetched package is a part of the package now.
+about: Upstream vendored an independent subpackage.
 original:
   web.yaml: A=1
   queue/Kptfile: queue@v1 at v1
@@ -8,4 +8,4 @@ upstream:
   queue/q.yaml: A=2
 here:
   queue/Kptfile: queue
-why: kpt lets the Kptfile follow the old upstream. Here it is upstream's, too.
+why: Its Kptfile is updated; kpt keeps the old upstream.

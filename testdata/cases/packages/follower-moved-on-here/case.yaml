@@ -1,4 +1,4 @@
-about: The team moved a package that follows another upstream to a newer version.
+about: Local upgraded a subpackage.
 original:
   web.yaml: A=1
   queue/Kptfile: queue@v1
@@ -10,4 +10,4 @@ local:
 here:
   queue/Kptfile: queue@v3 at v3
   queue/q.yaml: A=3
-why: kpt takes the package back to the version that upstream never changed. Here it stays.
+why: It stays; kpt reverts it.

@@ -1,4 +1,4 @@
-about: Upstream put a package that follows another upstream into another folder.
+about: Upstream moved an edited independent subpackage.
 original:
   web.yaml: A=1
   queue/Kptfile: queue@v1
@@ -11,4 +11,4 @@ here:
   mq/q.yaml: A=1 L=1
   queue/Kptfile: null
   queue/q.yaml: null
-why: With kpt the package is there twice, the edit in the old place. Here it moves, edit and all.
+why: It moves; kpt duplicates it.

@@ -1,4 +1,4 @@
-about: The team wrote a newer ref into the Kptfile of a package that follows another upstream, for the update to fetch it.
+about: Local edited a subpackage's ref.
 original:
   web.yaml: A=1
   queue/Kptfile: queue@v1
@@ -9,4 +9,4 @@ local:
 here:
   queue/Kptfile: queue@v3 at v3
   queue/q.yaml: A=3
-why: kpt writes upstream's ref over the new one. Here the new one is fetched.
+why: That ref is fetched; kpt overwrites it.

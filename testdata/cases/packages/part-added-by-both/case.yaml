@@ -1,4 +1,4 @@
-about: Both added a package inside, under one name.
+about: Both added the same subpackage.
 original:
   web.yaml: A=1 B=1
 upstream:
@@ -11,4 +11,4 @@ here:
   web.yaml: A=1 B=1
   sub/Kptfile: sub
   sub/cm.yaml: A=1 L=1 U=1
-why: Here the two merge, as files that both sides added do.
+why: They are merged.

@@ -1,4 +1,4 @@
-about: Upstream made a package inside a plain folder, and it was edited here.
+about: Upstream removed an edited subpackage's Kptfile.
 original:
   web.yaml: A=1
   sub/Kptfile: sub
@@ -11,4 +11,4 @@ local:
   sub/cm.yaml: A=1 B=5
 here:
   sub/Kptfile: null
-why: kpt leaves the Kptfile. Here it goes, as upstream deleted it and nobody had edited it.
+why: It is removed; kpt keeps it.

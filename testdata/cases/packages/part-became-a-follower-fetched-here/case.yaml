@@ -1,4 +1,4 @@
-about: A part of the package follows another upstream now, and the team had fetched it from there on its own.
+about: Both made a subpackage independent.
 original:
   web.yaml: A=1
   queue/Kptfile: queue
@@ -13,4 +13,4 @@ here:
   web.yaml: A=1
   queue/Kptfile: queue@v3 at v3
   queue/q.yaml: A=3
-why: Here the team's stays at its own version, and a note says so.
+why: Local stays.

@@ -1,4 +1,4 @@
-about: A part of the package follows another upstream now.
+about: Upstream made a subpackage independent.
 original:
   web.yaml: A=1
   queue/Kptfile: queue
@@ -10,4 +10,4 @@ here:
   web.yaml: A=1
   queue/Kptfile: queue@v2 at v2
   queue/q.yaml: A=2
-why: Here upstream's version arrives, its Kptfile included.
+why: It is updated.

@@ -1,4 +1,4 @@
-about: Both moved a package inside, to different places.
+about: Both moved a subpackage.
 original:
   web.yaml: A=1
   sub/Kptfile: sub
@@ -23,4 +23,4 @@ here:
   there/Kptfile: null
   there/cm.yaml: null
   there/other.yaml: null
-why: With kpt the package is there twice. Here it stays where the team put it, with upstream's changes; the report names both places.
+why: It is merged at the local path; kpt duplicates it.

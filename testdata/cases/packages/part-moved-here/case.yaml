@@ -1,4 +1,4 @@
-about: Upstream changed a package inside that was moved here.
+about: Local moved a subpackage.
 original:
   web.yaml: A=1
   sub/Kptfile: sub
@@ -15,4 +15,4 @@ local:
   here/other.yaml: C=1
 here:
   here/cm.yaml: A=2 B=5
-why: kpt drops upstream's changes without a word. Here they arrive in the new place.
+why: It is merged; kpt drops upstream's changes.

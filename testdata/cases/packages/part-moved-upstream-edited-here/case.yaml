@@ -1,4 +1,4 @@
-about: Upstream moved a package inside that was edited here.
+about: Upstream moved an edited subpackage.
 original:
   web.yaml: A=1
   sub/Kptfile: sub
@@ -18,4 +18,4 @@ here:
   sub/Kptfile: null
   sub/cm.yaml: null
   sub/other.yaml: null
-why: With kpt the package is there twice, the edit in the old place. Here it moves, edit and all.
+why: It moves; kpt duplicates it.

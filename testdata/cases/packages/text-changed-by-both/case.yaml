@@ -1,4 +1,4 @@
-about: Both changed a text, different lines.
+about: Both edited a text file.
 original:
   web.yaml: A=1 B=1
   notes.txt: 'one
@@ -32,4 +32,4 @@ here:
     THREE
 
     '
-why: kpt keeps the team's text and drops upstream's changes. Here texts merge by lines.
+why: It is merged; kpt drops upstream's changes.
