@@ -426,9 +426,9 @@ def update_settings(
         note=lambda text: console.note(f"note: {text}"),
         original=original,
         accept_upstream=accept_upstream,
-        tells_kept=console.is_verbose(),
-        tells_all=form in (Format.MUTATIONS, Format.HTML),
-        tells_sources=form is Format.MUTATIONS,
+        trace_kept=console.is_verbose(),
+        trace_all=form in (Format.MUTATIONS, Format.HTML),
+        trace_sources=form is Format.MUTATIONS,
     )
 
 

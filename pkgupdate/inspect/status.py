@@ -192,7 +192,7 @@ class _Survey:
                 try:
                     with readable(status.root):
                         found = _changes(status, cached if status.error else self._repositories)
-                        blames = self._options.tells_kept
+                        blames = self._options.trace_kept
                         status.local_changes = with_origins(status.root, found) if blames else found
                 except PkgUpdateError as e:
                     status.error = status.error or e

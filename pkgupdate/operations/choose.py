@@ -30,7 +30,7 @@ def amend(
 
 def list_collisions(last: LastUpdate, root: Path) -> Report:
     """Report the current state of each collision, and the options that change it."""
-    plan = last.as_it_stands({})
+    plan = last.current_plan({})
     last.name_commits(plan)
     questions = [place for decision in plan.collisions for place in decision.questions]
     lost = [place for place in questions if place.result != place.local]

@@ -18,7 +18,7 @@ from pkgupdate.operations.plan_file import plan_data, store_plans
 from pkgupdate.operations.target import Target, Targets, command_for
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree
-from pkgupdate.planning.plan import Plan, as_told, merges_alone, plan_update
+from pkgupdate.planning.plan import Plan, is_single_resource_merge, normalized_plan, plan_update
 from pkgupdate.planning.policies import makes_policy
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import Merge, run_update
@@ -53,7 +53,7 @@ def plan_packages(
             first = merge({})
             answers = edit(root, _incremental(root, first, merge, options, opened), permanent)
             protected += permanent.values()
-            return as_told(merge(answers) if answers else first, options(answers), opened)
+            return normalized_plan(merge(answers) if answers else first, options(answers), opened)
 
         plan, error, protected = run_update(root, config, merge, ask=ask, dry_run=True)
         plan.notes += (f"from then on, yours stays at {place}" for place in protected)
@@ -95,7 +95,7 @@ def _incremental(
         versions,
         lambda choices: merge(choices) if choices else first,
         (lambda sides, choices: merge_alone(sides, options(choices)._replace(root=root)))
-        if merges_alone(first)
+        if is_single_resource_merge(first)
         else None,
     ).decide
 

@@ -28,7 +28,13 @@ from pkgupdate.operations.target import command_for
 from pkgupdate.package.assemble.manual_values import written_at
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree
 from pkgupdate.planning.last_update import LastUpdate
-from pkgupdate.planning.plan import Plan, as_told, exclusive, merges_alone, plan_update
+from pkgupdate.planning.plan import (
+    Plan,
+    exclusive,
+    is_single_resource_merge,
+    normalized_plan,
+    plan_update,
+)
 from pkgupdate.planning.policies import protections_after, with_protections
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import merge_alone
@@ -66,7 +72,7 @@ def review_update(
     def options(choices: Choices) -> UpdateOptions:
         # Only the first merge looks up who set each value.
         return ui.options(config, ref, choices)._replace(
-            root=root, recorded=recorded, tells_all=not choices
+            root=root, recorded=recorded, trace_all=not choices
         )
 
     with Repositories(options({})) as repositories:
@@ -89,7 +95,7 @@ def review_update(
             ui.task(f"planning the update of {root}")
             first = plan_update(root, settings, repositories, few.narrow)
         protected = _protected_in(first, stored) if stored else ()
-        is_alone = merges_alone(first)
+        is_alone = is_single_resource_merge(first)
         if few.left_out and not is_alone:  # a partial plan may miss a refusal
             first, few = merge(start), FirstFiles()
         decided = Review(
@@ -105,7 +111,7 @@ def review_update(
 
         def preview() -> Report:
             """Report the initial plan with the same counts as `update --dry-run`."""
-            plan = as_told(first, settings._replace(tells_all=False), repositories)
+            plan = normalized_plan(first, settings._replace(trace_all=False), repositories)
             return report_plan("plan", plan, dry_run=True)
 
         report = None if few.left_out else preview()
@@ -129,7 +135,7 @@ def review_update(
             plan = merge(decided.choices)
             decided.check(plan)
             protected += decided.protected
-            brief = as_told(plan, options(decided.choices), repositories)
+            brief = normalized_plan(plan, options(decided.choices), repositories)
             return replace(brief, changes=plan.changes)  # exactly the files that the page showed
 
         def finish(*, dry_run: bool) -> Plan:
@@ -173,7 +179,7 @@ def review_last(settings: UpdateOptions, root: Path, serve: Serve, *, shows_secr
         last.before,
         versions,
         lambda choices: first if choices == standing else last.plan(choices),
-        last.merge_alone if merges_alone(first) else None,
+        last.merge_alone if is_single_resource_merge(first) else None,
         choices=standing,
         begin_with=draft_of_result,
         is_done=True,

@@ -121,7 +121,7 @@ def walk_package(
     settings, state = _starting_point(ui, target, resume=resume)
     root, config = target.root, settings.later
     options = ui.options(config, state.target)._replace(
-        original=None, accept_upstream=False, tells_all=False, tells_sources=False
+        original=None, accept_upstream=False, trace_all=False, trace_sources=False
     )
     if options.policy.conflict_markers:
         raise UsageError(

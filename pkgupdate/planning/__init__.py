@@ -1,5 +1,1 @@
-"""Updating a package: from its folder and a ref to a plan, from the plan to files.
-
-`plan` and `get` work out what is to change and write nothing; `journal` carries it out, all or
-nothing.
-"""
+"""Plan a package update in memory. `journal` then applies the plan atomically."""

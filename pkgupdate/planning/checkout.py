@@ -1,8 +1,8 @@
-"""What Git does between the files of a package on disk and those that it stores.
+"""Convert between a package's work tree files and the content that Git stores.
 
-Upstream's files are compared with the local ones as Git compares them: line ends and filters make
-no difference, a file that a sparse checkout hides is not deleted, and one that Git ignores is no
-part of the package unless upstream has it.
+Files are compared as Git compares them. Line ending conversion and filters are not changes, files
+outside a sparse checkout are not deletions, and an ignored file belongs to the package only if
+upstream has it.
 """
 
 from __future__ import annotations
@@ -42,14 +42,14 @@ if TYPE_CHECKING:
 
 _KINDS: Final = {"100644": FileKind.FILE, "100755": FileKind.EXEC, "120000": FileKind.LINK}
 _FILTERS: Final = ("filter", "ident", "working-tree-encoding")
-"""Attributes by which Git changes more of a file than its line ends."""
+"""Attributes that make Git convert more than line endings."""
 _OFF: Final = (b"unspecified", b"unset")
 IGNORED: Final = "!!"
-"""The state of a file that Git is told to leave alone."""
+"""The `git status` code of an ignored file."""
 
 
 class Checkout:
-    """The package at `root` in its repository. Outside of any, files are taken as they are."""
+    """The package at `root` in its repository. Outside a repository, nothing is converted."""
 
     def __init__(self, root: Path) -> None:
         self._root = root.resolve()
@@ -59,13 +59,13 @@ class Checkout:
 
     @cached_property
     def files(self) -> Tree:
-        """The files of the package, also those that a sparse checkout hides. Raises as `states`."""
+        """The package's files, including those outside a sparse checkout. Raises as `states`."""
         disk = DiskTree(self._root)
         return Overlay(disk, _Blobs(self._hidden, self._run)) if self._hidden else disk
 
     @cached_property
     def states(self) -> Mapping[str, str]:
-        """The state, in two letters, of every file that Git does not hold for clean.
+        """The two-letter `git status` code of each changed, untracked or ignored file.
 
         Raises PackageError `git-failed`, UpstreamError `git-missing`.
         """
@@ -73,7 +73,7 @@ class Checkout:
             return {}
         options = ("--porcelain", "-z", "--no-renames", "--ignore-submodules=all")
         others = ("--untracked-files=all", "--ignored")
-        prefix, place = self._place()
+        prefix, place = self._pathspec()
         records = self._run("status", *options, *others, "--", place).split(b"\0")
         return {
             os.fsdecode(record[3:]).removeprefix(prefix): record[:2].decode()
@@ -83,7 +83,7 @@ class Checkout:
 
     @cached_property
     def uncommitted(self) -> Mapping[str, bytes | None]:
-        """The files that differ from the last commit, as they are on disk; None: it is deleted.
+        """The on-disk content of each file that differs from HEAD; None if it was deleted.
 
         Raises as `states`.
         """
@@ -96,36 +96,36 @@ class Checkout:
 
     @cached_property
     def ignored(self) -> Set[str]:
-        """The files that Git leaves alone. Raises as `states`."""
+        """The files that Git ignores. Raises as `states`."""
         return {path for path, state in self.states.items() if state == IGNORED}
 
     def committed_versions(self, name: str) -> Iterator[bytes]:
         """Yield the contents that a file has had on the current branch, newest first."""
-        prefix, place = self._place()
+        prefix, place = self._pathspec()
         for commit in self._run("rev-list", "HEAD", "--", place + name).decode().split():
             with suppress(PackageError):  # this commit deleted it
                 yield self._run("cat-file", "blob", f"{commit}:{prefix}{name}")
 
     def ignored_among(self, written: Iterable[FileChange]) -> list[str]:
-        """The new files that Git ignores, as far as it can tell: a clone would lack them."""
+        """Return the new files that Git ignores, which would be missing from a clone."""
         with suppress(PkgUpdateError):
             return sorted(self.ignored & {each.path for each in written if each.before is None})
         return []
 
     @property
     def is_hidden(self) -> bool:
-        """Does Git keep a package here, or below, from the disk, as far as it can tell?"""
+        """Whether a sparse checkout hides a package in or below this folder."""
         with suppress(PkgUpdateError):
             return self._repository is not None and any(
                 not self._root.exists()
                 or (Path(path).name == KPTFILE and not (self._root / path).exists())
-                for path in self._unwatched
+                for path in self._assumed_unchanged
             )
         return False
 
     @property
     def submodule_command(self) -> str:
-        """What checks out the submodule around the package; empty if there is none that has to be.
+        """The command that checks out the enclosing submodule; empty if none is needed.
 
         Raises as `states`.
         """
@@ -139,7 +139,7 @@ class Checkout:
         return f"git submodule update --init {shlex.quote(submodule)}" if submodule else ""
 
     def as_stored(self, directory: str, sides: Sides[Tree]) -> Sides[Tree]:
-        """The trees of the package in `directory`, the local one as Git stores it."""
+        """Return the three trees of a package, with local files in Git's stored form."""
         if self._repository is None:
             return sides
         original, upstream = sides.original.entries, sides.upstream.entries
@@ -149,34 +149,33 @@ class Checkout:
         return sides._replace(local=local)
 
     def compared(self, local: Tree, original: Tree, upstream: Tree) -> Tree:
-        """The local files as Git stores them, to be compared with the others."""
+        """Return all local files in Git's stored form, for comparison."""
         if self._repository is None:
             return local
         return self._stored("", Sides(original, upstream, local), local.entries.keys())
 
     def on_disk(self, changes: Iterable[FileChange]) -> list[FileChange]:
-        """The changes as they are to be written: as Git checks out the files that were compared as
-        it stores them, and with the line ends that the checkout has.
+        """Convert changes to work tree form, applying smudge filters and line endings.
 
-        Raises PackageError `sparse-checkout` if one of the files is hidden here, or Git was told
-        not to look at it: a commit would lack the change; `git-failed` if a filter fails.
+        Raises PackageError `sparse-checkout` for a skip-worktree or assume-unchanged file, whose
+        change would not be committed, and `git-failed` if a filter fails.
         """
         changes = list(changes)
         if self._repository is None:
             return changes
         for path in sorted(change.path for change in changes):
-            if path in self._unwatched:
+            if path in self._assumed_unchanged:
                 is_hidden = path in self._hidden
                 raise PackageError(
                     "sparse-checkout",
-                    "upstream changed something in a file that a sparse checkout hides here"
+                    "upstream changed a file that a sparse checkout hides"
                     if is_hidden
-                    else "upstream changed a file at which Git was told not to look here",
+                    else "upstream changed a file marked skip-worktree or assume-unchanged",
                     where=Location(file=path),
-                    hint="show it first: git sparse-checkout add FOLDER, "
+                    hint="check it out first: git sparse-checkout add FOLDER, "
                     "or git sparse-checkout disable"
                     if is_hidden
-                    else "let it look again: git update-index --no-skip-worktree "
+                    else "clear the flags: git update-index --no-skip-worktree "
                     "--no-assume-unchanged FILE",
                 )
         filtered = self._with_filters(c.path for c in changes if c.path in self._as_stored)
@@ -202,7 +201,7 @@ class Checkout:
         return found
 
     def _stored(self, directory: str, sides: Sides[Tree], paths: Set[str]) -> Tree:
-        """The local tree, those of its files at `paths` as Git stores them."""
+        """Return the local tree with the files at `paths` in Git's stored form."""
         local = sides.local
         known = sides.original.entries.keys() | sides.upstream.entries.keys()
         own = [path for path in local.entries if path not in known]
@@ -213,10 +212,9 @@ class Checkout:
     def _converted(
         self, directory: str, sides: Sides[Tree], paths: Iterable[str]
     ) -> Iterator[tuple[str, FileState]]:
-        """The files that are more like upstream's in the form in which Git stores them, and those
-        that upstream has not.
+        """Yield the stored form of files, unless it is less similar to upstream's version.
 
-        They are less like them where Git encrypts here what upstream has in plain text, say.
+        That happens, for example, when a filter encrypts a file that upstream has in plain text.
         """
         local = sides.local
         others: dict[str, tuple[str, Tree | None]] = {}
@@ -253,11 +251,11 @@ class Checkout:
     def _cleaned(
         self, contents: Mapping[str, bytes], filtered: Set[str]
     ) -> Iterator[tuple[str, bytes]]:
-        """What Git stores of these files of the package."""
+        """Yield each file's content after clean filters and line ending conversion."""
         if filtered:
             from pkgupdate.upstream.objects import ObjectReader
 
-            # What an update has planned already is in that form.
+            # Content planned by this update is already in stored form.
             present = [p for p in filtered if (self._root / p).read_bytes() == contents[p]]
             with self._scratch() as git, ObjectReader(git) as reader:
                 oids = self._hash(present, "-w", git=git)
@@ -270,15 +268,15 @@ class Checkout:
                     yield path, plain
 
     def _checked_out(self, path: str, content: bytes) -> bytes:
-        """What Git writes for a file of the package of which it stores this content."""
+        """Return the content that Git would check out for this stored content."""
         with self._scratch() as git:
             oid = self._run("hash-object", "-w", "--stdin", stdin=content, git=git).decode().strip()
-            place = self._place()[0] + path
+            place = self._pathspec()[0] + path
             return self._run("cat-file", "--filters", f"--path={place}", oid, git=git)
 
     def _with_filters(self, paths: Iterable[str]) -> Set[str]:
-        """Those files of the package of which Git changes more than the line ends."""
-        prefix, _ = self._place()
+        """Return the files for which Git converts more than line endings."""
+        prefix, _ = self._pathspec()
         listed = b"".join(os.fsencode(f"{prefix}{path}\0") for path in paths)
         if not listed:
             return set()
@@ -287,27 +285,27 @@ class Checkout:
         return {os.fsdecode(p).removeprefix(prefix) for p, value in named if value not in _OFF}
 
     def _hash(self, paths: Iterable[str], *options: str, git: Gateway | None = None) -> list[str]:
-        """The ids of what Git stores of files of the package."""
-        prefix, _ = self._place()
+        """Return the blob ids that Git would store for these files."""
+        prefix, _ = self._pathspec()
         listed = b"\n".join(os.fsencode(prefix + path) for path in paths)
         command = ("hash-object", "--stdin-paths", *options)
         return self._run(*command, stdin=listed, git=git).decode().split()
 
     @cached_property
     def _hidden(self) -> Mapping[str, FileEntry]:
-        """The files that Git has, and does not miss on the disk."""
+        """The tracked files that are absent from disk without counting as deleted."""
         if self._repository is None:
             return {}
         return {
             path: entry
-            for path, entry in self._unwatched.items()
+            for path, entry in self._assumed_unchanged.items()
             if not os.path.lexists(self._root / path)
         }
 
     @cached_property
-    def _unwatched(self) -> Mapping[str, FileEntry]:
-        """The files of which Git was told to assume that they are as it stores them."""
-        prefix, place = self._place()
+    def _assumed_unchanged(self) -> Mapping[str, FileEntry]:
+        """The files marked skip-worktree or assume-unchanged."""
+        prefix, place = self._pathspec()
         found = {}
         for record in self._run("ls-files", "-z", "--full-name", "-v", "-s", "--", place).split(
             b"\0"
@@ -318,8 +316,8 @@ class Checkout:
                 found[path.removeprefix(prefix)] = FileEntry(_KINDS[mode], oid)
         return found
 
-    def _place(self) -> tuple[str, str]:
-        """What Git's paths in the package begin with, and the package as Git wants it named."""
+    def _pathspec(self) -> tuple[str, str]:
+        """Return the package's path prefix in the repository, and its pathspec."""
         assert self._repository
         below = self._root.relative_to(self._repository[0]).as_posix()
         prefix = "" if below == "." else f"{below}/"
@@ -335,7 +333,7 @@ class Checkout:
 
     @contextmanager
     def _scratch(self) -> Iterator[Gateway]:
-        """Git with another place for new objects, so that the repository gets none."""
+        """Run Git with a temporary object directory, leaving the repository unchanged."""
         from tempfile import TemporaryDirectory
 
         from pkgupdate.upstream.gateway import Gateway
@@ -359,16 +357,16 @@ class Checkout:
             trust = f"git config --global --add safe.directory {self._repository[0]}"
             raise PackageError(
                 "git-failed",
-                f"git cannot tell what it knows of the files of {self._root}",
+                f"cannot read the Git status of {self._root}",
                 why=clean(e.stderr),
-                hint=f"if you trust whose repository it is: {trust}"
+                hint=f"if you trust the repository's owner: {trust}"
                 if "dubious ownership" in e.stderr
-                else "mend what `git status` complains about",
+                else "fix the problem that `git status` reports",
             ) from e
 
 
 class _Blobs:
-    """Files of which Git has the content, and the disk has not; a tree."""
+    """A tree of files that exist in Git but not on disk."""
 
     def __init__(self, entries: Mapping[str, FileEntry], run: Callable[..., bytes]) -> None:
         self._blobs = entries
@@ -386,13 +384,13 @@ class _Blobs:
 
 
 def _is_nearer(one: bytes, other: bytes, target: bytes) -> bool:
-    """Is one at least as near to the target as the other, by its kind and by whole lines?"""
+    """Return whether `one` is at least as similar to the target, by type and shared lines."""
     lines = set(target.split(b"\n"))
-    likeness = [
+    similarity = [
         ((b"\0" in each) == (b"\0" in target), len(lines.intersection(each.split(b"\n"))))
         for each in (one, other)
     ]
-    return likeness[0] >= likeness[1]
+    return similarity[0] >= similarity[1]
 
 
 def _with_lf(content: bytes) -> bytes:

@@ -1,4 +1,4 @@
-"""Fetching a package for the first time: all of it appears at once, or nothing does."""
+"""Fetch a new package atomically."""
 
 from __future__ import annotations
 
@@ -53,22 +53,22 @@ def get_package(
     where: str = "",
     for_deployment: bool = False,
 ) -> Plan:
-    """Fetch a package into a new folder; gives what was done, as a plan that is carried out.
+    """Fetch a package into a new folder, and return the applied plan.
 
-    dest: the folder to make, with those around it; if it is there already, a folder named after the
-        upstream directory is made in it, as kpt does, but none in a copy of the same package. None
-        means the working directory.
+    dest: the folder to create, with its parents; None means the working directory. As in kpt, an
+        existing folder gets a subfolder named after the upstream directory, unless it is already a
+        copy of this package.
     where: a CEL filter on resources, which later updates also apply.
-    The files stay byte for byte, but for merge comments (`options.merge_comments`) and the Kptfile,
-    which gets its name, `upstream` and `upstreamLock`. Bare subpackages are fetched too.
 
-    Raises PackageError `destination-exists`, `destination-unusable`, ApplyError `apply-failed`, and
+    Files are copied exactly, except for merge comments (`options.merge_comments`) and the Kptfile,
+    which gets its name, `upstream` and `upstreamLock`. Bare subpackages are fetched too. Raises
+    PackageError `destination-exists`, `destination-unusable`, ApplyError `apply-failed`, and
     UpstreamError as `plan_update` does.
     """
     options = options or UpdateOptions()
     root = _destination(address, dest)
     workspace = Workspace(EMPTY_TREE)
-    with _folders_around(root), locked(root):
+    with _parent_folders(root), locked(root):
         _check_checkout(root)
         with Repositories(options) as repositories:
             plan = _plan(address, root, workspace, repositories, options, where)
@@ -94,8 +94,8 @@ def get_snapshot(
     if os.path.lexists(root) and (not root.is_dir() or root == Path.cwd() or any(root.iterdir())):
         raise PackageError(
             "destination-exists",
-            f"{root} is there already",
-            hint="name another folder; to track an existing copy, use: pkgupdate adopt",
+            f"{root} already exists",
+            hint="choose another folder; to track an existing copy, use: pkgupdate adopt",
         )
     workspace = Workspace(EMPTY_TREE)
     workspace.plan(
@@ -103,7 +103,7 @@ def get_snapshot(
     )
     ref = start_tracking(workspace, address, {"policy-file": UNDEPLOYED_POLICY, "where": where})
     options = options._replace(root=root, accept_upstream=True)
-    with _folders_around(root), locked(root), Repositories(options) as repositories:
+    with _parent_folders(root), locked(root), Repositories(options) as repositories:
         _check_checkout(root)
         planner = Planner(workspace, repositories, options)
         plan = Plan(root, [planner.update("", ref=ref)], workspace.changes(), planner.notes)
@@ -152,17 +152,17 @@ def _destination(address: Address, dest: Path | None) -> Path:
         update = f", or update that package: pkgupdate update {package}"
         raise PackageError(
             "destination-exists",
-            f"{root} is there already",
-            hint=f"name another folder{update}"
+            f"{root} already exists",
+            hint=f"choose another folder{update}"
             if is_package
-            else f"name another folder; {_adopt_hint(root, address)}",
+            else f"choose another folder; {_adopt_hint(root, address)}",
         )
     return root
 
 
 @contextmanager
-def _folders_around(root: Path) -> Iterator[None]:
-    """Make the folders that a new package needs around it; if it does not come, none of them stays.
+def _parent_folders(root: Path) -> Iterator[None]:
+    """Create a new package's parent folders, and remove them again on failure.
 
     Raises PackageError `destination-unusable`.
     """
@@ -172,39 +172,39 @@ def _folders_around(root: Path) -> Iterator[None]:
     except OSError as e:
         raise PackageError(
             "destination-unusable",
-            f"there can be no folder {root.parent} to put the package into",
+            f"cannot create the parent folder {root.parent}",
             why=e,
-            hint="name another folder",
+            hint="choose another folder",
         ) from e
     try:
         yield
     except BaseException:
-        with suppress(OSError):  # somebody else may use them by now
+        with suppress(OSError):  # another process may be using them
             for folder in missing:
                 folder.rmdir()
         raise
 
 
 def _check_checkout(root: Path) -> None:
-    """Raises PackageError `destination-exists`, `destination-unusable`."""
+    """Refuse a destination hidden by a sparse checkout or inside an uninitialized submodule."""
     checkout = Checkout(root)
     if checkout.is_hidden:
         raise PackageError(
             "destination-exists",
-            f"{root} is there already, and a sparse checkout hides it",
-            hint="show it first: git sparse-checkout add FOLDER, then: pkgupdate update",
+            f"{root} already exists, and a sparse checkout hides it",
+            hint="check it out first: git sparse-checkout add FOLDER, then: pkgupdate update",
         )
     if command := checkout.submodule_command:
         raise PackageError(
             "destination-unusable",
-            f"{root} lies in a submodule that is not checked out",
+            f"{root} is in a submodule that is not checked out",
             why="Git would not add files there",
             hint=f"check it out first: {command}",
         )
 
 
 def _is_copy(root: Path, address: Address) -> bool:
-    """Does the folder hold the package of this address, of whatever version?"""
+    """Return whether the folder holds any version of the package at this address."""
     with suppress(OSError, PackageError):
         follows = read_kptfile((root / KPTFILE).read_bytes()).upstream
         return follows is not None and follows[:2] == (address.public_repo, address.directory)
@@ -265,11 +265,11 @@ def _plan(
     if repo != address.repo:
         planner.notes.append(
             "the credentials in the address are not stored; "
-            "for updates, let a Git credential helper give them"
+            "for updates, use a Git credential helper"
         )
     if (root.parent / KPTFILE).is_file():
         planner.notes.append(
-            f"{root.parent.name} is a package, too: {root.name} is a subpackage of it now"
+            f"{root.parent.name} is also a package, so {root.name} is now its subpackage"
         )
     walk = PackageWalk(planner, strategy=options.strategy, recurse=options.recurse)
     if options.recurse:
@@ -278,7 +278,7 @@ def _plan(
 
 
 def _write(root: Path, changes: list[FileChange]) -> None:
-    """Build the package beside its place, then rename it.
+    """Build the package in a temporary sibling folder, then rename it.
 
     Raises ApplyError `apply-failed`, WriteCheckError `write-check`.
     """
@@ -298,7 +298,7 @@ def _write(root: Path, changes: list[FileChange]) -> None:
                 folder.flush()
             at = str(root)
             system_calls.rename(draft.name, root.name, parent)
-            with suppress(OSError):  # the package is there, whole
+            with suppress(OSError):  # the package is already complete
                 system_calls.fsync(parent)
     except BaseException as e:
         shutil.rmtree(draft, ignore_errors=True)

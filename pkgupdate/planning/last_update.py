@@ -1,7 +1,7 @@
-"""Deciding anew what collided in the last update of a package, without taking the rest back.
+"""Revisit the collisions of a package's last update without undoing it.
 
-The update is planned once more from the files as they were before it. What the new answers change
-in its result is merged into the files as they are now, so that later work on them stays.
+The update is planned again from the earlier files. The difference that the new answers make is
+merged into the current files, which preserves later edits.
 """
 
 from __future__ import annotations
@@ -45,14 +45,14 @@ if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey
     from pkgupdate.package.changes import PackageMerge
 
-_DELETED_HERE: Final = [True, True, False]
-"""Which of the original, upstream's and the local version of such a thing are there."""
+_DELETED_LOCALLY: Final = [True, True, False]
+"""Presence in the original, upstream and local versions after a local deletion."""
 
 
 class LastUpdate:
     """The last update of the package at `root`.
 
-    options: as for an update; the policy's choices do not count. before: the files as they were.
+    options: as for an update; the policy's choices are ignored. before: the pre-update files.
     Raises ApplyError `nothing-to-choose` if no update is on record, PackageError `kptfile-broken`.
     """
 
@@ -65,8 +65,8 @@ class LastUpdate:
                 raise
             raise ApplyError(
                 "nothing-to-choose",
-                f"no update of {root} is on record that could be decided anew",
-                hint=f"is there a newer version? pkgupdate outdated {quote(str(root))}",
+                f"there is no recorded update of {root} to revisit",
+                hint=f"check for a newer version: pkgupdate outdated {quote(str(root))}",
             ) from None
         self.before = changed_tree(self._now, changes)
         lock = read_kptfile(self._now.read(KPTFILE)).require_lock()
@@ -75,9 +75,9 @@ class LastUpdate:
         )
 
     def plan(self, choices: Choices) -> Plan:
-        """The update with these answers. Raises as `plan_tree`.
+        """Plan the update with these answers. Raises as `plan_tree`.
 
-        What was deleted here collided if the update brought it back, or an answer since then.
+        A local deletion counts as a collision if the update or a later answer reversed it.
         """
         plan = plan_tree(self.before, self._with(choices))
         for package in plan.packages:
@@ -85,26 +85,30 @@ class LastUpdate:
         return plan
 
     def _as_collided(self, decisions: Iterable[Decision], directory: str = "") -> list[Decision]:
-        """The decisions, with those as collisions that are about what came back."""
+        """Mark the decisions about restored objects as collisions."""
         return [
-            d._replace(kind=Kind.COLLISION) if self._came_back(d, directory) else d
+            d._replace(kind=Kind.COLLISION) if self._was_restored(d, directory) else d
             for d in decisions
         ]
 
-    def _came_back(self, decision: Decision, directory: str) -> bool:
-        """Was a thing there at any time since the update that stays deleted by the rules?"""
-        is_there = [
+    def _was_restored(self, decision: Decision, directory: str) -> bool:
+        """Return whether an object that the rules leave deleted was restored at some point."""
+        is_present = [
             not isinstance(value, Missing)
             for value in (decision.original, decision.upstream, decision.local)
         ]
-        if not decision.is_whole or decision.kind is not Kind.WITHHELD or is_there != _DELETED_HERE:
+        if (
+            not decision.is_whole
+            or decision.kind is not Kind.WITHHELD
+            or is_present != _DELETED_LOCALLY
+        ):
             return False
         place = decision._replace(file=path_in(directory, decision.file), new_path="")
         return any(_whole_at(files, place) == decision.upstream for files in self._written)
 
     @cached_property
     def _written(self) -> list[Source]:
-        """What the update wrote, and what answers to its collisions did since, one by one."""
+        """The files written by the update and by each later change of answers, in order."""
         contents = last_contents(self._root)
         return [
             Source(
@@ -114,7 +118,7 @@ class LastUpdate:
         ]
 
     def name_commits(self, plan: Plan) -> None:
-        """Say who set the local values; only the last commit can tell, as far as it has them."""
+        """Attribute local values to commits, using only committed history."""
         files = {decision.file for decision in plan.decisions}
         with suppress(PackageError):
             history = trace_package(self._root, {}, lambda locks: {}, files)
@@ -133,21 +137,23 @@ class LastUpdate:
                 ]
 
     def merge_alone(self, sides: Sides[Tree], choices: Choices) -> PackageMerge:
-        """The merge of trees of which only some files differ, with these answers."""
+        """Merge a subset of the files with these answers."""
         merge = merge_alone(sides, self._with(choices))
         return replace(merge, decisions=self._as_collided(merge.decisions))
 
-    def as_it_stands(self, choices: Choices) -> Plan:
-        """The update with these answers; other collisions end as the package has it now."""
+    def current_plan(self, choices: Choices) -> Plan:
+        """Plan with these answers, showing the current value for all other collisions."""
         plan = self.plan(choices)
         left = {key: choice for key, choice in self.standing.items() if key not in choices}
         for package in plan.packages:
-            package.decisions = [_as_now(d, package.directory, left) for d in package.decisions]
+            package.decisions = [
+                _with_current_result(d, package.directory, left) for d in package.decisions
+            ]
         return plan
 
     @cached_property
     def standing(self) -> Choices:
-        """The answers that the package as it is now has to collisions, where the rules differ."""
+        """The answers implied by the current files, where they differ from the default result."""
         found: dict[DecisionKey, Choice] = {}
         files = Source(self._now, Stats())
         for decision in (q for d in self.plan({}).collisions for q in d.questions):
@@ -171,12 +177,15 @@ class LastUpdate:
         return found
 
     def answers_of(self, policy: Policy) -> dict[DecisionKey, Choice]:
-        """What another policy decides otherwise; if a side wins collisions there, all of them."""
+        """Return the answers that a different policy implies.
+
+        If that policy names a winning side, every collision gets an answer.
+        """
         other = plan_tree(self.before, self._options._replace(policy=policy))
         places = (place for d in other.decisions for place in d.places)
         questions = [q for q in places if q.is_question or q.kind is Kind.WITHHELD]
         decided = {q.key: q for q in questions}
-        by_rule = {(q.key, q.rule): q for q in questions}  # what moved has two with one key
+        by_rule = {(q.key, q.rule): q for q in questions}  # a move has two decisions per key
         found: dict[DecisionKey, Choice] = {}
         for before in (q for d in self.plan({}).decisions for q in d.questions):
             around = before._replace(path=before.text or before.path, subject=Subject.VALUE)
@@ -196,8 +205,10 @@ class LastUpdate:
         return found
 
     def _lines_at(self, files: Source, decision: Decision) -> MaybeValue | None:
-        """The lines of a text that collided, as they are now; None if nothing tells."""
-        before, now = (_text_around(source, decision) for source in (self._with_local_wins, files))
+        """Return the current text of colliding lines; None if they cannot be located."""
+        before, now = (
+            _enclosing_text(source, decision) for source in (self._with_local_wins, files)
+        )
         *_, line = decision.path
         if not (isinstance(before, str) and isinstance(now, str) and isinstance(line, int)):
             return None
@@ -207,7 +218,7 @@ class LastUpdate:
 
     @cached_property
     def _with_local_wins(self) -> Source:
-        """The package after the update if the local side wins: so the lines are counted."""
+        """The result with local winning, which the decisions' line numbers refer to."""
         policy = Policy(on_conflict=OnConflict.LOCAL)
         plan = plan_tree(self.before, self._options._replace(policy=policy))
         return Source(changed_tree(self.before, plan.changes), Stats())
@@ -217,7 +228,7 @@ class LastUpdate:
         return self._options._replace(policy=policy)
 
     def changes(self, answers: Choices) -> list[FileChange]:
-        """What has to change in the package, as it is now, for these answers to stand."""
+        """Return the changes that apply these answers to the current files."""
         others = {key: _other(choice) for key, choice in answers.items()}
         plan = self.plan({key: _without_text(choice) for key, choice in answers.items()})
         without, with_them = (
@@ -232,8 +243,8 @@ class LastUpdate:
         return [change for change in changes if change.before != change.after]
 
 
-def _as_now(decision: Decision, directory: str, standing: Choices) -> Decision:
-    """The decision, and what is within it, with the result that the package has."""
+def _with_current_result(decision: Decision, directory: str, standing: Choices) -> Decision:
+    """Set the results of a decision and its parts to the package's current values."""
     if decision.kind is not Kind.COLLISION:
         return decision
     results = []
@@ -249,8 +260,8 @@ def _as_now(decision: Decision, directory: str, standing: Choices) -> Decision:
     return decision._replace(parts=tuple(p._replace(result=result) for p, result in parts))
 
 
-def _text_around(files: Source, decision: Decision) -> MaybeValue | None:
-    """The text that the lines of a decision are in."""
+def _enclosing_text(files: Source, decision: Decision) -> MaybeValue | None:
+    """Return the string or file that contains a decision's lines."""
     if decision.text:
         return _value_at(files, decision._replace(path=decision.text, text=None))
     return files.text(decision.new_path or decision.file)
@@ -258,30 +269,30 @@ def _text_around(files: Source, decision: Decision) -> MaybeValue | None:
 
 def _key_at(files: Source, decision: Decision) -> MaybeValue | None:
     """Return the current value of a key in a config file; None if the file cannot be read."""
-    text = _text_around(files, decision)
+    text = _enclosing_text(files, decision)
     file = parse_config(text, decision.config_format) if isinstance(text, str) else None
     key = tuple(map(str, decision.path[len(decision.text or ()) :]))
     return file.values.get(key, MISSING) if file else None
 
 
 def _whole_at(files: Source, decision: Decision) -> MaybeValue | None:
-    """The side that a whole file, resource or package is as, where one side lacks it; else None."""
+    """Return the current side of a deleted file, resource or package; None for other cases."""
     if MISSING not in (decision.local, decision.upstream):
         return None
     path = decision.new_path or decision.file
-    is_there = any(each == path or each.startswith(f"{path}/") for each in files.paths)
-    if is_there and decision.resource:
+    is_present = any(each == path or each.startswith(f"{path}/") for each in files.paths)
+    if is_present and decision.resource:
         try:
             found = resources_of(files, path)
         except DocumentError:
             return None
-        is_there = any(str(each.identity or "") == decision.resource for each in found)
+        is_present = any(str(each.identity or "") == decision.resource for each in found)
     sides = (decision.local, decision.upstream)
-    return next(side for side in sides if isinstance(side, Missing) != is_there)
+    return next(side for side in sides if isinstance(side, Missing) != is_present)
 
 
 def _value_at(files: Source, decision: Decision) -> MaybeValue | None:
-    """The value at the place of a decision; None if there is none."""
+    """Return the value at a decision's location; None if it is absent."""
     with suppress(DocumentError):
         for document in resources_of(files, decision.new_path or decision.file):
             if str(document.identity or "") == decision.resource:

@@ -1,4 +1,4 @@
-"""Files that an update by kpt left as they were, though the lock names a later version."""
+"""Find files that kpt did not update even though it advanced the lock."""
 
 from __future__ import annotations
 
@@ -21,16 +21,16 @@ if TYPE_CHECKING:
     from pkgupdate.merge.sides import Sides
     from pkgupdate.upstream.repository import Upstream
 
-_MOST: Final = 20
-"""So many earlier versions of a file are looked at."""
+_MAX_VERSIONS: Final = 20
+"""The number of earlier versions examined per file."""
 
 
 def with_left_behind(sides: Sides[Tree], upstream: Upstream, lock: LockSection) -> Sides[Tree]:
-    """The versions of a package, with what kpt left behind as it was when it was fetched.
+    """Replace the merge base of files that kpt left at an older version.
 
-    An update by kpt changes no file that `.krmignore` names, and a fast-forward not the Kptfile. If
-    such a file is an earlier version of upstream's, edited or not, a merge starts from that.
-    lock: what `sides.original` is.
+    kpt does not update files listed in `.krmignore`, or the Kptfile in a fast-forward. If such a
+    file derives from an earlier upstream version, that version is its merge base.
+    lock: identifies `sides.original`.
     """
     original, _, local = sides
     ignore = Ignore(original, local)
@@ -39,7 +39,7 @@ def with_left_behind(sides: Sides[Tree], upstream: Upstream, lock: LockSection) 
         is_kptfile = path == KPTFILE and _is_forwarded(original, local)
         if is_kptfile or (ignore.covers(path) and local.entries[path] != original.entries[path]):
             with suppress(UpstreamError):  # then it counts as edited
-                if former := _former(path, sides, upstream, lock):
+                if former := _earlier_version(path, sides, upstream, lock):
                     left_behind.append(FileChange(path, None, former))
     if not left_behind:
         return sides
@@ -47,17 +47,17 @@ def with_left_behind(sides: Sides[Tree], upstream: Upstream, lock: LockSection) 
 
 
 def _is_forwarded(original: Tree, local: Tree) -> bool:
-    """May the root Kptfile be one that a fast-forward by kpt left as it was?"""
+    """Return whether a kpt fast-forward may have skipped the root Kptfile."""
     before, now = kptfile_in(original), kptfile_in(local)
     if before is None or now is None or now.shared_data == before.shared_data:
         return False
     return now.upstream is not None and now.upstream.strategy == "fast-forward"
 
 
-def _former(
+def _earlier_version(
     path: str, sides: Sides[Tree], upstream: Upstream, lock: LockSection
 ) -> FileState | None:
-    """The earlier version of upstream's that a local file comes from; None if it is the locked one.
+    """Return the earlier upstream version that a local file derives from, if any.
 
     Raises UpstreamError.
     """
@@ -65,19 +65,19 @@ def _former(
 
     directory = normal_directory(lock.directory)
     versions = upstream.versions(lock.commit, path_in(directory.strip("/"), path))
-    here = state_in(sides.local, path)
-    if here is None or sides.local.entries[path].oid in versions:
-        return here
+    local = state_in(sides.local, path)
+    if local is None or sides.local.entries[path].oid in versions:
+        return local
     locked = sides.original.entries[path].oid
     if path != KPTFILE and sides.upstream.entries.get(path) == sides.original.entries[path]:
         return None
-    earlier = [each for each in versions.items() if each[0] != locked][:_MOST]
+    earlier = [each for each in versions.items() if each[0] != locked][:_MAX_VERSIONS]
     upstream.ensure_all([(commit, directory) for _, commit in earlier])
     texts = [decode(content) for _, content in upstream.read(oid for oid, _ in earlier)]
-    stems_from = _is_same_kptfile if path == KPTFILE else _is_edited
-    now, mine = decode(sides.original.read(path)), decode(here.content)
+    stems_from = _is_same_kptfile if path == KPTFILE else _derives_from
+    now, mine = decode(sides.original.read(path)), decode(local.content)
     found = [text for text in texts if text and now and mine and stems_from(text, now, mine)]
-    return FileState.whole(here.kind, found[-1].encode()) if found else None
+    return FileState.whole(local.kind, found[-1].encode()) if found else None
 
 
 def _is_same_kptfile(old: str, _: str, mine: str) -> bool:
@@ -88,8 +88,8 @@ def _is_same_kptfile(old: str, _: str, mine: str) -> bool:
     return one.shared_data == other.shared_data
 
 
-def _is_edited(old: str, now: str, mine: str) -> bool:
-    """Is nothing in the local text that upstream has changed since the old one?"""
+def _derives_from(old: str, now: str, mine: str) -> bool:
+    """Return whether the local text contains none of upstream's changes since `old`."""
     from pkgupdate.merge.text.diff3 import merge_lines
 
     merge = merge_lines(now, old, mine)

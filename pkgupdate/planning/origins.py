@@ -1,4 +1,4 @@
-"""Who set the values of a local package, with upstream at hand to tell what came from there."""
+"""Attribute a package's values to local or upstream commits."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _TRACED = (Subject.VALUE, Subject.RESOURCE, Subject.FILE, Subject.PACKAGE)
 
 
 class PackageOrigins:
-    """The provenance of a local package, and of what upstream made of it before."""
+    """The provenance of a package's values, in local and upstream history."""
 
     def __init__(
         self,
@@ -58,14 +58,14 @@ class PackageOrigins:
         return locked_trees(self._root, self._repositories, locks) if self._repositories else {}
 
     def of(self, place: Place, path: FieldPath) -> Origin | None:
-        """Who set what is at a place of the local package, or took it away."""
+        """Return the commit that set or removed a local value."""
         return self.local.origin(place.file, place.resource, path)
 
     def in_upstream(self, line: Line) -> Origin | None:
-        """The commit of upstream that set a value which came from there.
+        """Return the upstream commit that set a value, fetching upstream's history.
 
-        Fetches upstream's history. None for other values, and for those that upstream has at
-        another place. Raises UpstreamError.
+        Returns None for local values and for values at a different location upstream. Raises
+        UpstreamError.
         """
         fetched = line.origin.upstream_commit
         if fetched not in self._upstream:
@@ -121,7 +121,7 @@ def locked_trees(
 
 
 def try_provenance(root: Path, files: Collection[str]) -> Provenance | None:
-    """Who set the local values in these files; None where no history can tell."""
+    """Return the provenance of these files; None if history is unavailable."""
     try:
         return PackageOrigins(root, None, files).local
     except PackageError:
@@ -131,7 +131,7 @@ def try_provenance(root: Path, files: Collection[str]) -> Provenance | None:
 def try_origins(
     root: Path, repositories: Repositories | None, files: Collection[str] | None = None
 ) -> OriginOf | None:
-    """What tells origins in the package at `root`; None where no history can."""
+    """Return an origin lookup for the package at `root`; None if history is unavailable."""
     try:
         origins = PackageOrigins(root, repositories, files)
     except PackageError:
@@ -141,16 +141,16 @@ def try_origins(
 
 
 def with_origin(decision: Decision, directory: str, origin_of: OriginOf) -> Decision:
-    """The decision about a package in a directory, with who set the local value."""
+    """Attach the local value's origin to a decision of the package in `directory`."""
     place = Place(path_in(directory, decision.file), decision.resource)
     return set_by(decision, origin_of(place, decision.path))
 
 
 def set_by(decision: Decision, origin: Origin | None) -> Decision:
-    """The decision with who set its place, if that is who made the local change.
+    """Attach an origin to a decision, if it reliably identifies the local change.
 
-    Nobody is named for comments, orders and modes, of which history tells nothing, nor where that
-    of a shallow clone ends: there one commit has all that was ever changed.
+    Comments, order and file modes are not traced. The oldest commit of a shallow clone is not used
+    either, because it appears to contain all earlier changes.
     """
     is_traced = decision.subject in _TRACED and origin is not None and not origin.is_oldest
     return decision._replace(origin=origin if is_traced else None)
@@ -158,6 +158,6 @@ def set_by(decision: Decision, origin: Origin | None) -> Decision:
 
 @contextmanager
 def open_origins(root: Path, options: UpdateOptions) -> Iterator[PackageOrigins]:
-    """The origins of the package at `root`, to be asked while this context is open."""
+    """Open the origins of the package at `root` for the duration of the context."""
     with Repositories(options) as repositories:
         yield PackageOrigins(root, repositories)

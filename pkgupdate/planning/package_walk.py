@@ -1,14 +1,14 @@
-"""A package and the independent subpackages in it: what follows what, in which order.
+"""Plan a package and its independent subpackages in order.
 
-A package comes before those inside of it, because merging it can bring, move or take away
-subpackages. An independent subpackage takes part in that merge if it still stands where the
-package around it put it (same upstream, same commit): that is how a new ref for it arrives. Then it
-is updated from its own upstream:
+Parents come first, because merging one can add, move or remove subpackages. An independent
+subpackage joins that merge if it still has the upstream and commit that the parent gave it, which
+lets the parent change its ref. It is then updated from its own upstream.
 
-- if the package around it went to another ref, and the subpackage is from the same repository, from
-  inside that package's directory and had the same old ref, it goes to the same new ref (as in kpt);
-- one that has just arrived is left as it came, or fetched if it came as a bare Kptfile, unless that
-  would lead back to a package around it, or from a remote repository to one on the user's disk.
+As in kpt, a subpackage moves to the parent's new ref if it had the same ref and comes from inside
+the parent's upstream directory.
+
+A newly added subpackage is left as it is. A bare Kptfile is fetched, unless that would form a cycle
+or lead from a remote repository to a local one.
 """
 
 from __future__ import annotations
@@ -35,21 +35,21 @@ from pkgupdate.upstream.address import normal_directory
 from pkgupdate.upstream.remote import parse_remote, same_repo
 
 MAX_PACKAGES: Final = 1000
-"""Packages in one run; a guard against packages that hold ever more packages."""
+"""The limit per run, which guards against endlessly nested packages."""
 
 
 _Sections: TypeAlias = "tuple[UpstreamSection | None, LockSection | None]"
-"""What the Kptfile of a package says that it follows, and what was fetched."""
+"""A Kptfile's `upstream` and `upstreamLock`."""
 
 
-class _Around(NamedTuple):
-    """A package that was planned, as those inside of it see it."""
+class _Parent(NamedTuple):
+    """An enclosing package that has already been planned."""
 
     follows: UpstreamSection
     new_ref: str
 
-    def takes_along(self, sub: UpstreamSection) -> bool:
-        """Does a subpackage that follows `sub` go to the new ref too?"""
+    def shares_new_ref(self, sub: UpstreamSection) -> bool:
+        """Return whether a subpackage that follows `sub` also moves to the new ref."""
         directory = normal_directory(self.follows.directory).rstrip("/") + "/"
         return (
             self.new_ref != self.follows.ref == sub.ref
@@ -58,25 +58,25 @@ class _Around(NamedTuple):
         )
 
     def is_same_package(self, sub: UpstreamSection) -> bool:
-        """Does `sub` lead to this very package?"""
+        """Return whether `sub` references this package itself."""
         return source_of(self.follows) == source_of(sub)
 
 
 def brings_along(
     around: UpstreamSection, new_ref: str, versions: tuple[Tree, Tree], place: str, sub: _Sections
 ) -> bool:
-    """Does the update of a package to `new_ref` lead the independent one at `place` elsewhere?
+    """Return whether updating a parent to `new_ref` retargets the subpackage at `place`.
 
-    versions: what was fetched of the package around it, and what arrives.
+    versions: the parent's original and new upstream trees.
     """
-    if sub[0] and _Around(around, new_ref).takes_along(sub[0]):
+    if sub[0] and _Parent(around, new_ref).shares_new_ref(sub[0]):
         return True
     original, upstream = (_sections(tree, place) for tree in versions)
-    return original is not None and original != upstream and _is_as_put(original, sub)
+    return original is not None and original != upstream and _has_original_source(original, sub)
 
 
 class PackageWalk:
-    """Plans a package and everything in it that follows an upstream of its own."""
+    """Plans a package and its independent subpackages."""
 
     def __init__(self, planner: Planner, *, strategy: str | None, recurse: bool) -> None:
         self._planner = planner
@@ -85,16 +85,16 @@ class PackageWalk:
         self.plans: list[PackagePlan] = []
 
     def update(self, ref: str | None) -> None:
-        """Plan the root package, to `ref`, and those inside of it."""
+        """Plan the root package's update to `ref`, then its subpackages."""
         self._update("", ref, self._strategy, ())
 
     def complete(self) -> None:
-        """Only fetch what the root package holds as bare Kptfiles; it itself was just fetched."""
+        """Fetch the subpackages that a newly fetched root holds as bare Kptfiles."""
         follows = self._planner.kptfile("").require_upstream()
-        self._enter("", (_Around(follows, follows.ref),))
+        self._enter("", (_Parent(follows, follows.ref),))
 
     def _update(
-        self, directory: str, ref: str | None, strategy: str | None, around: tuple[_Around, ...]
+        self, directory: str, ref: str | None, strategy: str | None, around: tuple[_Parent, ...]
     ) -> None:
         if len(self.plans) >= MAX_PACKAGES:
             raise PackageError("too-many-packages", f"there are more than {MAX_PACKAGES} packages")
@@ -104,14 +104,14 @@ class PackageWalk:
         self.plans.append(plan)
         if self._recurse:
             new_ref = self._planner.kptfile(directory).require_upstream().ref
-            self._enter(directory, (*around, _Around(follows, new_ref)))
+            self._enter(directory, (*around, _Parent(follows, new_ref)))
 
-    def _enter(self, directory: str, around: tuple[_Around, ...]) -> None:
-        """Go on with the independent packages directly inside a planned one."""
+    def _enter(self, directory: str, around: tuple[_Parent, ...]) -> None:
+        """Plan the independent subpackages directly inside a planned package."""
         inside = [d for d, independent in self._packages(directory).items() if independent]
         for sub in inside:
             if any(sub.startswith(f"{other}/") for other in inside):
-                continue  # it comes with that one
+                continue  # planned with its own parent
             place = path_in(directory, sub)
             try:
                 self._subpackage(place, around)
@@ -120,7 +120,7 @@ class PackageWalk:
                     e.where = Location(file=path_in(place, KPTFILE))
                 raise
 
-    def _subpackage(self, directory: str, around: tuple[_Around, ...]) -> None:
+    def _subpackage(self, directory: str, around: tuple[_Parent, ...]) -> None:
         on_disk = self._planner.workspace.on_disk(path_in(directory, KPTFILE))
         try:
             kptfile = self._planner.kptfile(directory)
@@ -130,32 +130,31 @@ class PackageWalk:
         except PkgUpdateError as e:
             if on_disk is not None:
                 raise
-            self._leave(directory, e.why or e.what)
+            self._skip(directory, e.why or e.what)
             return
         if kptfile.stores_base:
-            self._leave(directory, "its source is not Git; name it to update it")
+            self._skip(directory, "its source is not Git; name it to update it")
         elif kptfile.lock is None and any(outer.is_same_package(follows) for outer in around):
-            self._leave(directory, "it would hold itself")
-        elif _reaches_this_machine(follows, around[-1].follows, on_disk):
-            self._leave(directory, "its Kptfile, which came from elsewhere, names a local path")
+            self._skip(directory, "it would contain itself")
+        elif _introduces_local_path(follows, around[-1].follows, on_disk):
+            self._skip(directory, "its Kptfile came from a remote, but names a local path")
         elif kptfile.lock is not None and on_disk is None:
-            self._enter(directory, (*around, _Around(follows, follows.ref)))
+            self._enter(directory, (*around, _Parent(follows, follows.ref)))
         else:
-            leader = next((outer for outer in reversed(around) if outer.takes_along(follows)), None)
+            leader = next(
+                (outer for outer in reversed(around) if outer.shares_new_ref(follows)), None
+            )
             ref, strategy = (leader.new_ref, self._strategy) if leader else (None, None)
             self._update(directory, ref, strategy, around)
 
-    def _leave(self, directory: str, why: str) -> None:
+    def _skip(self, directory: str, why: str) -> None:
         self._planner.notes.append(f"{printable(directory)} is not fetched: {why}")
 
     def _packages(self, directory: str) -> dict[str, bool]:
         return package_dirs(self._planner.workspace.tree(directory))
 
     def _left_out(self, directory: str, around: UpstreamSection, sides: Sides[Tree]) -> list[str]:
-        """Which subpackages take no part in the merge of the package around them.
-
-        A note says what that one has in their places, if it is something new.
-        """
+        """Return the subpackages excluded from the parent's merge, noting skipped changes."""
         local = [d for d, independent in package_dirs(sides.local).items() if independent]
         found = [d for d in local if not (self._recurse and _takes_part(d, around, sides))]
         changed = _changed_dirs(sides) if found else set()
@@ -168,21 +167,21 @@ class PackageWalk:
                 )
             here, there = (_sections(tree, sub) for tree in (sides.local, sides.upstream))
             if sub in changed and here and here[0]:
-                end = "which does not have it any more"
+                end = "which no longer has it"
                 if there:
-                    other = address_of(there[0]) if there[0] else "a part of its own"
+                    other = address_of(there[0]) if there[0] else "a dependent subpackage"
                     end = f"which has {other} there"
                 self._planner.notes.append(
                     f"{printable(path_in(directory, sub))} follows {address_of(here[0])}; "
-                    f"it was not merged with the package around it, {end}"
+                    f"it was not merged with its parent package, {end}"
                 )
         return found
 
 
-def _reaches_this_machine(
+def _introduces_local_path(
     follows: UpstreamSection, around: UpstreamSection, on_disk: bytes | None
 ) -> bool:
-    """Did a remote upstream bring a Kptfile that follows a repository on the user's own disk?"""
+    """Return whether a remote upstream introduced a reference to a local repository."""
     if parse_remote(follows.repo).scheme != "file" or parse_remote(around.repo).scheme == "file":
         return False
     if on_disk is None:
@@ -192,15 +191,16 @@ def _reaches_this_machine(
 
 
 def _takes_part(directory: str, around: UpstreamSection, sides: Sides[Tree]) -> bool:
-    """Is the independent local subpackage still where the package around it put it?
+    """Return whether an independent subpackage joins its parent's merge.
 
-    One that both sides added takes part if the two are different packages: that is a collision.
+    It does if it still has the upstream and lock that the parent gave it. If both sides added
+    different packages at this path, it joins to produce a collision.
     """
     original, upstream, local = sides.map(lambda tree: _sections(tree, directory))
     if local is None or local[0] is None:
         return True
     if original is not None:
-        return _is_as_put(original, local)
+        return _has_original_source(original, local)
     if upstream is None:
         return _was_moved(local, sides)
     part = f"{normal_directory(around.directory).rstrip('/')}/{directory}"
@@ -208,23 +208,23 @@ def _takes_part(directory: str, around: UpstreamSection, sides: Sides[Tree]) -> 
     return source_of(arriving) != source_of(local[0])
 
 
-def _is_as_put(original: _Sections, local: _Sections) -> bool:
+def _has_original_source(original: _Sections, local: _Sections) -> bool:
     return original[0] == local[0] and original[1] in (None, local[1])
 
 
 def _was_moved(here: _Sections, sides: Sides[Tree]) -> bool:
-    """Did one package that upstream put elsewhere come here as it was, with its folder, say?"""
+    """Return whether exactly one original subpackage with these sections was moved locally."""
     before, now = (kptfile_dirs(tree.entries) for tree in (sides.original, sides.local))
     return [_sections(sides.original, place) for place in before - now].count(here) == 1
 
 
 def _dirs(tree: Tree) -> set[str]:
-    """All directories that hold a file, at any depth."""
+    """Return all directories that contain a file, at any depth."""
     return {directory for path in tree.entries for directory in ancestors(path)}
 
 
 def _changed_dirs(sides: Sides[Tree]) -> set[str]:
-    """All directories of a package in which upstream changed something."""
+    """Return all directories that contain an upstream change."""
     original, upstream = sides.original.entries, sides.upstream.entries
     paths = original.keys() | upstream.keys()
     changed = (path for path in paths if original.get(path) != upstream.get(path))
@@ -232,7 +232,7 @@ def _changed_dirs(sides: Sides[Tree]) -> set[str]:
 
 
 def _sections(tree: Tree, directory: str) -> _Sections | None:
-    """The sections of a package's Kptfile (none if one is broken); None if it is not there."""
+    """Return a Kptfile's sections: (None, None) if it is invalid, None if it is absent."""
     path = f"{directory}/{KPTFILE}"
     if path not in tree.entries:
         return None

@@ -1,4 +1,4 @@
-"""The plan of an update: worked out in memory, shown or carried out afterwards."""
+"""Compute an update plan in memory, and apply it."""
 
 from __future__ import annotations
 
@@ -31,13 +31,13 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True, eq=False)
 class Plan:
-    """What an update does to a package and the packages inside of it.
+    """The changes that an update makes to a package and its subpackages.
 
     root: the folder of the package.
-    packages: the root first, each before those inside of it.
+    packages: the root first, parents before their subpackages.
     changes: paths relative to the root; deletions first, the Kptfiles last.
-    notes: sentences for people about things that are not decisions of the merge.
-    is_rendered: did functions of the pipeline run?
+    notes: messages for the user that are not merge decisions.
+    is_rendered: whether any pipeline function ran.
     """
 
     root: Path
@@ -51,7 +51,7 @@ class Plan:
     def decisions(self) -> list[Decision]:
         """The decisions of all packages, with paths relative to the root."""
         return [
-            _placed(decision, package.directory)
+            _relative_to_root(decision, package.directory)
             for package in self.packages
             for decision in package.decisions
         ]
@@ -63,14 +63,14 @@ class Plan:
 
     @property
     def collisions(self) -> list[Decision]:
-        """Those where both sides changed the same thing in different ways."""
+        """The decisions where both sides changed the same thing differently."""
         from pkgupdate.merge.decisions import Kind
 
         return [decision for decision in self.decisions if decision.kind is Kind.COLLISION]
 
     @property
     def is_empty(self) -> bool:
-        """Is there nothing to do?"""
+        """Whether the plan changes no files."""
         return not self.changes
 
 
@@ -80,7 +80,7 @@ def plan_update(
     repositories: Repositories | None = None,
     narrow: Narrow = lambda directory, sides: sides,
 ) -> Plan:
-    """Work out the update of the package at `root`; writes nothing into it.
+    """Plan the update of the package at `root` without writing to it.
 
     repositories: the upstreams, where several packages share them. narrow: see `Planner`.
     Raises PackageError (package-missing, kptfile-missing, kptfile-broken, upstream-missing,
@@ -104,7 +104,7 @@ def plan_update(
                 return checkout.as_stored(directory, narrow(directory, sides))
 
             plan = plan_tree(checkout.files, options, stored, opened)
-            _name_origins(root, plan, options, opened)
+            _attach_origins(root, plan, options, opened)
         plan.root, plan.changes = root, checkout.on_disk(plan.changes)
         return plan
     except OSError as e:
@@ -116,18 +116,20 @@ def plan_update(
         ) from e
 
 
-def merges_alone(plan: Plan) -> bool:
-    """Is it one package, whose resources merge one by one?"""
+def is_single_resource_merge(plan: Plan) -> bool:
+    """Return whether the plan covers a single package and uses resource-merge."""
     from pkgupdate.planning.strategies import DEFAULT_STRATEGY
 
     return [package.strategy for package in plan.packages] == [DEFAULT_STRATEGY]
 
 
-def as_told(plan: Plan, options: UpdateOptions, repositories: Repositories | None = None) -> Plan:
-    """A plan that was decided field by field, as every command makes and reports it.
+def normalized_plan(
+    plan: Plan, options: UpdateOptions, repositories: Repositories | None = None
+) -> Plan:
+    """Convert a field-by-field plan to the normal form that commands report.
 
-    What nobody decided is taken as upstream has it, with its layout. The same plan if some answer
-    would not count there. options: what it was made with.
+    Values without an answer then keep upstream's formatting. Returns `plan` itself if the
+    conversion would lose an answer. `options` must be those that produced `plan`.
     """
     policy = replace(options.policy, in_detail=False)
     brief = plan_update(plan.root, options._replace(policy=policy), repositories)
@@ -140,7 +142,7 @@ def as_told(plan: Plan, options: UpdateOptions, repositories: Repositories | Non
 
 
 def _with_history(root: Path, options: UpdateOptions, opened: Repositories) -> UpdateOptions:
-    """The options with what tells origins, if a rule of the policy asks for them."""
+    """Add an origin lookup to the options if a policy rule needs history."""
     if not any(rule.asks_history for rule in options.policy.rules):
         return options
     from pkgupdate.planning.origins import try_origins
@@ -148,12 +150,12 @@ def _with_history(root: Path, options: UpdateOptions, opened: Repositories) -> U
     return options._replace(policy=replace(options.policy, origin_of=try_origins(root, opened)))
 
 
-def _name_origins(root: Path, plan: Plan, options: UpdateOptions, opened: Repositories) -> None:
-    """Say of what collides who set the local value; of other decisions, if that is wanted."""
+def _attach_origins(root: Path, plan: Plan, options: UpdateOptions, opened: Repositories) -> None:
+    """Attach the local value's origin to collisions, and on request to other decisions."""
     from pkgupdate.merge.decisions import Kind
 
-    kinds = {Kind.COLLISION, Kind.KEPT} if options.tells_kept else {Kind.COLLISION}
-    kinds = set(Kind) if options.tells_all else kinds
+    kinds = {Kind.COLLISION, Kind.KEPT} if options.trace_kept else {Kind.COLLISION}
+    kinds = set(Kind) if options.trace_all else kinds
     files = {decision.file for decision in plan.decisions if decision.kind in kinds}
     if not files:
         return
@@ -161,7 +163,7 @@ def _name_origins(root: Path, plan: Plan, options: UpdateOptions, opened: Reposi
 
     origin_of = options.policy.origin_of
     if origin_of is None:
-        known = (opened, None) if options.tells_sources else (None, files)
+        known = (opened, None) if options.trace_sources else (None, files)
         origin_of = try_origins(root, *known)
     if origin_of:
         for package in plan.packages:
@@ -177,10 +179,10 @@ def plan_tree(
     narrow: Narrow = lambda directory, sides: sides,
     repositories: Repositories | None = None,
 ) -> Plan:
-    """Work out the update of a package, wherever its files are.
+    """Plan the update of a package given as a tree.
 
-    tree: has a Kptfile at its top. narrow: see `Planner`. Raises what `plan_update` raises for
-    faults of the package and of its upstream, and OSError for files that cannot be read.
+    tree: has a Kptfile at its root. narrow: see `Planner`.
+    Raises the package and upstream errors of `plan_update`, and OSError for unreadable files.
     """
     from pkgupdate.planning.package_walk import PackageWalk
     from pkgupdate.planning.planner import Planner
@@ -211,10 +213,11 @@ def plan_tree(
 
 
 def apply_plan(plan: Plan, *, is_step: bool = False) -> None:
-    """Write what was planned, all or nothing.
+    """Write a plan atomically.
 
-    is_step: it is one of a walk. Raises ApplyError as `journal.apply_changes` does, and
-    PkgUpdateError `collisions` where a rule of the policy leaves something for people to decide.
+    is_step: the plan is one step of a walk.
+    Raises ApplyError as `journal.apply_changes` does, and PkgUpdateError `collisions` if a policy
+    rule requires a manual decision.
     """
     if refused := [d for d in plan.collisions if d.keeps_from_writing(collisions_fail=False)]:
         from pkgupdate.planning.refusals import refused_for
@@ -230,7 +233,7 @@ def apply_plan(plan: Plan, *, is_step: bool = False) -> None:
 
 @contextmanager
 def exclusive(root: Path) -> Iterator[list[str]]:
-    """Keep other updates away from the package, and recover one that died; gives notes about it.
+    """Lock the package, recover any interrupted update, and yield notes about the recovery.
 
     Raises ApplyError `package-locked`, and what `journal.recover` raises.
     """
@@ -241,10 +244,10 @@ def exclusive(root: Path) -> Iterator[list[str]]:
             from pkgupdate.journal.journal import recover
 
             recovered = recover(root)
-        yield [f"an earlier update had broken off; it was {recovered} first"] if recovered else []
+        yield [f"an earlier update was interrupted; it was {recovered} first"] if recovered else []
 
 
-def _placed(decision: Decision, directory: str) -> Decision:
+def _relative_to_root(decision: Decision, directory: str) -> Decision:
     if not directory:
         return decision
     new_path = path_in(directory, decision.new_path) if decision.new_path else ""

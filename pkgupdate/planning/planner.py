@@ -1,4 +1,4 @@
-"""Planning the update of one package in a workspace: what to fetch, to merge and to lock."""
+"""Plan the update of one package in a workspace: fetch, merge and update the lock."""
 
 from __future__ import annotations
 
@@ -45,20 +45,20 @@ if TYPE_CHECKING:
 _SHORTEST_COMMIT = 7
 
 Narrow: TypeAlias = Callable[[str, Sides[Tree]], Sides[Tree]]
-"""Given a package's directory and its three trees, what of them takes part in the merge."""
+"""Given a package's directory and three trees, returns the parts to merge."""
 
 
 @dataclass(slots=True, eq=False)
 class PackagePlan:
-    """What an update does to one package.
+    """The planned update of one package.
 
-    directory: relative to the root package, empty for that one.
+    directory: relative to the root package, empty for the root itself.
     repo: without credentials. upstream_directory: where the package is in it.
-    from_ref, from_commit: what was last fetched; empty if nothing was.
-    to_ref: what the lock names; to_commit: the commit that it means now.
+    from_ref, from_commit: the old lock; empty if there was none.
+    to_ref, to_commit: the new lock.
     decisions: file paths are relative to this package.
-    newer: if there is nothing to do, a newer version than that which the ref names; None if the
-        tags are of no form that has an order.
+    newer: a newer version to suggest when the package is up to date; None if the
+        tags cannot be ordered.
     texts: the original and upstream files, unless the upstream is an unfiltered Git folder.
     """
 
@@ -78,7 +78,7 @@ class PackagePlan:
 
 
 class Planner:
-    """Plans packages of one workspace one after the other; `notes` are for people."""
+    """Plans the packages of a workspace in sequence, collecting `notes` for the user."""
 
     def __init__(
         self,
@@ -94,7 +94,7 @@ class Planner:
         self._narrow = narrow
 
     def kptfile(self, directory: str) -> Kptfile:
-        """The Kptfile of the package in a directory. Raises PackageError `kptfile-broken`."""
+        """Read the Kptfile in a directory. Raises PackageError `kptfile-broken`."""
         path = path_in(directory, KPTFILE)
         return read_kptfile(self.workspace.read(path), path)
 
@@ -106,11 +106,11 @@ class Planner:
         strategy: str | None = None,
         left_out: Callable[[Sides[Tree]], list[str]] = lambda sides: [],
     ) -> PackagePlan:
-        """Plan the package in a directory; its new content is in the workspace afterwards.
+        """Plan the package in a directory, and put its new content into the workspace.
 
-        ref, strategy: None takes those in its Kptfile. left_out: given the three trees, says which
-        directories take no part in the merge.
-        Raises PackageError and UpstreamError as described where they come from.
+        ref, strategy: None uses the Kptfile's value.
+        left_out: given the three trees, returns the directories to exclude from the merge.
+        Raises PackageError and UpstreamError.
         """
         kptfile = self.kptfile(directory)
         follows = kptfile.require_upstream()
@@ -124,7 +124,7 @@ class Planner:
         if wanted == LATEST and kptfile.tracking and _has_only_branch(upstream, follows):
             wanted = follows.ref
         preload("merge")
-        lock = self._fetched(kptfile, directory, upstream, upstream_directory)
+        lock = self._base_lock(kptfile, directory, upstream, upstream_directory)
         pinned = None if directory else self._options.resolved
         resolved = pinned or upstream.fetch_ref(
             wanted,
@@ -150,8 +150,8 @@ class Planner:
         self._note_moved_tag(directory, upstream, follows, lock, resolved)
         if resolved.passed_over:
             self.notes.append(
-                f"{printable(resolved.passed_over)} is the newest version, and older than "
-                f"{printable(resolved.ref)}, which was fetched; it is taken if you name it"
+                f"{printable(resolved.passed_over)} is the highest version, but is older than "
+                f"{printable(resolved.ref)}; give the version explicitly to downgrade"
             )
         following = follows._replace(
             ref=written_ref(wanted, resolved, follows.ref),
@@ -161,7 +161,7 @@ class Planner:
         if lock and is_fetched:
             plan.newer = self._newer(upstream, wanted, upstream_directory, lock, resolved)
         if is_fetched and plan.strategy not in RESETTING:
-            if following != follows or self._is_named(directory):
+            if following != follows or self._has_explicit_original(directory):
                 self._lock(directory, kptfile, following, resolved)
             return plan
         if self._options.require_signed:
@@ -180,7 +180,7 @@ class Planner:
                 for one in (lock, resolved)
             )
             self.notes.append(
-                f"{place}this goes back from {old} to {new}, which lacks some of its changes"
+                f"{place}this downgrades from {old} to {new}, which lacks some of its changes"
             )
         self.merge(plan, sides, left_out)
         self._lock(directory, self.kptfile(directory), following, resolved)
@@ -228,13 +228,13 @@ class Planner:
             policy_in(self._options.policy, directory),
             self._options.schema_entries,
             self._options.merge_comments,
-            self._setters_around(directory),
+            self._parent_setters(directory),
         )
         taking_part = self._narrow(directory, taking_part)
         if self._options.render:
-            from pkgupdate.planning.rendered import as_fetched, rendered_alike
+            from pkgupdate.planning.rendered import as_fetched, rendered_sides
 
-            taking_part, names = rendered_alike(taking_part, self._options.render)
+            taking_part, names = rendered_sides(taking_part, self._options.render)
             merged = merge(taking_part, settings)
             if self._options.after_merge and not directory:
                 merged = self._options.after_merge(taking_part, merged, settings, plan.strategy)
@@ -267,8 +267,8 @@ class Planner:
                 f"to apply them, run this {when}: {printable(command)}"
             )
 
-    def _setters_around(self, directory: str) -> Setters:
-        """What the functions of packages around this one fill in: before this update, and now."""
+    def _parent_setters(self, directory: str) -> Setters:
+        """Return the setter values of enclosing packages, before and after this update."""
         from pkgupdate.merge.rules.setters import Setters
         from pkgupdate.package.load.setters import setters_given
 
@@ -288,18 +288,18 @@ class Planner:
         above = setters_above(self._options.root)
         return Setters({**before, **above}, {**now, **above})
 
-    def _is_named(self, directory: str) -> bool:
-        """Did the user say what the files of this package come from?"""
+    def _has_explicit_original(self, directory: str) -> bool:
+        """Return whether `--original` applies to this package."""
         return self._options.original is not None and not directory
 
-    def _fetched(
+    def _base_lock(
         self, kptfile: Kptfile, directory: str, upstream: Upstream, upstream_directory: str
     ) -> LockSection | None:
-        """What the merge starts from; None if there is nothing yet that a merge could lose.
+        """Return the lock of the merge base; None if the merge starts from an empty tree.
 
         Raises PackageError `lock-missing`.
         """
-        if self._is_named(directory):
+        if self._has_explicit_original(directory):
             wanted = check_ref(self._options.original or "")
             found = upstream.resolve(
                 wanted, upstream_directory, prereleases=self._options.prereleases
@@ -311,9 +311,9 @@ class Planner:
                 return kptfile.lock
             except PackageError:
                 return None
-        has_arrived = self.workspace.on_disk(path_in(directory, KPTFILE)) is None
+        is_added = self.workspace.on_disk(path_in(directory, KPTFILE)) is None
         is_bare = set(self.workspace.tree(directory).entries) == {KPTFILE}
-        return kptfile.lock if has_arrived or is_bare else kptfile.require_lock()
+        return kptfile.lock if is_added or is_bare else kptfile.require_lock()
 
     def _sides(
         self,
@@ -347,18 +347,18 @@ class Planner:
                 hint="correct the path in the Kptfile, or remove it and run: pkgupdate adopt",
             )
         new = CommitTree(upstream, resolved.commit, upstream_directory)
-        here = self.workspace.tree(directory)
+        local = self.workspace.tree(directory)
         if lock is None or original is None:
-            return Sides(EMPTY_TREE, new, here)
+            return Sides(EMPTY_TREE, new, local)
         from pkgupdate.planning.left_behind import with_left_behind
 
         expect_changes(original, new)
-        return with_left_behind(Sides(original, new, here), locked_upstream, lock)
+        return with_left_behind(Sides(original, new, local), locked_upstream, lock)
 
     def _holder_of(self, lock: LockSection, directory: str, upstream: Upstream) -> Upstream:
-        """The repository that has the locked commit, now that the package follows another one.
+        """Find the repository with the locked commit after the upstream address changed.
 
-        Most often the whole repository moved, and the old address answers no more.
+        The new address is tried first: usually the repository moved and the old one is gone.
         """
         try:
             upstream.ensure([lock.commit], directory)
@@ -405,7 +405,7 @@ class Planner:
         lock: LockSection | None,
         resolved: Resolved,
     ) -> None:
-        """Say so if the tag that was fetched is another commit today; the base stays the commit."""
+        """Add a note if the locked tag has moved. The locked commit remains the merge base."""
         if lock is None or resolved.kind == "commit" or not same_repo(lock.repo, follows.repo):
             return
         now = upstream.tag_now(lock.ref.removeprefix("refs/tags/"))
@@ -414,7 +414,7 @@ class Planner:
             self.notes.append(
                 f"{place}tag {printable(lock.ref)} moved since it was fetched "
                 f"({lock.commit[:12]} then, {now[:12]} now); "
-                "the commit that was fetched is the base of the merge"
+                "the locked commit is used as the merge base"
             )
 
 
@@ -425,9 +425,9 @@ def _has_only_branch(upstream: Upstream, follows: UpstreamSection) -> bool:
 
 
 def is_older(upstream: Upstream, resolved: Resolved, lock: LockSection) -> bool:
-    """Is this older than what the package has now: a lower version, else commit?
+    """Return whether the update is a downgrade, by version or else by commit history.
 
-    A lower version that has all of the other's changes only follows another numbering.
+    A lower version that contains all of the locked version's changes is only a renumbering.
     """
     if not same_repo(lock.repo, upstream.repo):
         return False
@@ -438,7 +438,7 @@ def is_older(upstream: Upstream, resolved: Resolved, lock: LockSection) -> bool:
 
 
 def _is_fetched(follows: UpstreamSection, lock: LockSection, resolved: Resolved) -> bool:
-    """Is the commit to update to the one that was fetched? (kpt keeps short ids short.)"""
+    """Return whether the target is the locked commit, which kpt may have abbreviated."""
     return (
         len(lock.commit) >= _SHORTEST_COMMIT
         and resolved.commit.startswith(lock.commit)
@@ -447,9 +447,9 @@ def _is_fetched(follows: UpstreamSection, lock: LockSection, resolved: Resolved)
 
 
 def written_ref(wanted: str, resolved: Resolved, present: str = "") -> str:
-    """What `upstream.git.ref` becomes: what was asked for; what a constraint chose.
+    """Return the new `upstream.git.ref`: the requested ref, or the tag a constraint chose.
 
-    present: what it is now, which stays if it names the same.
+    present: the current value, which is kept if it names the same ref.
     """
     names = (name for name in (wanted, present) if name)
     return next((n for n in names if f"/{resolved.ref}".endswith(f"/{n}")), resolved.ref)

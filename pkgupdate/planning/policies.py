@@ -1,4 +1,4 @@
-"""The policies of the packages inside of a package, where one update takes all of them along."""
+"""Combine and extend the policies of a package and its subpackages."""
 
 from __future__ import annotations
 
@@ -26,9 +26,9 @@ from pkgupdate.settings.policy_file import (
 
 
 def with_inner_protections(policy: Policy, tree: Tree) -> Policy:
-    """The policy of a package with what the policy files of its subpackages protect.
+    """Add the protections of subpackage policy files to a policy.
 
-    All else that those say counts where such a subpackage is updated by itself. Raises as
+    Their other settings apply only when the subpackage is updated directly. Raises as
     `read_policy_file` does.
     """
     found: list[Target] = []
@@ -45,7 +45,7 @@ def with_inner_protections(policy: Policy, tree: Tree) -> Policy:
 def with_protections(
     root: Path, changes: Sequence[FileChange], targets: Sequence[Target]
 ) -> list[FileChange]:
-    """The planned changes of the package at `root`, with more protections in its policy file."""
+    """Extend the planned changes to add protections to the package's policy file."""
     if not targets:
         return list(changes)
     from pkgupdate.settings.policy_edit import with_protection
@@ -61,13 +61,13 @@ def with_protections(
 
 
 def makes_policy(changes: Iterable[FileChange]) -> bool:
-    """Is a policy file among them that names the schema, and that was not there before?"""
+    """Return whether the changes create a policy file that references the JSON Schema."""
     made = (c.after for c in changes if c.path in POLICY_FILES and c.before is None)
     return any(after and SCHEMA.encode() in after.content for after in made)
 
 
 def protections_after(root: Path, changes: Sequence[FileChange]) -> tuple[Target, ...]:
-    """What the policy file of the package at `root` protects once these changes are made.
+    """Return the protections in the package's policy file after these changes.
 
     Raises as `read_policy_file` does.
     """
@@ -76,7 +76,7 @@ def protections_after(root: Path, changes: Sequence[FileChange]) -> tuple[Target
 
 
 def policy_in(policy: Policy, directory: str) -> Policy:
-    """The policy as it reads inside a directory: its file paths lose that prefix."""
+    """Return the policy with its file paths made relative to a subdirectory."""
     if not directory:
         return policy
     prefix = directory + "/"
@@ -108,7 +108,7 @@ def policy_in(policy: Policy, directory: str) -> Policy:
 def _policy_after(
     root: Path, changes: Sequence[FileChange]
 ) -> tuple[FileChange | None, FileState | None, FileState | None]:
-    """The planned change of the policy file, and the file before and after it."""
+    """Return the policy file's planned change, and its state before and after."""
     name = policy_path(root).name
     planned = next((change for change in changes if change.path == name), None)
     before = planned.before if planned else state_in(DiskTree(root), name)

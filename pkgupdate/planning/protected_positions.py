@@ -1,7 +1,7 @@
-"""Protections that name an item of a list by its position, where an update puts another one.
+"""Detect protections whose list index points to a different item after an update.
 
-`protect` names items by what tells them, where anything does. Older policy files, and those that
-people write, may have positions.
+`protect` identifies items by key where possible, but older or hand-written policies may use
+indexes.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from pkgupdate.provenance.marks import mark_at
 
 
 def displaced(protected: Iterable[Target], changes: Iterable[FileChange]) -> Iterator[str]:
-    """What to say of each protection that is about another item after these changes than before."""
+    """Yield a note for each protection that these changes shift to a different item."""
     targets = [target for target in protected if positions_in(target.path)]
     for change in changes if targets else ():
         if not (change.before and change.after) or route_of(change.path) is not Route.RESOURCES:
@@ -34,15 +34,15 @@ def displaced(protected: Iterable[Target], changes: Iterable[FileChange]) -> Ite
             for target in targets:
                 if not target.names(resource, change.path):
                     continue
-                if path := _lasting(target.path, before[resource], after[resource]):
+                if path := _keyed_path(target.path, before[resource], after[resource]):
                     yield (
-                        f"{target} is protected by its position, where another item stands after "
-                        f"this update; for the one before, the policy needs the path {path}"
+                        f"{target} is protected by its position, which holds another item after "
+                        f"this update; to protect the original item, use the path {path}"
                     )
 
 
-def _lasting(pattern: Pattern, before: Value, after: Value) -> str:
-    """The path of the item by what tells it, if another one has its position now; else nothing."""
+def _keyed_path(pattern: Pattern, before: Value, after: Value) -> str:
+    """Return an item's key-based path if a different item now has its index; else empty."""
     path = tuple(key for key in pattern if not isinstance(key, Wildcard))
     place = positions_in(path)[0]
     position = path[place]

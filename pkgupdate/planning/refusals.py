@@ -1,4 +1,4 @@
-"""What has to be true of a local package before an update plans anything."""
+"""Check the preconditions for updating a local package."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _NEAR_DEPTH = 3
 
 
 def check_package(root: Path) -> None:
-    """Refuse a path that is no package folder.
+    """Refuse a path that is not a package folder.
 
     Raises PackageError `package-missing`, `sparse-checkout`, `kptfile-missing` (with the packages
     nearby), `kptfile-broken`.
@@ -32,13 +32,13 @@ def check_package(root: Path) -> None:
             raise PackageError(
                 "sparse-checkout",
                 f"a sparse checkout hides {root}",
-                hint=f"show it first: git sparse-checkout add {root}",
+                hint=f"check it out first: git sparse-checkout add {root}",
             )
         raise PackageError(
             "package-missing",
-            f"{root} is a file, and no folder" if root.exists() else f"there is no folder {root}",
+            f"{root} is a file, not a folder" if root.exists() else f"there is no folder {root}",
             hint=_submodule_hint(root)
-            or "name the folder of the package, or run the command inside of it",
+            or "specify the package folder, or run the command inside it",
         )
     kptfile = root / KPTFILE
     if kptfile.is_symlink():
@@ -47,7 +47,7 @@ def check_package(root: Path) -> None:
             "the Kptfile cannot be read",
             where=Location(file=KPTFILE),
             why="it is a link",
-            hint="replace the link by the file",
+            hint="replace the link with a regular file",
         )
     if not kptfile.is_file():
         near = [str(path) for path in _packages_near(root)]
@@ -55,12 +55,12 @@ def check_package(root: Path) -> None:
             raise PackageError(
                 "sparse-checkout",
                 f"a sparse checkout hides the packages in {root}",
-                hint="show them first: git sparse-checkout add FOLDER, "
+                hint="check them out first: git sparse-checkout add FOLDER, "
                 "or git sparse-checkout disable",
             )
         raise PackageError(
             "kptfile-missing",
-            f"{root} is no package: it has no Kptfile",
+            f"{root} is not a package: it has no Kptfile",
             hint=f"did you mean: {', '.join(near[:MAX_LISTED])}?"
             if near
             else _submodule_hint(root)
@@ -77,8 +77,7 @@ def _submodule_hint(root: Path) -> str:
 def check_clean(checkout: Checkout, *, allow_dirty: bool) -> None:
     """Refuse a package with uncommitted work in its Git repository, if it is in one.
 
-    Ignored files, files outside of the package, and what people say of updates (its policy file) do
-    not matter.
+    Ignored files, files outside the package and its policy file are exempt.
     Raises PackageError `package-unmerged` (always), `package-dirty` (unless `allow_dirty`);
     UpstreamError `git-missing`.
     """
@@ -87,10 +86,10 @@ def check_clean(checkout: Checkout, *, allow_dirty: bool) -> None:
     if unmerged:
         raise PackageError(
             "package-unmerged",
-            "the package has conflicts of an earlier Git merge",
+            "the package has unresolved Git conflicts",
             where=Location(file=ascii(unmerged[0])[1:-1]),
             why=listed(unmerged),
-            hint="decide them with `pkgupdate resolve`, and commit first",
+            hint="resolve them with `pkgupdate resolve`, and commit first",
         )
     dirty = sorted(states.keys() - {*POLICY_FILES, SCHEMA})
     if dirty and not allow_dirty:
@@ -110,7 +109,7 @@ def check_clean(checkout: Checkout, *, allow_dirty: bool) -> None:
 
 
 def listed(paths: list[str]) -> str:
-    """The first few paths, one a line, and how many more there are."""
+    """List the first few paths, one per line, and count the rest."""
     from pkgupdate.printable import printable
 
     more = len(paths) - MAX_LISTED
@@ -119,7 +118,7 @@ def listed(paths: list[str]) -> str:
 
 
 def _packages_near(root: Path) -> Iterable[Path]:
-    """The package around the folder, else those a few levels below it."""
+    """Return the enclosing package, or else the nearest packages below the folder."""
     for parent in root.resolve().parents:
         if (parent / KPTFILE).is_file():
             return [parent]
@@ -132,7 +131,7 @@ def _packages_near(root: Path) -> Iterable[Path]:
 
 
 def refused_for(collisions: Sequence[Decision]) -> PkgUpdateError:
-    """The error for collisions where the settings say that none may be."""
+    """Return the error for collisions that the settings do not allow."""
     files = list(dict.fromkeys(printable(decision.file) for decision in collisions))
     rulings = dict.fromkeys(d.ruling.name for d in collisions if d.ruling and d.ruling.is_open)
     places = sum(len(decision.questions) for decision in collisions)
@@ -142,7 +141,7 @@ def refused_for(collisions: Sequence[Decision]) -> PkgUpdateError:
         f"{number}; nothing was written",
         where=Location(files[0]) if len(files) == 1 else None,
         why=f"in {', '.join(files)}" if len(files) > 1 else "",
-        hint=f"{', '.join(rulings)} wants a person to decide: pkgupdate plan --edit"
+        hint=f"{', '.join(rulings)} requires a manual decision: pkgupdate plan --edit"
         if rulings
         else "decide them with --on-conflict upstream, local or ask",
     )

@@ -1,7 +1,7 @@
-"""Merging a package whose functions ran: what they wrote here is no local change.
+"""Merge a rendered package without treating function output as local changes.
 
-Both versions of upstream are rendered by the functions of the local package, as those are
-configured here. So what they set is the same on all sides, and reaches what upstream adds.
+Both upstream versions are rendered with the local pipeline and its configuration. The generated
+values are then equal on all sides, and also apply to resources that upstream adds.
 """
 
 from __future__ import annotations
@@ -21,25 +21,25 @@ from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.trees import changed_tree
 
 
-def rendered_alike(
+def rendered_sides(
     sides: Sides[Tree], settings: RenderSettings
 ) -> tuple[Sides[Tree], Mapping[Identity, Identity]]:
-    """The three versions to merge, and upstream's own names of resources that functions renamed.
+    """Return the rendered sides, and the upstream identity of each renamed resource.
 
     Raises what `run_pipelines` raises.
     """
     original = run_pipelines(sides.original, settings, sides.local).changes
     upstream = run_pipelines(sides.upstream, settings, sides.local).changes
-    alike = Sides(
+    rendered = Sides(
         changed_tree(sides.original, original), changed_tree(sides.upstream, upstream), sides.local
     )
-    return alike, dict(_renamed(upstream))
+    return rendered, dict(_renamed(upstream))
 
 
 def as_fetched(
     changes: Iterable[FileChange], names: Mapping[Identity, Identity]
 ) -> Iterator[FileChange]:
-    """The changes of a merge, with merge comments that say what upstream calls a resource."""
+    """Rewrite merge comments in the changes to use upstream's unrendered identities."""
     for change in changes:
         text = decode(change.after.content) if change.after and names else None
         if change.after is None or text is None:

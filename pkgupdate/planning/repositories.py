@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 class Repositories:
-    """A context manager that ends the Git children of all repositories."""
+    """A context manager that opens repositories and stops their Git processes."""
 
     def __init__(self, options: UpdateOptions) -> None:
         self._options = options
@@ -35,11 +35,11 @@ class Repositories:
     def shared(
         cls, repositories: Repositories | None, options: UpdateOptions
     ) -> AbstractContextManager[Repositories]:
-        """Those that several packages share, which somebody else ends, or own ones."""
+        """Borrow the given repositories without closing them, or open new ones."""
         return nullcontext(repositories) if repositories else cls(options)
 
     def open(self, repo: str) -> Upstream:
-        """The repository at an address. Raises UpstreamError `bad-address`."""
+        """Open the repository at an address. Raises UpstreamError `bad-address`."""
         from pkgupdate.upstream.repository import Upstream
 
         key = parse_remote(repo).key
@@ -62,9 +62,9 @@ class Repositories:
         return self._open[key]
 
     def fetch_in_advance(self, packages: Iterable[tuple[Path, str | None]]) -> None:
-        """Fetch what updates of the packages to these refs need, from each repository at once.
+        """Prefetch for several package updates, contacting the repositories concurrently.
 
-        What fails here fails again, and is told, where the package is updated.
+        Errors are ignored here; they recur and are reported when each package is updated.
         """
         groups: dict[Upstream, list[tuple[str, UpstreamSection, LockSection | None]]] = {}
         for root, ref in packages:
@@ -87,7 +87,7 @@ class Repositories:
         upstream, wanted = group
         places = []
         with suppress(UpstreamError):
-            upstream.refs()  # one list, and below one fetch, for all packages
+            upstream.refs()  # one ref listing serves all packages
             for ref, follows, lock in wanted:
                 directory = normal_directory(follows.directory)
                 with suppress(UpstreamError):
@@ -101,6 +101,6 @@ class Repositories:
 
 
 def public_repo(repo: str) -> str:
-    """The address as it is stored in a lock: as written, but for credentials."""
+    """Return the address to store in a lock: as written, without credentials."""
     remote = parse_remote(repo)
     return remote.public if remote.secrets else repo

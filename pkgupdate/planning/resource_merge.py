@@ -1,4 +1,4 @@
-"""The strategy resource-merge, on which others build."""
+"""The resource-merge strategy, on which the other strategies build."""
 
 from __future__ import annotations
 
@@ -18,24 +18,24 @@ if TYPE_CHECKING:
 
 
 class MergeSettings(NamedTuple):
-    """What a strategy needs to know besides the trees."""
+    """A strategy's inputs besides the trees."""
 
     policy: Policy
     schema_entries: tuple[SchemaEntry, ...] = ()
     merge_comments: bool = True
     around: Setters | None = None
-    """What the functions of packages around this one fill in."""
+    """The setter values of enclosing packages."""
 
 
 def setters_above(root: Path | None) -> Mapping[str, str]:
-    """What the packages around the one at `root` fill in, on disk, in its repository."""
+    """Read the setter values of the packages that enclose `root` in its repository."""
     from pkgupdate.package.load.setters import setters_given
     from pkgupdate.package.tree import DiskTree, state_in
     from pkgupdate.settings.policy_file import folders_around
 
     found: dict[str, str] = {}
-    for folder, way in folders_around(root) if root else ():
-        if way:
+    for folder, relative_path in folders_around(root) if root else ():
+        if relative_path:
 
             def read(path: str, folder: Path = folder) -> bytes | None:
                 state = state_in(DiskTree(folder, paths=[path]), path)

@@ -201,4 +201,4 @@ def _cautions(old: Base, new: Base, given: SourceInput) -> Iterator[str]:
                 "pass two runs (--from A --from B) to keep the current ones"
             )
     if higher_version(new.version, old.version) == old.version:
-        yield f"this goes back from {printable(old.version)} to {printable(new.version)}"
+        yield f"this downgrades from {printable(old.version)} to {printable(new.version)}"

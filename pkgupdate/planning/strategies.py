@@ -5,8 +5,8 @@
     force-delete-replace   everything becomes upstream's, whatever was changed locally
     copy-merge             upstream's files replace local ones, other local files stay
 
-The root Kptfile is merged, but stays local with force-delete-replace, as in kpt. What carries a
-strategy out is loaded when it is used.
+The root Kptfile is merged, but stays local with force-delete-replace, as in kpt. The whole-file
+strategies are imported on first use.
 """
 
 from __future__ import annotations
@@ -24,14 +24,14 @@ if TYPE_CHECKING:
 
 DEFAULT_STRATEGY: Final = "resource-merge"
 RESETTING: Final = ("force-delete-replace", "copy-merge")
-"""Strategies that have something to do though upstream has nothing new: local changes go."""
+"""Strategies that discard local changes even if upstream has not changed."""
 
 
 Strategy: TypeAlias = "Callable[[Sides[Tree], MergeSettings], PackageMerge]"
 
 
 def strategy_named(name: str) -> Strategy:
-    """The strategy of this name. Raises PackageError `strategy-unknown` with near matches."""
+    """Look up a strategy. Raises PackageError `strategy-unknown` with suggestions."""
     if name in _STRATEGIES:
         return _STRATEGIES[name]
     import difflib
@@ -40,7 +40,7 @@ def strategy_named(name: str) -> Strategy:
     raise PackageError(
         "strategy-unknown",
         f"there is no update strategy {name!r}",
-        hint=f"did you mean {near[0]}?" if near else f"there are: {', '.join(_STRATEGIES)}",
+        hint=f"did you mean {near[0]}?" if near else f"use one of: {', '.join(_STRATEGIES)}",
     )
 
 

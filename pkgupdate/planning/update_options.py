@@ -1,4 +1,4 @@
-"""What a user may choose about an update or a fetch."""
+"""The options of an update or fetch."""
 
 from __future__ import annotations
 
@@ -46,25 +46,25 @@ class SourceInput:
 class UpdateOptions(NamedTuple):
     """Choices for one run.
 
-    ref: where to update to; None takes the ref in the Kptfile.
-    strategy: None takes the one in the Kptfile.
+    ref: the target; None uses the ref in the Kptfile.
+    strategy: None uses the Kptfile's strategy.
     save_strategy: write the strategy of this run into the Kptfile.
-    original: the version that the files of the package come from; None takes the `upstreamLock`.
-    accept_upstream: where no such version is known, let upstream win wherever files differ.
+    original: the merge base; None uses `upstreamLock`.
+    accept_upstream: if the merge base is unknown, let upstream win wherever files differ.
     allow_dirty: update although the package has uncommitted work.
-    schema_entries: what the policy says about types that have no schema.
-    merge_comments: add `# kpt-merge:` to resources that arrive.
-    allow_outside_links: make links that lead out of the package.
+    schema_entries: the policy's list rules for types that have no schema.
+    merge_comments: add `# kpt-merge:` to new resources.
+    allow_outside_links: create symlinks that point outside the package.
     recurse: update independent subpackages too.
-    offline, timeout, cache_dir, log, progress, note: as `Upstream` takes them.
+    offline, timeout, cache_dir, log, progress, note: see `Upstream`.
     prereleases: version constraints may choose prereleases.
-    tells_kept: name the commits behind local values that stay, not only behind what collides.
-    tells_all: name them behind all. tells_sources: say also which values came from upstream.
-    in_place_of: earlier commits, by those that refs mean now: a branch as it was.
-    render: run the functions of pipelines, too; None: do not.
+    trace_kept: attribute kept local values to commits, in addition to collisions.
+    trace_all: attribute every decision. trace_sources: also identify values from upstream.
+    in_place_of: maps a ref's current commit to an earlier commit to use instead.
+    render: how to run pipeline functions; None disables rendering.
     require_signed: only take commits with a signature that Git trusts.
-    root: where the package is on disk, maybe inside of others that fill in values.
-    resolved: what `ref` means for the root package, if that was settled earlier.
+    root: the package's folder. Enclosing packages may supply setter values.
+    resolved: the root package's `ref`, if it is already resolved.
     recorded: the package after this update, whose stored base replaces a download.
     replay_images: globs of the images that upstream's commit trailers may start.
     after_merge: when rendering, amends the root package's merge. See `StepReplay.extend`.
@@ -86,9 +86,9 @@ class UpdateOptions(NamedTuple):
     cache_dir: Path | None = None
     prereleases: bool = False
     require_signed: bool = False
-    tells_kept: bool = False
-    tells_all: bool = False
-    tells_sources: bool = False
+    trace_kept: bool = False
+    trace_all: bool = False
+    trace_sources: bool = False
     in_place_of: Mapping[str, str] = {}
     render: RenderSettings | None = None
     log: Callable[[str], None] | None = None
@@ -110,7 +110,7 @@ class UpdateOptions(NamedTuple):
         *,
         in_detail: bool = False,
     ) -> UpdateOptions:
-        """What the settings of a run say. in_detail: see `Policy`."""
+        """Build the options from a run's settings. in_detail: see `Policy`."""
         cache_dir, save_strategy = config["cache_dir"], config["save_strategy"]
         return cls(
             ref=ref,

@@ -1,7 +1,6 @@
-"""The strategies that take whole files: fast-forward, force-delete-replace and copy-merge.
+"""The whole-file strategies: fast-forward, force-delete-replace and copy-merge.
 
-No local change is lost, and no change of upstream's Kptfile is left out, without a decision of the
-rule `strategy`.
+Every overwritten local change and skipped Kptfile change is reported under the rule `strategy`.
 """
 
 from __future__ import annotations
@@ -34,34 +33,33 @@ from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.settings.policy_file import is_policy_file
 
-_LOST: Final = "the strategy puts upstream's version in place of the local change"
+_OVERWRITTEN: Final = "the strategy overwrites the local change with upstream's version"
 
 
 def fast_forward(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
-    """Take what upstream changed, once it is sure that nothing local is in the way.
+    """Apply upstream's changes if there are no local changes.
 
-    Local files keep their layout. What an update or a fetch writes itself does not count: the
-    Kptfile's name, `upstream` and `upstreamLock`, merge comments. Nor do packages inside of it that
-    follow an upstream of their own: what was changed there is kept.
-    Raises PackageError `local-changes` with the files.
+    Local formatting is kept. Merge comments and the Kptfile's name, `upstream` and `upstreamLock`
+    do not count as changes. Neither do edits in independent subpackages, which are kept. Raises
+    PackageError `local-changes`, listing the files.
     """
-    followers = [d for d, independent in package_dirs(sides.local).items() if independent]
-    differing = local_changes(sides.map(lambda tree: without(tree, followers)))
+    subpackages = [d for d, independent in package_dirs(sides.local).items() if independent]
+    differing = local_changes(sides.map(lambda tree: without(tree, subpackages)))
     if differing:
         raise PackageError(
             "local-changes",
             "the package was changed locally, so it cannot be fast-forwarded",
             why=listed(differing),
-            hint="take the changes back, or update with --strategy resource-merge",
+            hint="revert the changes, or update with --strategy resource-merge",
         )
     return resource_merge(sides, settings._replace(around=None))
 
 
 def force_delete_replace(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
-    """Make every file upstream's, and delete all others; the root Kptfile and policies stay."""
+    """Replace all files with upstream's, keeping the root Kptfile and local policy files."""
     policies = {path for path in sides.local.entries if is_policy_file(path)}
     paths = {*sides.upstream.entries, *(sides.local.entries.keys() - policies)} - {KPTFILE}
-    merge = _replace_but(_followers(sides), sides, paths, settings)
+    merge = _replace_except(_bare_subpackages(sides), sides, paths, settings)
     merge.decisions += _kptfile_stays(sides)
     return merge
 
@@ -72,25 +70,25 @@ def copy_merge(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
     The root Kptfile is merged.
     """
     paths = {*sides.upstream.entries, *sides.original.entries}
-    return _replace_but([*_followers(sides), ""], sides, paths, settings)
+    return _replace_except([*_bare_subpackages(sides), ""], sides, paths, settings)
 
 
-def _followers(sides: Sides[Tree]) -> list[str]:
-    """The packages inside of which upstream has only Kptfiles that say what they follow.
+def _bare_subpackages(sides: Sides[Tree]) -> list[str]:
+    """Return the independent subpackages for which upstream has only a Kptfile.
 
-    Their other files come from there, and are no local ones.
+    Their other files come from their own upstream, so they are not local additions.
     """
     independent = [d for d, follows in package_dirs(sides.local).items() if follows]
     contents = files_of(independent, sides.upstream.entries)
     return [d for d in independent if contents[d] == {f"{d}/{KPTFILE}"}]
 
 
-def _replace_but(
+def _replace_except(
     packages: list[str], sides: Sides[Tree], paths: set[str], settings: MergeSettings
 ) -> PackageMerge:
-    """Replace these files, but merge the Kptfiles of some packages, and leave what is in those.
+    """Replace files outside the given subpackages, and merge the given packages' Kptfiles.
 
-    Of a file that upstream may not change as a whole, the other parts become upstream's.
+    In a file that the policy restricts, only the unrestricted parts are replaced.
     """
     kptfiles = {path_in(directory, KPTFILE) for directory in packages}
     left_out = frozenset(packages)
@@ -114,7 +112,7 @@ def _replace_but(
 
 
 def _restricted(local: Tree, paths: Iterable[str], policy: Policy) -> Iterator[str]:
-    """The files in which the policy keeps something from upstream."""
+    """Yield the files that `protect` or `scope` restricts."""
     if not (policy.protected or policy.scope):
         return
     source = Source(local, Stats())
@@ -127,8 +125,7 @@ def _restricted(local: Tree, paths: Iterable[str], policy: Policy) -> Iterator[s
 
 
 def _replace_parts(sides: Sides[Tree], paths: Set[str], settings: MergeSettings) -> PackageMerge:
-    """Make all of these files upstream's but for what the policy keeps, as if nobody had edited
-    them since they were fetched."""
+    """Replace the unrestricted parts of files by merging with local as the base."""
     sources = sides.map(lambda tree: Source(tree, Stats()))
     as_fetched = Sides(sides.local, sides.upstream, sides.local)
     merge = resource_merge(
@@ -136,7 +133,7 @@ def _replace_parts(sides: Sides[Tree], paths: Set[str], settings: MergeSettings)
     )
     edited = {path for path in paths if not is_file_unchanged(path, sources)}
     merge.decisions = [
-        d._replace(kind=Kind.COLLISION, rule=Rule.STRATEGY, note=_LOST)
+        d._replace(kind=Kind.COLLISION, rule=Rule.STRATEGY, note=_OVERWRITTEN)
         if d.kind is Kind.APPLIED and d.file in edited
         else d
         for d in merge.decisions
@@ -145,12 +142,12 @@ def _replace_parts(sides: Sides[Tree], paths: Set[str], settings: MergeSettings)
 
 
 def local_changes(sides: Sides[Tree]) -> list[str]:
-    """The files that differ from the original by more than a fetch or an update leaves behind."""
+    """Return the locally changed files, ignoring metadata written by a fetch or update."""
     found = {
         difference.place.file
         for difference in differences(sides.original, sides.local)
         if route_of(difference.place.file) is not Route.KPTFILE
-        or difference.place.path[:1] != STATUS  # what tools note there is nobody's change
+        or difference.place.path[:1] != STATUS  # written by tools, not users
     }
     if _is_kptfile_unchanged(sides):
         found.discard(KPTFILE)
@@ -158,10 +155,7 @@ def local_changes(sides: Sides[Tree]) -> list[str]:
 
 
 def _replace(sides: Sides[Tree], paths: Iterable[str]) -> PackageMerge:
-    """Upstream's version of every path in place of the local one, as far as it is another one.
-
-    What a fetch wrote into a file makes it no other one.
-    """
+    """Replace the files that differ from upstream's, ignoring metadata written by a fetch."""
     deletions: list[FileChange] = []
     writes: list[FileChange] = []
     decisions: list[Decision] = []
@@ -184,7 +178,7 @@ def _replace(sides: Sides[Tree], paths: Iterable[str]) -> PackageMerge:
         is_new = states.original != states.upstream
         if is_lost or (states.local is None and states.original is not None):
             verdict = judge(contested(Rule.STRATEGY, "upstream"), Policy(), _case(path, states))
-            decisions.append(verdict.decision(note=_LOST))
+            decisions.append(verdict.decision(note=_OVERWRITTEN))
         elif is_new:
             is_applied = Outcome(Kind.APPLIED, Rule.STRATEGY, "upstream")
             decisions.append(judge(is_applied, Policy(), _case(path, states)).decision())
@@ -195,7 +189,7 @@ def _kptfile_stays(sides: Sides[Tree]) -> list[Decision]:
     states = _states(sides, KPTFILE)
     if states.original == states.upstream:
         return []
-    note = "the root Kptfile stays as it is with this strategy, but for ref and lock"
+    note = "this strategy changes only the ref and lock of the root Kptfile"
     outcome = contested(Rule.STRATEGY, "upstream")
     restriction = Restriction(Allowed.NOTHING, Rule.STRATEGY)
     return [judge(outcome, Policy(), _case(KPTFILE, states), restriction).decision(note=note)]
@@ -219,9 +213,9 @@ def _case(path: str, states: Sides[FileState | None]) -> Case:
 
 
 def _is_kptfile_unchanged(sides: Sides[Tree]) -> bool:
-    """Is the root Kptfile the original one, but for what is the package's own?
+    """Return whether the root Kptfile equals the original, except for per-copy fields.
 
-    Where upstream has none, a fetch makes one.
+    If upstream has no Kptfile, the original is the default that a fetch creates.
     """
     local = kptfile_in(sides.local)
     if local is None:

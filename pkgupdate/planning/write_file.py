@@ -47,9 +47,9 @@ def store_schema(package: Path) -> None:
     if policy_path(package).name == UNDEPLOYED_POLICY:
         return  # `kubectl apply -R` would fail on the JSON file
     place = schema_place(package)
-    with suppress(OSError):  # what is wrong, the next step tells
+    with suppress(OSError):  # `write_file` reports the error
         place.parent.mkdir(exist_ok=True)
-    if place.parent.is_symlink():  # it may have come with the repository, and lead anywhere
+    if place.parent.is_symlink():  # a cloned symlink could point anywhere
         where = Location(str(place.parent))
         raise ApplyError("write-failed", "cannot write the file", where=where, why="it is a link")
     content = files("pkgupdate.report.schemas").joinpath(place.name).read_bytes()

@@ -1,1 +1,1 @@
-"""Settings: what there are, where each may stand, and which value counts."""
+"""Settings: their definitions, their sources and their precedence."""

@@ -1,7 +1,7 @@
 """Conditions of policy rules, written in CEL, the language of Kubernetes' admission policies.
 
-An expression sees the names of `NAMES` and nothing else: no files, no network, no environment. CEL
-has no loops without end, and the library bounds the work of one evaluation.
+An expression can access only the variables in `NAMES`: no files, no network, no environment. CEL
+has no unbounded loops, and the library bounds the work of one evaluation.
 """
 
 from __future__ import annotations
@@ -44,28 +44,28 @@ NAMES: Final[Mapping[str, str]] = {
     "commit.subject": _TEXT,
     "ref": _TEXT,
 }
-"""What an expression may name, and of which type it is."""
-_OF_HISTORY: Final = regex(r"\b(?:source|author|time|commit|ref)\b")
+"""The variables available to an expression, with their types."""
+_HISTORY_VARIABLE: Final = regex(r"\b(?:source|author|time|commit|ref)\b")
 _FUNCTIONS: Final = (
     *("startsWith", "endsWith", "contains", "matches"),
     *("size", "has", "exists", "all"),
 )
-_FAULT: Final = regex(r"<input>:(\d+):(\d+): (.*?)(?: \(in container ''\))?$", re.MULTILINE)
-_TELLING: Final = regex(
+_COMPILE_ERROR: Final = regex(r"<input>:(\d+):(\d+): (.*?)(?: \(in container ''\))?$", re.MULTILINE)
+_SAFE_ERROR: Final = regex(
     r"""(?:Key not found in map|No matching overloads found) ?:(?: "[\w./-]*"| [\w().,]+)"""
 )
-"""What a failed evaluation may say: no value stands in it."""
-_NOBODY: Final = Origin(Source.UNCOMMITTED)._replace(time="1970-01-01T00:00:00+00:00")
+"""Evaluation errors that are safe to show because they contain no field values."""
+_NO_ORIGIN: Final = Origin(Source.UNCOMMITTED)._replace(time="1970-01-01T00:00:00+00:00")
 
 
 def rule_of(text: str, then: Then, name: str, where: Location | None = None) -> PolicyRule:
-    """The rule with an expression as its condition.
+    """Compile a policy rule with a CEL condition.
 
-    Raises PolicyError `bad-condition` for one that does not parse, names what is not known or gives
-    no truth value; `rules-unavailable` without the library.
+    Raises PolicyError `bad-condition` for a syntax error, an unknown name or a non-boolean result,
+    and `rules-unavailable` if the CEL library is missing.
     """
     holds = _predicate(text, where, tuple(NAMES))
-    asks_history = _OF_HISTORY.search(text) is not None
+    asks_history = _HISTORY_VARIABLE.search(text) is not None
     return PolicyRule(name, lambda asked: holds(lambda: _facts(asked)), then, asks_history)
 
 
@@ -82,7 +82,7 @@ def resource_condition(text: str) -> Callable[[Mapping[str, Any]], bool]:
         except ConditionFailed as error:
             where = Location(resource["file"], resource=f"{resource['kind']}/{resource['name']}")
             hint = "check that a label exists: 'app' in resource.labels && ..."
-            raise _bad(text, where, str(error), hint) from error
+            raise _bad_condition(text, where, str(error), hint) from error
 
     return matches
 
@@ -95,17 +95,19 @@ def _predicate(
     from cel_expr_python import cel
 
     if expression.return_type() not in (cel.Type.BOOL, cel.Type.DYN):
-        raise _bad(text, where, "it gives no truth value", "compare with something: ==, !=, <, in")
+        raise _bad_condition(
+            text, where, "it does not return a boolean", "use a comparison: ==, !=, <, in"
+        )
 
     def holds(facts: Callable[[], Mapping[str, Any]]) -> bool:
         try:
             result = expression.eval(data=facts())
-        except Exception as error:  # the library has no types of its own for its errors
+        except Exception as error:  # the library defines no exception types
             raise ConditionFailed("it cannot be evaluated") from error
         if result.type() == cel.Type.BOOL:
             return bool(result.value())
-        found = _TELLING.search(str(result.value()))
-        raise ConditionFailed(printable(found[0]) if found else "it has no answer here")
+        found = _SAFE_ERROR.search(str(result.value()))
+        raise ConditionFailed(printable(found[0]) if found else "it returned no boolean")
 
     return holds
 
@@ -114,15 +116,15 @@ def _compiled(text: str, where: Location | None, names: tuple[str, ...]) -> Any:
     try:
         return _environment(names).compile(text)
     except RuntimeError as error:
-        found = _FAULT.search(str(error))
-        line, column, why = found.groups() if found else ("1", "1", "it cannot be read")
+        found = _COMPILE_ERROR.search(str(error))
+        line, column, why = found.groups() if found else ("1", "1", "invalid syntax")
         at = f"line {line}, character {column}" if line != "1" else f"character {column}"
         name = re.search(r"undeclared reference to '([\w.]+)'", why)
         hint = "write it in CEL: resource.kind == 'Service' && resource.name != 'web'"
         if name:
             why = f"there is no {name[1]!r}"
             hint = near_match(name[1], (*names, *_FUNCTIONS)) or f"known: {', '.join(names)}"
-        raise _bad(text, where, f"{why}, at {at}", hint) from error
+        raise _bad_condition(text, where, f"{why}, at {at}", hint) from error
 
 
 @cache
@@ -146,7 +148,7 @@ def _environment(names: tuple[str, ...]) -> Any:
     return cel.NewEnv(variables={name: types[NAMES[name]] for name in names})
 
 
-def _bad(text: str, where: Location | None, why: str, hint: str) -> PolicyError:
+def _bad_condition(text: str, where: Location | None, why: str, hint: str) -> PolicyError:
     return PolicyError(
         "bad-condition",
         f"cannot read the condition {printable(text)}",
@@ -157,8 +159,8 @@ def _bad(text: str, where: Location | None, why: str, hint: str) -> PolicyError:
 
 
 def _facts(asked: Asked) -> dict[str, Any]:
-    """What the expression sees, by the names of `NAMES`."""
-    origin = asked.origin or _NOBODY
+    """Return the values of the variables in `NAMES`."""
+    origin = asked.origin or _NO_ORIGIN
     *group, kind, namespace, name = _identity(asked.place.resource)
     original, upstream, local = (
         None if isinstance(value, Missing) else to_plain(value) for value in asked.values
@@ -184,7 +186,7 @@ def _facts(asked: Asked) -> dict[str, Any]:
 
 
 def _identity(resource: str) -> tuple[str, str, str, str]:
-    """Group, kind, namespace and name; a group, unlike a kind, begins with a small letter."""
+    """Split into group, kind, namespace and name. Unlike a kind, a group starts in lower case."""
     parts = resource.split("/")
     group = parts.pop(0) if len(parts) > 1 and parts[0][:1].islower() else ""
     kind, *rest = parts

@@ -1,9 +1,8 @@
-"""Which value each setting has, and where it comes from.
+"""Resolve each setting's value and source.
 
-Flag over environment (`PKGUPDATE_…`; of kpt's variables KPT_CACHE_DIR) over the policy files, the
-package's own first, then those of the folders around it, over the user's file over the default.
-Protections, rules and list rules of all policy files and of flags add up; a scope, or branches, are
-those of the first that has some.
+Precedence, highest first: flags, the environment (`PKGUPDATE_…` and KPT_CACHE_DIR), the package's
+policy file, those of parent folders, the user's file, defaults. Protections, rules and list rules
+accumulate. `scope` and `branches` come from the first source that sets them.
 """
 
 from __future__ import annotations
@@ -59,7 +58,7 @@ class Config:
         return self.values[name].value
 
     def policy(self, choices: Choices | None = None, *, in_detail: bool = False) -> Policy:
-        """What the merge needs to know; `fail` and `ask` decide nothing and merge by the rules."""
+        """Build the merge policy. With `fail` and `ask`, the merge uses the default rules."""
         word = self["on_conflict"]
         by_rules = word in ("fail", "ask")
         rules = [rule for file in self.policies for rule in file.warning_rules]
@@ -95,14 +94,13 @@ def load_config(
     environment: Mapping[str, str] | None = None,
     policies: Sequence[SettingsFile] = (),
 ) -> Config:
-    """Work out every setting for a run on `package` (None: there is none on disk).
+    """Resolve all settings, and apply their limits to this process.
 
-    From then on the limits among them hold in this process.
-
-    flags: by the setting's name; None stands for a flag that was not given. policies: the policy
-    files of a package that is not on disk. where, keep_local: rules before those of the policy.
-    Raises PolicyError, DocumentError for a broken file, UsageError for a broken place in `protect`
-    or `scope`.
+    package: None if the package is not on disk; `policies` then supplies its policy files.
+    flags: values by setting name; None means that the flag was not given.
+    where, keep_local: rules that precede the policy's rules.
+    Raises PolicyError or DocumentError for an invalid file, and UsageError for an invalid target in
+    `protect` or `scope`.
     """
     env = os.environ if environment is None else environment
     policies = read_policy_files(package) if package else policies
@@ -128,7 +126,7 @@ def load_config(
 
 
 def _rules(where: str, *, keep_local: bool) -> Iterator[PolicyRule]:
-    """The rules that flags stand for."""
+    """Yield the rules for `--where` and `--keep-local`."""
     if where:
         from pkgupdate.merge.decisions import Then
         from pkgupdate.settings.conditions import rule_of
@@ -142,7 +140,7 @@ def _rules(where: str, *, keep_local: bool) -> Iterator[PolicyRule]:
 
 
 def user_file(environment: Mapping[str, str] = os.environ) -> Path:
-    """The user's settings file: PKGUPDATE_CONFIG, else `config.yaml` in the config folder."""
+    """Return the user's settings path: PKGUPDATE_CONFIG, or `config.yaml` in the config folder."""
     if path := environment.get(USER_FILE_VARIABLE):
         return Path(path)
     names = [str(user_folder("config") / name) for name in ("config.yaml", "config.yml")]

@@ -1,4 +1,4 @@
-"""Reading the fields of a YAML file that people write; every complaint names file and line."""
+"""Read the fields of a user-written YAML file, with file and line in every error."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ class FieldReader:
         path: str = "",
         hint: str = "",
     ) -> PolicyError:
-        """A complaint that names the place."""
+        """Return an error located at a node."""
         from pkgupdate.document.parse import false_space
 
         where = self.location(node, path)
@@ -68,17 +68,17 @@ class FieldReader:
         return PolicyError(code, what, where=where._replace(line=line), why=why, hint=hint)
 
     def location(self, node: nodes.Node | None, path: str = "") -> Location:
-        """Where a node stands; the first line, if it is missing."""
+        """Return a node's location, or the first line if the node is missing."""
         line = self.document.line_of(node.start) if node is not None else 1
         return Location(str(self.path), line, path=path)
 
     def unknown(self, key: str, known: Sequence[str], node: nodes.Node) -> PolicyError:
-        """The complaint about a key that is none of the known ones."""
+        """Return the error for an unknown key."""
         hint = near_match(key, tuple(known)) or "known: " + ", ".join(sorted(known))
         return self.error("unknown-setting", f"there is no setting {key!r} here", node, hint=hint)
 
     def check_header(self, root: nodes.Mapping, name: str, api_version: str, kind: str) -> None:
-        """Refuse a file that is a resource of another kind. name: of such files."""
+        """Reject a wrong `apiVersion` or `kind`. name: how the error refers to the file."""
         for key, wanted in (("apiVersion", api_version), ("kind", kind)):
             node = root.get(key)
             if node is None or node.data != wanted:
@@ -93,13 +93,13 @@ class FieldReader:
                 )
 
     def plain(self, node: nodes.Node) -> object:
-        """The value as plain data."""
+        """Return a node's value as plain data."""
         from pkgupdate.document.values import to_plain
 
         return to_plain(node.data)
 
     def items(self, node: nodes.Node) -> Iterator[nodes.Node]:
-        """The items of a list; none where nothing is written."""
+        """Yield a list's items, treating null as an empty list."""
         from pkgupdate.document.nodes import Scalar, Sequence
 
         if isinstance(node, Scalar) and self.plain(node) is None:
@@ -110,19 +110,21 @@ class FieldReader:
             yield entry.value
 
     def fields(self, node: nodes.Node, known: tuple[str, ...]) -> dict[str, Any]:
-        """The fields of a map as plain data."""
+        """Return a map's fields as plain data."""
         self.nodes_of(node, known)
         data = self.plain(node)
         assert isinstance(data, dict)
         return data
 
     def nodes_of(self, node: nodes.Node, known: tuple[str, ...]) -> dict[str, nodes.Node]:
-        """The fields of a map, each with its place."""
+        """Return a map's value nodes by key, rejecting unknown keys."""
         from pkgupdate.document.nodes import Mapping as MappingNode
         from pkgupdate.document.nodes import key_data
 
         if not isinstance(node, MappingNode):
-            raise self.error("policy-shape", f"fields are expected here: {', '.join(known)}", node)
+            raise self.error(
+                "policy-shape", f"expected a map with the fields: {', '.join(known)}", node
+            )
         found = {str(key_data(entry)): entry.value for entry in node.entries}
         for key, value in found.items():
             if key not in known:
@@ -131,7 +133,7 @@ class FieldReader:
 
     @contextmanager
     def located(self, node: nodes.Node) -> Iterator[None]:
-        """Give errors about a value the place it stands at."""
+        """Add a node's location to errors raised in this context."""
         try:
             yield
         except PkgUpdateError as e:

@@ -1,4 +1,4 @@
-"""Protections added to, and taken from, the text of a policy file; every other byte stays."""
+"""Add and remove protections in a policy file, preserving all other bytes."""
 
 from __future__ import annotations
 
@@ -43,10 +43,10 @@ def _new_policy(folder: Path) -> str:
 
 
 def with_protection(text: str, folder: Path, target: Target) -> str:
-    """The text of the policy file in the folder with one more protection.
+    """Return a policy file's text with a protection added.
 
-    Takes a text that `policy_file` accepts, or none; a policy is made if there is nothing, or
-    nothing but comments. Raises DocumentError `edit-failed`.
+    `text` must be a valid policy. If it is empty or has only comments, a new policy is created.
+    Raises DocumentError `edit-failed`.
     """
     if Document(text, name=POLICY_FILE).data == NULL:
         text += "\n" * (text[-1:] not in ("", "\n")) + _new_policy(folder)
@@ -70,10 +70,10 @@ def with_protection(text: str, folder: Path, target: Target) -> str:
 def without_protection(
     text: str, folder: Path, protected: tuple[Target, ...], target: Target
 ) -> str:
-    """The text without every entry of `protect` that is `target`; no list stays empty.
+    """Return the text without the `protect` entries for `target`, dropping an empty list.
 
-    Empty if no more is left than `with_protection` begins a file in the folder with.
-    protected: what `policy_file` read from this text. Raises DocumentError `edit-failed`.
+    Returns an empty string if only the generated header would remain.
+    protected: the entries parsed from this text. Raises DocumentError `edit-failed`.
     """
     document, root = _parsed(text)
     protect = root.get("protect")
@@ -86,9 +86,9 @@ def without_protection(
 
 
 def added_protections(before: str, after: str, folder: Path) -> tuple[Target, ...]:
-    """What `with_protection` made of one text of the policy file the other one with.
+    """Return the protections that `with_protection` added to turn `before` into `after`.
 
-    None if they differ in anything else. An empty text stands for no file.
+    The result is empty if the texts differ in any other way. An empty text means no file.
     """
     try:
         known = parse_policy(before).protected

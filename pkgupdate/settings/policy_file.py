@@ -35,7 +35,7 @@ _DECLARATION: Final = "pkgupdate.dev/policy-file"
 API_VERSION: Final = "pkgupdate.dev/v1alpha1"
 KIND: Final = "UpdatePolicy"
 SCHEMA: Final = ".pkgupdate/UpdatePolicy.json"
-"""The JSON Schema of policy files for editors, in a repository: where nobody applies it."""
+"""Where a repository keeps the JSON Schema for editors, apart from the manifests."""
 _HEADER = ("apiVersion", "kind", "metadata")
 _ROW_TABLES = ("references", "unions", "immutable")
 _LISTS = ("protect", "scope", "rules", "schema", "branches", "warnings", *_ROW_TABLES)
@@ -44,11 +44,11 @@ _LIST_TYPES = ("map", "set", "atomic")
 
 
 class SettingsFile(NamedTuple):
-    """What a file of settings says.
+    """A parsed settings file.
 
-    values: by the setting's name. protected, scope: places. schema: how lists merge.
+    values: by the setting's name. protected, scope: fields and resources. schema: how lists merge.
     branches: globs of the branches into which a merge updates the package.
-    rules: conditions, and what becomes of the values for which they hold.
+    rules: conditions, each with an action for the matching values.
     """
 
     path: Path
@@ -62,7 +62,7 @@ class SettingsFile(NamedTuple):
     check_rows: tuple[Mapping[str, Any], ...] = ()
 
     def inside(self, directory: str) -> SettingsFile:
-        """The same as it reads in a directory below its own."""
+        """Return these settings with paths made relative to a subdirectory."""
         protected, scope = (
             tuple(inner for target in targets if (inner := target.inside(directory)))
             for targets in (self.protected, self.scope)
@@ -130,7 +130,7 @@ def is_policy_file(path: str) -> bool:
 
 
 def read_policy_file(package: Path) -> SettingsFile | None:
-    """The policy file of the package in this folder, None if it has none.
+    """Read the policy file in a folder; None if there is none.
 
     Raises PolicyError or DocumentError with file, line and near match.
     """
@@ -138,14 +138,14 @@ def read_policy_file(package: Path) -> SettingsFile | None:
 
 
 def read_policy(path: Path) -> SettingsFile | None:
-    """The same for a policy file of any name."""
+    """Read a policy file of any name. Raises as `read_policy_file`."""
     return _read(path, "policy")
 
 
 def read_policy_files(package: Path) -> list[SettingsFile]:
-    """The policy files that count for a package: its own, then those of the folders around it.
+    """Read a package's policy file, then those of its parent folders.
 
-    Their places are told as they read in the package. Raises as `read_policy_file`.
+    Their paths are made relative to the package. Raises as `read_policy_file`.
     """
     found = []
     for folder, below in folders_around(package):
@@ -155,7 +155,7 @@ def read_policy_files(package: Path) -> list[SettingsFile]:
 
 
 def policy_files_at(path: Path) -> Iterator[Path]:
-    """The policy files that count at and below a folder; of a file, the file itself."""
+    """Yield the policy files that apply in and below a folder, or the given file itself."""
     if path.is_file():
         yield path
         return
@@ -168,9 +168,9 @@ def policy_files_at(path: Path) -> Iterator[Path]:
 
 
 def folders_with(names: tuple[str, ...], top: Path) -> Iterator[Path]:
-    """The folders at and below `top` that hold one of these files, without following links.
+    """Yield the folders in and below `top` that contain one of these files.
 
-    In a repository only those of the same one: none of a submodule.
+    Symlinks are not followed. Inside a repository, submodules and nested repositories are skipped.
     """
     full = top.resolve()
     is_in_repository = any((folder / ".git").exists() for folder in (full, *full.parents))
@@ -184,9 +184,9 @@ def folders_with(names: tuple[str, ...], top: Path) -> Iterator[Path]:
 
 
 def folders_around(folder: Path) -> Iterator[tuple[Path, str]]:
-    """The folder and those around it up to the top of its repository; the folder alone outside.
+    """Yield a folder and its parents up to the repository root, each with the path down to it.
 
-    Each with the way from there to the folder. They are named as the folder is, where that can be.
+    Outside a repository, only the folder itself is yielded.
     """
     full = folder.resolve()
     tops = [top for top in (full, *full.parents) if (top / ".git").exists()]
@@ -198,26 +198,26 @@ def folders_around(folder: Path) -> Iterator[tuple[Path, str]]:
 
 
 def schema_place(folder: Path) -> Path:
-    """Where the schema of policy files is, for editors: at the top of the repository."""
+    """Return the path of the policy JSON Schema at the repository root."""
     *_, (top, _) = folders_around(folder)
     return top / SCHEMA
 
 
 def read_user_file(path: Path) -> SettingsFile | None:
-    """The user's settings file, None if there is none. Raises as `read_policy_file`."""
+    """Read the user's settings file; None if there is none. Raises as `read_policy_file`."""
     return _read(path, "user")
 
 
 def parse_policy(text: str | bytes, name: str = POLICY_FILE) -> SettingsFile:
-    """The policy in the text of a policy file. Raises as `read_policy_file`."""
+    """Parse the text of a policy file. Raises as `read_policy_file`."""
     text = text if isinstance(text, str) else settings_text(text, name)
     return _parse(text, Path(name), "policy")
 
 
 def parse_target(text: str) -> Target:
-    """A place as flags write it: ``RESOURCE:PATH``, or ``RESOURCE`` for the whole resource.
+    """Parse ``RESOURCE:PATH``, or ``RESOURCE`` for an entire resource.
 
-    Names of resources may hold colons: the last one that brackets do not enclose divides. Raises
+    Resource names may contain colons, so the separator is the last colon before any bracket. Raises
     UsageError `path-syntax`.
     """
     outside = text.partition("[")[0]
@@ -235,7 +235,7 @@ def _read(path: Path, where: Where) -> SettingsFile | None:
             "cannot read the settings file",
             where=Location(str(path)),
             why="it is a link" if path.is_symlink() else "it is not a regular file",
-            hint="put an ordinary file there",
+            hint="replace it with a regular file",
         )
     try:
         with path.open("rb") as file:
@@ -261,7 +261,7 @@ def _parse(text: str, path: Path, where: Where) -> SettingsFile:
     if root is None:
         return SettingsFile(path)
     if not isinstance(root, MappingNode):
-        raise reader.error("policy-shape", "a settings file holds fields, one `key: value` a line")
+        raise reader.error("policy-shape", "a settings file must be a map of `key: value` entries")
     return reader.read(root)
 
 
@@ -273,7 +273,7 @@ class _Reader(FieldReader):
         self.where: Where = where
 
     def read(self, root: nodes.Mapping) -> SettingsFile:
-        """The settings of the file. Raises PolicyError."""
+        """Return the file's settings. Raises PolicyError."""
         from pkgupdate.document.nodes import key_data
 
         if self.where == "policy":
@@ -314,9 +314,9 @@ class _Reader(FieldReader):
         return file._replace(check_rows=(*file.check_rows, *rows))
 
     def unknown(self, key: str, known: Sequence[str], node: nodes.Node) -> PolicyError:
-        """The same, with where a setting may stand that is known elsewhere."""
+        """Return the error for an unknown key, with a hint if it is a user-only setting."""
         if self.where == "policy" and key in BY_KEY:
-            hint = "it can stand in the user's own settings file, or be given as a flag"
+            hint = "set it in the user's own settings file or in the environment"
             return self.error(
                 "unknown-setting", f"there is no setting {key!r} here", node, hint=hint
             )
@@ -348,7 +348,7 @@ class _Reader(FieldReader):
         if not isinstance(when, str) or then not in words:
             raise self.error(
                 "policy-shape",
-                "an entry of rules says when it holds, and what then",
+                "an entry of rules needs a valid `when` and `then`",
                 node,
                 path=name,
                 hint=near_match(str(then), words) if then else "when: path == 'spec.replicas'",
@@ -359,7 +359,7 @@ class _Reader(FieldReader):
         name = self.plain(node)
         if not isinstance(name, str) or not name:
             raise self.error(
-                "policy-shape", "an entry of branches is a branch's name", node, hint="- main"
+                "policy-shape", "an entry of branches must be a branch name", node, hint="- main"
             )
         return name
 
@@ -374,7 +374,7 @@ class _Reader(FieldReader):
         if list_type not in _LIST_TYPES or not is_text or bool(keys) != (list_type == "map"):
             raise self.error(
                 "policy-shape",
-                "an entry of schema says how the items of a list match",
+                "an entry of schema needs merge keys or a list type",
                 node,
                 hint="write keys: [name], or type: set, or type: atomic",
             )

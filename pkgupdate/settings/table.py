@@ -1,4 +1,4 @@
-"""Every setting there is: its names, its kind, its default, and where it may stand."""
+"""The table of settings: names, types, defaults and the files that may set them."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ Kind = Literal["choice", "bool", "seconds", "path", "number", "size", "list"]
 class Setting(NamedTuple):
     """One setting.
 
-    name: as in Python; the flag is ``--name`` and the environment variable ``PKGUPDATE_NAME``.
-    kind: what its value is. choices: the words a `choice` may have.
-    has_flag: the limits have none.
-    where: `policy`: in a package's policy file and in the user's file; `user`: in the latter only,
-        since a package that others wrote must not decide it.
+    name: the Python name; the flag is ``--name`` and the variable ``PKGUPDATE_NAME``.
+    kind: the value's type. choices: the allowed values of a `choice`.
+    has_flag: whether there is a command-line flag.
+    where: `policy` allows policy files and the user's file. `user` allows only the user's file, for
+        settings that a third-party package must not control.
     """
 
     name: str
@@ -94,9 +94,9 @@ _FALSE = ("0", "false", "no", "off")
 
 
 def checked(setting: Setting, value: object, where: Location) -> Any:
-    """The value in its own type, from plain data or from text.
+    """Validate plain data or text, and convert it to the setting's type.
 
-    Raises PolicyError `bad-setting` with the values that are allowed, and the nearest one.
+    Raises PolicyError `bad-setting` with the allowed values and a suggestion.
     """
     text = str(value).lower() if isinstance(value, bool) else str(value)
     if setting.kind == "bool" and text.lower() in _TRUE + _FALSE:
@@ -121,7 +121,7 @@ def checked(setting: Setting, value: object, where: Location) -> Any:
         "bad-setting",
         f"{setting.key} cannot be {text!r}",
         where=where,
-        why=f"it is {_expected(setting)}",
+        why=f"it must be {_expected(setting)}",
         hint=near_match(text, setting.choices),
     )
 
@@ -135,7 +135,7 @@ def _strings(value: object) -> tuple[str, ...] | None:
 
 
 def near_match(word: str, words: tuple[str, ...]) -> str:
-    """``did you mean "x"?``, or nothing if no word is like it."""
+    """Return ``did you mean 'x'?``, or an empty string if no word is similar."""
     found = get_close_matches(word, words, n=1)
     return f"did you mean {found[0]!r}?" if found else ""
 
@@ -148,5 +148,5 @@ def _expected(setting: Setting) -> str:
         "path": "a path",
         "list": "a list of strings",
         "number": "a whole number",
-        "size": "a number of bytes, as Git's settings have it: 500k, 100m, 2g",
+        "size": "a number of bytes, with an optional unit: 500k, 100m, 2g",
     }[setting.kind]

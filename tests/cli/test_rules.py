@@ -59,7 +59,7 @@ def test_what_a_condition_sees(condition: str) -> None:
         ('sorce == "local"', "there is no 'sorce', at character 1", "did you mean 'source'?"),
         ('resource.kin == ""', "there is no 'resource.kin'", "did you mean 'resource.kind'?"),
         ('path.endswith("x")', "there is no 'endswith'", "did you mean 'endsWith'?"),
-        ("path", "it gives no truth value", "compare"),
+        ("path", "it does not return a boolean", "use a comparison"),
         ("path == 1", "no matching overload", "write it in CEL"),
         ('open("/etc/passwd") == ""', "there is no 'open'", "known: "),
     ],
@@ -79,7 +79,7 @@ ENDLESS = "".join(f"[1,2,3,4,5,6,7,8,9].all({name}, " for name in "abcdefgh") + 
     [
         ('resource.labels["x"] == ""', 'Key not found in map : "x"'),
         ('upstream.startsWith("a")', "No matching overloads found : (int64).startsWith(string)"),
-        ('int(resource.name + "secret") == 1', "it has no answer here"),
+        ('int(resource.name + "secret") == 1', "it returned no boolean"),
         (ENDLESS, "it cannot be evaluated"),
     ],
 )

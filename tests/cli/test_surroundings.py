@@ -66,7 +66,7 @@ def test_a_package_that_is_a_file(
     (tmp_path / "web.yaml").touch()
     outcome = run(command, "web.yaml")
     assert outcome.code == 3
-    assert "error[package-missing]: web.yaml is a file, and no folder" in outcome.err
+    assert "error[package-missing]: web.yaml is a file, not a folder" in outcome.err
 
 
 def test_a_package_in_a_submodule(shop: Path, run: Run, tmp_path: Path) -> None:

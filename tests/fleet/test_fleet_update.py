@@ -298,7 +298,7 @@ def test_landed_branches_are_deleted_by_request(fleet: Fleet, run: Run) -> None:
     fleet.add_to_inventory("groups: [{target: '@~1.0.0'}]\n")
     assert "6 packages: 6 up to date.\n" in run("update").out  # a range leads no fork back
     fleet.file.write_text(fleet.file.read_text().replace("@~1.0.0", "@v1.0.0"))
-    assert "note: this goes back from shop/v1.1.0 to shop/v1.0.0, which" in run("plan").out
+    assert "note: this downgrades from shop/v1.1.0 to shop/v1.0.0, which" in run("plan").out
     nothing = fleet.git("team-1", "mktree").strip()
     emptied = fleet.git("team-1", "commit-tree", nothing, "-p", "main", "-m", "Move away").strip()
     fleet.git("team-1", "update-ref", "refs/heads/main", emptied)

@@ -175,9 +175,9 @@ def test_a_branch_goes_on_whatever_its_dates_say(up: Catalogue, work: Path, run:
     up.release("v1.0.0", day=9)
     assert run("get", up.address("apps/web", "main"), "web").code == 0
     up.release("next", day=8)
-    assert "goes back" not in run("update", "web").out
+    assert "downgrades" not in run("update", "web").out
     assert fetched(work / "web")[2] == "next"
-    assert "v1.0.0 is the newest version, and older than" in run("update", "web@latest").out
+    assert "v1.0.0 is the highest version, but is older than" in run("update", "web@latest").out
 
 
 @pytest.mark.parametrize("ref", ["main", "COMMIT", "v2.0.0-rc.1"])
@@ -194,7 +194,7 @@ def test_latest_never_goes_back(up: Catalogue, work: Path, run: Run, ref: str) -
     assert (work / "web/Kptfile").read_bytes() == before
     assert fetched(work / "web")[2] == "v2.0.0-rc.1"
     if ref != "v2.0.0-rc.1":
-        assert "v1.0.0 is the newest version, and older than" in outcome.out
+        assert "v1.0.0 is the highest version, but is older than" in outcome.out
 
 
 def test_the_latest_is_not_older_than_a_tag_that_moved_on(
@@ -203,7 +203,7 @@ def test_the_latest_is_not_older_than_a_tag_that_moved_on(
     up.release("v1.1.0")
     up.release("v1")  # ahead of the release that is to follow
     assert run("get", up.address("apps/web", "v1"), "web").code == 0
-    assert "v1.1.0 is the newest version, and older than" in run("update", "web@latest").out
+    assert "v1.1.0 is the highest version, but is older than" in run("update", "web@latest").out
     up.release("v1.2.0")
     assert run("update", "web@latest").code == 0
     assert fetched(work / "web")[2] == "v1.2.0"
@@ -215,7 +215,7 @@ def test_a_withdrawn_version_is_kept(up: Catalogue, work: Path, run: Run) -> Non
     assert run("get", up.address("apps/web", "v2.0.0"), "web").code == 0
     up.git("tag", "-d", "v2.0.0")
     outcome = run("update", "web@latest")
-    assert outcome.code == 0 and "v1.0.0 is the newest version" in outcome.out
+    assert outcome.code == 0 and "v1.0.0 is the highest version" in outcome.out
     assert fetched(work / "web") == ("v2.0.0", "v2.0.0", "v2.0.0")
 
 
@@ -225,18 +225,18 @@ def test_downgrade_is_reported(up: Catalogue, work: Path, run: Run, ref: str) ->
     up.release("v2.0.0", day=1)  # in the same second
     assert run("get", up.address("apps/web", "v2.0.0"), "web").code == 0
     outcome = run("update", f"web@{ref}")
-    assert outcome.code == 0 and "this goes back from v2.0.0 to " in outcome.out
+    assert outcome.code == 0 and "this downgrades from v2.0.0 to " in outcome.out
     assert fetched(work / "web")[2] == "v1.0.0"
-    assert "goes back" not in run("update", f"web@{ref}").out
+    assert "downgrades" not in run("update", f"web@{ref}").out
     forward = run("update", "web@v2.0.0")
-    assert forward.code == 0 and "goes back" not in forward.out
+    assert forward.code == 0 and "downgrades" not in forward.out
 
 
 def test_another_numbering_does_not_go_back(up: Catalogue, work: Path, run: Run) -> None:
     up.release("26.03")
     up.release("v1.2.0")
     assert run("get", up.address("apps/web", "26.03"), "web").code == 0
-    assert "goes back" not in run("update", "web@v1.2.0").out
+    assert "downgrades" not in run("update", "web@v1.2.0").out
     assert fetched(work / "web")[2] == "v1.2.0"
     assert run("update", "web@26.03").code == 0
 
@@ -244,8 +244,8 @@ def test_another_numbering_does_not_go_back(up: Catalogue, work: Path, run: Run)
 def test_downgrade_is_reported_despite_dates(up: Catalogue, work: Path, run: Run) -> None:
     commits = [up.release(f"c{number}", day=9 - number) for number in range(4)]
     assert run("get", up.address("apps/web", commits[3]), "web").code == 0
-    assert "this goes back" in run("update", f"web@{commits[2]}").out  # its parent
-    assert "goes back" not in run("update", f"web@{commits[3]}").out
+    assert "this downgrades" in run("update", f"web@{commits[2]}").out  # its parent
+    assert "downgrades" not in run("update", f"web@{commits[3]}").out
 
 
 @pytest.mark.parametrize("ref", ["COMMIT", "release-1"])
@@ -262,17 +262,17 @@ def test_downgrade_is_reported_with_an_empty_cache(
     assert run("get", up.address("apps/web", "main"), "web").code == 0
     ref = ref.replace("COMMIT", first)
     outcome = run("update", f"web@{ref}")
-    assert f"note: this goes back from main to {ref[:12]}, which lacks" in outcome.out
+    assert f"note: this downgrades from main to {ref[:12]}, which lacks" in outcome.out
     outcome = run("update", "web@main")
-    assert outcome.code == 0 and "goes back" not in outcome.out
+    assert outcome.code == 0 and "downgrades" not in outcome.out
 
 
 def test_going_back_from_a_tag_that_moved_on(up: Catalogue, work: Path, run: Run) -> None:
     up.release("v1.2.0")
     up.release("v1", "v1.4.0")
     assert run("get", up.address("apps/web", "v1"), "web").code == 0
-    assert "this goes back from v1 to v1.2.0" in run("update", "web@v1.2.0").out
-    assert "goes back" not in run("update", "web@v1").out
+    assert "this downgrades from v1 to v1.2.0" in run("update", "web@v1.2.0").out
+    assert "downgrades" not in run("update", "web@v1").out
 
 
 def test_refs_with_an_at_sign(up: Catalogue, work: Path, run: Run) -> None:

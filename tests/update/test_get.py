@@ -90,11 +90,11 @@ def test_where_it_goes(shop: Repo, tmp_path: Path, monkeypatch: pytest.MonkeyPat
         get(shop, "/shop@v1", None)
     assert caught.value.code == "destination-exists"
     assert "pkgupdate update shop" in caught.value.hint
-    with pytest.raises(PackageError, match="place/shop is there already"):
+    with pytest.raises(PackageError, match="place/shop already exists"):
         get(shop, "/shop@v2", place / "shop")  # and not place/shop/shop
     inside, beside = get(shop, "/other", place / "shop"), get(shop, "/other", None)
     assert (inside.root, beside.root) == (place / "shop/other", place / "other")
-    assert inside.notes == ["shop is a package, too: other is a subpackage of it now"]
+    assert inside.notes == ["shop is also a package, so other is now its subpackage"]
     assert beside.notes == []
     assert get(shop, "", Path("whole"), recurse=False).root == place / "whole"
     assert get(shop, "/shop@v1", place / "new/one").root == place / "new/one"

@@ -353,7 +353,7 @@ def test_a_package_that_holds_itself_ends(up: Repo, use: Repo) -> None:
     itself = kptfile("again", upstream=f"{up.path}|/shop|v1")
     up.commit({"shop/Kptfile": kptfile("shop"), "shop/again/Kptfile": itself}, "v1")
     plan = get(up, "shop@v1", use.path / "shop")
-    assert "would hold itself" in plan.notes[0]
+    assert "would contain itself" in plan.notes[0]
     assert not (use.path / "shop/again/again").exists()
 
 

@@ -50,7 +50,7 @@ def choose(
             return
         if is_asked:
             plan, answers = ask.flip(
-                last.as_it_stands,
+                last.current_plan,
                 ask.terminal_dialog(),
                 protected,
                 read=partial(read_local, root),
