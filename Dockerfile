@@ -11,11 +11,11 @@ RUN python -m venv --without-pip /opt/pkgupdate \
     && pip --python /opt/pkgupdate install --no-cache-dir .
 
 FROM python:3.13-alpine
-# Git of the day, with its fixes; ssh for upstreams like git@host:repository.
+# Git is unpinned to get security fixes. ssh is for upstreams like git@host:repository.
 # hadolint ignore=DL3018
 RUN apk add --no-cache git openssh-client-default
 COPY --from=build /opt/pkgupdate /opt/pkgupdate
-# kpt runs images as `nobody`, who can write nowhere else.
+# kpt runs images as `nobody`, who can write only to /tmp.
 ENV PATH=/opt/pkgupdate/bin:$PATH \
     HOME=/tmp \
     PKGUPDATE_CACHE_DIR=/tmp/pkgupdate/cache \

@@ -1,4 +1,4 @@
-# A tag v1.2.3 publishes that version: files at GitHub and PyPI, the image at ghcr.io.
+# A tag v1.2.3 publishes that version: a GitHub release, the Python package and the image.
 name: release
 on:
   push:
@@ -45,7 +45,7 @@ jobs:
     runs-on: ubuntu-latest
     environment: pypi
     permissions:
-      id-token: write # PyPI trusts this workflow, so that there is no password
+      id-token: write # for PyPI trusted publishing, which needs no password
     steps:
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with:

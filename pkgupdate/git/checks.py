@@ -132,7 +132,7 @@ def _check_identities(resources: Iterable[tuple[str, Part]]) -> Iterator[Finding
         assert known_as is not None
         if known_as in fetched:
             text = f"{identity} and {fetched[known_as]} both go by {known_as} in merge comments"
-            hint = "an update can follow one of them only: correct `# kpt-merge:`"
+            hint = "an update can track only one of them: correct `# kpt-merge:`"
             yield Finding(Code.MERGE_COMMENT, path, line, text, hint)
         fetched.setdefault(known_as, identity)
 

@@ -1,4 +1,4 @@
-"""The commit of an update: its files, and a message that says where they come from."""
+"""Commit an update, with a message that describes its source and decisions."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from pkgupdate.planning.update_options import UpdateOptions
     from pkgupdate.upstream.commits import Commit
 
-_UNDER_WAY = {
+_IN_PROGRESS = {
     "MERGE_HEAD": "merge",
     "CHERRY_PICK_HEAD": "cherry-pick",
     "REVERT_HEAD": "revert",
@@ -46,33 +46,33 @@ _UNDER_WAY = {
     "rebase-apply/applying": "am",
     "rebase-apply": "rebase",
 }
-"""What Git leaves in its folder while it waits for the end of a command."""
+"""The state files and refs that indicate an unfinished Git command."""
 _HOOKS = ("pre-commit", "prepare-commit-msg", "commit-msg")
-"""What can keep `git commit` from committing."""
+"""The hooks that can reject a commit."""
 _SHEBANG = regex(r"#![ \t]*(?P<env>\S*/env(?:[ \t]+(?:-|\w+=)\S*)*[ \t]+)?(?P<program>[^ \t\n]+)")
-_MOST = 200
-"""So many commits are written out; the rest is a number."""
+_MAX_COMMITS = 200
+"""The number of upstream commits listed in a message; the rest are counted."""
 _WIDTH = 80
 _DIFF = "the diff shows them"
 
 
 def check_commit(root: Path) -> None:
-    """Find out before anything is written whether the package at `root` can be committed.
+    """Verify that the package at `root` can be committed, before anything is written.
 
     Raises PackageError `not-a-repository`, `commit-impossible`.
     """
     top = top_level(root)
     git = Git(top)
-    for name, what in _UNDER_WAY.items():
+    for name, what in _IN_PROGRESS.items():
         is_ref = name.endswith("_HEAD")  # with reftable, refs are not files
         if is_present(git, name) if is_ref else _git_path(git, name).exists():
-            raise _impossible(f"{what} is in progress", f"end it first: git {what} --continue")
+            raise _impossible(f"{what} is in progress", f"finish it first: git {what} --continue")
     check_index(git)
     for hook in _hooks(git):
-        if why := _never_starts(hook, top):
+        if why := _start_problem(hook, top):
             raise _impossible(
                 f"the hook {hook} cannot be started: {why}",
-                "mend it, or see `git config core.hooksPath`",
+                "fix it, or check `git config core.hooksPath`",
             )
     identity(top)
     if git.run("config", "--type=bool", "commit.gpgSign").text == "true":
@@ -80,25 +80,25 @@ def check_commit(root: Path) -> None:
         trial = ("commit-tree", "-S", "-m", "can this be signed?", empty)
         if (signed := git.run(*trial, seconds=None)).status:
             raise _impossible(
-                signed.reason, "mend the signing, or switch it off: git config commit.gpgSign false"
+                signed.reason, "fix commit signing, or disable it: git config commit.gpgSign false"
             )
 
 
 def check_index(git: Git) -> None:
-    """Find out whether the index can be written. Raises PackageError `commit-impossible`."""
+    """Verify that the index is not locked. Raises PackageError `commit-impossible`."""
     if (lock := _git_path(git, "index.lock")).exists():
         raise PackageError(
             "commit-impossible",
             "Git's index is locked, so nothing was written",
-            why="another Git process is changing it, or one has died",
-            hint=f"wait until it has ended; if there is none, remove {lock}",
+            why="another Git process is changing it, or one has crashed",
+            hint=f"wait for it to finish; if none is running, remove {lock}",
         )
 
 
 def identity(place: Path | None = None) -> tuple[str, str]:
-    """The author and the committer of a commit made now, as Git writes them, with the date.
+    """Return the author and committer lines, with dates, for a new commit.
 
-    place: a repository whose settings count. Raises PackageError `commit-impossible`.
+    place: the repository whose settings apply. Raises PackageError `commit-impossible`.
     """
     found = [Git(place).run("var", name) for name in ("GIT_AUTHOR_IDENT", "GIT_COMMITTER_IDENT")]
     for answer in found:
@@ -112,26 +112,26 @@ def identity(place: Path | None = None) -> tuple[str, str]:
 def commit_updates(
     written: Mapping[Path, Sequence[FileChange]], message: str, *, date: str = ""
 ) -> str:
-    """Commit what updates of packages in one repository wrote, and nothing else; the commit's id.
+    """Commit only the files that updates wrote in one repository, and return the commit id.
 
-    written: the changes by the package's folder. date: the author date, by default now.
-    Files of the packages that Git ignores are committed, too, and so is the schema that a new
-    policy file names. If that fails, the updates are taken back, and the index is as it was. Raises
-    ApplyError `commit-failed`.
+    written: the changes by package folder. date: the author date; by default, now.
+
+    Ignored files are included, as is the schema that a new policy file references. On failure, the
+    files and index are restored and ApplyError `commit-failed` is raised.
     """
     git = Git(top_level(next(iter(written))))
     index = _git_path(git, "index")
     before = index.read_bytes() if index.exists() else None
     paths = [root.resolve() / change.path for root in written for change in written[root]]
     paths += [schema_place(root).resolve() for root in written if makes_policy(written[root])]
-    # After a partial commit the index lacks what a hook has added, such as files that it formatted.
+    # Prefer a full commit: after `--only`, the index lacks changes that a hook staged.
     staged = ("diff", "--cached", "--quiet", "--no-ext-diff", "--ignore-submodules=none")
     is_whole = git.run(*staged).status == 0
     try:
         git.stage(paths)
         # Not --literal-pathspecs, which hooks would inherit.
         listed = b"\0".join(b":(literal)" + os.fsencode(path) for path in paths)
-        with NamedTemporaryFile() as file:  # it can be longer than what a command line takes
+        with NamedTemporaryFile() as file:  # the message may exceed the argument limit
             file.write(message.encode("utf-8", "surrogateescape"))
             file.flush()
             options = ["-q", "--cleanup=whitespace", "-F", file.name]
@@ -140,9 +140,9 @@ def commit_updates(
             commit = ("-c", "i18n.commitEncoding=UTF-8", "commit", *options)
             git.need(*commit, stdin=listed, seconds=None)
     except BaseException as error:
-        _put_back(index, before)
+        _restore_index(index, before)
         for root in written:
-            undo(root, edited_too=True)  # hooks format files, and then refuse them
+            undo(root, edited_too=True)  # a hook may have reformatted the files
         if not isinstance(error, PkgUpdateError):
             raise
         hooks = ", ".join(map(str, _hooks(git)))
@@ -150,25 +150,25 @@ def commit_updates(
             "commit-failed",
             "the update could not be committed",
             why=error.why,
-            hint="the files and the index were put back as they were; "
-            "mend the cause, or update without --commit"
+            hint="the files and the index were restored; "
+            "fix the cause, or update without --commit"
             + (f"\nhooks that can refuse a commit here: {hooks}" if hooks else ""),
         ) from error
     return git.need("rev-parse", "HEAD").text
 
 
 def undo_update(root: Path, *, whole_walk: bool = False) -> list[str]:
-    """Take the last update back (see `journal.undo`), in the index as well where it is there.
+    """Revert the last update (see `journal.undo`), also in the index if it was staged.
 
-    Where Git does not work, the files are put back all the same. Raises PackageError
-    `commit-impossible` if the index has to be written and is locked.
+    Files are restored even if Git fails. Raises PackageError `commit-impossible` if the index must
+    be written and is locked.
     """
     git = Git(root)
     try:
         tracked = set(git.need("ls-files", "-z").names)
-        # Not `diff-files`, which takes a file that was only touched for a changed one.
+        # Not `diff-files`, which reports files whose timestamp alone changed.
         diff = ("-c", "diff.autoRefreshIndex=true", "diff", "--no-ext-diff", "--relative")
-        # Of files that were only announced (`git add -N`), the index has nothing to differ from.
+        # Exclude intent-to-add files (`git add -N`), which have no content in the index.
         differing = set(git.need(*diff, "--name-only", "--diff-filter=a", "-z").names)
     except (PackageError, OSError):
         return undo(root, whole_walk=whole_walk)
@@ -188,9 +188,9 @@ def undo_update(root: Path, *, whole_walk: bool = False) -> list[str]:
 def _partly_staged(
     git: Git, contents: Mapping[str, Sequence[bytes]], differing: Set[str]
 ) -> set[str]:
-    """The files of an update of which the index has another version than the disk, or some lines.
+    """Return the files for which an earlier result of the update, or part of it, is staged.
 
-    contents: see `last_contents`. What somebody staged that was not of the update stays there.
+    contents: see `last_contents`. Files with unrelated staged changes are excluded.
     """
     paths = contents.keys() & differing
     blobs = git.read_blobs([f"{rev}:./{path}" for path in paths for rev in ("HEAD", "")])
@@ -208,35 +208,35 @@ def _partly_staged(
 
 
 def _lines_in(content: bytes) -> set[bytes]:
-    """The lines of a file, however they end on disk."""
+    """Return a file's distinct lines, ignoring line endings."""
     return set(content.replace(b"\r\n", b"\n").split(b"\n"))
 
 
 def _hooks(git: Git) -> list[Path]:
-    """The hooks that Git runs before it commits."""
+    """Return the executable hooks that Git runs before a commit."""
     places = (_git_path(git, f"hooks/{name}") for name in _HOOKS)
     return [hook for hook in places if os.access(hook, os.X_OK)]
 
 
-def _never_starts(hook: Path, top: Path) -> str:
-    """Why the system cannot start an executable in `top`, as far as its first line tells."""
+def _start_problem(hook: Path, top: Path) -> str:
+    """Return why a hook cannot start, judging by its shebang; empty if it can."""
     if not hook.is_file():
-        return "it is no file"
+        return "it is not a file"
     with hook.open("rb") as file:
         first = _SHEBANG.match(os.fsdecode(file.readline(4096)))
     if first is None:
         return ""
     program = first["program"]
-    is_there = shutil.which(program) if first["env"] else os.access(top / program, os.X_OK)
-    return "" if is_there else f"there is no program {program!r}"
+    exists = shutil.which(program) if first["env"] else os.access(top / program, os.X_OK)
+    return "" if exists else f"there is no program {program!r}"
 
 
 def _git_path(git: Git, name: str) -> Path:
-    """Where Git keeps something of this work tree."""
+    """Resolve a path inside this work tree's Git directory."""
     return Path(git.need("rev-parse", "--path-format=absolute", "--git-path", name).text)
 
 
-def _put_back(index: Path, content: bytes | None) -> None:
+def _restore_index(index: Path, content: bytes | None) -> None:
     if content is None:
         index.unlink(missing_ok=True)
         return
@@ -251,10 +251,9 @@ def _impossible(why: str, hint: str) -> PkgUpdateError:
 
 
 def commit_message(reports: Sequence[Report], changelogs: Sequence[Changelog]) -> str:
-    """Refs, upstream's commits and the decisions that a reader should know of.
+    """Build a message with the refs, upstream's commits and the notable decisions.
 
-    Upstream's issues and people have other numbers and names here: a host is given none to link,
-    to notify or to close.
+    Issue numbers and mentions are neutralized, since they mean something else in this repository.
     """
     packages = [
         "\n".join(_package(package, changelog.get(package.directory, ())))
@@ -262,20 +261,20 @@ def commit_message(reports: Sequence[Report], changelogs: Sequence[Changelog]) -
         for package in report.packages
     ]
     changes = map(inert_prose, dict.fromkeys(packages))
-    return _message([commit_title(reports), *changes, *_told(reports)])
+    return _message([commit_title(reports), *changes, *_report_blocks(reports)])
 
 
 _STEP = "Upstream-Commit"
-"""The trailer by which the commit of a step is known."""
+"""The trailer that identifies the commit of a walk step."""
 
 
 def is_step_of(message: str, commit: str) -> bool:
-    """Is this the message of the step that took that commit of upstream?"""
+    """Return whether a message belongs to the walk step that applied this upstream commit."""
     return f"\n{_STEP}: {commit}\n" in f"{message}\n"
 
 
 def step_message(report: Report, commit: Commit, ref: str) -> str:
-    """The message for the step of a walk that took one commit of upstream, which `ref` names."""
+    """Build the message for a walk step that applied one upstream commit, named by `ref`."""
     trailers = {
         _STEP: commit.commit,
         "Upstream-Ref": ref,
@@ -287,15 +286,15 @@ def step_message(report: Report, commit: Commit, ref: str) -> str:
         if printable(value) == value and not has_skip_marker(value)  # exact, or omitted
     )
     subject = inert_subject(printable(commit.subject)) or commit_title([report])
-    return _message([subject, *_told([report]), lines])
+    return _message([subject, *_report_blocks([report]), lines])
 
 
 def _message(blocks: Iterable[str]) -> str:
     return "\n\n".join(filter(None, blocks)) + "\n"
 
 
-def _told(reports: Sequence[Report]) -> Iterator[str]:
-    """What happened, and the whole in one line."""
+def _report_blocks(reports: Sequence[Report]) -> Iterator[str]:
+    """Yield the report body and its one-line summary."""
     from pkgupdate.report.fitting import Page
     from pkgupdate.report.report import PackageReport
     from pkgupdate.report.several import render_text
@@ -303,8 +302,8 @@ def _told(reports: Sequence[Report]) -> Iterator[str]:
 
     if len(reports) > 1:
         places = [PackageReport(report.directory or ".", report) for report in reports]
-        told = render_text(places, width=_WIDTH, elsewhere=_DIFF)
-        text, _, end = told.removesuffix("\n").rpartition("\n")
+        rendered = render_text(places, width=_WIDTH, elsewhere=_DIFF)
+        text, _, end = rendered.removesuffix("\n").rpartition("\n")
     else:
         page, end = Page(_WIDTH), summary(reports[0])
         text = page.render(body(reports[0], page, elsewhere=_DIFF))
@@ -315,7 +314,7 @@ def _told(reports: Sequence[Report]) -> Iterator[str]:
 def read_changelog(
     packages: Iterable[PackagePlan | PackageLine], options: UpdateOptions
 ) -> dict[str, list[Commit]]:
-    """Upstream's commits of each package that moved; none for one whose history is out of reach."""
+    """Return each updated package's upstream commits, if its history is available."""
     from pkgupdate.planning.repositories import Repositories
 
     found = {}
@@ -329,7 +328,7 @@ def read_changelog(
 
 
 def commit_title(reports: Sequence[Report]) -> str:
-    """What the updates are in one line, for a request as well; hosts find nothing to link in it."""
+    """Return a commit or pull request title, with mentions and issue numbers neutralized."""
     return inert_prose(_title(reports))
 
 
@@ -350,7 +349,7 @@ def _title(reports: Sequence[Report]) -> str:
 def _package(package: PackageLine, commits: Sequence[Commit]) -> Iterator[str]:
     yield package_line(package)
     yield printable(f"  {package.repo} {package.upstream_directory}".rstrip())
-    for commit in commits[:_MOST]:
+    for commit in commits[:_MAX_COMMITS]:
         yield printable(f"  {commit.commit[:7]} {commit.subject}")
-    if len(commits) > _MOST:
-        yield f"  and {len(commits) - _MOST} more"
+    if len(commits) > _MAX_COMMITS:
+        yield f"  and {len(commits) - _MAX_COMMITS} more"

@@ -1,4 +1,4 @@
-"""What a check finds, and its forms: lines, JSON, annotations for GitHub, SARIF."""
+"""Format check findings as text, JSON, GitHub annotations or SARIF."""
 
 from __future__ import annotations
 
@@ -29,14 +29,14 @@ class Code(StrEnum):
     INVALID_PIPELINE = "invalid-pipeline"
 
 
-_ABOUT: Final = {
+_DESCRIPTIONS: Final = {
     Code.MARKERS: "A file holds conflict markers.",
     Code.SYNTAX: "A file cannot be read as YAML.",
     Code.DUPLICATE_RESOURCE: "A package holds a resource twice.",
-    Code.MERGE_COMMENT: "Two resources claim to be the same one of upstream.",
-    Code.DUPLICATE_FUNCTION: "A pipeline holds two functions of one name.",
+    Code.MERGE_COMMENT: "Two resources claim the same upstream identity.",
+    Code.DUPLICATE_FUNCTION: "A pipeline has two functions with the same name.",
     Code.LOST_FUNCTION: "A merge lost a function that neither side removed.",
-    Code.LOCK: "What a package follows and what was fetched do not belong together.",
+    Code.LOCK: "A package's upstream and lock are inconsistent.",
     Code.INVALID_PIPELINE: "kpt rejects the Kptfile or its pipeline.",
     Code.CONFIG: "A function has more than one kind of configuration.",
 }
@@ -44,7 +44,7 @@ _ABOUT: Final = {
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """One thing that is wrong. file: as the user knows it; line: 1-based, 0 for the whole file."""
+    """An error in a package. file: the display path; line: 1-based, 0 for the whole file."""
 
     code: Code
     file: str
@@ -54,7 +54,7 @@ class Finding:
 
     @property
     def key(self) -> tuple[str, str, str]:
-        """What makes two findings in different versions the same one."""
+        """Identifies a finding across versions."""
         return self.code, self.file, self.message
 
 
@@ -77,19 +77,19 @@ def _entries(findings: Sequence[Finding], warnings: Sequence[MergeWarning]) -> I
 
 
 def as_text(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()) -> str:
-    """One line for each, as compilers write them."""
+    """Format findings as compiler-style lines."""
     lines = []
     for finding in _entries(findings, warnings):
-        spot = f"{finding.file}:{finding.line}" if finding.line else finding.file
-        spot += ": warning" * (finding.level == "warning")
-        lines.append(f"{printable(spot)}: {finding.code}: {printable(finding.message)}")
+        location = f"{finding.file}:{finding.line}" if finding.line else finding.file
+        location += ": warning" * (finding.level == "warning")
+        lines.append(f"{printable(location)}: {finding.code}: {printable(finding.message)}")
         if finding.hint:
             lines.append(f"  hint: {finding.hint}")
     return "".join(line + "\n" for line in lines)
 
 
 def as_json(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()) -> str:
-    """A versioned object (docs/json.md)."""
+    """Format findings as a CheckReport (docs/json.md)."""
     from pkgupdate.report.as_json import API_VERSION
     from pkgupdate.report.warnings import warning_data
 
@@ -99,22 +99,22 @@ def as_json(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()) 
 
 
 def as_github(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()) -> str:
-    """Workflow commands that GitHub shows beside the lines of a change."""
+    """Format findings as GitHub workflow commands, which annotate a diff."""
     lines = []
     for finding in _entries(findings, warnings):
-        spot = f"file={_property(printable(finding.file))}"
+        location = f"file={_property(printable(finding.file))}"
         if finding.line:
-            spot += f",line={finding.line}"
+            location += f",line={finding.line}"
         title = _property(f"pkgupdate {finding.code}")
         lines.append(
-            f"::{finding.level} {spot},title={title}::{_data(printable(finding.message))}\n"
+            f"::{finding.level} {location},title={title}::{_data(printable(finding.message))}\n"
         )
     return "".join(lines)
 
 
 def as_sarif(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()) -> str:
-    """SARIF 2.1.0, for code scanning."""
-    rules = [{"id": code.value, "shortDescription": {"text": _ABOUT[code]}} for code in Code]
+    """Format findings as SARIF 2.1.0, for code scanning."""
+    rules = [{"id": code.value, "shortDescription": {"text": _DESCRIPTIONS[code]}} for code in Code]
     checks = dict.fromkeys(warning.check for warning in warnings)
     rules += ({"id": check, "help": {"text": HINTS.get(check, "")}} for check in checks)
     driver = {"name": "pkgupdate", "version": __version__, "rules": rules}
@@ -145,7 +145,7 @@ def as_sarif(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ())
 
 
 def _fingerprint(finding: _Entry, seen: Counter[tuple[str, str, str]]) -> str:
-    """The same for a finding as long as it is there, whatever line it has moved to."""
+    """Return an id that survives a change of line number. Rewording the message changes it."""
     key = finding.code, finding.file, finding.message
     seen[key] += 1
     text = "\0".join((*key, str(seen[key])))

@@ -1,4 +1,4 @@
-"""What our hooks do: check every package that a merge touches before the merge is committed."""
+"""Run the hooks: check every package that a merge touches before it is committed."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from pkgupdate.settings.config import Config, load_config
 
 @dataclass(slots=True)
 class Outcome:
-    """What a hook found. fixed: packages merged anew; updated: packages brought up to date."""
+    """A hook's result. fixed: packages merged again; updated: packages updated from upstream."""
 
     findings: list[Finding] = field(default_factory=list)
     fixed: list[str] = field(default_factory=list)
@@ -33,12 +33,13 @@ class Outcome:
 def run_hook(
     *, fix: bool = False, may_update: bool = True, directory: Path | None = None
 ) -> Outcome:
-    """Check the packages of the merge that is going on; outside of merges nothing is found.
+    """Check the packages of the merge in progress, if there is one.
 
-    fix: merge half merged packages again from the merge base, and stage the result; what Git calls
-    unmerged stays for a person. may_update: bring packages up to date that are to be at a merge.
-    Raises PkgUpdateError `several-branches`, `side-unknown` if that cannot be done, and what an
-    update raises.
+    fix: merge half-merged packages again from the merge base, and stage the result. Unmerged paths
+        are left to the user.
+    may_update: update the packages that are configured to update on merge.
+    Raises PkgUpdateError `several-branches` or `side-unknown` if a fix is impossible, and the
+    errors of an update.
     """
     root = top_level(directory)
     git = Git(root)
@@ -69,7 +70,7 @@ def run_hook(
         and state.theirs
         and not warning_refusal(outcome.warnings)
     ):
-        _update_asked_for(git, root, state, outcome)
+        _update_on_merge(git, root, state, outcome)
     return outcome
 
 
@@ -91,7 +92,7 @@ def _fix(git: Git, root: Path, state: MergeState, package: str, inner: set[str])
             "side-unknown",
             f"{package or 'the package'} cannot be merged again",
             why="Git keeps no record of what was merged",
-            hint="correct the files, or begin again with a merge or pick that commits",
+            hint="correct the files, or redo the merge or cherry-pick without --no-commit",
         )
     if len(state.theirs) > 1:
         raise PkgUpdateError(
@@ -107,11 +108,11 @@ def _fix(git: Git, root: Path, state: MergeState, package: str, inner: set[str])
     stage(git, root, package, remerge(sides, MarkerForm(settings.style), policy=policy))
 
 
-def _update_asked_for(git: Git, root: Path, state: MergeState, outcome: Outcome) -> None:
-    """Update the packages that are to follow upstream on this branch, and stage the result.
+def _update_on_merge(git: Git, root: Path, state: MergeState, outcome: Outcome) -> None:
+    """Update and stage the packages that are configured to update on this branch.
 
-    Git's `branch.NAME.pkgupdate` names them by glob. Where `pkgupdate.updateOnMerge` is set, so do
-    the packages' own policies, with `branches`.
+    They are selected by the globs in `branch.NAME.pkgupdate` and, if `pkgupdate.updateOnMerge` is
+    set, by `branches` in their policies.
     """
     branch = git.run("symbolic-ref", "-q", "--short", "HEAD").text
     globs = git.run("config", "-z", "--get-all", f"branch.{branch}.pkgupdate").names

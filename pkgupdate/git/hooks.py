@@ -1,11 +1,11 @@
-"""Installing hooks beside those that are there already.
+"""Install hooks alongside existing ones.
 
-A shell script gets our lines below its first one and stays what it was otherwise, its name included
-(husky, for one, finds by `$0` what to run). Any other program is moved aside and started by ours,
-under its own name, too. Taking ours out puts back every byte.
+A shell script gets our block below its shebang and keeps its name, because managers such as husky
+dispatch on `$0`. Any other program is moved aside, and our hook runs it under its original name.
+Uninstalling restores every byte.
 
-Hook files may be committed and shared (`core.hooksPath`), so none of them names a path of this
-machine: Git's configuration does.
+Hook files may be committed and shared (`core.hooksPath`), so machine-specific paths go into the Git
+config instead.
 """
 
 from __future__ import annotations
@@ -22,14 +22,14 @@ from pkgupdate.locks import replacing
 from pkgupdate.regex import regex
 
 HOOKS = ("pre-merge-commit", "pre-commit", "prepare-commit-msg", "pre-applypatch")
-"""When a merge went well; when conflicts were resolved; then in a rebase; and by `git am`."""
+"""Run for a clean merge, resolved conflicts, `git rebase --continue` and `git am`, respectively."""
 
 PROGRAM = "pkgupdate.program"
-"""Git's setting that says how to start pkgupdate, quoted for the shell."""
+"""The Git setting with the shell-quoted command that starts pkgupdate."""
 
 _ASIDE = ".before-pkgupdate"
-_OWN_NAMES = "before-pkgupdate"  # a folder with links to what was moved aside
-_LEGACY = ".legacy"  # where pre-commit keeps the hook that it found, and runs it
+_OWN_NAMES = "before-pkgupdate"  # holds symlinks to the hooks that were moved aside
+_LEGACY = ".legacy"  # pre-commit moves an existing hook here and runs it
 _SHEBANG = "#!/bin/sh\n"
 _SHELL = regex(r"#! ?\S*/(?:env (?:-\S+ )?)?(?:ba|da|a|k|mk|z)?sh(?: [^\n]*)?\n")
 
@@ -38,7 +38,7 @@ _END = "# <<< pkgupdate-hook"
 _MADE = ", which made this file"
 # The 0.1 form has no end marker, and always moves an existing hook aside.
 _OLD_FORM = r"(?ms)^# pkgupdate-hook {name}:.*?^exec [^\n]* hook run {name}\n"
-# Where there is nothing to check, that is found without starting Python.
+# Skip ordinary commits without starting Python.
 _ONLY_IN_MERGES = f"""\
   merging=
   for trace in {" ".join(TRACES)}; do
@@ -69,7 +69,7 @@ test ! -x "$earlier" || "$earlier" "$@" || exit
 
 @dataclass(frozen=True, slots=True)
 class HookState:
-    """One hook: `installed` is ours, `chained` is another one that runs, too."""
+    """A hook's status. installed: it has our block. chained: another hook also runs."""
 
     name: str
     path: Path
@@ -78,13 +78,13 @@ class HookState:
 
 
 def state(directory: Path) -> list[HookState]:
-    """What is installed in a hooks directory."""
+    """Return the status of each of our hooks in a directory."""
     found = []
     for name in HOOKS:
-        hook, place = directory / name, _place(directory, name)
+        hook, place = directory / name, _hook_file(directory, name)
         text = _read(place)
-        others = place != hook or _without(text, name) or _exists(_aside(hook, name))
-        is_ours = _has_lines(text, name)
+        others = place != hook or _without_block(text, name) or _exists(_aside(hook, name))
+        is_ours = _has_block(text, name)
         found.append(HookState(name, hook, is_ours, is_ours and bool(others)))
     return found
 
@@ -97,60 +97,60 @@ def install(directory: Path) -> None:
     try:
         directory.mkdir(parents=True, exist_ok=True)
         for name in HOOKS:
-            place = _place(directory, name)
-            for path in _with_lines(directory, name):
-                if path != place:  # a manager has put it where nobody runs it
-                    _take_out(path, name)
-            _put_in(place, name)
+            place = _hook_file(directory, name)
+            for path in _files_with_block(directory, name):
+                if path != place:  # a hook manager moved it to a file that never runs
+                    _remove_block(path, name)
+            _install_block(place, name)
     except OSError as error:
         raise _not_writable(directory, error) from error
 
 
 def uninstall(directory: Path) -> None:
-    """Take our hooks out and put earlier ones back. Raises ApplyError `hooks-not-writable`."""
+    """Remove our hooks and restore earlier ones. Raises ApplyError `hooks-not-writable`."""
     try:
         for name in HOOKS:
-            for path in _with_lines(directory, name):
-                _take_out(path, name)
+            for path in _files_with_block(directory, name):
+                _remove_block(path, name)
     except OSError as error:
         raise _not_writable(directory, error) from error
 
 
-def _place(directory: Path, name: str) -> Path:
-    """Where our lines are run: in the hook, or in the one that pre-commit has found and runs."""
+def _hook_file(directory: Path, name: str) -> Path:
+    """Return the file for our block: the hook, or pre-commit's `.legacy` copy if it has it."""
     legacy = directory / (name + _LEGACY)
-    return legacy if _has_lines(_read(legacy), name) else directory / name
+    return legacy if _has_block(_read(legacy), name) else directory / name
 
 
-def _with_lines(directory: Path, name: str) -> list[Path]:
-    return [path for path in sorted(directory.glob(name + "*")) if _has_lines(_read(path), name)]
+def _files_with_block(directory: Path, name: str) -> list[Path]:
+    return [path for path in sorted(directory.glob(name + "*")) if _has_block(_read(path), name)]
 
 
 def _read(path: Path) -> str:
-    """The text of a hook file; empty for what is no file, or a link to one."""
+    """Return a hook's text; empty for a symlink or anything but a regular file."""
     if path.is_symlink() or not path.is_file():
         return ""
     return path.read_bytes().decode("utf-8", "surrogateescape")
 
 
-def _has_lines(text: str, name: str) -> bool:
+def _has_block(text: str, name: str) -> bool:
     return f"\n{_BEGIN}{name}:" in text or bool(re.search(_OLD_FORM.format(name=name), text))
 
 
-def _without(text: str, name: str) -> str:
-    """The text of a hook without our lines, empty if there was no hook."""
-    if not _has_lines(text, name):
+def _without_block(text: str, name: str) -> str:
+    """Return a hook's text without our block; empty if we created the file."""
+    if not _has_block(text, name):
         return text
     text = re.sub(_OLD_FORM.format(name=name), "", text)
-    if not _has_lines(text, name):
+    if not _has_block(text, name):
         return "" if text == _SHEBANG else text
     before, _, rest = text.partition(f"{_BEGIN}{name}:")
     end, _, after = rest.partition(f"\n{_END}")[2].partition("\n")
     return "" if end == _MADE and before + after == _SHEBANG else before + after
 
 
-def _lines(name: str, *, made: bool) -> str:
-    """Our lines for a hook. made: the file is ours alone, and runs what was moved aside."""
+def _block(name: str, *, made: bool) -> str:
+    """Return our block. made: we created the file, so it also runs any hook moved aside."""
     return "".join(
         (
             f"{_BEGIN}{name}: stops a merge that leaves a package half merged;"
@@ -162,29 +162,29 @@ def _lines(name: str, *, made: bool) -> str:
     )
 
 
-def _put_in(path: Path, name: str) -> None:
+def _install_block(path: Path, name: str) -> None:
     text, aside = _read(path), _aside(path, name)
-    is_new = _exists(path) and not _has_lines(text, name)
+    is_new = _exists(path) and not _has_block(text, name)
     if is_new and _exists(aside) and not _same(path, aside):
         raise ApplyError(
             "hook-aside-exists",
-            f"the hook {name} was replaced by another one, and an earlier one still lies beside it",
+            f"the hook {name} was replaced, but a backup of an earlier hook still exists",
             where=Location(str(aside)),
-            hint=f"move {aside.name} away, or put what it does into {name}, and try again",
+            hint=f"move {aside.name} away, or merge it into {name}, and try again",
         )
-    others = _without(text, name)
+    others = _without_block(text, name)
     first = _SHELL.match(others)
     if _exists(aside):
         _link_under_own_name(aside, name)
     if first and os.access(path, os.X_OK):
         end = first.end()
-        lines = _lines(name, made=_exists(aside))
+        lines = _block(name, made=_exists(aside))
         _write(path, others[:end] + lines + others[end:], path.stat().st_mode)
         return
     if is_new:
         path.replace(aside)
         _link_under_own_name(aside, name)
-    _write(path, _SHEBANG + _lines(name, made=True), 0o755)
+    _write(path, _SHEBANG + _block(name, made=True), 0o755)
 
 
 def _link_under_own_name(aside: Path, name: str) -> None:
@@ -194,8 +194,8 @@ def _link_under_own_name(aside: Path, name: str) -> None:
     link.symlink_to(Path("..") / aside.name)
 
 
-def _take_out(path: Path, name: str) -> None:
-    rest, aside = _without(_read(path), name), _aside(path, name)
+def _remove_block(path: Path, name: str) -> None:
+    rest, aside = _without_block(_read(path), name), _aside(path, name)
     if rest:
         _write(path, rest, path.stat().st_mode)
     elif _exists(aside):
@@ -213,7 +213,7 @@ def _aside(path: Path, name: str) -> Path:
 
 
 def _same(one: Path, other: Path) -> bool:
-    """Has a hook manager written the same file again?"""
+    """Return whether two hooks are identical, as after a hook manager reinstalls its file."""
     if one.is_symlink() or other.is_symlink():
         return one.is_symlink() and other.is_symlink() and one.readlink() == other.readlink()
     return one.read_bytes() == other.read_bytes()
@@ -235,5 +235,5 @@ def _not_writable(directory: Path, error: OSError) -> ApplyError:
         "the hooks directory cannot be changed",
         where=Location(str(directory)),
         why=error,
-        hint="see `git config core.hooksPath`; `pkgupdate git enable --no-hooks` does without",
+        hint="see `git config core.hooksPath`; `pkgupdate git enable --no-hooks` skips the hooks",
     )

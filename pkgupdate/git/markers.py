@@ -1,8 +1,8 @@
-"""Conflict markers: written where two results of a merge differ, and read again from a text.
+"""Write and parse conflict markers.
 
-A merge that decides every collision for the local side and one that decides them all for the other
-side agree in every line but those of the collisions. The lines that differ are the smallest blocks
-to ask a person about, and taking one side of every block gives one of the two results.
+Merging once with each side winning gives two texts that differ only at collisions. Those
+differences are the smallest possible conflict blocks, and taking the same side in every block
+reproduces one of the two texts.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from pkgupdate.merge.text.diff3 import MarkerStyle
 from pkgupdate.regex import regex
 
 GIT_SIDES = Sides("base", "theirs", "ours")
-"""What Git calls the versions, where local is the branch that one is on."""
+"""Git's names for the versions, with the current branch as local."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +38,7 @@ class Block:
 
 
 def differences(ours: Sequence[str], theirs: Sequence[str]) -> list[Block]:
-    """Where two lists of lines differ, in order."""
+    """Return the ranges in which two lists of lines differ, in order."""
     blocks = []
     i = j = 0
     for a, b in [*align(ours, theirs), (len(ours), len(theirs))]:
@@ -49,7 +49,7 @@ def differences(ours: Sequence[str], theirs: Sequence[str]) -> list[Block]:
 
 
 def join(blocks: Sequence[Block], span: tuple[int, int]) -> list[Block]:
-    """Make one of those blocks that touch the given range of our lines."""
+    """Combine the blocks that touch a range of our lines."""
     inside = [b for b in blocks if b.ours[0] <= span[1] and b.ours[1] >= span[0]]
     if len(inside) < 2:
         return list(blocks)
@@ -62,11 +62,10 @@ def join(blocks: Sequence[Block], span: tuple[int, int]) -> list[Block]:
 def write_markers(
     texts: Sides[str], form: MarkerForm, spans: Sequence[tuple[int, int]] = ()
 ) -> tuple[str, int]:
-    """The local text with a marked block wherever the upstream text differs, and their number.
+    """Mark the differences between two merge results; return the text and the block count.
 
-    texts: the original text, which is shown in the blocks if the style asks for it, and two results
-        of one merge, with all collisions decided for upstream and for local.
-    spans: ranges of local lines in which all differences belong together.
+    texts: the base, shown in diff3 styles, and the results with upstream and with local winning.
+    spans: ranges of local lines whose differences form a single block.
     """
     base, theirs, ours = (lines_of(text) for text in texts)
     blocks = differences(ours, theirs)
@@ -80,12 +79,12 @@ def write_markers(
         out += ours[position : block.ours[0]]
         _end_last_line(out, newline)
         out.append(_marker("<", form.size, form.labels.local, newline))
-        out += _whole(ours[slice(*block.ours)], newline)
+        out += _terminated(ours[slice(*block.ours)], newline)
         if form.style != "merge":
             out.append(_marker("|", form.size, form.labels.original, newline))
-            out += _whole(_base_lines(base, anchors, block), newline)
+            out += _terminated(_base_lines(base, anchors, block), newline)
         out.append(_marker("=", form.size, "", newline))
-        out += _whole(theirs[slice(*block.theirs)], newline)
+        out += _terminated(theirs[slice(*block.theirs)], newline)
         out.append(_marker(">", form.size, form.labels.upstream, newline))
         position = block.ours[1]
     out += ours[position:]
@@ -93,7 +92,7 @@ def write_markers(
 
 
 def _base_lines(base: list[str], anchors: Sequence[Pairs], block: Block) -> list[str]:
-    """The lines of the base between those that belong to the lines around the block."""
+    """Return the base lines between the matched lines that surround a block."""
     start, end = 0, len(base)
     for pairs, (first, last) in zip(anchors, (block.ours, block.theirs), strict=True):
         start = max([start, *(b + 1 for a, b in pairs if a < first)])
@@ -105,7 +104,7 @@ def _marker(mark: str, size: int, label: str, newline: str) -> str:
     return mark * size + (f" {label}" if label else "") + newline
 
 
-def _whole(lines: list[str], newline: str) -> list[str]:
+def _terminated(lines: list[str], newline: str) -> list[str]:
     whole = list(lines)
     _end_last_line(whole, newline)
     return whole
@@ -118,7 +117,7 @@ def _end_last_line(lines: list[str], newline: str) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Conflict:
-    """A marked block of a text: its 0-based lines (markers included) and what the sides hold.
+    """A conflict block: its 0-based line range, including markers, and each side's text.
 
     base: None if the block does not show it.
     """
@@ -131,13 +130,13 @@ class Conflict:
 
 
 MARK = "<<<"
-"""How marked blocks begin, at least: Git's attribute `conflict-marker-size` sets the length."""
+"""The shortest opening marker. The attribute `conflict-marker-size` sets the actual length."""
 
 _BEGIN = regex(rf"({MARK}+)(?: [^\n]*)?\r?\n")
 
 
 def read_conflicts(text: str) -> Iterator[Conflict]:
-    """The complete marked blocks of a text, in order. Blocks inside blocks belong to the outer."""
+    """Yield the complete conflict blocks in order. Nested blocks are part of the outer one."""
     lines = lines_of(text)
     at = 0
     while at < len(lines):
@@ -149,17 +148,17 @@ def read_conflicts(text: str) -> Iterator[Conflict]:
 
 
 def has_markers(text: str) -> bool:
-    """Does the text hold a complete marked block?"""
+    """Return whether a text contains a complete conflict block."""
     return MARK in text and next(read_conflicts(text), None) is not None
 
 
 def take_side(text: str, side: str) -> str:
-    """The text with every marked block replaced by its `ours`, `theirs` or `base` lines."""
+    """Replace every conflict block with its `ours`, `theirs` or `base` lines."""
     return "".join(side_lines(text, side)[0])
 
 
 def side_lines(text: str, side: str) -> tuple[list[str], list[tuple[int, int]]]:
-    """The lines of that text, and which of them (half-open) stand for each block."""
+    """Return the lines of one side's text, and the half-open range of each block in them."""
     lines = lines_of(text)
     out: list[str] = []
     spans: list[tuple[int, int]] = []
@@ -174,7 +173,7 @@ def side_lines(text: str, side: str) -> tuple[list[str], list[tuple[int, int]]]:
 
 
 def base_of_blocks(text: str, base: str) -> list[str]:
-    """What the common base of both sides has in the place of each marked block."""
+    """Return the merge base's text for each conflict block."""
     lines = lines_of(base)
     (ours, first), (theirs, second) = (side_lines(text, side) for side in ("ours", "theirs"))
     anchors = [align(ours, lines), align(theirs, lines)]
@@ -183,9 +182,9 @@ def base_of_blocks(text: str, base: str) -> list[str]:
 
 
 def _read_block(lines: list[str], start: int, size: int) -> Conflict | None:
-    """The block that begins on line `start`, if it is complete."""
+    """Parse the block that begins on line `start`; None if it is incomplete."""
     parts: dict[str, list[str]] = {"ours": []}
-    now = "ours"
+    side = "ours"
     depth = 0
     for at in range(start + 1, len(lines)):
         mark = _mark(lines[at], size)
@@ -193,25 +192,25 @@ def _read_block(lines: list[str], start: int, size: int) -> Conflict | None:
             depth += 1
         elif mark == ">" and depth:
             depth -= 1
-        elif mark == "|" and not depth and now == "ours":
-            now = "base"
-            parts[now] = []
+        elif mark == "|" and not depth and side == "ours":
+            side = "base"
+            parts[side] = []
             continue
-        elif mark == "=" and not depth and now != "theirs":
-            now = "theirs"
-            parts[now] = []
+        elif mark == "=" and not depth and side != "theirs":
+            side = "theirs"
+            parts[side] = []
             continue
         elif mark == ">":
-            if now != "theirs":
+            if side != "theirs":
                 return None
             text = {name: "".join(part) for name, part in parts.items()}
             return Conflict(start, at + 1, text["ours"], text.get("base"), text["theirs"])
-        parts[now].append(lines[at])
+        parts[side].append(lines[at])
     return None
 
 
 def _mark(line: str, size: int) -> str:
-    """The character of the marker of this size that the line is, empty if it is none."""
+    """Return a line's marker character; empty if it is not a marker of this size."""
     body = line.rstrip("\r\n")
     for mark in "<|=>":
         if body.startswith(mark * size) and body[size : size + 1] in ("", " "):

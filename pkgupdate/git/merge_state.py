@@ -1,4 +1,4 @@
-"""The merge that is going on in a repository, and the packages it touches."""
+"""Read the merge in progress in a repository, and find the packages that it touches."""
 
 from __future__ import annotations
 
@@ -16,21 +16,21 @@ from pkgupdate.package.tree import FileEntry, FileKind
 from pkgupdate.regex import regex
 
 TRACES = ("MERGE_MSG", "SQUASH_MSG", "REBASE_HEAD", "AUTO_MERGE")
-"""What a merge of whatever kind leaves in Git's folder until the next commit: files, or refs."""
+"""The state files and refs that any kind of merge leaves until the next commit."""
 
 NEW_MARKERS = ("diff", "--cached", "--quiet", "--text", "--no-textconv", "-G^<<<")
-"""The git command that fails if conflict markers were staged, wherever they come from.
+"""A Git command that fails if conflict markers are staged.
 
-Attributes such as `-diff` and `diff=sops` are about what people see.
+It overrides display attributes such as `-diff` and `diff=sops`.
 """
 
-_GO_ON = {
+_CONTINUE_COMMANDS = {
     "MERGE_HEAD": "git commit --no-edit",
     "REBASE_HEAD": "git rebase --continue",
     "CHERRY_PICK_HEAD": "git cherry-pick --continue",
     "REVERT_HEAD": "git revert --continue",
 }
-"""What ends the work that has left this ref. A rebase also leaves that of a pick."""
+"""The command that continues each operation. Order matters: a rebase also sets CHERRY_PICK_HEAD."""
 
 _GITHEAD = regex(r"GITHEAD_([0-9a-f]{40,64})")
 _SQUASHED = regex(r"^commit ([0-9a-f]{40,64})$", re.MULTILINE)
@@ -38,10 +38,10 @@ _SQUASHED = regex(r"^commit ([0-9a-f]{40,64})$", re.MULTILINE)
 
 @dataclass(frozen=True, slots=True)
 class MergeState:
-    """Trees of a merge: what is staged, the common base, and both sides.
+    """The trees of a merge: the index, the merge base and both sides.
 
-    theirs holds more than one tree in a merge of several branches at once, and none where Git does
-    not tell what was merged (`cherry-pick --no-commit`, `revert`, `stash pop`); base is ours then.
+    `theirs` has several trees in an octopus merge. It is empty, and `base` equals `ours`, if Git
+    does not record what was merged (`cherry-pick --no-commit`, `revert`, `stash pop`).
     """
 
     index: GitTree
@@ -50,14 +50,14 @@ class MergeState:
     theirs: tuple[GitTree, ...]
 
     def touched(self) -> set[str]:
-        """The paths that the merge brought, or should have brought, to our side."""
+        """Return the paths that the merge changed, or should have changed, on our side."""
         paths = _differing(self.ours, self.index)
         for side in self.theirs:
             paths |= _differing(self.base, side)
         return paths
 
     def packages(self) -> dict[str, set[str]]:
-        """The directories of the touched packages, each with the packages inside it."""
+        """Map the directory of each touched package to those of its subpackages."""
         trees = (self.index, self.base, self.ours, *self.theirs)
         known = package_directories(path for tree in trees for path in tree.entries)
         found = {directory_of(path, known) for path in self.touched()} - {None}
@@ -68,7 +68,7 @@ class MergeState:
 
 
 def read_merge_state(git: Git) -> MergeState | None:
-    """The merge, of whatever kind, whose result is about to be committed; None if there is none."""
+    """Return the merge that is about to be committed, if there is one."""
     if git.run("rev-parse", "-q", "--verify", "HEAD").status:
         return None
     merged = _merged(git)
@@ -84,16 +84,18 @@ def read_merge_state(git: Git) -> MergeState | None:
 
 
 def how_to_go_on(git: Git) -> str:
-    """The command for when all is decided; empty where Git waits for none, as after `stash pop`."""
-    return next((command for ref, command in _GO_ON.items() if is_present(git, ref)), "")
+    """Return the command to run after resolving; empty if none is needed, as after `stash pop`."""
+    return next(
+        (command for ref, command in _CONTINUE_COMMANDS.items() if is_present(git, ref)), ""
+    )
 
 
 def names_of_sides(git: Git) -> Sides[str]:
-    """What Git calls the versions of a file that has a conflict, by what they are to a person.
+    """Map original, upstream and local to Git's base, theirs and ours.
 
-    Local is the person's own work. A rebase starts from the other branch and picks the person's
-    commits one by one, so these are `theirs` (git-rebase(1), on `--merge`). A merge, pick or revert
-    that somebody makes while a rebase waits is one like any other.
+    Local is always the user's own work. A rebase replays that work onto the other branch, so Git
+    calls it `theirs` (see `--merge` in git-rebase(1)). A merge, cherry-pick or revert made during a
+    paused rebase has the usual sides.
     """
     picked = _commit_of(git, "REBASE_HEAD")
     others = [_commit_of(git, ref) for ref in ("MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD")]
@@ -103,24 +105,24 @@ def names_of_sides(git: Git) -> Sides[str]:
 
 
 def about_sides(names: Sides[str]) -> str:
-    """What is local and what is upstream in a conflict, for people."""
+    """Explain to the user which side is local and which is upstream."""
     if names == GIT_SIDES:
         return "local is the branch that you are on, upstream is what comes into it"
     return "local is your commit, upstream is what it is rebased onto"
 
 
 def package_directories(paths: Iterable[str]) -> set[str]:
-    """The directories (`""` for the root) that hold a Kptfile."""
+    """Return the directories (`""` for the root) that contain a Kptfile."""
     return {p.rpartition("/")[0] for p in paths if is_kptfile(p)}
 
 
 def directory_of(path: str, packages: set[str]) -> str | None:
-    """The innermost package around a file; None if it is in none."""
+    """Return the innermost package that contains a file, if any."""
     return next((parent for parent in _parents(path) if parent in packages), None)
 
 
 def is_below(directory: str, outer: str) -> bool:
-    """Is a directory inside another one, at any depth?"""
+    """Return whether a directory is inside `outer`, at any depth."""
     return not outer or directory.startswith(outer + "/")
 
 
@@ -131,10 +133,9 @@ def _parents(path: str) -> Iterator[str]:
 
 
 def _merged(git: Git) -> tuple[str, list[str]] | None:
-    """The common base and the commits being merged, none if Git does not tell them.
+    """Return the merge base and the commits being merged, as far as Git records them.
 
-    While the hook of a merge runs, Git has not written MERGE_HEAD yet; it names the commits in its
-    own environment.
+    During `pre-merge-commit`, MERGE_HEAD does not exist yet; GITHEAD_* variables name the commits.
     """
     heads = _read(git, "MERGE_HEAD").split() or _SQUASHED.findall(_read(git, "SQUASH_MSG"))[:1]
     heads = heads or sorted(match[1] for match in map(_GITHEAD.fullmatch, os.environ) if match)
@@ -158,7 +159,7 @@ def is_present(git: Git, trace: str) -> bool:
 
 
 def _read(git: Git, name: str) -> str:
-    """A file in Git's folder, empty if it is not there."""
+    """Read a file in the Git directory; empty if it does not exist."""
     path = (git.directory or Path()) / git.need("rev-parse", "--git-path", name).text
     return path.read_text("utf-8", "replace") if path.is_file() else ""
 
@@ -200,7 +201,7 @@ class GitTree:
         return self._blobs[self._entries[path].oid]
 
     def below(self, directory: str, *, without: Iterable[str] = ()) -> GitTree:
-        """The files of a directory, by their paths in it; `without` directories inside it."""
+        """Return a directory's subtree, excluding the directories in `without`."""
         start = f"{directory}/" if directory else ""
         left_out = tuple(f"{inner}/" for inner in without)
         return GitTree(
@@ -214,7 +215,7 @@ class GitTree:
 
 
 def index_tree(git: Git) -> GitTree:
-    """What is staged. Files that are not merged yet are left out."""
+    """Return the staged files, excluding unmerged paths."""
     entries = {}
     for line in git.need("ls-files", "-s", "-z").names:
         about, _, path = line.partition("\t")
@@ -225,7 +226,7 @@ def index_tree(git: Git) -> GitTree:
 
 
 def commit_tree(git: Git, commit: str) -> GitTree:
-    """The files of a commit; none if `commit` is empty."""
+    """Return a commit's files; an empty `commit` gives an empty tree."""
     entries = {}
     listing = git.need("ls-tree", "-r", "-z", "--full-tree", commit).names if commit else []
     for line in listing:

@@ -1,7 +1,7 @@
-"""What a merge left open in a work tree: marked blocks, and files that are not merged at all.
+"""Find and resolve a work tree's conflict blocks and unmerged files.
 
-Each of them becomes a collision, as a merge reports it; the answers become lines of the files.
-`names_of_sides` tells which of Git's sides is local, and which is upstream.
+Each is presented as a collision, and the answers are written back to the files. `names_of_sides`
+determines which of Git's sides is local.
 """
 
 from __future__ import annotations
@@ -60,11 +60,11 @@ _NO_BASE = "(not in the markers)"
 
 @dataclass(frozen=True, slots=True)
 class OpenFile:
-    """A file with something to decide.
+    """A file with unresolved conflicts.
 
-    text: with marked blocks; None if the file as a whole has to be chosen.
+    text: with conflict markers; None if one side's entire file must be chosen.
     stages: the ids of the versions in the index (1 base, 2 ours, 3 theirs).
-    base: the text of the first of them, if there is one.
+    base: the text of the merge base, if there is one.
     names: what Git calls the sides.
     """
 
@@ -75,11 +75,11 @@ class OpenFile:
     names: Sides[str] = GIT_SIDES
 
     def version_ids(self) -> Sides[str]:
-        """The ids of the versions in the index, empty where there is none."""
+        """Return each side's blob id in the index; empty for a missing side."""
         return self.names.map(lambda name: self.stages.get(_STAGES[name], ""))
 
     def with_texts(self, decision: Decision, git: Git) -> Decision:
-        """The decision about the whole file, with its texts; of a binary one it tells the sizes."""
+        """Add the masked contents to a whole-file decision, or the sizes for binary files."""
         ids, mask = self.version_ids(), Mask()
         contents = git.read_blobs(sorted({*ids} - {""}))
 
@@ -95,7 +95,7 @@ class OpenFile:
         return decision._replace(original=original, upstream=upstream, local=local)
 
     def collisions(self) -> list[Decision]:
-        """What is to be decided, in order."""
+        """Return the file's conflicts as collisions, in order."""
         if self.text is None:
             return [self._whole()]
         base = take_side(self.text, "base") if self.base is None else self.base
@@ -111,11 +111,11 @@ class OpenFile:
         ]
 
     def resolved(self, answers: Mapping[DecisionKey, Choice]) -> str:
-        """The text with the marked blocks replaced by what was chosen for them."""
+        """Return the text with each conflict block replaced by its answer."""
         return "".join(self.pieces(answers))
 
     def pieces(self, answers: Mapping[DecisionKey, Choice]) -> tuple[str, ...]:
-        """The lines around the marked blocks, and in their order what was chosen for each.
+        """Return the unconflicted text and each block's answer, alternating.
 
         A block without an answer stays.
         """
@@ -132,13 +132,13 @@ class OpenFile:
         return (*out, "".join(lines[position:]))
 
     def _sides(self, conflict: Conflict) -> Sides[str]:
-        """The lines of a block."""
+        """Return each side's text in a block."""
         return self.names.map(lambda name: getattr(conflict, name) or "")
 
     def _places(
         self, text: str, conflicts: Sequence[Conflict]
     ) -> Iterator[tuple[str, tuple[Segment, ...]]]:
-        """The resource and the path of each block, empty where the file cannot be read."""
+        """Yield each block's resource and field path; empty if the file cannot be parsed."""
         sides = {side: side_lines(text, side) for side in ("ours", "theirs")}
         streams = {side: Stream("".join(lines)) for side, (lines, _) in sides.items()}
         is_yaml = route_of(self.path) in (Route.KPTFILE, Route.RESOURCES)
@@ -162,7 +162,7 @@ class OpenFile:
         resource, path = place
         case = Case(Place(f"{self.path}:{conflict.start + 1}", resource), path, values=values)
         lines = bare_lines(f"{conflict.ours}{conflict.theirs}{base or ''}")
-        decision = _open(rule, case, about_sides(self.names))
+        decision = _unresolved(rule, case, about_sides(self.names))
         return decision._replace(is_secret=not hidden.isdisjoint(lines))
 
     def _whole(self) -> Decision:
@@ -173,23 +173,23 @@ class OpenFile:
         values = ids.map(value)
         case = Case(Place(self.path), subject=Subject.FILE, values=values)
         rule = Rule.BINARY if ids.upstream and ids.local else Rule.DELETE_EDIT
-        return _open(rule, case, f"the whole file: {about_sides(self.names)}")
+        return _unresolved(rule, case, f"the whole file: {about_sides(self.names)}")
 
 
 def _hidden_lines(texts: Iterable[str]) -> set[str]:
-    """The lines of these texts of which only what is around them tells that they are secret."""
+    """Return the lines that can be recognized as secret only from their context."""
     found: set[str] = set()
     for text in texts:
         if (shown := Mask().text(text)) != text:
             lines = bare_lines(text)
-            open_ones = {number for number, _ in align(lines, bare_lines(shown))}
-            closed = {line for n, line in enumerate(lines) if n not in open_ones and line.strip()}
-            found |= {line for line in closed if Mask().text(line) == line}
+            visible = {number for number, _ in align(lines, bare_lines(shown))}
+            masked = {line for n, line in enumerate(lines) if n not in visible and line.strip()}
+            found |= {line for line in masked if Mask().text(line) == line}
     return found
 
 
 def _place_in(stream: Stream, span: tuple[int, int]) -> tuple[str, tuple[Segment, ...]]:
-    """The resource that these lines of a file are in, and the path of what they hold there."""
+    """Return the resource and field path at a range of lines."""
     try:
         part = next(p for p in reversed(stream.parts) if p.first_line <= span[0] + 1)
         resource = str(identity_of_part(part) or "")
@@ -199,7 +199,7 @@ def _place_in(stream: Stream, span: tuple[int, int]) -> tuple[str, tuple[Segment
 
 
 def _path_to(document: Document, span: tuple[int, int]) -> tuple[Segment, ...]:
-    """The path of the deepest value that holds all these lines."""
+    """Return the path of the deepest value that contains all of these lines."""
     path: list[Segment] = []
     node = document.root
     while isinstance(node, nodes.Mapping | nodes.Sequence):
@@ -223,14 +223,14 @@ def _path_to(document: Document, span: tuple[int, int]) -> tuple[Segment, ...]:
     return tuple(path)
 
 
-def _open(rule: Rule, case: Case, note: str) -> Decision:
-    """What nobody has decided yet."""
+def _unresolved(rule: Rule, case: Case, note: str) -> Decision:
+    """Create an unresolved collision."""
     decision = judge(contested(rule, "local"), Policy(), case).decision(note=note)
     return decision._replace(ruling=Ruling("Git", Then.ASK))
 
 
 def open_files(directory: Path | None = None) -> list[OpenFile]:
-    """Everything below the directory that is not resolved, by path relative to the work tree.
+    """Return the unresolved files below a directory, with paths relative to the work tree.
 
     Raises PackageError `not-a-repository`.
     """
@@ -262,11 +262,10 @@ def open_files(directory: Path | None = None) -> list[OpenFile]:
 def resolve_files(
     files: Sequence[OpenFile], answers: Mapping[DecisionKey, Choice], directory: Path | None = None
 ) -> list[str]:
-    """Write what was chosen and stage it; the paths that were written but cannot be staged.
+    """Write and stage the answers, and return the paths that were written but not staged.
 
-    What has no answer stays open. A YAML file that cannot be read afterwards is left for the person
-    to look at. Raises
-    WriteCheckError `write-check` before anything is written.
+    Files with unanswered blocks or invalid YAML are not staged. Raises WriteCheckError
+    `write-check` before anything is written.
     """
     root = top_level(directory)
     git = Git(root)
@@ -318,7 +317,7 @@ def _take_whole(git: Git, root: Path, file: OpenFile, choice: Choice) -> None:
 
 
 def _is_undecided(path: Path, stages: Mapping[int, str]) -> bool:
-    """Does the work tree still hold a version that Git left there, rather than a decision?"""
+    """Return whether the work tree still has the version that Git left there."""
     from pkgupdate.package.tree import blob_id
 
     if len(stages) < 3 or not path.is_file():

@@ -1,9 +1,8 @@
-"""Git on the repository that called us, or that the user stands in.
+"""Run Git in the user's repository.
 
-Hooks and the merge driver run inside a Git command: `GIT_DIR`, `GIT_INDEX_FILE` and the like name
-the very repository, index and object store that are meant, so they are inherited here (the layer
-that talks to upstream repositories drops them). A merge driver is started once per file, so
-processes are started directly; GitPython alone would take longer to import than a merge.
+Hooks and the merge driver run inside a Git command, so `GIT_DIR`, `GIT_INDEX_FILE` and similar
+variables are inherited here; the upstream layer drops them. Processes are started directly because
+the driver runs once per file, and importing GitPython takes longer than a merge.
 """
 
 from __future__ import annotations
@@ -19,7 +18,7 @@ from pkgupdate.errors import PackageError
 from pkgupdate.journal.state import find_repository
 from pkgupdate.limits import LOCAL_SECONDS
 
-_OF_A_REPOSITORY = (
+_REPOSITORY_VARIABLES = (
     "GIT_ALTERNATE_OBJECT_DIRECTORIES",
     "GIT_COMMON_DIR",
     "GIT_DIR",
@@ -36,7 +35,7 @@ PATHS_FROM_STDIN: Final = ("--pathspec-from-file=-", "--pathspec-file-nul")
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """How a git process ended."""
+    """The exit status and output of a Git process."""
 
     status: int
     stdout: bytes
@@ -44,12 +43,12 @@ class Result:
 
     @property
     def text(self) -> str:
-        """The output as text, without its last newline. Odd bytes of names stay reversible."""
+        """The output without its final newline. Undecodable bytes become surrogates."""
         return os.fsdecode(self.stdout).removesuffix("\n")
 
     @property
     def reason(self) -> str:
-        """What git complained about, without credentials."""
+        """Git's error output, with credentials redacted."""
         from pkgupdate.printable import redact  # late: the driver does without that layer
 
         return redact(self.stderr)
@@ -69,10 +68,10 @@ class Git:
         self._env = {**_environment(directory), "GIT_OPTIONAL_LOCKS": "0", **(env or {})}
 
     def run(self, *args: str, stdin: bytes = b"", seconds: float | None = LOCAL_SECONDS) -> Result:
-        """Run `git ARGS` and return how it ended, whatever its status.
+        """Run `git ARGS` and return the result, whatever its exit status.
 
-        seconds: None for what waits for people or their hooks. Raises PackageError `git-missing`,
-        and `git-failed` when the time is over.
+        seconds: None for commands that may prompt or run hooks.
+        Raises PackageError `git-missing`, or `git-failed` on a timeout.
         """
         try:
             done = subprocess.run(
@@ -86,7 +85,7 @@ class Git:
             )
         except subprocess.TimeoutExpired as error:
             raise PackageError(
-                "git-failed", f"git {args[0]} failed", why=f"not done after {seconds:g} seconds"
+                "git-failed", f"git {args[0]} failed", why=f"timed out after {seconds:g} seconds"
             ) from error
         except FileNotFoundError as error:
             raise PackageError(
@@ -98,37 +97,36 @@ class Git:
         return Result(done.returncode, done.stdout, done.stderr.decode("utf-8", "replace"))
 
     def need(self, *args: str, stdin: bytes = b"", seconds: float | None = LOCAL_SECONDS) -> Result:
-        """The same. Raises PackageError `git-failed` for a status other than 0."""
+        """Run `git ARGS`. Raises PackageError `git-failed` on a non-zero status."""
         result = self.run(*args, stdin=stdin, seconds=seconds)
         if result.status:
             raise PackageError(
                 "git-failed",
                 f"git {args[0]} failed",
-                why=result.reason or f"it ended with {result.status}",
+                why=result.reason or f"it exited with status {result.status}",
             )
         return result
 
     def stage(self, paths: Iterable[Path | str]) -> None:
-        """Let the index have these files as they are on disk, or not at all.
+        """Stage these files or their deletion, even if ignored or outside a sparse checkout.
 
-        Also those that Git ignores, or that lie where a sparse checkout has nothing. Raises
-        PackageError `git-failed`.
+        Raises PackageError `git-failed`.
         """
-        there: list[bytes] = []
-        gone: list[bytes] = []
+        present: list[bytes] = []
+        deleted: list[bytes] = []
         for path in paths:
-            is_there = os.path.lexists(Path(self.directory or "", path))
-            (there if is_there else gone).append(os.fsencode(path))
-        if gone:  # maybe from the index, too, which `git add` takes for a mistake
+            exists = os.path.lexists(Path(self.directory or "", path))
+            (present if exists else deleted).append(os.fsencode(path))
+        if deleted:  # `git add` fails if they are also missing from the index
             removing = ("update-index", "--force-remove", "-z", "--stdin")
-            self.need(*removing, stdin=b"".join(path + b"\0" for path in gone))
-        if there:
+            self.need(*removing, stdin=b"".join(path + b"\0" for path in deleted))
+        if present:
             is_sparse = self.run("config", "--type=bool", "core.sparseCheckout").text == "true"
             options = ("--all", "--force", *(("--sparse",) if is_sparse else ()), *PATHS_FROM_STDIN)
-            self.need("--literal-pathspecs", "add", *options, stdin=b"\0".join(there))
+            self.need("--literal-pathspecs", "add", *options, stdin=b"\0".join(present))
 
     def read_blobs(self, names: Iterable[str]) -> dict[str, bytes]:
-        """The contents of objects (`REV:path`, `:path`, ids), those that exist, in one process."""
+        """Read objects (`REV:path`, `:path` or ids) with one process, omitting missing ones."""
         asked = [name for name in names if "\n" not in name]
         feed = "".join(name + "\n" for name in asked)
         output = self.need("cat-file", "--batch", stdin=os.fsencode(feed)).stdout
@@ -146,23 +144,22 @@ class Git:
 
 
 def _environment(directory: Path | None) -> dict[str, str]:
-    """The inherited environment, without what names the repository that called us if `directory`
-    lies in another one."""
+    """Return the environment, without the calling repository's variables if they do not apply."""
     found = find_repository(directory or Path.cwd())
     if found is None:  # a Git directory that is called `.git` has a work tree of its own elsewhere
         is_inside = "GIT_WORK_TREE" in os.environ
         is_caller = is_inside or ".git" not in Path(os.environ.get("GIT_DIR", "")).parts
     else:
-        is_caller = _calling(found[0]) in (None, found[1])
+        is_caller = _calling_git_dir(found[0]) in (None, found[1])
     if is_caller:
         return dict(os.environ)
-    return {name: value for name, value in os.environ.items() if name not in _OF_A_REPOSITORY}
+    return {name: value for name, value in os.environ.items() if name not in _REPOSITORY_VARIABLES}
 
 
-def _calling(top: Path) -> Path | None:
-    """The Git directory of the repository that called us, seen from the work tree at `top`.
+def _calling_git_dir(top: Path) -> Path | None:
+    """Return the calling repository's Git directory, as seen from the work tree at `top`.
 
-    `git commit FILE` tells its hooks nothing but the place of its index.
+    `git commit FILE` gives its hooks only the index path.
     """
     if called_in := os.environ.get("GIT_DIR"):
         return Path(called_in).resolve()
@@ -175,13 +172,13 @@ def _calling(top: Path) -> Path | None:
 
 
 def top_level(directory: Path | None = None) -> Path:
-    """The root of the work tree around `directory`. Raises PackageError `not-a-repository`."""
+    """Return the root of the enclosing work tree. Raises PackageError `not-a-repository`."""
     from pkgupdate.upstream.gateway import no_bare_repository
 
-    git, question = Git(directory, env=no_bare_repository()), ("rev-parse", "--show-toplevel")
-    result = git.run(*question)
+    git, command = Git(directory, env=no_bare_repository()), ("rev-parse", "--show-toplevel")
+    result = git.run(*command)
     if result.status and find_repository(directory or Path.cwd()):
-        git.need(*question)  # the repository is there, and something in it is wrong
+        git.need(*command)  # the repository exists, so raise Git's own error
     if result.status:
         raise PackageError(
             "not-a-repository",

@@ -1,4 +1,4 @@
-"""Merging a package anew from the merge base, whatever is staged, and staging the result."""
+"""Merge a package again from the merge base, ignoring the index, and stage the result."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _Files = Mapping[str, FileState]
 
 @dataclass(slots=True)
 class Remerge:
-    """What a package becomes: files by path (None: gone), and those that still collide."""
+    """A package's merged files by path (None: deleted), and the paths that still collide."""
 
     files: dict[str, FileState | None] = field(default_factory=dict)
     colliding: set[str] = field(default_factory=set)
@@ -76,7 +76,7 @@ def stage(git: Git, root: Path, directory: str, result: Remerge) -> None:
 def _marked(
     path: str, base: Tree, theirs: FileState | None, ours: FileState | None, form: MarkerForm
 ) -> FileState | None:
-    """A colliding file with markers; what is no text stays as it is on our side."""
+    """Return a colliding file with conflict markers. Binary files and symlinks keep our version."""
     texts = [decode(state.content) if state else "" for state in (theirs, ours)]
     if texts[0] is None or texts[1] is None or (ours and ours.kind is FileKind.LINK):
         return ours

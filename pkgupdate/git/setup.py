@@ -1,11 +1,10 @@
-"""Switching the merge driver and the hooks on and off, for one repository or for a user.
+"""Enable and disable the merge driver and hooks, for a repository or a user.
 
-Our lines in an attributes file stand in a marked block at its top; everything else stays byte for
-byte as it was. In attributes files the last match wins, so whatever the user wrote for these files
-goes before ours.
+Our attributes go into a marked block at the top of the file. The last match wins, so the user's own
+lines take precedence.
 
-Our settings are in a file of our own, which the user's configuration includes at its end. So what
-the user has set under these names stays where it is, and counts again when ours is gone.
+Our settings go into a separate file, included at the end of the user's config. The user's values
+for the same keys are untouched, and apply again after `disable`.
 """
 
 from __future__ import annotations
@@ -38,8 +37,9 @@ _TOOL = ' git mergetool -- "$MERGED"'
 _ARGUMENTS = "%O %A %B %L %P"
 _LABELS = " %S %X %Y"
 _LABELS_SINCE = (2, 45)
-# Git takes a program that cannot start for a conflict, with ours in the file and theirs nowhere. So
-# where %A is as it was, lines are merged. Descriptor 3 keeps it: the program replaces the file.
+# Git treats a driver that cannot start as a conflict, leaving only our side in the file. So fall
+# back to a line merge if %A is unchanged. The driver replaces the file, which leaves the old
+# content readable on descriptor 3.
 _LINE = (
     "exec 3<%A; {program} merge-driver {arguments} 3<&- && exit;"
     ' test "$(git hash-object --no-filters %A)" = "$(git hash-object --stdin <&3)" || exit 1;'
@@ -50,7 +50,7 @@ _LINE = (
 
 @dataclass(frozen=True, slots=True)
 class Status:
-    """What is set up, as Git sees it from here.
+    """The effective Git setup in a directory.
 
     driver: the command of the merge driver, empty if there is none; driver_scope: where it is set.
     attributes_file: the file our lines belong in; has_attributes: they are there.
@@ -70,7 +70,7 @@ class Status:
 
 
 def enable(scope: Scope, directory: Path | None = None, *, with_hooks: bool = True) -> Status:
-    """Register driver and mergetool, write attributes, install hooks. Doing it twice is fine.
+    """Register driver and mergetool, write attributes, install hooks. This is idempotent.
 
     Raises PackageError `not-a-repository`, `git-failed`, ApplyError `hooks-not-writable`,
     `hook-aside-exists`, `attributes-not-writable`.
@@ -80,7 +80,10 @@ def enable(scope: Scope, directory: Path | None = None, *, with_hooks: bool = Tr
     attributes, config = _attributes_file(git, scope), _config_file(git, scope)
     settings = _settings_file(git, scope)
     places = (config, settings.parent, attributes.parent, hooks_directory)
-    made = [*_made(git, settings), *(new for place in places if place for new in _missing(place))]
+    made = [
+        *_created_paths(git, settings),
+        *(new for place in places if place for new in _missing(place)),
+    ]
     if hooks_directory:
         _uninstall_hooks(git, scope, but=hooks_directory)
         hooks.install(hooks_directory)
@@ -93,7 +96,7 @@ def enable(scope: Scope, directory: Path | None = None, *, with_hooks: bool = Tr
 
 
 def driver_line(program: str, *, with_labels: bool) -> str:
-    """What Git's shell runs to merge a file: the program, and if that does not start, Git itself.
+    """Return the driver's shell command, which falls back to `git merge-file`.
 
     program: how to start pkgupdate, quoted for the shell. with_labels: Git knows `%S %X %Y`.
     """
@@ -108,15 +111,15 @@ def driver_line(program: str, *, with_labels: bool) -> str:
 
 
 def program_of(line: str) -> str:
-    """The program in a driver's line, ours or one that a person wrote."""
+    """Extract the program from a generated or hand-written driver command."""
     return line.partition(" merge-driver")[0].rpartition("%A; ")[2].replace("%%", "%")
 
 
 def disable(scope: Scope, directory: Path | None = None) -> Status:
-    """Undo `enable`: what it changed is as it was before. Raises as `enable` does."""
+    """Revert everything that `enable` changed. Raises as `enable` does."""
     git = Git(top_of(scope, directory))
     config, settings = _config_file(git, scope), _settings_file(git, scope)
-    made = _made(git, settings)
+    made = _created_paths(git, settings)
     if config.exists():
         _change_config(config, lambda text: remove_include(text, _included(settings, scope)))
     _remove_inline_settings(git, config)
@@ -124,7 +127,7 @@ def disable(scope: Scope, directory: Path | None = None) -> Status:
     _change_attributes(_attributes_file(git, scope), remove_block)
     _uninstall_hooks(git, scope)
     for path in reversed(made):
-        with suppress(OSError):  # somebody else uses it now
+        with suppress(OSError):  # it is in use by something else
             if path.is_dir():
                 path.rmdir()
             elif not path.read_bytes():
@@ -148,7 +151,7 @@ def _remove_inline_settings(git: Git, config: Path) -> None:
 
 
 def status(scope: Scope, directory: Path | None = None) -> Status:
-    """What is set up now."""
+    """Return the current setup."""
     git = Git(top_of(scope, directory))
     where, _, driver = git.run("config", "--show-scope", "merge.pkgupdate.driver").text.partition(
         "\t"
@@ -170,7 +173,7 @@ def status(scope: Scope, directory: Path | None = None) -> Status:
 
 
 def top_of(scope: Scope, directory: Path | None) -> Path | None:
-    """The root of the work tree, or the repository itself if it is bare; anywhere if global."""
+    """Return the work tree root or bare repository; for the global scope, `directory` itself."""
     if scope == "global":
         return directory
     if Git(directory).run("rev-parse", "--is-bare-repository").text == "true":
@@ -179,12 +182,12 @@ def top_of(scope: Scope, directory: Path | None) -> Path | None:
 
 
 def _program() -> str:
-    """How to start this program from a shell, whatever its PATH."""
-    if (archive := Path(sys.path[0])).is_file():  # all of it is in this one file
+    """Return a shell command that starts pkgupdate regardless of PATH."""
+    if (archive := Path(sys.path[0])).is_file():  # running as a zipapp
         return shlex.join([sys.executable, str(archive.absolute())])
     if found := shutil.which("pkgupdate"):
         return shlex.quote(str(Path(found).absolute()))
-    # -P: modules are not looked for in the working directory, which is the user's repository.
+    # -P prevents imports from the working directory, which is the user's repository.
     return shlex.join([sys.executable, "-P", "-m", "pkgupdate"])
 
 
@@ -194,7 +197,10 @@ def _git_version(git: Git) -> tuple[int, ...]:
 
 
 def _hooks_directory(git: Git, scope: Scope) -> Path | None:
-    """Where hooks are. Globally only if a directory is set: setting one would end all others."""
+    """Return the hooks directory; None for the global scope without `core.hooksPath`.
+
+    Setting that globally would disable every repository's own hooks.
+    """
     if scope == "global":
         path = git.run("config", "--global", "--type=path", "core.hooksPath").text
         return Path(path) if path else None
@@ -202,7 +208,7 @@ def _hooks_directory(git: Git, scope: Scope) -> Path | None:
 
 
 def _uninstall_hooks(git: Git, scope: Scope, *, but: Path | None = None) -> None:
-    """Take them out where Git looks, and where it looked before somebody set `core.hooksPath`."""
+    """Remove our hooks from both `core.hooksPath` and the default hooks directory."""
     found = {_hooks_directory(git, scope)}
     if scope == "local":
         found.add(_common_directory(git) / "hooks")
@@ -212,12 +218,12 @@ def _uninstall_hooks(git: Git, scope: Scope, *, but: Path | None = None) -> None
 
 
 def _common_directory(git: Git) -> Path:
-    """Git's folder that all work trees of the repository share."""
+    """Return the Git directory that all work trees share."""
     return (git.directory or Path()) / git.need("rev-parse", "--git-common-dir").text
 
 
 def _config_file(git: Git, scope: Scope) -> Path:
-    """The file that `git config --local` or `--global` changes."""
+    """Return the file that `git config --local` or `--global` writes."""
     if scope == "local":
         return _common_directory(git) / "config"
     if named := os.environ.get("GIT_CONFIG_GLOBAL"):
@@ -231,14 +237,14 @@ def _user_directory() -> Path:
 
 
 def _settings_file(git: Git, scope: Scope) -> Path:
-    """Where our settings are."""
+    """Return the path of our included config file."""
     if scope == "global":
         return user_folder("config") / "gitconfig"
     return _common_directory(git) / "pkgupdate" / "gitconfig"
 
 
 def _included(settings: Path, scope: Scope) -> str:
-    """How the configuration names that file; a repository may be moved."""
+    """Return the include path. A local one is relative, so that the repository can be moved."""
     return str(settings) if scope == "global" else f"{settings.parent.name}/{settings.name}"
 
 
@@ -253,25 +259,25 @@ def _settings(driver: str, made: Iterable[Path]) -> str:
 
 
 def _quoted(value: str) -> str:
-    """A value as Git's configuration writes it."""
+    """Quote a value for a Git config file."""
     escaped = value.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n")
     return f'"{escaped}"'
 
 
-def _made(git: Git, settings: Path) -> list[Path]:
-    """What was not there before `enable`: folders, and the configuration; outer ones first."""
+def _created_paths(git: Git, settings: Path) -> list[Path]:
+    """Return the folders and config file that `enable` created, parents first."""
     command = ("config", "--file", str(settings), "-z", "--get-all", "pkgupdate.made")
     return [Path(name) for name in git.run(*command).names]
 
 
 def _missing(path: Path) -> list[Path]:
-    """The path and the folders around it, as far as they are not there; outer ones first."""
+    """Return those of a path and its parents that do not exist, parents first."""
     path = path.absolute()
     return [place for place in (*reversed(path.parents), path) if not place.exists()]
 
 
 def _change_config(path: Path, change: Callable[[str], str]) -> None:
-    """Change a configuration as Git does: a lock beside it gets the new text, and its name.
+    """Edit a config file as Git does, by writing a `.lock` file and renaming it.
 
     Raises PackageError `git-failed`.
     """
@@ -295,8 +301,8 @@ def _change_config(path: Path, change: Callable[[str], str]) -> None:
         raise PackageError(
             "git-failed",
             f"Git's configuration {path} cannot be changed",
-            why=f"{lock.name} is there, so another process is changing it" if is_locked else error,
-            hint="if none is, delete that file" if is_locked else "",
+            why=f"{lock.name} exists, so another process is changing it" if is_locked else error,
+            hint="if no Git process is running, delete that file" if is_locked else "",
         ) from error
 
 
@@ -339,7 +345,7 @@ def _read(path: Path) -> str | None:
 
 
 def _merged_by_us(git: Git, driver: str) -> dict[str, bool]:
-    """Git falls back on its own merge where attributes name a driver that is not registered."""
+    """Return whether each pattern uses our driver, which must also be registered."""
     names = {pattern: pattern.replace("*", "name") for pattern in PATTERNS}
     fields = git.run("check-attr", "-z", "merge", "--", *names.values()).names
     attributes = dict(zip(fields[::3], fields[2::3], strict=True))
@@ -380,7 +386,7 @@ _BLOCK = regex(
 
 
 def add_block(text: str | None) -> str:
-    """The text of an attributes file (None: there is none) with our lines, once and up to date."""
+    """Add or refresh our block in an attributes file's text. None means no file."""
     is_new = text is None or _made_by_us(text)
     rest = _BLOCK.sub("", text or "")
     bom = _BOM if rest.startswith(_BOM) else ""
@@ -391,7 +397,7 @@ def add_block(text: str | None) -> str:
 
 
 def remove_block(text: str | None) -> str | None:
-    """The text without our lines: what it was before `add_block`, None if there was no file."""
+    """Reverse `add_block`; None if the file did not exist before."""
     if text is None:
         return None
     rest = _BLOCK.sub("", text)
@@ -399,7 +405,7 @@ def remove_block(text: str | None) -> str | None:
 
 
 def has_block(text: str | None) -> bool:
-    """Are our lines in the file?"""
+    """Return whether an attributes file contains our block."""
     return text is not None and _BLOCK.search(text) is not None
 
 
@@ -409,16 +415,16 @@ def _made_by_us(text: str) -> bool:
 
 
 def add_include(text: str, path: str) -> str:
-    """The text of a configuration that includes a file at its end, once.
+    """Put a single include of `path` at the end of a config's text.
 
-    A text without a last line end has none afterwards, by which `remove_include` knows it.
+    A missing final newline stays missing, so that `remove_include` can restore the exact text.
     """
     text, lines = remove_include(text, path), _include(path)
     return f"{text}\n{lines}" if text and not text.endswith("\n") else f"{text}{lines}\n"
 
 
 def remove_include(text: str, path: str) -> str:
-    """The text as it was before `add_include`."""
+    """Reverse `add_include`."""
     lines = _include(path)
     if text.endswith(f"\n{lines}"):
         return text.removesuffix(f"\n{lines}")
@@ -426,10 +432,10 @@ def remove_include(text: str, path: str) -> str:
     if not found:
         return text
     # Git puts further includes below ours, into the same section.
-    return before + after if _NO_MORE.match(after) else f"{before}[include]\n{after}"
+    return before + after if _SECTION_END.match(after) else f"{before}[include]\n{after}"
 
 
-_NO_MORE = regex(r"(?:\s*[#;][^\n]*\n)*\s*(?:\[|\Z)")
+_SECTION_END = regex(r"(?:\s*[#;][^\n]*\n)*\s*(?:\[|\Z)")
 
 
 def _include(path: str) -> str:
