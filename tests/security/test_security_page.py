@@ -19,7 +19,9 @@ def test_limits() -> None:
         assert getattr(importlib.import_module(module), name) == int(value.replace(",", ""))
     settings = re.findall(r"\| ([\d,]+) \| `(\w+)` \|", PAGE)
     assert {key: int(value.replace(",", "")) for value, key in settings} == {
-        setting.key: setting.default for setting in SETTINGS if not setting.has_flag
+        setting.key: setting.default
+        for setting in SETTINGS
+        if not setting.has_flag and setting.kind != "list"
     }
 
 
