@@ -97,7 +97,7 @@ def main(words: Sequence[str]) -> int:
                 clean = by_lines if status == CLEAN else None
                 return _merge_structurally(arguments, settings, contents, policy, clean)
     except _OutOfTime:
-        reason = f"not done after {settings.seconds:g} seconds"
+        reason = f"timed out after {settings.seconds:g} seconds"
     except Exception as error:  # any failure falls back to Git's merge
         reason = _reason(error)
     if is_guarded:

@@ -185,10 +185,10 @@ class Workspace:
 
         Raises PackageError `paths-clash` if a new path conflicts with any other path.
         """
-        existing = set(self)
+        here = set(self)
         for change in changes:
             self.plan(path_in(directory, change.path), change.after)
-        if added := (present := set(self)) - existing:
+        if added := (present := set(self)) - here:
             refuse_clashes(present, added)
 
     def rewrite(self, path: str, content: bytes) -> None:

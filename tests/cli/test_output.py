@@ -89,10 +89,12 @@ def test_long_errors_go_on_indented_and_leave_commands_whole(
     monkeypatch.setenv("NO_COLOR", "1")
     _, shown = at_a_terminal(["update"], columns=50)
     assert shown.splitlines() == [
-        "error[kptfile-missing]: . is not a package: it has no",
-        "    Kptfile",
-        "  hint: fetch a package with:",
-        "      pkgupdate get REPO.git/DIRECTORY@REF",
+        "error[kptfile-missing]: . is not a package: it has",
+        "    no Kptfile",
+        "  hint: track copied manifests with:",
+        "      pkgupdate adopt . REPO.git/PATH",
+        "        or fetch a package with:",
+        "            pkgupdate get REPO.git/DIRECTORY@REF",
         "  more: pkgupdate explain kptfile-missing",
     ]
 

@@ -207,7 +207,7 @@ def test_out_of_time(
     assert main([*words, "7", "x.yaml"]) == 1
     text = Path(words[1]).read_text()
     assert text == "<<<<<<< ours\na: 2\nb: 1\n=======\na: 1\nb: 2\n>>>>>>> theirs\nc: 1\n"
-    assert "not done after" in capfd.readouterr().err
+    assert "timed out after" in capfd.readouterr().err
 
 
 def test_a_fault_of_our_own(
