@@ -41,6 +41,7 @@ nav:
   - Coming from kpt: coming-from-kpt.md
   - Guide:
       - Merge rules: merge-rules.md
+      - Matching: matching.md
       - Settings and policy: policy.md
       - Warnings: warnings.md
       - Walking and replaying: history.md

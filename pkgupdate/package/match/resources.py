@@ -82,10 +82,7 @@ def match(
 
         match_by_position(upstream, local)
     arriving = [r.as_filled(setters(r.path)) for r in upstream.added()]
-    added = ResourceMatcher(arriving, local.added(), finder).run(ADDITION_PASSES)
-    for new in added.removed():
-        found = finder.find(new.identity, new.directory) if new.identity and new.is_named else []
-        added.accept(_FOUND, ((new, r) for r in found if r not in added.taken))
+    added = _match_additions(arriving, local.added(), finder)
     guesses = {
         m.pairs[old]: m.evidence[old]
         for m, other, runs in ((upstream, local, setters), (local, upstream, _no_setters))
@@ -102,6 +99,16 @@ def match_two(
     matcher = ResourceMatcher(old, new, finder, sources)
     matcher.edited = set(old)
     return matcher.run(NAME_PASSES + MOVE_PASSES)
+
+
+def _match_additions(
+    upstream: list[Resource], local: list[Resource], finder: Finder
+) -> ResourceMatcher:
+    added = ResourceMatcher(upstream, local, finder).run(ADDITION_PASSES)
+    for new in added.removed():
+        found = finder.find(new.identity, new.directory) if new.identity and new.is_named else []
+        added.accept(_FOUND, ((new, r) for r in found if r not in added.taken))
+    return added
 
 
 def _is_changed(old: Resource, side: ResourceMatcher, setters: _SettersOf) -> bool:
