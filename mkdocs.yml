@@ -54,6 +54,7 @@ nav:
       - Patches and matching: patches.md
       - Merging as kpt merges: kpt-compat.md
   - Reference:
+      - Glossary: glossary.md
       - The command line: cli.md
       - The Python API: api.md
       - Errors and exit codes: errors.md

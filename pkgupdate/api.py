@@ -26,12 +26,12 @@ if TYPE_CHECKING:
     from pkgupdate.schema.entries import SchemaEntry
 
 Files = str | PathLike[str] | Mapping[str, bytes] | None
-"""One version of a package: a folder on disk, files by path, or None for nothing."""
+"""One version of a package: a folder, file contents by path, or None if it is absent."""
 
 
 @dataclass(frozen=True, slots=True)
 class MergeResult:
-    """text: the merged text, None if the merge deletes the file. decisions: what was decided."""
+    """A merged file and its decisions. `text` is None if the merge deletes the file."""
 
     text: str | None
     decisions: list[Decision]
@@ -47,11 +47,11 @@ def merge_yaml(
     policy: Policy | None = None,
     schema: Sequence[SchemaEntry] = (),
 ) -> MergeResult:
-    """Merge three versions of one file; None stands for a version that is not there.
+    """Merge three versions of one file; None means that a version is absent.
 
-    name: the file's name, which tells a Kptfile and text from YAML. The local text keeps every byte
-    that the merge does not touch. What is no YAML merges as text, or stays, and a decision says so.
-    Raises PackageError `unsafe-path` for a name that leads out of a package.
+    `name` determines the file type. Bytes that the merge does not touch are preserved. Invalid YAML
+    is merged as text or left unchanged, and a decision reports that. Raises PackageError
+    `unsafe-path` if the name points outside the package.
     """
     files = Sides(original, upstream, local).map(
         lambda text: {} if text is None else {name: text.encode("utf-8")}
@@ -95,12 +95,13 @@ def plan(
     accept_upstream: bool = False,
     allow_dirty: bool = False,
 ) -> Plan:
-    """Work out the update of a package to `ref` (None: the ref in its Kptfile); writes nothing.
+    """Compute an update to `ref` (default: the ref in the Kptfile) without writing anything.
 
-    policy: None takes the package's policy file. Every other setting comes from where the command
-    line has it: environment, policy file, the user's file. original: the version that the package
-    comes from; without it, the lock says so. accept_upstream: where nothing does, let upstream win
-    wherever files differ. Raises PkgUpdateError as `plan_update` and `load_config` do.
+    policy: defaults to the package's policy file. Other settings come from the environment, the
+        policy file and the user config, as on the command line.
+    original: the merge base; defaults to the locked commit.
+    accept_upstream: if the base is unknown, let upstream win wherever files differ.
+    Raises PkgUpdateError as `plan_update` and `load_config` do.
     """
     from pkgupdate.planning.plan import plan_update
     from pkgupdate.planning.update_options import UpdateOptions
@@ -129,7 +130,7 @@ def update(
     accept_upstream: bool = False,
     allow_dirty: bool = False,
 ) -> Plan:
-    """Update a package as `plan` says, all or nothing; gives what was done.
+    """Plan an update, apply it atomically, and return the plan.
 
     Without a policy, collisions are refused (PkgUpdateError `collisions`) where the settings say
     `fail` or `ask`. Raises what `plan` raises, and ApplyError.

@@ -11,29 +11,29 @@ from contextlib import suppress
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
-    """Run one command and return its exit code (docs/cli.md lists the codes).
+    """Run one command and return its exit code (see docs/cli.md).
 
-    Without `arguments` (those of the process count then) the process ends here: taking the
-    interpreter apart would take longer than many a merge, and free what the system frees anyway.
+    Without `arguments`, use `sys.argv` and exit the process directly: interpreter shutdown takes
+    longer than many merges.
     """
     if os.name != "posix":
         sys.exit("pkgupdate runs on Linux, macOS and in WSL, not on Windows itself")
     if arguments is not None:
         return _run(list(arguments))
-    if sys.getfilesystemencoding() != "utf-8":  # names of files and words would not be read alike
+    if sys.getfilesystemencoding() != "utf-8":  # file names and arguments must be UTF-8
         os.execv(sys.executable, [sys.executable, "-X", "utf8", *sys.orig_argv[1:]])
-    gc.disable()  # a program that ends soon has nothing worth collecting
+    gc.disable()  # the process is short-lived
     code = _run(sys.argv[1:])
     atexit._run_exitfuncs()
     for stream in (sys.stdout, sys.stderr):
         if stream is not None:
-            with suppress(OSError):  # `_run` has said what could not be written
+            with suppress(OSError):  # `_run` already reported write errors
                 stream.flush()
     os._exit(code)
 
 
 def _run(words: list[str]) -> int:
-    # Git starts the driver for every file: no time for anything else, and no word is an option.
+    # Git starts the driver once per file and passes no options, so skip loading Typer.
     if words[:1] == ["merge-driver"] and len(words) > 2:
         from pkgupdate.git.driver import main as merge_driver
 

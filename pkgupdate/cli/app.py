@@ -17,15 +17,19 @@ from pkgupdate.cli.exit_codes import Interrupted
 from pkgupdate.cli.registry import COMMANDS, GROUPS, SECTIONS
 from pkgupdate.cli.typer_shortcut import skip_validation
 
-_ABOUT = "Update forked Kubernetes configuration packages and keep your own changes."
+_ABOUT = """Update forked Kubernetes configuration packages and keep your own changes.
+
+A package is a folder of manifests copied from an upstream source. Its Kptfile, which `get` or
+`adopt` writes, records that source and version. `pkgupdate explain TERM` defines other terms.
+"""
 _CONTEXT = {"help_option_names": ["-h", "--help"]}
 
 _WITHOUT_VALUE = {"update": ("--walk", "--render"), "plan": ("--render",)}
-"""Options that mean `true` where no value is given, by their commands."""
+"""Each command's options that default to `true` when given without a value."""
 
 
 def application() -> Any:
-    """The root command; its `main(args=…)` runs the program."""
+    """Return the root command, whose `main(args=…)` runs the program."""
     console.reset()
     command = _group("", _ABOUT)
     command.shared = ("common",)
@@ -33,29 +37,28 @@ def application() -> Any:
 
 
 class _WithShared:
-    """A command or a group of them that takes groups of the shared options.
+    """Adds shared options to a command or group.
 
-    Those are made when they are looked at, which takes longer than most commands: where no word is
-    an option, they are left out.
+    Building them is slow, so it is skipped if no argument looks like an option.
     """
 
     params: list[Any]
     shared: tuple[str, ...] = ()
     _has_shared = False
-    _can_do_without = False
+    _skips_shared = False
 
     def parse_args(self, ctx: Any, args: list[str]) -> Any:
-        """Read the words."""
+        """Parse the arguments."""
         own = args[:1] if isinstance(self, TyperGroup) else args  # the rest is for its commands
-        self._can_do_without = not any(word.startswith("-") for word in own)
+        self._skips_shared = not any(word.startswith("-") for word in own)
         try:
             return super().parse_args(ctx, args)  # type: ignore[misc]
         finally:
-            self._can_do_without = False
+            self._skips_shared = False
 
     def get_params(self, ctx: Any) -> Any:
-        """All parameters, the one for help too; each is read only where that is needed."""
-        if not (self._has_shared or self._can_do_without):
+        """Return all parameters, building the shared ones on first use."""
+        if not (self._has_shared or self._skips_shared):
             self._has_shared = True
             for group in self.shared:
                 self.params.extend(_shared(group))
@@ -66,7 +69,7 @@ class Command(_WithShared, TyperCommand):
     """A command of the registry."""
 
     def parse_args(self, ctx: Any, args: list[str]) -> Any:
-        """Read the words; an option that can do without a value gets its first one."""
+        """Parse the arguments, expanding `--walk` to `--walk=true` and so on."""
         end = args.index("--") if "--" in args else len(args)
         words = [
             f"{word}=true" if word in _WITHOUT_VALUE.get(ctx.info_name, ()) else word
@@ -82,13 +85,13 @@ class Command(_WithShared, TyperCommand):
             raise Interrupted(*error.args) from error
 
     def collect_usage_pieces(self, ctx: Any) -> list[str]:
-        """What stands in the line of the usage after the name."""
+        """Return the usage line after the command name."""
         from pkgupdate.cli.help_page import usage
 
         return usage(self)
 
     def format_options(self, ctx: Any, formatter: Any) -> None:
-        """Examples, arguments and options."""
+        """Write the examples, arguments and options."""
         from pkgupdate.cli.help_page import write_examples, write_options
 
         write_examples(ctx.command_path.partition(" ")[2], formatter)
@@ -101,14 +104,14 @@ class LazyGroup(_WithShared, TyperGroup):
     prefix = ""
 
     def list_commands(self, ctx: Any) -> list[str]:
-        """The names right below this group, in the order of the registry."""
+        """List the direct subcommands in registry order."""
         inside = [n.removeprefix(self.prefix) for n in COMMANDS if n.startswith(self.prefix)]
         firsts = {name: name.partition(" ")[0] for name in inside}
         names = (name if first in inside else first for name, first in firsts.items())
         return list(dict.fromkeys(names))
 
     def get_command(self, ctx: Any, cmd_name: str) -> Any:
-        """Import the command, or make the group, of that name; None if there is none."""
+        """Load a command or group; return None if the name is unknown."""
         name = self.prefix + cmd_name
         if name not in GROUPS and name not in COMMANDS:
             return None
@@ -117,7 +120,7 @@ class LazyGroup(_WithShared, TyperGroup):
         return command
 
     def resolve_command(self, ctx: Any, args: list[str]) -> Any:
-        """Find the command that is named first. Raises UsageError `usage`."""
+        """Resolve the leading arguments to a command. Raises UsageError `usage`."""
         names = self.list_commands(ctx)
         if " ".join(args[:2]) in names:
             args = [" ".join(args[:2]), *args[2:]]
@@ -130,7 +133,7 @@ class LazyGroup(_WithShared, TyperGroup):
         return super().resolve_command(ctx, args)
 
     def format_options(self, ctx: Any, formatter: Any) -> None:
-        """The commands by subject, from the registry alone: none is imported. Then the options."""
+        """List the commands by section, without importing them, then the options."""
         from pkgupdate.cli.help_page import write_examples, write_options
 
         write_examples(self.prefix.strip(), formatter)
@@ -145,7 +148,7 @@ class LazyGroup(_WithShared, TyperGroup):
 
 @cache
 def _group(prefix: str, help_text: str) -> Any:
-    """A group of commands; the root one (no prefix) has `--version` and completion."""
+    """Build a command group. The root group has `--version` and completion."""
     group_class = type("Group", (LazyGroup,), {"prefix": prefix})
     app = typer.Typer(
         cls=group_class,
@@ -155,7 +158,7 @@ def _group(prefix: str, help_text: str) -> Any:
         add_completion=not prefix,
         context_settings=_CONTEXT,
     )
-    app.callback()(_root if not prefix else _only_help)
+    app.callback()(_root if not prefix else _require_command)
     return typer.main.get_command(app)
 
 
@@ -174,11 +177,11 @@ def _root(
         ),
     ] = False,
 ) -> None:
-    _only_help(context)
+    _require_command(context)
 
 
-def _only_help(context: typer.Context) -> None:
-    """Without a command: the help, as a usage error."""
+def _require_command(context: typer.Context) -> None:
+    """Print the help and exit 2 if no command was given."""
     if context.invoked_subcommand is None:
         typer.echo(context.get_help(), file=sys.stderr)
         raise typer.Exit(2)
@@ -187,16 +190,16 @@ def _only_help(context: typer.Context) -> None:
 def _command(name: str) -> Any:
     """Build a command from its function, with the options that it shares with others."""
     entry = COMMANDS[name]
-    command = _built(_load(entry.target), name.split(" ")[-1])
+    command = _build(_load(entry.target), name.split(" ")[-1])
     command.shared = (*entry.options, "common")
     return command
 
 
 def _shared(group: str) -> Iterator[Any]:
-    """The options of a group in `options.py`, whose docstring is their title in the help."""
+    """Yield a group of shared options. Its function's docstring is the heading in the help."""
     module = "source_options" if group == "source" else "options"
     function = _load(f"pkgupdate.cli.{module}:{group}_options")
-    for parameter in _built(function, group).params:
+    for parameter in _build(function, group).params:
         if not parameter.expose_value:
             parameter.rich_help_panel = (function.__doc__ or "").rstrip(".")
             yield parameter
@@ -209,7 +212,7 @@ def _load(target: str) -> Callable[..., None]:
 
 
 @cache
-def _built(function: Callable[..., None], name: str) -> Any:
+def _build(function: Callable[..., None], name: str) -> Any:
     app = typer.Typer(rich_markup_mode=None, add_completion=False, context_settings=_CONTEXT)
     app.command(name, cls=Command)(function)
     command = typer.main.get_command(app)

@@ -1,7 +1,6 @@
-"""Asking a person about collisions, one by one.
+"""Prompt for collisions one at a time.
 
-`ask` knows no command and no file: it shows decisions and returns answers, which become the
-`choices` of a policy. Nothing is written before all are given.
+The answers become a policy's `choices`. This module writes nothing to the package.
 """
 
 from __future__ import annotations
@@ -67,30 +66,30 @@ _HELP = """\
   u  take upstream's version   (U: also for all later ones of this kind)
   l  keep the local version    (L: also for all later ones of this kind)
   s  {skipped}
-  b  go back to the one before
+  b  go back to the previous one
   d  show what each side changed"""
 _EDIT_HELP = "  e  write a value"
-_PROTECT_HELP = "  p  keep the local version, now and at every update; of a text, all of it"
+_PROTECT_HELP = "  p  always keep the local version (of a string, all lines)"
 _QUIT_HELP = "  q  stop; nothing is written"
 _REVISE_HELP = """\
   3     change decision 3
-  +     the next of a long list
-  /web  list only those with `web` in them
+  +     show the next page
+  /web  list decisions that contain `web`
   *     list all decisions  (*web: search among all of them)
   q     stop; nothing is written"""
-_CUT: Final = "# ------ what is below is for reading, and left out ------"
-_FAULT: Final = """\
+_SCISSORS: Final = "# ------ everything below this line is ignored ------"
+_PROBLEM: Final = """\
 # {}
 # Correct it and save; leave it empty or as it is to go back.
 """
 _NUMBER: Final = "    "
-"""The room for the number of a decision."""
+"""Padding for a decision's number."""
 _PAGE: Final = 30
-"""So many lines are listed at once."""
+"""Lines listed at a time."""
 _SHORT: Final = 40
-"""Characters of a value that is repeated where somebody types another one."""
+"""Maximum length of a value quoted in a prompt."""
 _FEW: Final = 6
-"""So many decisions have room for the values of collisions below each other."""
+"""Longer lists show each collision on one line."""
 
 
 class HasDecisions(Protocol):
@@ -98,7 +97,7 @@ class HasDecisions(Protocol):
 
     @property
     def decisions(self) -> list[Decision]:
-        """What was decided."""
+        """The merge decisions."""
 
 
 Outcome = TypeVar("Outcome", bound=HasDecisions)
@@ -106,10 +105,11 @@ Outcome = TypeVar("Outcome", bound=HasDecisions)
 
 @dataclass(frozen=True, slots=True)
 class Dialog:
-    """How to talk: `read` shows a prompt and gives a line (EOFError at the end), `write` shows one
-    line, `edit` lets a person change a text (None: given up), `page` lays out and paints.
+    """The input and output of a prompt.
 
-    drafts: what was written so far; who writes a value again goes on with that.
+    read: shows a prompt and returns a line; raises EOFError at the end of input.
+    edit: returns the edited text, or None if the user cancels.
+    drafts: earlier edits, from which a repeated edit continues.
     """
 
     read: Callable[[str], str]
@@ -120,9 +120,9 @@ class Dialog:
 
 
 class _Answer(NamedTuple):
-    """What a person said about a decision. choice: None leaves it as it is.
+    """The user's answer to one decision.
 
-    is_for_kind: the same goes for all later ones of its kind.
+    choice: None skips it. is_for_kind: it also applies to later decisions of the same kind.
     """
 
     decision: Decision
@@ -131,11 +131,11 @@ class _Answer(NamedTuple):
 
     @property
     def protects(self) -> bool:
-        """Is it for good, and for the whole of a text?"""
+        """Whether the answer adds a protection, which covers an entire string."""
         return self.choice == "protect"
 
     def covers(self, decision: Decision) -> bool:
-        """Is it the answer to this decision, too?
+        """Return whether this answer also settles `decision`.
 
         A key can repeat: a file may hold the same resource twice.
         """
@@ -146,14 +146,11 @@ class _Answer(NamedTuple):
 
 
 def terminal_dialog() -> Dialog:
-    """The dialog on the terminal, on stderr and stdin.
-
-    Raises UsageError `not-a-terminal` where nobody can answer.
-    """
+    """Return a dialog on stdin and stderr. Raises UsageError `not-a-terminal`."""
     if not console.is_interactive():
         raise UsageError(
             "not-a-terminal",
-            "nobody can be asked: this is not a terminal",
+            "cannot prompt without a terminal",
             hint="update and plan take --on-conflict upstream, local or fail; "
             "for a Git conflict, edit the marked blocks, then run: git add FILE",
         )
@@ -172,22 +169,24 @@ def ask(
     begin_with: Callable[[Decision], MaybeValue] = draft,
     is_done: bool = False,
 ) -> dict[DecisionKey, Choice]:
-    """The answers to these decisions, by their keys; those that were skipped are left out.
+    """Prompt for decisions and return the answers by key, omitting skipped ones.
 
-    protected: takes the places that are to be protected for good; None where that is not possible.
-    are_lines: the values are lines of a file as they stand there, and so are those written by hand.
-    read: gives the text of a local file, of which a person edits the part as it stands there.
-    versions: gives a decision about a whole file the texts of that, if they can be shown.
-    begin_with: gives the value that a person changes to write another one.
-    is_done: was the update carried out? See `answer_to`.
-    Raises PkgUpdateError `stopped` when the person quits.
+    protected: collects new protections; None disables that answer.
+    are_lines: values are raw file lines, not YAML.
+    read: returns a local file's text, so that edits start from its formatting.
+    versions: adds the file contents to a decision about an entire file.
+    begin_with: returns the initial value for an edit.
+    is_done: the update was already applied; see `answer_to`.
+    Raises PkgUpdateError `stopped` if the user quits.
     """
     questions = _questions(decisions, ItemCache())
     items = {decision.key: item for decision, item in questions}
     names = Names(items.values())
     decisions = [decision for decision, _ in questions]
     given: list[_Answer] = []
-    edit = partial(_edited, dialog=dialog, are_lines=are_lines, read=read, begin_with=begin_with)
+    edit = partial(
+        _edit_value, dialog=dialog, are_lines=are_lines, read=read, begin_with=begin_with
+    )
     while left := [d for d in decisions if not any(answer.covers(d) for answer in given)]:
         decision = left[0]
         number = decisions.index(decision) + 1
@@ -203,7 +202,7 @@ def ask(
         )
         if answer is not None:
             if answer.protects and (before := [a for a in given if answer.covers(a.decision)]):
-                dialog.write(f"  takes back {count(len(before), 'answer')} in the same text")
+                dialog.write(f"  discards {count(len(before), 'answer')} in the same text")
                 given = [a for a in given if a not in before]
             given.append(answer)
             if same := sum(map(answer.covers, left[1:])):
@@ -211,7 +210,7 @@ def ask(
         elif given:
             given.pop()
         else:
-            dialog.write("  there is none before")
+            dialog.write("  this is the first one")
     if protected is not None:
         protected += (place_to_protect(answer.decision) for answer in given if answer.protects)
     found: dict[DecisionKey, Choice] = {}
@@ -223,12 +222,12 @@ def ask(
     return found
 
 
-def _questions(decisions: Iterable[Decision], told: ItemCache) -> list[tuple[Decision, Item]]:
-    """What a person can decide, and how it is shown."""
+def _questions(decisions: Iterable[Decision], cache: ItemCache) -> list[tuple[Decision, Item]]:
+    """Pair each decision that the user can change with its report item."""
     return [
         (place, item)
         for decision in decisions
-        for place, item in zip(decision.places, told.of(decision), strict=True)
+        for place, item in zip(decision.places, cache.of(decision), strict=True)
         if place.is_question
     ]
 
@@ -242,40 +241,38 @@ def flip(
     begin_with: Callable[[Decision], MaybeValue] = draft,
     is_done: bool = False,
 ) -> tuple[Outcome, dict[DecisionKey, Choice]]:
-    """Let a person change any decision of a merge, as often as they like.
+    """Let the user revise decisions repeatedly; return the last outcome and the answers.
 
-    Collisions come first, and are listed alone if there are some; after each change, those that it
-    concerns. Returns the last outcome and the answers. protected: takes the places that are to be
-    protected for good; None where that is not possible. read, begin_with, is_done: see `ask`.
-    Raises PkgUpdateError `stopped` when the person quits.
+    The list starts with the collisions, if any. After an answer it shows the affected decisions.
+    See `ask` for the parameters and errors.
     """
     answers: dict[DecisionKey, Choice] = {}
     outcome = merge(answers)
     words, has_all = "", all(d.kind is not Kind.COLLISION for d in outcome.decisions)
     shown: list[str] = []
-    start, told = 0, ItemCache()
+    start, cache = 0, ItemCache()
     page = Page(dialog.page.width - len(_NUMBER), dialog.page.color)
     while True:
-        questions = _questions(outcome.decisions, told)
+        questions = _questions(outcome.decisions, cache)
         if not questions:
             return outcome, answers
         questions.sort(key=lambda question: question[0].kind is not Kind.COLLISION)
         items = [item for _, item in questions]
         names = Names(items)
-        open_ones = [
+        candidates = [
             (number, item)
             for number, item in enumerate(items, 1)
             if has_all or item.decision.kind is Kind.COLLISION or item.decision.key in answers
         ]
-        messages = [item.message for _, item in open_ones]
+        messages = [item.message for _, item in candidates]
         listed = [
             one
-            for one, message in zip(open_ones, messages, strict=True)
-            if words.lower() in _searched(one[1], names) and message not in shown
+            for one, message in zip(candidates, messages, strict=True)
+            if words.lower() in _search_text(one[1], names) and message not in shown
         ]
         if words and not (listed or shown):
             dialog.write(
-                f"  none has {words!r} in it" + ("" if has_all else f"; *{words} looks at all")
+                f"  no match for {words!r}" + ("" if has_all else f"; *{words} searches all")
             )
         room = _PAGE
         is_dense = len(listed) > _FEW
@@ -292,7 +289,7 @@ def flip(
         more = len(listed) - start
         if more > 0:
             dialog.write(f"      … and {more} more (+ shows them)")
-        word = _line(dialog, "a number, /WORD, ? for help, or nothing to end: ")
+        word = _line(dialog, "a number, /WORD, ? for help, or Enter to finish: ")
         if word == "+" and more > 0:
             continue
         start, shown = 0, messages
@@ -320,19 +317,17 @@ def flip(
             dialog.write(_REVISE_HELP)
             shown = []
         else:
-            dialog.write(
-                f"  there is no decision {word!r}: first the number of one, then what becomes of it"
-            )
+            dialog.write(f"  there is no decision {word!r}: enter a number from the list")
 
 
-def _searched(item: Item, names: Names) -> str:
-    """What a word is looked for in: the place as it is shown, and all that is said of it."""
+def _search_text(item: Item, names: Names) -> str:
+    """Return the searchable text of an item: its location and message."""
     shown = f"{names.of(item.decision)} {short_place(item.decision)}"
     return f"{shown}\n{item.message}".lower()
 
 
 def _line(dialog: Dialog, prompt: str) -> str:
-    """One answer; the end of the input quits."""
+    """Read one answer. End of input quits."""
     try:
         word = dialog.read(prompt).strip()
     except EOFError:
@@ -351,7 +346,7 @@ def _answer(
     can_protect: bool,
     are_lines: bool,
 ) -> _Answer | None:
-    """What the person says; None to go back. shown: the decision with nothing secret in it."""
+    """Prompt for one decision; return None to go back. shown: the redacted decision."""
     is_value = can_be_written(decision)
     keys = ["[u]pstream", "[l]ocal", "[e]dit", "[s]kip", "[b]ack", "[d]iff", "[p]rotect", "[q]uit"]
     left_out = {"[e]dit": not is_value, "[p]rotect": not can_protect}
@@ -368,7 +363,7 @@ def _answer(
             if whole := list_around(place_to_protect(decision)):
                 dialog.write(f"  {NOTHING_TELLS}: pkgupdate protect {whole}")
                 continue
-            if what := _more_than_asked(shown):
+            if what := _protection_extent(shown):
                 dialog.write(f"  protects {what}")
             return _Answer(decision, "protect")
         if word in ("d", "diff"):
@@ -380,12 +375,12 @@ def _answer(
                 return _Answer(decision, value)
         else:
             more = [_EDIT_HELP] * is_value + [_PROTECT_HELP] * can_protect
-            skipped = "leave it open" if are_lines else "leave it as the rules decide"
+            skipped = "leave it unresolved" if are_lines else "accept the default"
             dialog.write("\n".join([_HELP.format(skipped=skipped), *more, _QUIT_HELP]))
 
 
-def _more_than_asked(decision: Decision) -> str:
-    """What is protected for good, if that is more than what the decision is about."""
+def _protection_extent(decision: Decision) -> str:
+    """Describe a protection that covers an entire string, resource or file."""
     if decision.text is None and not decision.is_whole:
         return ""
     whole = to_protect(decision)
@@ -394,12 +389,12 @@ def _more_than_asked(decision: Decision) -> str:
 
 
 def _differences(shown: Decision) -> Iterator[str]:
-    """What each side changed, as diffs."""
+    """Yield a diff of each side against the original."""
     if shown.is_whole:
-        yield "it is decided as a whole; `pkgupdate diff PKG@REF --diff-type 3way` tells more"
+        yield "it is decided as a whole; `pkgupdate diff PKG@REF --diff-type 3way` has details"
         return
     if not has_values(shown):
-        yield "what a Secret holds is not shown"
+        yield "Secret values are hidden"
         return
     if looks_alike(shown):
         yield ALIKE
@@ -414,11 +409,11 @@ def _differences(shown: Decision) -> Iterator[str]:
 
 
 def _lines(value: MaybeValue) -> list[str]:
-    """The lines of a text, or of a value as YAML."""
+    """Split a string, or a value formatted as YAML, into lines."""
     return bare_lines(value if isinstance(value, str) else as_yaml(value))
 
 
-def _edited(
+def _edit_value(
     decision: Decision,
     shown: Decision,
     *,
@@ -427,9 +422,9 @@ def _edited(
     read: Callable[[str], str],
     begin_with: Callable[[Decision], MaybeValue],
 ) -> FreeValue | None:
-    """What the person writes in place of a version; None if nothing that would do.
+    """Let the user write a value; return None if they cancel or it stays invalid.
 
-    Text that stays as it was is no answer, unless they wrote it themselves before.
+    Unchanged text counts as an answer only if it is the user's earlier draft.
     """
     value = begin_with(decision)
     known = draft = dialog.drafts.get(decision.key, "")
@@ -440,12 +435,12 @@ def _edited(
     else:
         known = written_at(read(decision.file), decision, value)
         text = known or as_yaml(value).rstrip("\n") + "\n"
-    below = "\n".join([_CUT, *_for_reading(shown)]) + "\n"
-    fault = ""
-    while (edited := dialog.edit(fault + text + below)) is not None:
-        lines = lines_of(edited.partition(_CUT)[0])
-        written = "".join(dropwhile(lines_of(fault).__contains__, lines))
-        if written == text and not (draft or fault):
+    below = "\n".join([_SCISSORS, *_context_comments(shown)]) + "\n"
+    problem = ""
+    while (edited := dialog.edit(problem + text + below)) is not None:
+        lines = lines_of(edited.partition(_SCISSORS)[0])
+        written = "".join(dropwhile(lines_of(problem).__contains__, lines))
+        if written == text and not (draft or problem):
             dialog.write("  nothing was changed; u and l take a side as it is")
             break
         found = read_value(
@@ -453,7 +448,7 @@ def _edited(
             decision,
             are_lines=are_lines,
             known=known,
-            first_line=_FAULT.count("\n") + 1,
+            first_line=_PROBLEM.count("\n") + 1,
         )
         if isinstance(found, FreeValue):
             if isinstance(edited, _OneLine) and "#" not in edited:
@@ -463,12 +458,12 @@ def _edited(
         dialog.write(f"  {found}")
         if written.strip() in ("", text.strip()):
             break
-        text, fault = written, _FAULT.format(" ".join(found.split()))
+        text, problem = written, _PROBLEM.format(" ".join(found.split()))
     return None
 
 
-def _for_reading(shown: Decision) -> Iterator[str]:
-    """The place and its three versions as comments."""
+def _context_comments(shown: Decision) -> Iterator[str]:
+    """Format the location and its three versions as comments."""
     yield f"# {place(shown)}"
     for name in ("original", "upstream", "local"):
         value = getattr(shown, name)
@@ -477,22 +472,22 @@ def _for_reading(shown: Decision) -> Iterator[str]:
 
 
 def _edit(text: str) -> str | None:
-    """Let the person change the text in their editor, else on one line."""
+    """Edit text in the user's editor, or at a prompt if there is none."""
     editor = os.environ.get("VISUAL") or os.environ.get("EDITOR")
     if not editor:
-        return _typed(text)
+        return _prompt_for_value(text)
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "value.yaml"
         path.touch(mode=0o600)
         path.write_text(text, encoding="utf-8")
-        os.utime(path, (0, 0))  # whatever is saved is newer
+        os.utime(path, (0, 0))  # so that saving is detectable
         try:
             done = subprocess.run([*shlex.split(editor), str(path)], check=False)
         except (OSError, ValueError) as error:
             console.say(f"  {printable(editor)} cannot be started: {error}")
-            return _typed(text)
+            return _prompt_for_value(text)
         if done.returncode:
-            console.say(f"  {printable(editor)} ended with {done.returncode}: nothing is changed")
+            console.say(f"  {printable(editor)} exited with {done.returncode}: nothing changed")
             return None
         if not path.stat().st_mtime:
             console.say("  nothing was saved")
@@ -501,17 +496,14 @@ def _edit(text: str) -> str | None:
 
 
 class _OneLine(str):
-    """A value that was typed where there is no editor: what stands around it was not shown."""
+    """A value typed at a prompt, where its comments were not shown."""
 
     __slots__ = ()
 
 
-def _typed(text: str) -> _OneLine | None:
-    """A value on one line in place of that in the text; None to go back.
-
-    In quotes, `q` is a value like any other.
-    """
-    draft, _, below = text.partition(_CUT)
+def _prompt_for_value(text: str) -> _OneLine | None:
+    """Prompt for a one-line value; return None to go back. A quoted `q` is a value."""
+    draft, _, below = text.partition(_SCISSORS)
     draft = draft.rstrip("\n")
     is_short = len(draft) <= _SHORT and draft.isprintable() and HIDDEN not in below
     what = f"in place of `{draft}`" if is_short else "value as YAML"

@@ -1,6 +1,6 @@
-"""What the shell offers for an argument: packages, and refs of their upstreams.
+"""Shell completion for packages and upstream refs.
 
-Runs at every press of the tab key: nothing is asked of the network, and nothing heavy is imported.
+This runs on every Tab press, so it uses no network and avoids slow imports.
 """
 
 from __future__ import annotations
@@ -17,14 +17,14 @@ _MAX_FOLDERS = 2000
 
 
 def complete_package(incomplete: str) -> list[str]:
-    """The folders with a Kptfile whose path begins so."""
+    """List the package folders that start with `incomplete`."""
     here = "./" if incomplete.startswith("./") else ""
     found = (here + path for path in _packages(incomplete))
     return [path for path in found if path.startswith(incomplete)]
 
 
 def complete_target(incomplete: str) -> list[str]:
-    """The same; after an `@`, the tags and branches of the package's upstream, as last seen."""
+    """Complete a package, or after `@` a cached upstream tag or branch."""
     from pkgupdate.operations.target import split_at
 
     folder, ref = split_at(incomplete)
@@ -65,10 +65,9 @@ def _refs(root: Path) -> list[str]:
 
 
 def _known_refs(root: Path, cache_dir: Path | None) -> list[str]:
-    """The package's own version tags, newest first, then all other tags, then branches.
+    """List the package's versions, newest first, then other tags, then branches.
 
-    As they were last seen: after a `get` that is its ref alone, after a `status` all of them.
-    Raises PackageError, UpstreamError, OSError.
+    `get` caches only its own ref; `status` caches all. Raises PackageError, UpstreamError, OSError.
     """
     from pkgupdate.kptfile.kptfile import kptfile_of
     from pkgupdate.upstream.address import normal_directory
@@ -85,6 +84,6 @@ def _known_refs(root: Path, cache_dir: Path | None) -> list[str]:
     tag = fetched_tag(refs, directory, kptfile.lock) if kptfile.lock else ""
     try:
         versions = [version.tag for version in package_versions(refs, directory, tag)]
-    except UpstreamError:  # not of a form that has an order
+    except UpstreamError:  # the tag is not a version
         versions = []
     return list(dict.fromkeys([*reversed(versions), *sorted(refs.tags), *sorted(refs.branches)]))

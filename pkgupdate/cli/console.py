@@ -1,4 +1,4 @@
-"""What reaches the terminal: results on stdout, progress and notes on stderr, colour or not."""
+"""Terminal output: results on stdout, progress and notes on stderr."""
 
 from __future__ import annotations
 
@@ -33,13 +33,13 @@ _CODES = {
     "M": "33",
 }
 
-_USUAL_WIDTH = 100
+_DEFAULT_WIDTH = 100
 
 _NEXT = "\n\nnext: "
-"""What the last block of a report begins with."""
+"""The start of a report's suggested commands."""
 
-_PATIENCE = 0.3
-"""Seconds after which somebody wants to know what is going on."""
+_PROGRESS_DELAY = 0.3
+"""Seconds before progress is shown."""
 
 _color: Color | None = None
 _has_pager = True
@@ -51,50 +51,49 @@ _is_drawn = False
 
 
 def reset() -> None:
-    """Forget the options of an earlier run. They may stand before the command and after it."""
+    """Reset the output options, which accumulate before and after the command name."""
     global _color, _has_pager, _quiet, _verbose
     _color, _has_pager, _quiet, _verbose = None, True, 0, 0
 
 
 def set_color(value: Color | None) -> None:
-    """Take the option `--color`; without it the environment and the terminal decide."""
+    """Apply `--color`."""
     global _color
     _color = value or _color
 
 
 def set_quiet(value: int) -> None:
-    """Take the option `--quiet`, as often as it was given."""
+    """Count `--quiet`."""
     global _quiet
     _quiet += value
 
 
 def set_pager(value: bool | None) -> None:
-    """Take the option `--pager`."""
+    """Apply `--pager`."""
     global _has_pager
     _has_pager = _has_pager if value is None else value
 
 
 def set_verbose(value: int) -> None:
-    """Take the option `--verbose`, as often as it was given."""
+    """Count `--verbose`."""
     global _verbose
     _verbose += value
 
 
 def is_quiet() -> bool:
-    """Was `-q` given?"""
+    """Return whether `-q` was given."""
     return _quiet > 0
 
 
 def is_verbose(times: int = 1) -> bool:
-    """Was `-v` given, so many times?"""
+    """Return whether `-v` was given at least `times` times."""
     return _verbose >= times
 
 
 def has_color(stream: TextIO) -> bool:
-    """Whether text on this stream is coloured.
+    """Return whether to colour a stream.
 
-    The option, else NO_COLOR and FORCE_COLOR (any value but an empty one), else whether the stream
-    is a terminal.
+    Precedence: `--color`, a non-empty NO_COLOR or FORCE_COLOR, then terminal detection.
     """
     if _color in (Color.ALWAYS, Color.NEVER):
         return _color is Color.ALWAYS
@@ -106,12 +105,12 @@ def has_color(stream: TextIO) -> bool:
 
 
 def _can_draw(stream: TextIO) -> bool:
-    """Is it a terminal that does more than to print?"""
+    """Return whether the stream supports escape sequences."""
     return stream.isatty() and os.environ.get("TERM") != "dumb"
 
 
 def paint(text: str, what: str, stream: TextIO) -> str:
-    """The text in the colour of what it is, if the stream has colour."""
+    """Apply the style `what` if the stream is coloured."""
     code = _CODES.get(what)
     return f"\x1b[{code}m{text}\x1b[0m" if code and text and has_color(stream) else text
 
@@ -122,15 +121,15 @@ def style(text: str, what: str) -> str:
 
 
 def width(stream: TextIO) -> int:
-    """The columns of the terminal that the stream is, else of COLUMNS, else a usual number."""
+    """Return the terminal's width, falling back to COLUMNS and then to a default."""
     if stream.isatty() and (columns := os.get_terminal_size(stream.fileno()).columns):
         return columns
     wanted = os.environ.get("COLUMNS", "")
-    return int(wanted) if wanted.isdecimal() and int(wanted) else _USUAL_WIDTH
+    return int(wanted) if wanted.isdecimal() and int(wanted) else _DEFAULT_WIDTH
 
 
 def fitted(text: str, stream: TextIO | None = None) -> str:
-    """Text for a stream (stdout); at a terminal, lines wider than that go on in the next ones."""
+    """Wrap long lines if the stream (default: stdout) is a terminal."""
     stream = stream or sys.stdout
     if not stream.isatty() or max(map(len, text.split("\n"))) <= width(stream):
         return text
@@ -140,9 +139,9 @@ def fitted(text: str, stream: TextIO | None = None) -> str:
 
 
 def answer(prompt: str) -> str:
-    """A line that the person types. Raises EOFError at the end of the input.
+    """Prompt for a line. Raises EOFError at the end of input.
 
-    What comes afterwards is read where the questions are, and not in a pager.
+    This disables the pager, so that the result appears below the questions.
     """
     global _has_pager
     _has_pager = False
@@ -155,21 +154,21 @@ def answer(prompt: str) -> str:
 
 
 def table_width() -> int | None:
-    """How wide a table on stdout may be; None for any width, where no terminal is."""
+    """Return the maximum table width, or None if stdout is not a terminal."""
     return width(sys.stdout) if sys.stdout.isatty() else None
 
 
 def data(text: str) -> None:
-    """Write what is for a program or a file, byte for byte."""
+    """Write machine-readable output unchanged."""
     clear_progress()
     sys.stdout.write(text)
     sys.stdout.flush()
 
 
 def result(text: str, *, paged: bool = False) -> None:
-    """Write the result of the command; with `paged`, through a pager if it is too long.
+    """Write the command's result, unless `-qq` was given.
 
-    What to type next is there when the pager has gone. `-qq` wants to see nothing of it.
+    paged: use a pager for long output. Suggested commands are printed after it exits.
     """
     if _quiet > 1:
         return
@@ -188,7 +187,7 @@ def result(text: str, *, paged: bool = False) -> None:
 
 
 def say(text: str, *, is_needed: bool = False) -> None:
-    """Lines on stderr for people, errors among them; with `-qq` only those that are needed."""
+    """Write a message to stderr. `-qq` suppresses it unless `is_needed`."""
     if _quiet > 1 and not is_needed:
         return
     from pkgupdate.printable import harmless
@@ -198,13 +197,13 @@ def say(text: str, *, is_needed: bool = False) -> None:
 
 
 def note(text: str) -> None:
-    """Lines on stderr for people, unless they asked for quiet."""
+    """Write a message to stderr, unless `-q` was given."""
     if not _quiet:
         say(text)
 
 
 def log(text: str) -> None:
-    """A line on stderr about what Git was asked, for those who gave `-vv`."""
+    """Write a Git trace line to stderr if `-vv` was given."""
     if is_verbose(2):
         from pkgupdate.printable import printable
 
@@ -212,7 +211,7 @@ def log(text: str) -> None:
 
 
 def task(text: str) -> None:
-    """What is being done: one line at a terminal, if it takes its time."""
+    """Name the current task on the progress line."""
     global _task
     _task = text
     if shows_progress():
@@ -221,14 +220,14 @@ def task(text: str) -> None:
 
 
 def progress(detail: str) -> None:
-    """What of it is being done right now; empty when that is over. From any thread."""
+    """Show the task's current step, or clear it with an empty string. Thread-safe."""
     global _detail
     _detail = detail
     _refresh()
 
 
 def listener() -> Callable[[str], None] | None:
-    """`progress`, if anybody sees it."""
+    """Return `progress` if progress is visible, else None."""
     if not shows_progress():
         return None
     signal.signal(signal.SIGALRM, _draw)
@@ -236,7 +235,7 @@ def listener() -> Callable[[str], None] | None:
 
 
 def shows_progress() -> bool:
-    """Does somebody want to see what is going on? Not what goes on beside something else."""
+    """Return whether this thread may show progress. Only the main thread does."""
     if _quiet or is_verbose(2) or not _can_draw(sys.stderr):
         return False
     from threading import current_thread, main_thread
@@ -250,7 +249,7 @@ def _refresh() -> None:
         return
     has_timer = signal.getitimer(signal.ITIMER_REAL)[0] > 0
     if signal.getsignal(signal.SIGALRM) is _draw and not has_timer:
-        signal.setitimer(signal.ITIMER_REAL, _PATIENCE)
+        signal.setitimer(signal.ITIMER_REAL, _PROGRESS_DELAY)
 
 
 def _draw(*_signal: object) -> None:
@@ -265,7 +264,7 @@ def _draw(*_signal: object) -> None:
 
 
 def progress_line(text: str, columns: int) -> str:
-    """The text in so many columns: the numbers at its end, behind a colon, stay whole."""
+    """Shorten text to `columns`, keeping the counts after its last colon."""
     if len(text) <= columns:
         return text
     numbers = len(text) - text.rfind(": ") if ": " in text else 0
@@ -274,7 +273,7 @@ def progress_line(text: str, columns: int) -> str:
 
 
 def clear_progress() -> None:
-    """Take the progress line away."""
+    """Erase the progress line."""
     global _task, _detail, _is_drawn
     _task = _detail = ""
     if _is_drawn:
@@ -283,6 +282,6 @@ def clear_progress() -> None:
 
 
 def is_interactive() -> bool:
-    """Is there a person at a terminal who can be asked? A job of a CI may have one, but nobody."""
+    """Return whether prompting is possible. A CI job's terminal does not count."""
     is_job = os.environ.get("CI", "").lower() not in ("", "0", "false")
     return sys.stdin.isatty() and sys.stderr.isatty() and not is_job

@@ -1,4 +1,4 @@
-"""The log of an unexpected fault: enough to find it, and safe to paste anywhere."""
+"""Write crash logs that are safe to share."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _OPTION = regex(r"(--?[\w-]+)=?.*")
 
 
 def write_crash_log(error: BaseException, arguments: Sequence[str]) -> Path | None:
-    """Write the log into the state folder and return its path; None if that cannot be done."""
+    """Write the log to the state folder; return its path, or None on failure."""
     from pkgupdate.journal.state import user_state_directory
 
     now = datetime.now(UTC)
@@ -31,10 +31,10 @@ def write_crash_log(error: BaseException, arguments: Sequence[str]) -> Path | No
 
 
 def crash_text(error: BaseException, arguments: Sequence[str]) -> str:
-    """Version, options and traceback.
+    """Format the version, option names and traceback.
 
-    Left out, since they may hold contents of a package: the values of options and arguments, the
-    messages of exceptions (but for what the system says), and the values of variables.
+    Argument values, variables and exception messages (except the operating system's) are omitted,
+    because they may contain package contents.
     """
     options = [_OPTION.sub(r"\1", a) if a.startswith("-") else "…" for a in arguments]
     lines = [
@@ -45,8 +45,8 @@ def crash_text(error: BaseException, arguments: Sequence[str]) -> str:
     ]
     seen: BaseException | None = error
     while seen is not None:
-        said = f": {seen.strerror}" if isinstance(seen, OSError) and seen.strerror else ""
-        lines.append(type(seen).__name__ + said)
+        reason = f": {seen.strerror}" if isinstance(seen, OSError) and seen.strerror else ""
+        lines.append(type(seen).__name__ + reason)
         frames = traceback.extract_tb(seen.__traceback__)
         lines += [f"  {_short(f.filename)}:{f.lineno} {f.name}: {f.line}" for f in frames]
         seen = seen.__cause__ or seen.__context__
@@ -54,6 +54,6 @@ def crash_text(error: BaseException, arguments: Sequence[str]) -> str:
 
 
 def _short(filename: str) -> str:
-    """A file name without what lies above the package's folder, which may name a person."""
+    """Drop the leading folders of a path, which may contain a user name."""
     parts = Path(filename).parts
     return "/".join(parts[-3:])

@@ -1,7 +1,7 @@
-"""The one place where failures become a message and an exit code.
+"""Convert failures to messages and exit codes.
 
-0 done; 1 only by request (`--exit-code`); 2 wrong usage; 3 an expected failure, nothing written;
-4 a fault of the program; 130 interrupted; 141 who reads the output has gone.
+0 success; 1 findings (`--exit-code`); 2 usage error; 3 expected failure; 4 internal error; 130
+interrupted; 141 broken pipe.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 FAULT = 4
 INTERRUPTED = 130
 _PIPE_CLOSED = 141
-_REFUSALS = {
+_ENVIRONMENT_ERRORS = {
     errno.EACCES,
     errno.EPERM,
     errno.EROFS,
@@ -32,18 +32,18 @@ _REFUSALS = {
     errno.ELOOP,
     errno.ENAMETOOLONG,
 }
-"""What the system says of its own state; any other error of a call is a fault of the program."""
+"""OS errors caused by the environment. Any other one is treated as a bug."""
 
 
-_NOWHERE = PkgUpdateError(
+_CWD_DELETED = PkgUpdateError(
     "folder-gone",
-    "the folder that you are in was deleted",
-    hint="go to another one: cd",
+    "the working directory was deleted",
+    hint="change to an existing directory",
 )
 
 
 class Interrupted(BaseException):
-    """An interruption of a command. Typer would end the program at it without a word."""
+    """Carries a KeyboardInterrupt past Typer, which would exit silently."""
 
 
 def guarded(run: Callable[[], int]) -> int:
@@ -67,26 +67,26 @@ def guarded(run: Callable[[], int]) -> int:
             return _pipe_closed()
         raise
     except Exception as e:
-        if isinstance(e, OSError) and e.errno in _REFUSALS:
+        if isinstance(e, OSError) and e.errno in _ENVIRONMENT_ERRORS:
             return _report(_refused(e))
-        if isinstance(e, FileNotFoundError) and _is_nowhere():
-            return _report(_NOWHERE)
-        if isinstance(e, RuntimeError) and _is_homeless():
+        if isinstance(e, FileNotFoundError) and _cwd_is_deleted():
+            return _report(_CWD_DELETED)
+        if isinstance(e, RuntimeError) and _has_no_home():
             from pkgupdate.user_folders import no_home
 
             return _report(no_home())
         import typer
 
-        usage_fault = typer.BadParameter.__base__  # Typer has no public name for it
-        if isinstance(e, usage_fault or ()):
+        usage_error = typer.BadParameter.__base__  # Typer has no public name for it
+        if isinstance(e, usage_error or ()):
             return _report(_usage(e))
-        if isinstance(e, typer.Abort):  # what Typer makes of an interruption
+        if isinstance(e, typer.Abort):  # Typer's wrapper for Ctrl-C
             return _interrupted(e.__cause__ or e)
-        return _report_fault(e)
+        return _report_crash(e)
 
 
-def _is_nowhere() -> bool:
-    """Is the working directory gone?"""
+def _cwd_is_deleted() -> bool:
+    """Return whether the working directory was deleted."""
     try:
         os.getcwd()  # noqa: PTH109
     except FileNotFoundError:
@@ -94,8 +94,8 @@ def _is_nowhere() -> bool:
     return False
 
 
-def _is_homeless() -> bool:
-    """Has the user no home folder?"""
+def _has_no_home() -> bool:
+    """Return whether the user has no home directory."""
     from pathlib import Path
 
     try:
@@ -106,7 +106,7 @@ def _is_homeless() -> bool:
 
 
 def _open_closed_streams() -> None:
-    """Put the null device where the caller closed a stream, for a file would get its number."""
+    """Open closed standard streams on the null device, so that no file gets their descriptor."""
     for name, mode in (("stdin", "r"), ("stdout", "w"), ("stderr", "w")):
         if getattr(sys, name) is None:
             setattr(sys, name, os.fdopen(os.open(os.devnull, os.O_RDWR), mode))
@@ -132,7 +132,7 @@ def _refused(error: OSError) -> PkgUpdateError:
 
 
 def _usage(error: Exception) -> UsageError:
-    """Typer's own complaint about the command line as one of ours."""
+    """Convert Typer's usage error."""
     context = getattr(error, "ctx", None)
     command = context.command_path if context is not None else "pkgupdate"
     text = getattr(error, "format_message", error.__str__)()
@@ -146,10 +146,7 @@ def _report(error: PkgUpdateError) -> int:
 
 
 def render_error(error: PkgUpdateError) -> str:
-    """The error as a small block that names its explanation, coloured if stderr is.
-
-    Of a wrong command line, the hint names the help of the command.
-    """
+    """Format an error for stderr. All but usage errors point to `explain`."""
     from pkgupdate.cli.console import paint
     from pkgupdate.printable import clean
 
@@ -165,15 +162,15 @@ def render_error(error: PkgUpdateError) -> str:
     return "\n".join(painted)
 
 
-def _report_fault(error: Exception) -> int:
+def _report_crash(error: Exception) -> int:
     from pkgupdate.cli.crashlog import write_crash_log
 
     path: Path | None = write_crash_log(error, sys.argv[1:])
-    lines = [f"fault: pkgupdate stopped on an unexpected {type(error).__name__}"]
+    lines = [f"internal error: pkgupdate stopped on an unexpected {type(error).__name__}"]
     if path is not None:
         lines.append(f"  log: {path}  (secrets are left out; safe to paste)")
     lines.append(
-        "  hint: please report it with the log; `pkgupdate recover` finishes what it began"
+        "  hint: please report it with the log; `pkgupdate recover` repairs a partial update"
     )
     _say("\n".join(lines))
     return FAULT
@@ -182,5 +179,5 @@ def _report_fault(error: Exception) -> int:
 def _say(text: str, *, is_needed: bool = False) -> None:
     from pkgupdate.cli.console import say
 
-    with suppress(OSError):  # what cannot be said changes no exit code
+    with suppress(OSError):  # a failed write must not change the exit code
         say(text, is_needed=is_needed)

@@ -1,4 +1,4 @@
-"""What `--help` prints: examples first, then the options by subject.
+"""Format `--help`: examples first, then the options by subject.
 
 Only help and the man page load this.
 """
@@ -18,45 +18,45 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
         ("get --from - app", "the output of a generator"),
     ),
     "adopt": (
-        ("adopt copy https://git.example.com/catalog.git/shop", "find its base"),
-        ("adopt copy https://git.example.com/catalog.git/shop --original v1", "name its base"),
+        ("adopt copy https://git.example.com/catalog.git/shop", "find the copied version"),
+        ("adopt copy https://git.example.com/catalog.git/shop --original v1", "skip the search"),
     ),
     "update": (
-        ("update shop@v2 --dry-run", "what would arrive, and what collides"),
-        ("update --all --commit", "every package here, a commit for each"),
+        ("update shop@v2 --dry-run", "preview the changes and collisions"),
+        ("update --all --commit", "update all packages, with one commit each"),
     ),
     "plan": (
-        ("plan shop@v2 --output shop.json", "for a review; see `apply`"),
+        ("plan shop@v2 --output shop.json", "store the update for `apply`"),
         ("plan shop@v2 --edit", "decide collisions before it is stored"),
     ),
     "plan show": (
-        ("plan show plan.json", "what it would do"),
-        ("plan show plan.json --format diff", "each line that it would change"),
+        ("plan show plan.json", "show its report"),
+        ("plan show plan.json --format diff", "show its diff"),
     ),
     "review": (
-        ("review shop --last", "decide anew what collided in the last update"),
-        ("review shop@v2", "each change in place, in a browser"),
-        ("review shop@v2 --on-conflict ask", "nothing is written while a collision is open"),
+        ("review shop --last", "revisit the collisions of the last update"),
+        ("review shop@v2", "review the update before applying it"),
+        ("review shop@v2 --on-conflict ask", "require an answer to every collision"),
     ),
     "apply": (
-        ("apply plan.json --dry-run", "once more, what it would do"),
-        ("apply plan.json", "do exactly that"),
+        ("apply plan.json --dry-run", "preview the plan"),
+        ("apply plan.json", "write its changes"),
     ),
     "choose": (
         ("choose shop", "ask for each collision again"),
-        ("choose shop --on-conflict local", "let local win all of them"),
+        ("choose shop --on-conflict local", "use the local value in every collision"),
     ),
     "undo": (
-        ("undo shop", "the files are as before the update"),
-        ("undo apps/web apps/api", "the updates of both"),
+        ("undo shop", "restore the files"),
+        ("undo apps/web apps/api", "revert two packages"),
     ),
     "recover": (
         ("recover shop", "after a crash or a full disk"),
-        ("recover", "the package that you are in"),
+        ("recover", "the current package"),
     ),
     "status": (
         ("status", "every package below this folder"),
-        ("status --offline shop", "without asking upstream"),
+        ("status --offline shop", "without contacting upstream"),
     ),
     "outdated": (
         ("outdated", "packages with a newer version"),
@@ -72,39 +72,39 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
     ),
     "blame": (
         ("blame shop", "who changed which files"),
-        ("blame shop Deployment web replicas", "who set this one"),
+        ("blame shop Deployment web replicas", "who set this field"),
     ),
     "bisect": (
-        ("bisect shop --good v1 --bad v7 -- make -C . test", "which of upstream's commits is it?"),
+        ("bisect shop --good v1 --bad v7 -- make -C . test", "find the commit that fails a test"),
         ("bisect shop --good v1 --bad v7 -- grep -q http web.yaml", "any command will do"),
     ),
     "render": (
         ("render shop", "run the functions in its Kptfile"),
-        ("render shop --best-effort", "those that can be run here"),
+        ("render shop --best-effort", "skip unavailable functions"),
     ),
     "eval": (
         ("eval shop -i set-labels:v0.2 -- team=web", "label all resources"),
         ("eval shop -i set-labels:v0.2 --commit -- a=b", "record it for forks"),
     ),
     "replay": (
-        ("replay HEAD --onto apps/lyon", "what you just committed for another copy"),
-        ("replay 1a2b3c4 --onto apps/lyon --dry-run", "only say what would happen"),
+        ("replay HEAD --onto apps/lyon", "apply your last commit to another copy"),
+        ("replay 1a2b3c4 --onto apps/lyon --dry-run", "preview the result"),
     ),
     "fleet discover": (
         ("fleet discover https://git.example.com/team-a/config.git", "into fleet.yaml"),
         ("fleet discover $(cat repositories.txt) --fleet shops.yaml", "many, into a file"),
     ),
     "fleet status": (
-        ("fleet status", "who is behind, and how far"),
+        ("fleet status", "count the forks at each version"),
         ("fleet status -v", "every package by name"),
     ),
     "fleet plan": (
-        ("fleet plan", "what would arrive and collide"),
-        ("fleet plan --format json", "for a program"),
+        ("fleet plan", "preview the changes and collisions"),
+        ("fleet plan --format json", "for scripts"),
     ),
     "fleet update": (
         ("fleet update --dry-run", "which branches would be pushed"),
-        ("fleet update --yes --prune", "many at once; branches that landed are deleted"),
+        ("fleet update --yes --prune", "update a large fleet and delete merged branches"),
     ),
     "fleet report": (
         ("fleet report", "into fleet-report.html and fleet-report.md"),
@@ -112,32 +112,32 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
     ),
     "tree": (
         ("tree shop", "its files, and the resources in them"),
-        ("tree shop --format json", "for a program"),
+        ("tree shop --format json", "for scripts"),
     ),
     "protect": (
-        ("protect --package shop Deployment/web spec.replicas", "the number is yours"),
+        ("protect --package shop Deployment/web spec.replicas", "keep your replica count"),
         ("protect --package shop Deployment web image", "as a report names it"),
         ("protect --package shop --list", "what is protected"),
     ),
     "unprotect": (
-        ("unprotect --package shop Deployment/web spec.replicas", "a place"),
+        ("unprotect --package shop Deployment/web spec.replicas", "one field"),
         ("unprotect --package shop Deployment/web", "a whole resource"),
     ),
     "config show": (
         ("config show", "in this folder"),
-        ("config show shop --format json", "in a package, for a program"),
+        ("config show shop --format json", "in a package, for scripts"),
     ),
     "config schema": (
-        ("config schema >UpdatePolicy.json", "for the settings of an editor"),
+        ("config schema >UpdatePolicy.json", "for validation in an editor"),
         ("config schema UpdateReport", "what `update --format json` prints"),
     ),
     "config validate": (
-        ("config validate", "the policy that counts in this folder"),
+        ("config validate", "the policies that apply in this folder"),
         ("config validate apps pkgupdate.yaml", "folders, or single files"),
     ),
     "git enable": (
-        ("git enable", "merges of this repository go by structure"),
-        ("git enable --no-hooks", "without checks of each merge"),
+        ("git enable", "merge YAML by resource and field"),
+        ("git enable --no-hooks", "install only the merge driver"),
     ),
     "git disable": (
         ("git disable", "Git merges by lines again"),
@@ -148,20 +148,20 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
         ("git mergetool shop/web.yaml", "this one"),
     ),
     "git status": (
-        ("git status", "is it set up, and does it work?"),
-        ("git status --format json", "for a program"),
+        ("git status", "check the setup"),
+        ("git status --format json", "for scripts"),
     ),
     "check": (
         ("check", "everything below this folder"),
-        ("check shop --format github", "as notes in a pull request"),
+        ("check shop --format github", "as annotations in a pull request"),
     ),
     "resolve": (
-        ("resolve", "after a merge of Git with conflicts"),
+        ("resolve", "after a Git merge with conflicts"),
         ("resolve shop", "only what is in this folder"),
     ),
     "init": (
         ("init shop", "writes shop/Kptfile"),
-        ('init shop --description "The web shop"', "and says what it is"),
+        ('init shop --description "The web shop"', "with a description"),
     ),
     "merge": (
         ("merge --original a.yaml --upstream b.yaml --local c.yaml", "only report"),
@@ -177,26 +177,27 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
     ),
     "match": (
         ("match --desired shop --live live.yaml", "what `kubectl get -o yaml` printed"),
-        ("match --desired shop --live live.yaml --ignore spec.replicas", "leave a field out"),
+        ("match --desired shop --live live.yaml --ignore spec.replicas", "ignore a field"),
     ),
     "fn": (
         ("fn doc", "what can be configured"),
         ("fn < list.yaml", "a ResourceList, as from `kpt fn source`"),
     ),
     "cache info": (
-        ("cache info", "what is there, and how large"),
-        ("cache info --cache-dir /srv/cache", "in another place"),
+        ("cache info", "in the default cache"),
+        ("cache info --cache-dir /srv/cache", "in a different cache"),
     ),
     "cache prune": (
-        ("cache prune", "what nobody used for 60 days"),
-        ("cache prune --days 7", "for a week"),
+        ("cache prune", "unused for 60 days"),
+        ("cache prune --days 7", "unused for a week"),
     ),
     "cache clear": (
         ("cache clear", "they are fetched again when needed"),
-        ("cache clear --cache-dir /srv/cache", "in another place"),
+        ("cache clear --cache-dir /srv/cache", "in a different cache"),
     ),
     "explain": (
         ("explain ref-unknown", "an error, by the name in its brackets"),
+        ("explain withheld", "a term from a report"),
         ("explain edit-edit", "a rule, by the name in `update -v`"),
     ),
     "help": (
@@ -204,9 +205,9 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
         ("help patch apply", "a command in a group"),
     ),
 }
-"""Two command lines for each command, without the name of the program, and what each is for."""
+"""Each command's example arguments, with their purpose."""
 
-_EVERYWHERE: Final = "Options of every command"
+_EVERYWHERE: Final = "Global options"
 _VARIABLES: Final = {setting.name: [setting.variable] for setting in SETTINGS} | {
     "color": ["NO_COLOR", "FORCE_COLOR"],
     "pager": ["PKGUPDATE_PAGER", "PAGER"],
@@ -214,14 +215,14 @@ _VARIABLES: Final = {setting.name: [setting.variable] for setting in SETTINGS} |
 
 
 def usage(command: Any) -> list[str]:
-    """The words of the usage line after the name of the command."""
+    """Return the usage line after the command name."""
     arguments = [p for p in command.params if p.param_type_name == "argument"]
     names = ((_name(p), "..." if p.nargs == -1 else "", p.required) for p in arguments)
     return ["[OPTIONS]", *(f"{n}{more}" if needed else f"[{n}]{more}" for n, more, needed in names)]
 
 
 def spelling(parameter: Any, context: Any) -> str:
-    """``-o, --output FILE``, ``--recurse / --no-recurse``, or the name of an argument.
+    """Format a parameter's name, such as ``-o, --output FILE``.
 
     Typer marks types in its own way, which differs from version to version: ``<text|json>``.
     """
@@ -232,7 +233,7 @@ def spelling(parameter: Any, context: Any) -> str:
 
 
 def write_examples(name: str, formatter: Any) -> None:
-    """The section with the examples of a command; a group has those of its first commands."""
+    """Write a command's examples. A group uses those of its first commands."""
     inside = [first for other, (first, *_) in EXAMPLES.items() if other.startswith(f"{name} ")]
     if examples := EXAMPLES.get(name, inside[:2]):
         with formatter.section("Examples"):
@@ -242,7 +243,7 @@ def write_examples(name: str, formatter: Any) -> None:
 
 
 def write_options(command: Any, context: Any, formatter: Any) -> None:
-    """A section for the arguments, and for the options of each subject."""
+    """Write the arguments, then one section per option group."""
     sections: dict[str, list[tuple[str, str]]] = {"Arguments": [], "Options": []}
     for parameter in command.get_params(context):
         if parameter.param_type_name == "argument":
@@ -250,7 +251,7 @@ def write_options(command: Any, context: Any, formatter: Any) -> None:
         else:
             title = _EVERYWHERE if parameter.name == "help" else parameter.rich_help_panel
         if record := parameter.get_help_record(context):
-            is_setting = not parameter.expose_value  # another option may be called like one
+            is_setting = not parameter.expose_value  # a plain option may share the name
             names = _VARIABLES.get(parameter.name, ()) if is_setting else ()
             variables = (f"  [${name}]" for name in names)
             row = spelling(parameter, context), record[1] + "".join(variables)

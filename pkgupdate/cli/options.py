@@ -1,9 +1,7 @@
-"""Options that several commands share, each declared once.
+"""Options that several commands share.
 
-A command names the groups it takes in the registry; their values are kept with the context and
-reach the command through `load`.
-
-Annotations are real objects here, not texts: Typer would evaluate each text several times over.
+The registry lists each command's groups. Values are stored on the context and read by `load`.
+Annotations are not postponed here, because Typer would evaluate each string several times.
 """
 
 from collections.abc import Mapping
@@ -31,7 +29,7 @@ def _keep(context: typer.Context, param: typer.CallbackParam, value: Any) -> Non
 
 
 class Format(StrEnum):
-    """The form of a report."""
+    """The output format of a report."""
 
     TEXT = "text"
     JSON = "json"
@@ -43,7 +41,7 @@ class Format(StrEnum):
 
 
 def check_form(value: Any) -> Any:
-    """Refuse `html` before any work is done if nothing can write it.
+    """Reject `html` early if its dependencies are missing.
 
     Raises UsageError `review-unavailable`.
     """
@@ -72,7 +70,7 @@ class Matching(StrEnum):
 
 
 class PipelineFallback(StrEnum):
-    """What a pipeline without a usable key does."""
+    """How to merge a pipeline whose functions have no merge key."""
 
     REPLACE = "replace"
     ALIGN = "align"
@@ -103,7 +101,7 @@ class Strategy(StrEnum):
 
 
 def _flag(names: str, help_text: str, **more: Any) -> Any:
-    """An option whose value is kept with the context instead of being passed on."""
+    """Declare an option whose value is stored on the context."""
     return typer.Option(names, help=help_text, callback=_keep, expose_value=False, **more)
 
 
@@ -119,29 +117,31 @@ FailOnWarningOption = Annotated[
 def policy_options(
     on_conflict: Annotated[
         OnConflictChoice | None,
-        _flag("--on-conflict", "Who wins a collision; `fail` writes nothing, `ask` asks for each."),
+        _flag(
+            "--on-conflict",
+            "Who wins a collision. With `rules` (the default), upstream wins if both sides edited; "
+            "local wins in Secrets or if one side deleted. `fail` writes nothing; `ask` prompts.",
+        ),
     ] = None,
     protect: Annotated[
         list[str] | None,
-        _flag("--protect", "Local always wins here. May be repeated.", metavar=_PLACE),
+        _flag("--protect", "Keep this local field. Repeatable.", metavar=_PLACE),
     ] = None,
     scope: Annotated[
         list[str] | None,
-        _flag("--scope", "Take upstream's changes only here. May be repeated.", metavar=_PLACE),
+        _flag("--scope", "Update only this resource or field. Repeatable.", metavar=_PLACE),
     ] = None,
     where: Annotated[
         str | None,
-        _flag(
-            "--where", "Take only those of upstream's changes for which this holds.", metavar="CEL"
-        ),
+        _flag("--where", "Apply only upstream changes that match this expression.", metavar="CEL"),
     ] = None,
     keep_local: Annotated[
         bool,
-        _flag("--keep-local", "Drop upstream's changes wherever something was changed here."),
+        _flag("--keep-local", "Withhold upstream changes that overlap a local change."),
     ] = False,
     pipeline_fallback: Annotated[
         PipelineFallback | None,
-        _flag("--pipeline-fallback", "What to do with a pipeline that has no usable key."),
+        _flag("--pipeline-fallback", "How to merge Kptfile functions that cannot be matched."),
     ] = None,
     matching: Annotated[
         Matching | None,
@@ -149,14 +149,14 @@ def policy_options(
     ] = None,
     kpt_compat: Annotated[
         bool | None,
-        _flag("--kpt-compat/--no-kpt-compat", "Merge as coarsely as kpt does."),
+        _flag("--kpt-compat/--no-kpt-compat", "Use kpt's coarser merge rules."),
     ] = None,
     fail_on_warning: FailOnWarningOption = None,
     keep_secrets: Annotated[
         bool | None,
         _flag(
             "--keep-secrets/--no-keep-secrets",
-            "Of two edits of a value of a Secret, the local one wins.",
+            "Keep the local value if both sides edited a Secret value.",
         ),
     ] = None,
     prefer_newer: Annotated[
@@ -174,12 +174,12 @@ def policy_options(
         ),
     ] = None,
 ) -> None:
-    """How collisions end."""
+    """Collisions (both sides changed the same value)."""
 
 
 def update_options(
     strategy: Annotated[
-        Strategy | None, _flag("--strategy", "How to update; else as the Kptfile says.")
+        Strategy | None, _flag("--strategy", "Override the Kptfile's update strategy.")
     ] = None,
     save_strategy: Annotated[
         bool | None,
@@ -190,10 +190,10 @@ def update_options(
     ] = None,
     allow_dirty: Annotated[
         bool | None,
-        _flag("--allow-dirty/--no-allow-dirty", "Update in spite of uncommitted changes."),
+        _flag("--allow-dirty/--no-allow-dirty", "Allow uncommitted changes."),
     ] = None,
 ) -> None:
-    """How a package is updated."""
+    """Update strategy."""
 
 
 def _squash(context: typer.Context, param: typer.CallbackParam, value: bool) -> None:
@@ -206,8 +206,8 @@ def walk_options(
         WalkChoice | None,
         _flag(
             "--walk",
-            "Take upstream's commits one by one, and commit each; =tags: only released versions; "
-            "=all: those of merged branches, too.",
+            "Merge and commit each upstream commit separately. =tags: only releases. "
+            "=all: include merged branches.",
             metavar="[=tags|all]",
         ),
     ] = None,
@@ -215,13 +215,13 @@ def walk_options(
         bool,
         typer.Option(
             "--squash",
-            help="Take all of upstream's changes in one step, whatever the policy says.",
+            help="Update in one step, even if the policy sets `walk`.",
             callback=_squash,
             expose_value=False,
         ),
     ] = False,
 ) -> None:
-    """In how many steps a package is updated."""
+    """Walking (one commit per upstream commit)."""
 
 
 def render_options(
@@ -229,26 +229,27 @@ def render_options(
         RenderChoice | None,
         _flag(
             "--render",
-            "Run the functions of the pipeline, too; =best-effort: those that can be run here.",
+            "Also run the Kptfile's functions. =best-effort: skip unavailable ones.",
             metavar="[=best-effort]",
         ),
     ] = None,
 ) -> None:
-    """Whether functions run."""
+    """Rendering."""
 
 
 def function_options(
     allow_exec: Annotated[
         bool | None,
-        _flag("--allow-exec/--no-allow-exec", "Let kpt start programs that a pipeline names."),
+        _flag("--allow-exec/--no-allow-exec", "Allow `exec` functions in the pipeline."),
     ] = None,
 ) -> None:
-    """How functions run."""
+    """Function execution."""
 
 
 def upstream_options(
     recurse: Annotated[
-        bool | None, _flag("--recurse/--no-recurse", "Take subpackages of other upstreams along.")
+        bool | None,
+        _flag("--recurse/--no-recurse", "Include subpackages that have their own upstream."),
     ] = None,
     merge_comments: Annotated[
         bool | None,
@@ -258,15 +259,15 @@ def upstream_options(
         bool | None,
         _flag(
             "--allow-outside-links/--no-allow-outside-links",
-            "Make links that lead out of the package, too.",
+            "Allow symlinks that point outside the package.",
         ),
     ] = None,
     require_signed: Annotated[
         bool | None,
-        _flag("--require-signed/--no-require-signed", "Verify the signature of tag or commit."),
+        _flag("--require-signed/--no-require-signed", "Verify the tag or commit signature."),
     ] = None,
 ) -> None:
-    """What is taken from upstream."""
+    """Upstream content."""
 
 
 def network_options(
@@ -275,23 +276,21 @@ def network_options(
         typer.Option(
             "--prereleases/--no-prereleases",
             "--prerelease",
-            help="A version constraint may choose prereleases.",
+            help="Let @latest and version ranges match prereleases.",
             callback=_keep,
             expose_value=False,
         ),
     ] = None,
-    offline: Annotated[
-        bool | None, _flag("--offline/--no-offline", "Use only what the cache holds.")
-    ] = None,
+    offline: Annotated[bool | None, _flag("--offline/--no-offline", "Use only the cache.")] = None,
     timeout: Annotated[
         float | None,
-        _flag("--timeout", "Give up on the network after so long.", metavar="SECONDS", min=0.1),
+        _flag("--timeout", "The network timeout.", metavar="SECONDS", min=0.1),
     ] = None,
     cache_dir: Annotated[
         Path | None, _flag("--cache-dir", "Where fetched repositories are kept.", metavar="FOLDER")
     ] = None,
 ) -> None:
-    """How upstream is reached."""
+    """Fetching."""
 
 
 def common_options(
@@ -306,7 +305,7 @@ def common_options(
             "-q",
             count=True,
             show_default=False,
-            help="Only errors and the result in one line; twice: only a wrong command line.",
+            help="Print only errors and a summary. -qq: only usage errors.",
             callback=console.set_quiet,
             expose_value=False,
         ),
@@ -315,7 +314,7 @@ def common_options(
         bool | None,
         typer.Option(
             "--pager/--no-pager",
-            help="Show long results page by page at a terminal.",
+            help="Use a pager for long output.",
             callback=console.set_pager,
             expose_value=False,
         ),
@@ -327,22 +326,22 @@ def common_options(
             "-v",
             count=True,
             show_default=False,
-            help="Explain every decision; twice: also what Git was asked, and how long it took.",
+            help="Explain every decision. -vv: also trace Git commands.",
             callback=console.set_verbose,
             expose_value=False,
         ),
     ] = 0,
 ) -> None:
-    """Options of every command."""
+    """Global options."""
 
 
 def target_argument(help_text: str) -> Any:
-    """The argument that `pkgupdate.operations.target.split_target` reads."""
+    """Declare an argument for `pkgupdate.operations.target.split_target`."""
     return typer.Argument(metavar="PKG@REF", help=help_text, autocompletion=complete_target)
 
 
 def targets_argument(help_text: str) -> Any:
-    """The arguments that `pkgupdate.operations.target.find_targets` reads."""
+    """Declare the arguments for `pkgupdate.operations.target.find_targets`."""
     return typer.Argument(metavar="PKG@REF", help=help_text, autocompletion=complete_target)
 
 
@@ -352,18 +351,18 @@ OriginalOption = Annotated[
     typer.Option(
         "--original",
         metavar="REF",
-        help="The version that the package was fetched from, where `upstreamLock` does not say it.",
+        help="The merge base: the version that you copied. Default: the one in the Kptfile.",
     ),
 ]
 AcceptUpstreamOption = Annotated[
     bool,
     typer.Option(
         "--accept-upstream",
-        help="Where that version is not known, let upstream win wherever files differ.",
+        help="If the merge base is unknown, let upstream win wherever files differ.",
     ),
 ]
 FormatOption = Annotated[
-    Format, typer.Option("--format", help="The form of the report.", callback=check_form)
+    Format, typer.Option("--format", help="The output format.", callback=check_form)
 ]
 ExitCodeOption = Annotated[
     bool, typer.Option("--exit-code", help="Exit 1 on collisions; in a dry run, on any change.")
@@ -371,7 +370,7 @@ ExitCodeOption = Annotated[
 
 
 def flags_of(context: typer.Context) -> dict[str, Any]:
-    """The flags that were given, by their settings."""
+    """Return the given flags by setting name."""
     return {name: _plain(value) for name, value in context.meta.get(_FLAGS, {}).items()}
 
 
@@ -382,11 +381,11 @@ def load(
     *,
     tree: "Tree | None" = None,
 ) -> "Config":
-    """The settings of this run: the flags given, the environment, the files.
+    """Load the settings from flags, the environment and files.
 
-    flags: count in place of those given. Places in them may be named as reports do it. tree: where
-    these are, if there is no package on disk. Raises UsageError `unknown-place` if none has that
-    name.
+    flags: replace those on the command line. They may name fields as reports do.
+    tree: the files in which to resolve such names, if there is no package on disk.
+    Raises UsageError `unknown-place`.
     """
     from pkgupdate.settings.config import load_config
 
@@ -413,9 +412,9 @@ def update_settings(
     accept_upstream: bool = False,
     form: Format = Format.TEXT,
 ) -> "UpdateOptions":
-    """The settings as the update layer takes them, with its log. in_detail: see `Policy`.
+    """Convert settings to planner options that log to the console.
 
-    form: of the report, which may tell who set each value.
+    in_detail: see `Policy`. form: determines whether provenance is looked up.
     """
     from pkgupdate.planning.update_options import UpdateOptions
 
@@ -437,8 +436,8 @@ def _plain(value: Any) -> Any:
 
 
 def note_interruption(root: Path) -> None:
-    """Say so if an update of the package at `root` broke off: its files are a mixture."""
+    """Warn if an interrupted update left the package partly written."""
     from pkgupdate.journal.state import pending, recovery_of
 
     if root.is_dir() and pending(root):
-        console.note(f"warning: an update of {root} broke off; run: {recovery_of(root)}")
+        console.note(f"warning: an update of {root} was interrupted; run: {recovery_of(root)}")

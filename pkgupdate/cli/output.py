@@ -1,4 +1,4 @@
-"""Printing a report in the form that was asked for."""
+"""Print reports in the requested format."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
 
 def print_report(report: Report, form: Format, policy: Policy | None = None, **extra: Any) -> None:
-    """The report on stdout; `extra` members go into JSON only."""
+    """Print a report. `extra` fields appear only in JSON."""
     if form == "html":
         print_page([PackageReport("", report)])
         return
@@ -40,7 +40,7 @@ def print_report(report: Report, form: Format, policy: Policy | None = None, **e
 
 
 def rendered(report: Report, form: Format, policy: Policy | None = None, **extra: Any) -> str:
-    """The report in this form. policy: what `mutations` tells of places."""
+    """Format a report. The `mutations` format also shows the policy's protections."""
     if form == "json":
         from pkgupdate.report.as_json import render_json
 
@@ -56,7 +56,7 @@ def rendered(report: Report, form: Format, policy: Policy | None = None, **extra
 
         diff = render_diff(report.changes, report.directory, is_update=True)
         if is_refused(diff):
-            console.note(f"{REFUSED}; to hand the update on, store a plan: pkgupdate plan -o FILE")
+            console.note(f"{REFUSED}; to share the update, store a plan: pkgupdate plan -o FILE")
         return painted(diff, console.style)
     if form == "mutations":
         from pkgupdate.report.mutations import render_mutations
@@ -86,7 +86,7 @@ def _sarif(reports: Iterable[Report]) -> str:
 
 
 def print_page(done: Sequence[PackageReport]) -> None:
-    """The reports on stdout as one HTML file."""
+    """Print the reports as one HTML page."""
     from pkgupdate.report import several
     from pkgupdate.review.page import render_pages, report_page
 
@@ -97,7 +97,7 @@ def print_page(done: Sequence[PackageReport]) -> None:
 def upstream_texts(
     form: Format, plan: Plan | Report, settings: UpdateOptions
 ) -> Mapping[str, Tree]:
-    """Both versions of upstream, for the one form that shows their texts."""
+    """Load both upstream versions if the format is HTML, which shows them."""
     if form != "html":
         return {}
     from pkgupdate.review.package_texts import upstream_versions
@@ -109,7 +109,7 @@ def upstream_texts(
 def changelog(
     form: Format, packages: Iterable[PackagePlan | PackageLine], settings: UpdateOptions
 ) -> Changelog:
-    """Upstream's commits, for the one form that shows them: they may have to be fetched."""
+    """Fetch upstream's commits if the format is Markdown, which lists them."""
     if form != "markdown":
         return {}
     from pkgupdate.git.commit import read_changelog
@@ -118,12 +118,12 @@ def changelog(
 
 
 def report_exit_code(report: Report, *, wanted: bool) -> int:
-    """1 if `--exit-code` is given and there are collisions or, in a dry run, changes."""
+    """Return 1 if `wanted` and there are collisions or, in a dry run, changes."""
     found = report.counts[Kind.COLLISION] or (report.dry_run and report.changes)
     return 1 if wanted and found else 0
 
 
-_MOST = 10
+_MAX_LISTED = 10
 """Maximum number of packages listed under one error."""
 
 
@@ -135,9 +135,9 @@ def conclude(
     exit_code: bool,
     next_steps: Iterable[str] = (),
 ) -> int:
-    """Print what was done, and the errors; gives the exit code, of many packages the highest.
+    """Print reports and errors, and return the highest exit code.
 
-    Raises the error of a package that is alone.
+    For a single package, its error is raised instead.
     """
     if not are_many:
         (package,) = done
@@ -160,7 +160,7 @@ def conclude(
 def print_reports(
     done: Sequence[PackageReport], form: Format, next_steps: Iterable[str] = ()
 ) -> None:
-    """The report of many packages on stdout."""
+    """Print the reports of several packages."""
     if form == "html":
         print_page(done)
         return
@@ -197,11 +197,11 @@ def print_reports(
 
 
 def tell_errors(failed: Iterable[tuple[str, PkgUpdateError | None]]) -> None:
-    """Errors on stderr, each once, with the packages that it was met in; with -v, all of them."""
+    """Print each distinct error once, with the affected packages."""
     folders: dict[str, list[str]] = {}
     for folder, error in failed:
         if error:
             folders.setdefault(render_error(error), []).append(printable(folder))
     for text, names in folders.items():
-        told = some(names, everybody=console.is_verbose(), most=_MOST)
-        console.say(f"{text}\n  in: {told}")
+        listed = some(names, everybody=console.is_verbose(), most=_MAX_LISTED)
+        console.say(f"{text}\n  in: {listed}")

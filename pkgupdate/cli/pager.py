@@ -1,4 +1,4 @@
-"""Long results at a terminal, page by page."""
+"""Show long output in a pager."""
 
 from __future__ import annotations
 
@@ -10,16 +10,16 @@ import subprocess
 from typing import Final
 
 VARIABLES: Final = ("PKGUPDATE_PAGER", "PAGER")
-"""Where the pager comes from; empty or `cat` for none."""
+"""Variables that select the pager. An empty value or `cat` disables it."""
 
 _DEFAULT: Final = "less"
 _LESS: Final = "FRX"
-"""What `less` does unless LESS says otherwise: leave short texts, show colours, keep the screen."""
+"""Default flags for `less`: quit on short text, show colours, keep the screen."""
 _NOT_FOUND: Final = 127
 
 
 def page(text: str) -> bool:
-    """Show the text in a pager if it has more lines than the terminal; False: it was not shown."""
+    """Page text that is taller than the terminal; return whether it was shown."""
     if text.count("\n") < shutil.get_terminal_size().lines:
         return False
     command = _command()
@@ -27,7 +27,7 @@ def page(text: str) -> bool:
         return False
     environment = {"LESS": _LESS, "LV": "-c", **os.environ}
     with subprocess.Popen(command, stdin=subprocess.PIPE, env=environment) as pager:
-        before = signal.signal(signal.SIGINT, signal.SIG_IGN)  # an interruption is for the pager
+        before = signal.signal(signal.SIGINT, signal.SIG_IGN)  # the pager handles Ctrl-C
         try:
             pager.communicate(text.encode("utf-8", "backslashreplace"))
         finally:
@@ -39,6 +39,6 @@ def _command() -> list[str]:
     named = [os.environ[name] for name in VARIABLES if name in os.environ]
     try:
         command = shlex.split(named[0] if named else _DEFAULT)
-    except ValueError:  # a quotation without end
+    except ValueError:  # unclosed quote
         return []
     return [] if command[:1] == ["cat"] else command

@@ -1,4 +1,4 @@
-"""Where a plan is stored, if nobody says so, and the options that say so."""
+"""The default location of a plan file, and the options that override it."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ PLAN_FILE = Path("plan.json")
 
 
 def named_plan(path: Path) -> Path:
-    """The plan that somebody names: `plan.json` is also the one that is kept for a package."""
+    """Resolve a plan argument. A missing `plan.json` means the current package's plan."""
     return default_plan_path() or path if path == PLAN_FILE and not path.exists() else path
 
 
 def _new_plan(context: typer.Context, param: typer.CallbackParam, value: Path) -> Path:
-    """Where the plan goes. Raises UsageError `usage` for a format, which `-o` is for elsewhere."""
+    """Resolve `--output`. Reject a format name, which is what `-o` takes in other commands."""
     if str(value) in list(Format):
         raise UsageError(
             "usage",
@@ -41,7 +41,7 @@ PlanOutputOption = Annotated[
         "--output",
         "-o",
         metavar="FILE",
-        help="Where the plan is stored; inside of a package, it is kept out of that.",
+        help="The plan file. Inside a package, the default is stored outside the working tree.",
         callback=_new_plan,
     ),
 ]

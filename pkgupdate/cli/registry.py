@@ -1,7 +1,7 @@
-"""Every command of the program: where its function is, and its line in `--help`.
+"""The commands, with their functions and one-line help.
 
 A module is imported only when its command runs, so that `--help` and completion stay fast. To add
-a command, write its function (its signature are its options) and add a line here.
+a command, write its function (its signature defines its options) and add a line here.
 """
 
 from __future__ import annotations
@@ -10,9 +10,9 @@ from typing import NamedTuple
 
 
 class Entry(NamedTuple):
-    """target: ``module:function``. help: one line. options: groups of `options.py` it takes.
+    """A command. target: ``module:function``. options: its groups from `options.py`.
 
-    A name of two words is a command in a group, or beside the command that the first one names.
+    A two-word name is a subcommand of a group or of another command.
     """
 
     target: str
@@ -43,14 +43,14 @@ COMMANDS: dict[str, Entry] = {
     "plan show": Entry(_COMMANDS + "plan:show", "Show what a stored plan would do."),
     "review": Entry(
         _COMMANDS + "review:review",
-        "Decide on an update in a browser.",
+        "Review an update in a browser.",
         ("policy", "update", "upstream", "source"),
     ),
-    "apply": Entry(_COMMANDS + "apply:apply", "Carry out a stored plan."),
-    "recover": Entry(_COMMANDS + "recover:recover", "Finish or take back an interrupted update."),
-    "undo": Entry(_COMMANDS + "recover:undo", "Take back the last update of a package."),
+    "apply": Entry(_COMMANDS + "apply:apply", "Apply a stored plan."),
+    "recover": Entry(_COMMANDS + "recover:recover", "Finish or roll back an interrupted update."),
+    "undo": Entry(_COMMANDS + "recover:undo", "Revert the last update of a package."),
     "choose": Entry(
-        _COMMANDS + "choose:choose", "Decide anew what collided in the last update.", ("policy",)
+        _COMMANDS + "choose:choose", "Revisit the collisions of the last update.", ("policy",)
     ),
     "render": Entry(
         _COMMANDS + "render:render", "Run the functions of a package's pipeline.", ("function",)
@@ -58,7 +58,7 @@ COMMANDS: dict[str, Entry] = {
     "eval": Entry(_COMMANDS + "eval:eval_function", "Run one function, and record it for forks."),
     "bisect": Entry(
         _COMMANDS + "bisect:bisect",
-        "Find the commit of upstream that breaks a package.",
+        "Find the upstream commit that breaks a package.",
         ("upstream", "network"),
     ),
     "replay": Entry(
@@ -66,12 +66,12 @@ COMMANDS: dict[str, Entry] = {
     ),
     "diff": Entry(
         _COMMANDS + "diff:diff",
-        "Show what differs: local, upstream or both.",
+        "Show local changes, upstream changes or both.",
         ("source", "network"),
     ),
     "status": Entry(
         _COMMANDS + "status:status",
-        "Show where packages stand: ref, newest, local changes.",
+        "Show each package's version and local changes.",
         ("network",),
     ),
     "outdated": Entry(
@@ -87,48 +87,46 @@ COMMANDS: dict[str, Entry] = {
     "fleet status": Entry(
         _COMMANDS + "fleet:status", "Show how many forks are at which version.", ("network",)
     ),
-    "fleet plan": Entry(
-        _COMMANDS + "fleet:plan", "Show what would arrive in each fork.", ("network",)
-    ),
+    "fleet plan": Entry(_COMMANDS + "fleet:plan", "Preview the update of each fork.", ("network",)),
     "fleet update": Entry(
-        _COMMANDS + "fleet:update", "Update forks on branches, and hand these in.", ("network",)
+        _COMMANDS + "fleet:update", "Push update branches and open pull requests.", ("network",)
     ),
     "fleet report": Entry(
-        _COMMANDS + "fleet:report", "Write all of it into two files.", ("network",)
+        _COMMANDS + "fleet:report", "Write an HTML and a Markdown report.", ("network",)
     ),
     "tree": Entry(_COMMANDS + "tree:tree", "List the resources of a package by file."),
-    "init": Entry(_COMMANDS + "init:init", "Make a folder a package."),
-    "protect": Entry(_COMMANDS + "protect:protect", "Let local always win at a place."),
-    "unprotect": Entry(_COMMANDS + "protect:unprotect", "Take a protection back."),
-    "patch create": Entry(_COMMANDS + "patch:create", "Make a patch out of two versions."),
-    "patch apply": Entry(_COMMANDS + "patch:apply", "Put patches on a file or a package."),
+    "init": Entry(_COMMANDS + "init:init", "Create a package in a folder."),
+    "protect": Entry(_COMMANDS + "protect:protect", "Always keep the local value of a field."),
+    "unprotect": Entry(_COMMANDS + "protect:unprotect", "Remove a protection."),
+    "patch create": Entry(_COMMANDS + "patch:create", "Create a patch from two versions."),
+    "patch apply": Entry(_COMMANDS + "patch:apply", "Apply patches to a file or a package."),
     "match": Entry(_COMMANDS + "match:match", "Compare a package with live objects."),
     "config show": Entry(_COMMANDS + "config:show", "Show each setting and where it comes from."),
     "cache info": Entry(_COMMANDS + "cache:info", "List fetched repositories and their sizes."),
-    "cache prune": Entry(_COMMANDS + "cache:prune", "Remove those unused for 60 days."),
-    "cache clear": Entry(_COMMANDS + "cache:clear", "Remove all of them."),
+    "cache prune": Entry(_COMMANDS + "cache:prune", "Remove repositories unused for 60 days."),
+    "cache clear": Entry(_COMMANDS + "cache:clear", "Remove all cached repositories."),
     "config validate": Entry(_COMMANDS + "config:validate", "Check policy files."),
     "config schema": Entry(_COMMANDS + "config:schema", "Print the JSON Schema of a kind."),
-    "fn": Entry(_COMMANDS + "fn:fn", "Run as a KRM function: a ResourceList in, one out."),
-    "check": Entry(_COMMANDS + "check:check", "Look for what a merge or an edit left half done."),
-    "resolve": Entry(_COMMANDS + "resolve:resolve", "Go through conflicts one by one."),
+    "fn": Entry(_COMMANDS + "fn:fn", "Run as a KRM function on a ResourceList."),
+    "check": Entry(_COMMANDS + "check:check", "Check for conflict markers and broken packages."),
+    "resolve": Entry(_COMMANDS + "resolve:resolve", "Resolve Git conflicts interactively."),
     "git enable": Entry(_COMMANDS + "git:enable", "Let Git merge packages with pkgupdate."),
-    "git disable": Entry(_COMMANDS + "git:disable", "Take that back."),
-    "git mergetool": Entry(_COMMANDS + "review:mergetool", "Decide conflicts in a browser."),
-    "git status": Entry(_COMMANDS + "git:status", "Show what is set up, as Git sees it."),
-    "explain": Entry(_COMMANDS + "help:explain", "Tell what an error or a rule means."),
+    "git disable": Entry(_COMMANDS + "git:disable", "Remove the merge driver and hooks."),
+    "git mergetool": Entry(_COMMANDS + "review:mergetool", "Resolve conflicts in a browser."),
+    "git status": Entry(_COMMANDS + "git:status", "Show whether the driver and hooks are active."),
+    "explain": Entry(_COMMANDS + "help:explain", "Explain a term, error, warning or merge rule."),
     "help": Entry(_COMMANDS + "help:show_help", "Show what a command does."),
     "merge-driver": Entry(_COMMANDS + "git:merge_driver", "Merge one file; Git calls this."),
     "hook run": Entry(_COMMANDS + "hook:run", "Check a merge; the installed hooks call this."),
 }
 
 GROUPS: dict[str, str] = {
-    "fleet": "Many forks in many repositories.",
-    "git": "The merge driver and the hooks of a Git repository.",
-    "hook": "What the installed hooks call.",
-    "patch": "Strategic merge patches, JSON merge patches and JSON patches.",
-    "cache": "The upstream repositories that were fetched.",
-    "config": "Settings and where they come from.",
+    "fleet": "Update forks across many repositories.",
+    "git": "Set up the Git merge driver and hooks.",
+    "hook": "Entry points for the installed hooks.",
+    "patch": "Create and apply strategic merge and JSON patches.",
+    "cache": "Manage the cache of upstream repositories.",
+    "config": "Show and validate settings.",
 }
 
 SECTIONS: dict[str, tuple[str, ...]] = {
@@ -147,11 +145,11 @@ SECTIONS: dict[str, tuple[str, ...]] = {
         "render",
         "eval",
     ),
-    "See where packages stand": ("status", "outdated", "log", "diff", "blame", "bisect", "tree"),
-    "Follow with many forks": ("fleet",),
-    "Say who wins": ("protect", "unprotect", "config"),
+    "Inspect packages": ("status", "outdated", "log", "diff", "blame", "bisect", "tree"),
+    "Manage many forks": ("fleet",),
+    "Set merge policy": ("protect", "unprotect", "config"),
     "Merge in Git": ("git", "check", "resolve"),
     "Work on files and resources": ("init", "merge", "patch", "match", "fn"),
     "More": ("explain", "help", "cache"),
 }
-"""What `pkgupdate --help` lists. Other commands are there for programs to call."""
+"""The commands that `pkgupdate --help` lists. The others are called by Git."""

@@ -1,4 +1,4 @@
-"""Reading the resources of what a user names: a package's folder, a file, or `-` for stdin."""
+"""Read resources from a folder, a file, or `-` for stdin."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from pkgupdate.settings.config import load_config
 
 
 def read_text(name: str) -> str:
-    """The text of a file, or of stdin for `-`.
+    """Read a file, or stdin for `-`.
 
     Raises UsageError (`no-such-file`), DocumentError (`not-text`), PkgUpdateError (`too-large`).
     """
@@ -32,14 +32,14 @@ def read_text(name: str) -> str:
         raise UsageError("no-such-file", "cannot read the file", where=Location(name), why=e) from e
     text = decode(content)
     if text is None:
-        raise DocumentError("not-text", "the file is no UTF-8 text", where=Location(name))
+        raise DocumentError("not-text", "the file is not UTF-8 text", where=Location(name))
     return text
 
 
 def read_files(path: Path) -> dict[str, str]:
-    """The files of a package that hold resources, by path in it; or the one file.
+    """Read a package's resource files by path, or a single file.
 
-    Ignored files are left out, and links, and what is no text. Raises UsageError (`no-such-file`).
+    Ignored files, links and binary files are skipped. Raises UsageError `no-such-file`.
     """
     if not path.is_dir():
         return {str(path): read_text(str(path))}
@@ -58,9 +58,9 @@ def read_files(path: Path) -> dict[str, str]:
 
 
 def readable_files(path: Path) -> tuple[dict[str, str], list[str]]:
-    """`read_files` without those that are no YAML, and a note for each of these.
+    """Like `read_files`, but skip invalid YAML and return a note for each such file.
 
-    A single file that is no YAML raises DocumentError.
+    For a single file, raise DocumentError instead.
     """
     files = read_files(path)
     good, notes = {}, []
@@ -70,12 +70,12 @@ def readable_files(path: Path) -> tuple[dict[str, str], list[str]]:
         except DocumentError as e:
             if not path.is_dir():
                 raise
-            notes.append(f"left out, {e.what}: {e.where}")
+            notes.append(f"skipped, {e.what}: {e.where}")
         else:
             good[name] = text
     return good, notes
 
 
 def resources_in(files: dict[str, str]) -> list[Map]:
-    """The resources of the files, in order."""
+    """List the resources of the files in order."""
     return [resource for name, text in files.items() for resource in resources_of(text, name=name)]

@@ -39,22 +39,24 @@ def source_options(
         _option("--from", "A generator's output: a file, a folder, or - for stdin.", "PATH"),
     ] = None,
     release: Annotated[str | None, _option("--release", "The Helm release name.", "NAME")] = None,
-    namespace: Annotated[str | None, _option("--namespace", "Its namespace.", "NAME")] = None,
+    namespace: Annotated[
+        str | None, _option("--namespace", "The release namespace.", "NAME")
+    ] = None,
     values: Annotated[
-        list[str] | None, _option("--values", "A Helm values file. May be repeated.", "FILE")
+        list[str] | None, _option("--values", "A Helm values file. Repeatable.", "FILE")
     ] = None,
     kube_version: Annotated[
-        str | None, _option("--kube-version", "Render for this Kubernetes.", "VERSION")
+        str | None, _option("--kube-version", "The Kubernetes version to render for.", "VERSION")
     ] = None,
     api_versions: Annotated[
         list[str] | None,
-        _option("--api-versions", "An API that the chart may assume. May be repeated.", "API"),
+        _option("--api-versions", "An API that the chart may assume. Repeatable.", "API"),
     ] = None,
     rotate: Annotated[
         bool, _option("--rotate", "Replace generated passwords and certificates.")
     ] = False,
     accept_digest: Annotated[
-        bool, _option("--accept-digest", "Accept new content for the locked version.")
+        bool, _option("--accept-digest", "Accept changed content for the current version.")
     ] = False,
 ) -> None:
     """Generators, URLs, charts and OCI artifacts."""

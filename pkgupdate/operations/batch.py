@@ -35,7 +35,7 @@ def each_of(
         raise UsageError("usage", "--from and Helm options apply to one package", hint="name it")
     with Repositories(options) as repositories:
         number = count(len(targets.packages), "package")
-        ui.task(f"asking the upstreams of {number}")
+        ui.task(f"fetching the upstreams of {number}")
         repositories.fetch_in_advance(targets.packages)
         ui.task(f"merging {number}")
         plans = _plan_in_parallel(ui, targets.packages, settings)
@@ -65,13 +65,13 @@ def _plan_in_parallel(
 
     def plan(target: Target) -> Plan:
         options = settings(target)
-        if options is None or options.render:  # functions may be anything
+        if options is None or options.render:  # functions may have side effects
             raise OnlyInParent
         quiet = options._replace(offline=True, log=None, progress=None, note=refuse)
         ui.task(_merging(target, targets))
         try:
             return plan_update(target.root, quiet)
-        finally:  # others may still be in work, of which nothing is heard
+        finally:  # other workers may still be running, and report no progress
             ui.task(f"merging {count(len(targets), 'package')}")
 
     roots = {target.root.resolve() for target in targets}

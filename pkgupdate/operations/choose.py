@@ -38,8 +38,8 @@ def list_collisions(last: LastUpdate, root: Path) -> Report:
     if lost:
         resource, path, _ = place_to_protect(lost[0])
         place = quote(f"{resource}:{format_path(path)}" if path else resource)
-        steps.append(f"{command} --protect {place}   # your side wins there")
-        steps.append(f"{command} --on-conflict local   # your side wins everywhere")
+        steps.append(f"{command} --protect {place}   # keeps this local value")
+        steps.append(f"{command} --on-conflict local   # local wins everywhere")
     if len(lost) < len(questions):
         steps.append(f"{command} --on-conflict upstream   # upstream wins everywhere")
     standing = "nothing collided in the last update"

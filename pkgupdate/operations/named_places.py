@@ -48,7 +48,7 @@ from pkgupdate.review.answers import place_to_protect
 from pkgupdate.schema import Schema
 from pkgupdate.settings.policy_file import SettingsFile, parse_target, read_policy_file
 
-_USUAL_TOPS: Final = frozenset({"metadata", "spec", "data", "stringData"})
+_COMMON_ROOT_FIELDS: Final = frozenset({"metadata", "spec", "data", "stringData"})
 """Fields at the top of most resources."""
 _NEAR: Final = "; did you mean"
 
@@ -119,7 +119,7 @@ class NamedPlaces:
         if not found:
             names = {n for t in self._entries for n in (t.file, t.known_as, in_short(t.known_as))}
             hint = _near(target.resource, names)
-            return f"nothing in the package is called {printable(target.resource)} now{hint}"
+            return f"nothing in the package matches {printable(target.resource)}{hint}"
         if not target.path:
             return ""
         places = [place for entry in found for place in self._places(entry)]
@@ -128,11 +128,9 @@ class NamedPlaces:
         paths = {place.about.path for place in places}
         name = format_path(target.path)
         hint = _near(name, set(map(format_path, paths)))
-        return (
-            f"nothing that is called {printable(target.resource)} has {printable(name)} now{hint}"
-        )
+        return f"{printable(target.resource)} has no field {printable(name)}{hint}"
 
-    def meant(
+    def resolve_target(
         self, words: Sequence[str], known: Collection[Target] = (), *, anyway: bool = False
     ) -> tuple[Target, bool]:
         """Resolve words to a target, and return whether it was widened to an entire string.
@@ -145,20 +143,20 @@ class NamedPlaces:
         if is_kind and not any(entry.file == words[0] for entry in self._entries):
             words = [f"{words[0]}/{words[1]}", *words[2:]]
         is_path = len(words) < 3 and not any(map(str.isspace, "".join(words)))
-        what = f"nothing in the package is called {printable(text)} now"
+        what = f"nothing in the package matches {printable(text)}"
         targets: list[Target] = []
         try:
-            targets = _typed(words)
-            faults = [self.unknown(target) * (target not in known) for target in targets]
-            if "" in faults:
-                return targets[faults.index("")], False
-            what = faults[-1] if is_path else what
+            targets = _parse_targets(words)
+            problems = [self.unknown(target) * (target not in known) for target in targets]
+            if "" in problems:
+                return targets[problems.index("")], False
+            what = problems[-1] if is_path else what
         except UsageError:
             if is_path and not self._shown_as(text):
                 raise
         found = self._shown_as(text) or [(t, False) for t in known if text in _names_of(t)]
         if len(found) > 1:
-            what = f"several places are called {printable(text)}"
+            what = f"several locations match {printable(text)}"
             raise UsageError("unknown-place", what, hint="\n".join(str(each) for each, _ in found))
         if found:
             return found[0]
@@ -167,7 +165,7 @@ class NamedPlaces:
         near = "" if _NEAR in what else self._near_shown(text)
         raise UsageError("unknown-place", what + near)
 
-    def lasting(self, target: Target) -> Target:
+    def without_indexes(self, target: Target) -> Target:
         """Replace list indexes in the target with identifying fields."""
         for entry in self._entries if positions_in(target.path) else ():
             if target.names(entry.known_as, entry.file):
@@ -178,13 +176,13 @@ class NamedPlaces:
 
     def as_typed(self, text: str) -> str:
         """Convert a location's name to ``RESOURCE:PATH``."""
-        target = self.lasting(self.meant([text])[0])
+        target = self.without_indexes(self.resolve_target([text])[0])
         return f"{target.resource}:{format_path(target.path)}" if target.path else target.resource
 
     def command_for(self, words: Sequence[str]) -> str:
         """Return the command that protects a future location, if the words can name one."""
         with suppress(UsageError):
-            target, _ = self.meant(words, anyway=True)
+            target, _ = self.resolve_target(words, anyway=True)
             return self.command(target, "--anyway")
         return ""
 
@@ -205,7 +203,7 @@ class NamedPlaces:
             for place in self._places(entry)
             if place.about.path
         }
-        return isinstance(target.path[0], Wildcard) or target.path[0] in tops | _USUAL_TOPS
+        return isinstance(target.path[0], Wildcard) or target.path[0] in tops | _COMMON_ROOT_FIELDS
 
     def _shown_as(self, text: str) -> list[tuple[Target, bool]]:
         """Find locations by their name in reports, falling back to a suffix match."""
@@ -254,7 +252,7 @@ class NamedPlaces:
             yield entry, entry.shown_as, ()
             for place in self._places(entry) if entry.name.endswith("List") else ():
                 _, name, path = resource_of(place.about)
-                if path == ("kind",) and name != entry.name:  # which each of them has once
+                if path == ("kind",) and name != entry.name:  # once per resource
                     yield entry, _Entry(entry.file, name).shown_as, place.about.path[:2]
 
     def _places(self, entry: _Entry) -> Iterator[_Place]:
@@ -292,7 +290,7 @@ def unknown_protections(policy: SettingsFile) -> Iterator[str]:
         else:
             if packages:
                 alone = hints[0] if len(packages) == 1 and hints else ""
-                yield alone or f"no package here has {target} now"
+                yield alone or f"no package has {target}"
 
 
 def _below(place: _Place, schema: Schema, functions: KeyOf | None) -> Iterator[_Place]:
@@ -325,8 +323,8 @@ def _below(place: _Place, schema: Schema, functions: KeyOf | None) -> Iterator[_
                 keys=about.keys if has_key else (*about.keys, keys[number]),
                 function=function_name(item) if about.path in FUNCTION_LISTS else about.function,
             )
-            told = segment if has_key else fields_of(item)
-            place = _Place(inner, item, (*positions, number), (*fields, told))
+            identifier = segment if has_key else fields_of(item)
+            place = _Place(inner, item, (*positions, number), (*fields, identifier))
             yield from _below(place, schema.items(), functions)
 
 
@@ -364,7 +362,7 @@ def _names_of(target: Target) -> set[str]:
     return {f"{name} {place}".rstrip() for name in _Entry("", target.resource).shown_as}
 
 
-def _typed(words: Sequence[str]) -> list[Target]:
+def _parse_targets(words: Sequence[str]) -> list[Target]:
     """Parse policy syntax: ``RESOURCE PATH`` or ``RESOURCE:PATH``."""
     if len(words) == 1:
         return [Target(words[0]), parse_target(words[0])]

@@ -54,14 +54,14 @@ def next_steps(
 ) -> tuple[str, ...]:
     """Suggest how to inspect, revise and revert the updates that were written."""
     written = {root: list(changes) for root, changes in written.items()}
-    takes = "takes the update back" if len(written) == 1 else "takes the updates back"
+    effect = "reverts the update" if len(written) == 1 else "reverts the updates"
     names = shlex.join(map(str, written))
     each = [shlex.quote(str(root)) for root in collided]
     steps = [
-        f"pkgupdate choose {name}   # decides collisions anew"
+        f"pkgupdate choose {name}   # revisits collisions"
         for name in (each if len(each) <= FEW else ["PKG"])
     ]
-    steps += [f"pkgupdate undo {names}   # {takes}"] if has_undo else []
+    steps += [f"pkgupdate undo {names}   # {effect}"] if has_undo else []
     schemas = {schema_place(r) for r, changes in written.items() if makes_policy(changes)}
     git, places = git_from_here([*written, *filter(Path.exists, schemas)])
     if not git:
@@ -89,7 +89,7 @@ def with_real_run(done: Sequence[PackageReport], words: Sequence[str]) -> Sequen
     for place, package in enumerate(done):
         report = package.report
         if report and not package.error and (report.changes or report.steps):
-            steps = (f"{command}   # carries it out", *report.next_steps)
+            steps = (f"{command}   # applies the update", *report.next_steps)
             named = package._replace(report=report._replace(next_steps=steps))
             return [*done[:place], named, *done[place + 1 :]]
     return done
@@ -107,4 +107,4 @@ def after_get(plan: Plan) -> Iterator[str]:
     if plan.packages[0].repo.startswith("generator::"):
         yield f"pkgupdate update {folder}@LABEL --from -   # merges the next output"
     else:
-        yield f"pkgupdate outdated {folder}   # has upstream moved on?"
+        yield f"pkgupdate outdated {folder}   # checks for a newer version"

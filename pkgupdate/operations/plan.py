@@ -56,7 +56,7 @@ def plan_packages(
             return normalized_plan(merge(answers) if answers else first, options(answers), opened)
 
         plan, error, protected = run_update(root, config, merge, ask=ask, dry_run=True)
-        plan.notes += (f"from then on, yours stays at {place}" for place in protected)
+        plan.notes += (f"the plan protects {place}" for place in protected)
         steps = [command_for(output)] if plan.changes and not targets.are_many else []
         report = ui.enrich(
             report_plan("plan", plan, dry_run=True, next_steps=steps), plan, options()
@@ -116,7 +116,7 @@ def apply_stored(folder: Path, report: Report, commits: UpdateOptions | None) ->
                 "usage",
                 "--commit would commit conflict markers",
                 why=f"the plan leaves them in {', '.join(marked)}",
-                hint="leave --commit out, and decide them first: pkgupdate resolve",
+                hint="omit --commit, then run: pkgupdate resolve",
             )
     apply_changes(folder, report.changes)
     if makes_policy(report.changes):

@@ -103,7 +103,7 @@ def read_plans(path: Path, root: Path | None) -> tuple[list[StoredPlan], bool]:
         if is_list and root:
             raise UsageError(
                 "usage",
-                "the plan is for several packages, which are where they were",
+                "a plan for several packages takes no PKG argument",
                 hint=f"pkgupdate apply {quote(str(path))}",
             )
         plans = data["plans"] if is_list else [data]
@@ -114,7 +114,7 @@ def read_plans(path: Path, root: Path | None) -> tuple[list[StoredPlan], bool]:
             "cannot read the plan",
             where=Location(str(path)),
             why=str(getattr(e, "strerror", None) or e),
-            hint="make it with `pkgupdate plan`",
+            hint="create it with `pkgupdate plan`",
         ) from e
 
 
@@ -143,7 +143,7 @@ def _stored(path: Path, data: dict[str, Any], root: Path | None) -> StoredPlan:
             why=why,
             hint=f"make a new plan: pkgupdate plan {quote(str(folder))}"
             if is_there
-            else f"say where it is now: pkgupdate apply {quote(str(path))} PKG",
+            else f"give its new path: pkgupdate apply {quote(str(path))} PKG",
         )
     changes = [FileChange(p, state_in(tree, p), after) for p, _, after in files]
     directory = place_in_repository(folder)
@@ -155,11 +155,11 @@ def _outdated(
     folder: Path, tree: DiskTree, files: list[tuple[str, Any, FileState | None]]
 ) -> tuple[str, str]:
     """Return the message and the cause for a plan that no longer applies."""
-    what = "the package is not what the plan was made for"
+    what = "the package has changed since it was planned"
     if not (folder / KPTFILE).is_file():
         return what, f"it has no {KPTFILE}" if folder.is_dir() else "there is no such folder"
     if files and all(state_in(tree, p) == after for p, _, after in files):
-        return "the plan was carried out already", ""
+        return "the plan was already applied", ""
     for path, before, _ in files:
         now = tree.entries[path].oid if path in tree.entries else None
         if now != (before["blob"] if before else None):
@@ -192,5 +192,5 @@ def _state(stored: dict[str, str] | None) -> FileState | None:
     else:
         content = base64.b64decode(stored["base64"], validate=True)
     if blob_id(content) != stored["blob"]:
-        raise ValueError("the content of a file is not what its hash says")
+        raise ValueError("the content of a file does not match its hash")
     return FileState(FileKind(stored["kind"]), content, stored["blob"])

@@ -50,21 +50,21 @@ def add_protection(package: Path, words: list[str], note: Note, *, anyway: bool)
     _check(package, "protect", *words)
     places = NamedPlaces(package)
     try:
-        target, is_wider = places.meant(words, protected, anyway=anyway)
+        target, is_wider = places.resolve_target(words, protected, anyway=anyway)
     except UsageError as error:
         if error.code == "unknown-place" and not error.hint:
             command = places.command_for(words)
-            error.hint = f"to protect it before it is there: {command}" if command else _SYNTAX_HINT
+            error.hint = f"to protect it in advance: {command}" if command else _SYNTAX_HINT
         raise
-    target = places.lasting(target)
+    target = places.without_indexes(target)
     if target in protected:
         note(f"already protected: {target}")
         return
     if whole := list_around(target):
         raise UsageError(
             "unknown-place",
-            f"cannot protect {target}: upstream may put another item there",
-            why="no field tells this item of the list for certain",
+            f"cannot protect {target}: upstream may reorder the list",
+            why="no field uniquely identifies this list item",
             hint=f"protect the list: {places.command(whole)}",
         )
     if policy is None:
@@ -72,10 +72,10 @@ def add_protection(package: Path, words: list[str], note: Note, *, anyway: bool)
     _write(package, with_protection(_text(package) if policy else "", package, target))
     note(f"protected: {target} (in {policy_path(package)})")
     if is_wider:
-        note("note: the whole text is protected; no part of it can be alone")
+        note("note: the entire string is protected; its lines cannot be protected separately")
     if anyway and (unknown := places.unknown(target)):
         note(f"note: {unknown}")
-    note_commit(package, "Protect a place", note)
+    note_commit(package, "Add a protection", note)
 
 
 def remove_protection(package: Path, words: list[str], note: Note) -> None:
@@ -88,12 +88,12 @@ def remove_protection(package: Path, words: list[str], note: Note) -> None:
     listing = f"pkgupdate protect --list --package {quote(str(package))}"
     try:
         places = NamedPlaces(package)
-        target, _ = places.meant(words, {*protected, *around})
+        target, _ = places.resolve_target(words, {*protected, *around})
         if target not in protected:
-            target = places.lasting(target)
+            target = places.without_indexes(target)
     except UsageError as error:
         if error.code == "unknown-place" and not error.hint:
-            error.hint = f"these are protected: {listing}"
+            error.hint = f"list the protections: {listing}"
         raise
     if policy is None or target not in protected:
         file = around.get(target)
@@ -101,14 +101,14 @@ def remove_protection(package: Path, words: list[str], note: Note) -> None:
             "not-protected",
             f"there is no protection {str(target)!r}",
             where=Location(str(policy_path(package))),
-            hint=f"it is in {file}" if file else f"these are: {listing}",
+            hint=f"it is in {file}" if file else f"list the protections: {listing}",
         )
     text = without_protection(_text(package), package, protected, target)
     _write(package, text)
     if not text:
         _remove_schema(package)
     note(f"no longer protected: {target}")
-    note_commit(package, "Unprotect a place", note)
+    note_commit(package, "Remove a protection", note)
 
 
 def note_commit(package: Path, title: str, note: Note) -> None:

@@ -190,7 +190,7 @@ def review_last(settings: UpdateOptions, root: Path, serve: Serve, *, shows_secr
         answers = {k: new for k, new in decided.choices.items() if standing.get(k) != new}
         with exclusive(root):
             changes = amend(root, LastUpdate(root, settings).changes(answers), decided.protected)
-        return f"Decided anew: {count(len(changes), 'file')} changed."
+        return f"Revised: {count(len(changes), 'file')} changed."
 
     title = printable(f"The last update of {root}")
     return serve(decided, title, apply, None, previews=False)
@@ -232,9 +232,9 @@ def _protected_in(plan: Plan, stored: StoredPlan) -> list[Target]:
     if {c.path: c.after for c in changes} != {c.path: c.after for c in stored.changes}:
         raise PackageError(
             "plan-outdated",
-            "the plan cannot be made again as it is stored, so there is nothing to decide on",
+            "the plan cannot be reproduced for review",
             why="it was made with other options, or upstream changed",
-            hint="give the options that `plan` had; `pkgupdate apply` carries it out as it is",
+            hint="pass the same options as to `plan`, or use `pkgupdate apply` without a review",
         )
     return found
 
@@ -261,5 +261,5 @@ def review_conflicts(
         return f"The files are written; {state}."
 
     options = {"can_protect": False, "previews": False, "fate": "conflict markers stay"}
-    said = serve(decided, f"Conflicts: {about_sides(found[0].names)}", apply, None, **options)
-    return said, bool(said) and not broken and not decided.open
+    message = serve(decided, f"Conflicts: {about_sides(found[0].names)}", apply, None, **options)
+    return message, bool(message) and not broken and not decided.open

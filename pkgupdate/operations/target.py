@@ -61,7 +61,7 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
             if known.ref != ref:
                 raise UsageError(
                     "usage",
-                    f"{package} cannot go to two refs",
+                    f"{package} is given with two refs",
                     why=f"{by} and {word} name different ones",
                     hint="name it once",
                 )
@@ -78,7 +78,7 @@ def folders(paths: Sequence[Path], *, everywhere: bool) -> Sequence[Path]:
 
 
 def _all_alone() -> UsageError:
-    return UsageError("usage", "--all takes no packages", hint="name none, or leave --all out")
+    return UsageError("usage", "--all takes no packages", hint="give either packages or --all")
 
 
 def split_target(text: str) -> tuple[Path, str | None]:

@@ -25,7 +25,7 @@ from pkgupdate.planning.write_file import write_file
 
 STDOUT = "-"
 _PIPED = "stdin.yaml"
-"""What a file is taken for, if all that is given are pipes and devices."""
+"""The assumed file name if all inputs are pipes or devices."""
 
 
 class ThreeSides:
@@ -48,7 +48,7 @@ class ThreeSides:
             lambda path: path if path and path.exists() and not _is_null(path) else None
         )
         self.notes = [
-            f"{path} is not there and was taken as empty"
+            f"{path} does not exist and is treated as empty"
             for path, found in zip(given, here, strict=True)
             if path and found is None and not _is_null(path)
         ]
@@ -56,7 +56,7 @@ class ThreeSides:
         if not kinds:
             raise UsageError(
                 "no-sides",
-                "none of the three versions is there",
+                "none of the three versions exists",
                 hint="give --original, --upstream and --local",
             )
         if len(kinds) > 1 or (kinds == {True} and output == STDOUT):
@@ -64,7 +64,7 @@ class ThreeSides:
                 "mixed-sides",
                 "cannot merge files with folders"
                 if len(kinds) > 1
-                else "a folder cannot go to stdout",
+                else "a folder cannot be written to stdout",
                 hint="give three files or three folders, and an --output of that kind",
             )
         self.are_folders = kinds == {True}
@@ -77,7 +77,9 @@ class ThreeSides:
         text = decode(state.content) if state else ""
         if text is None:
             raise UsageError(
-                "binary-to-stdout", "a binary file cannot go to stdout", hint="use --output FILE"
+                "binary-to-stdout",
+                "a binary file cannot be written to stdout",
+                hint="use --output FILE",
             )
         return text
 

@@ -50,9 +50,9 @@ def undo_package(
         words = join(
             ["pkgupdate", "unprotect", "--package", str(package), *str(target).split(" ", 1)]
         )
-        note(f"note: yours still stays at {target}; to end that: {words}")
+        note(f"note: still protected: {target}; to remove it: {words}")
     if protected:
-        note_commit(package, "Protect a place", note)
+        note_commit(package, "Add a protection", note)
     git = Git(package)
     command, places = git_from_here([package])
     if not (paths and command):
@@ -64,8 +64,8 @@ def undo_package(
     )
     place = quote(places[package])
     if is_changed == is_staged == 1:
-        message = quote(f"Take the update of {package.resolve().name} back")
+        message = quote(f"Revert the update of {package.resolve().name}")
         note(f"next: {command} commit --message {message} -- {place}")
     elif is_staged == 1:
         look = f"{command} diff --cached -- {place}"
-        note(f"note: what was staged beside the update still is: {look}")
+        note(f"note: other changes are still staged: {look}")

@@ -50,7 +50,7 @@ class PackageUpdates:
         if self.one_commit and len({find_repository(t.root) for t in self.targets.packages}) > 1:
             raise UsageError(
                 "usage",
-                "the packages are in several repositories, which have no commit in common",
+                "--one-commit cannot span several repositories",
                 hint="use --commit",
             )
         done = each_of(self.ui, self.targets, self._update, self._single_step_options)
@@ -66,7 +66,7 @@ class PackageUpdates:
         steps = next_steps(changed, commits=commits, collided=collided) if changed else ()
         if self._outdated and self.targets.are_many:
             newest = ["--all", "@latest"] if everywhere else [f"{r}@latest" for r in self._outdated]
-            steps += (f"pkgupdate update {shlex.join(newest)}   # what is out since",)
+            steps += (f"pkgupdate update {shlex.join(newest)}   # newer versions exist",)
         return steps
 
     def _single_step_options(
@@ -97,7 +97,7 @@ class PackageUpdates:
                 dry_run=self.dry_run,
             )
         if self.max_commits is not None:
-            raise UsageError("usage", "--max is for walks", hint="add --walk, or leave --max out")
+            raise UsageError("usage", "--max requires --walk", hint="add --walk, or omit --max")
 
         def merge(choices: Choices) -> Plan:
             if ready and not choices:
@@ -107,7 +107,7 @@ class PackageUpdates:
 
         def commit(result: UpdateResult) -> None:
             plan = result.plan
-            plan.notes += (f"from now on, yours stays at {place}" for place in result.protected)
+            plan.notes += (f"now protected: {place}" for place in result.protected)
             keep_walk(root, None)
             if self.commit and plan.changes and not (self.one_commit and self.targets.are_many):
                 plan.notes.append(f"committed as {_commit([(plan, options)])}")
@@ -145,7 +145,7 @@ def _unused_protections(plan: Plan) -> Iterator[str]:
         )
     )
     for hint in unknown_protections(policy._replace(protected=others)):
-        yield f"a protection in {policy.path} is about nothing: {hint}"
+        yield f"a protection in {policy.path} has no effect: {hint}"
 
 
 def _check_commit(root: Path, settings: UpdateOptions) -> None:
@@ -158,7 +158,7 @@ def _check_commit(root: Path, settings: UpdateOptions) -> None:
         raise UsageError(
             "usage",
             "--commit could commit conflict markers",
-            hint="leave one of --commit and --conflict-markers out",
+            hint="use either --commit or --conflict-markers",
         )
 
 

@@ -229,7 +229,7 @@ def test_going_back_skipping_and_looking_closer() -> None:
     found = collisions({"a.yaml": (A, CONFIG.format("a", 2, 2), CONFIG.format("a", 3, 3))})
     talk = Talk("b", "u", "b", "d", "l", "s")
     assert ask.ask(found, talk.dialog) == {found[0].key: "local"}
-    assert any("there is none before" in line for line in talk.shown)
+    assert any("this is the first one" in line for line in talk.shown)
     diff = [line.strip() for line in talk.shown]
     assert (
         diff.index("+++ upstream") < diff.index("+2") < diff.index("+++ local") < diff.index("+3")
@@ -361,7 +361,7 @@ def test_a_place_can_be_protected_for_good(
     assert policy == "# yaml-language-server: $schema=../.pkgupdate/UpdatePolicy.json"
     assert (shop.parent / ".pkgupdate/UpdatePolicy.json").exists()
     undone = run("undo", "shop")
-    assert undone.code == 0 and "yours still stays at" in undone.err
+    assert undone.code == 0 and "still protected:" in undone.err
     assert git(shop, "status", "--porcelain", ".") == "?? shop/pkgupdate.yaml\n"
     assert run("protect", "--list", "-p", "shop").out == listed
     for command in re.findall("to end that: pkgupdate (.*)", undone.err):
@@ -461,7 +461,7 @@ def test_an_option_decides_anew_without_a_terminal(run: Run, shop: Path, form: s
     place = "Deployment/web:spec.template.spec.containers[name=web].image"
     assert run("choose", "shop", "--protect", place).code == 0
     assert web.read_text() == updated.replace("web:1.17.0", "web:1.15.0")
-    assert "nothing is decided otherwise" in run("choose", "shop", "--protect", "Job/x").err
+    assert "these options change no decision" in run("choose", "shop", "--protect", "Job/x").err
 
 
 def test_without_a_terminal_the_collisions_are_listed_with_options_that_decide_them(
@@ -628,7 +628,7 @@ def test_a_choice_can_be_made_for_good(
     monkeypatch.setattr(ask, "terminal_dialog", lambda: talk.dialog)
     monkeypatch.setattr(console, "is_interactive", lambda: True)
     chosen = run("choose", "shop")
-    assert chosen.code == 0 and "note: from now on, yours stays at" in chosen.out
+    assert chosen.code == 0 and "note: now protected:" in chosen.out
     assert run("protect", "--list", "-p", "shop").out
     assert run("undo", "shop").code == 0
     assert run("protect", "--list", "-p", "shop").out

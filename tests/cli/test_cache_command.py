@@ -52,7 +52,7 @@ def test_clear_leaves_what_is_in_use(entry: Path, shop: Path, run: Run) -> None:
     outcome = run("cache", "clear")
     release.set()
     holder.join()
-    assert "is in use, and stays" in outcome.err
+    assert "is in use and was kept" in outcome.err
     assert entry.is_dir()
     assert run("cache", "clear").out.startswith("removed 1 repository, ")
     assert not list(entry.parent.iterdir())

@@ -129,8 +129,8 @@ USAGE = [
     (["update", "--on-conflict", "nobody"], "--on-conflict"),
     (["config"], "Usage: pkgupdate config"),
     (["update", "shop@"], "nothing after '@'"),
-    (["merge"], "none of the three versions is there"),
-    (["protect"], "which resource?"),
+    (["merge"], "none of the three versions exists"),
+    (["protect"], "the resource to protect is missing"),
     (["update", "--protect", "Deployment/web:spec..x"], "cannot read the path"),
 ]
 

@@ -71,7 +71,7 @@ def test_absent_sides(run: Run, sides: list[str], tmp_path: Path) -> None:
     assert run("merge", sides[1], "--output", out).code == 0
     assert out.read_text() == UPSTREAM
     outcome = run("merge", "--original", "/dev/null/none", *sides[1:], "--output", out)
-    assert "/dev/null/none is not there and was taken as empty" in outcome.out
+    assert "/dev/null/none does not exist and is treated as empty" in outcome.out
     (tmp_path / "o.yaml").write_text("")
     assert run("merge", *sides, "--output", out).code == 0
     assert run("merge", sides[0], sides[2].replace("l.yaml", "o.yaml"), "--output", out).code == 0

@@ -375,7 +375,7 @@ def test_the_last_update_is_decided_anew(shop: Path, run: Run) -> None:
     with reviewing("shop", "--last", cwd=shop.parent) as (_, address):
         visitor = Visitor(address)
         assert "&#34;ours&#34;" in visitor.decide("local")
-        assert "Decided anew: 1 file changed" in visitor.send("/apply")
+        assert "Revised: 1 file changed" in visitor.send("/apply")
     text = (shop / "web.yaml").read_text()
     assert text.startswith("# later\n") and "memory: 1Gi" in text and "web:1.17.0" in text
     with reviewing("shop", "--last", cwd=shop.parent) as (_, address):

@@ -463,19 +463,19 @@ def test_config_validate_reads_every_file_that_counts(
     monkeypatch.chdir(shop)
     outcome = run("config", "validate")
     assert outcome.code == 0
-    assert outcome.out == "../pkgupdate.yaml: sound\npkgupdate.yaml: sound\n"
+    assert outcome.out == "../pkgupdate.yaml: valid\npkgupdate.yaml: sound\n"
     assert "did you mean apps/Deployment/shop/web?" in outcome.err
     write_policy(shop.parent, "protect: [{resource: shop/web.yaml}, {resource: shop/wep.yaml}]\n")
     found = run("config", "validate", "../pkgupdate.yaml").err
     assert "wep.yaml now" in found and "web.yaml now" not in found
     shutil.copytree(shop, shop.parent / "other")
     found = run("config", "validate", "../pkgupdate.yaml").err
-    assert "no package here has shop/wep.yaml now" in found and "web.yaml now" not in found
+    assert "no package has shop/wep.yaml now" in found and "web.yaml" not in found
     write_policy(shop.parent, "onConflct: fail\n")
     outcome = run("config", "validate")
     assert outcome.code == 3
     assert "at: ../pkgupdate.yaml:5" in outcome.err and "onConflict" in outcome.err
-    assert outcome.out == "pkgupdate.yaml: sound\n"
+    assert outcome.out == "pkgupdate.yaml: valid\n"
 
 
 def test_config_show_names_the_file_of_each_setting(run: Run, shop: Path) -> None:

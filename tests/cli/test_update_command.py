@@ -45,7 +45,7 @@ def test_dry_run_writes_nothing(run: Run, shop: Path) -> None:
     outcome = run("update", "shop@v2", "--dry-run")
     assert "Would update shop v1 → v2" in outcome.out
     assert "6 files would change" in outcome.out
-    assert "next: pkgupdate update shop@v2   # carries it out\n" in outcome.out
+    assert "next: pkgupdate update shop@v2   # applies the update\n" in outcome.out
     assert run("update", "shop@v2", "--dry-run", "--exit-code").code == 1
     assert run("update", "shop@v1", "--dry-run", "--exit-code").code == 0
     assert changed(shop) == []
@@ -194,7 +194,7 @@ def test_plan_and_apply(run: Run, shop: Path, tmp_path: Path) -> None:
     assert git(shop, "diff") == updated
     again = run("apply", plan)
     assert again.code == 3
-    assert "error[plan-outdated]: the plan was carried out already" in again.err
+    assert "error[plan-outdated]: the plan was already applied" in again.err
 
 
 def test_a_plan_may_lie_in_the_package(
@@ -303,8 +303,8 @@ def test_a_protection_counts_before_it_is_committed(run: Run, shop: Path) -> Non
     outcome = run("update", "shop@v2", "--protect", limit)
     text = (shop / "web.yaml").read_text()
     assert outcome.code == 0 and "1Gi" in text and "1.15.0" in text
-    hints = outcome.out.partition("is about nothing: ")[2]
-    assert "Deployment/wep" in hints and "is about nothing" not in hints
+    hints = outcome.out.partition("has no effect: ")[2]
+    assert "Deployment/wep" in hints and "has no effect" not in hints
     refused = run("update", "shop@v2", "--protect", "Deployment web imagee")
     assert refused.code == 2 and "did you mean Deployment web image?" in refused.err
 

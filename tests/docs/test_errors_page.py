@@ -6,11 +6,13 @@ from itertools import pairwise
 import pytest
 from error_codes import PROGRAM, codes_in_program
 
+from pkgupdate.cli import main
 from pkgupdate.cli.commands.help import complete_name
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.warnings import HINTS
 
 PAGE = (PROGRAM.parent / "docs" / "errors.md").read_text()
+GLOSSARY = (PROGRAM.parent / "docs" / "glossary.md").read_text()
 SECTION = re.compile(
     r"^### `([a-z0-9-]+)`\n\n(.+?)\n\n\*What to do:\* (.+?)\n(?:\n|\Z)", re.M | re.S
 )
@@ -38,6 +40,23 @@ def test_each_area_is_in_alphabetical_order() -> None:
 
 
 def test_explain_knows_every_error_and_every_rule() -> None:
-    assert set(complete_name("")) == codes_in_program() | HINTS.keys() | {
+    terms = {term.lower().replace(" ", "-") for term in re.findall(r"\*\*(.+?)\*\*", GLOSSARY)}
+    assert set(complete_name("")) == {"glossary"} | terms | codes_in_program() | HINTS.keys() | {
         rule.value for rule in Rule
     }
+
+
+@pytest.mark.parametrize(
+    ("term", "words"),
+    [
+        ("withheld", "deleted the resource"),
+        ("collision", "Both sides changed"),
+        ("conflict", "conflict markers"),
+        ("original", "last fetched"),
+        ("Merge base", "last fetched"),
+        ("glossary", "subpackage"),
+    ],
+)
+def test_explain_defines_terms(term, words, capsys) -> None:
+    assert main(["explain", term]) == 0
+    assert words in " ".join(capsys.readouterr().out.split())

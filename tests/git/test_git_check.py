@@ -150,7 +150,7 @@ def test_findings_keep_their_fingerprints(broken: Repository) -> None:
 
 
 def test_how_much_was_looked_at(broken: Repository) -> None:
-    assert "looked at 3 packages\n" in broken.pkgupdate("check").stderr
+    assert "checked 3 packages\n" in broken.pkgupdate("check").stderr
     (broken.path / "empty").mkdir()
     for options, code in (((), 0), (("--exit-code",), 1)):
         done = broken.pkgupdate("check", "empty", *options)

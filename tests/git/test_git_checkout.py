@@ -384,7 +384,7 @@ def test_packages_of_submodules_belong_to_another_repository(
     (fork.path / "shop/tools/inner/notes.txt").write_text("ours\n")
     assert status(fork) == "notes.txt"
     done = fork.pkgupdate("check")
-    assert "tools" not in done.stdout and done.stderr == "looked at 1 package\n"
+    assert "tools" not in done.stdout and done.stderr == "checked 1 package\n"
     done = fork.pkgupdate("update", "shop@v2", "--commit")
     assert done.returncode == 0, done.stderr
     assert fork.git("status", "--porcelain", "--ignore-submodules=dirty") == ""

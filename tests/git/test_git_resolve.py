@@ -107,7 +107,7 @@ def test_a_secret_hides_its_own_values_alone(repository: Repository) -> None:
     assert go_through(repository, person) == []
     first, second = "\n".join(person.shown).split("2 of 2")
     assert all(f"a: {value}" in first for value in (1, 2, 3))
-    assert "hidden" in second and "what a Secret holds is not shown" in second
+    assert "hidden" in second and "Secret values are hidden" in second
     assert "secret1" not in second and "secret2" not in second and "secret3" not in second
     assert repository.read("web.yaml") == text.format(BASE.replace("1", "3"), 2)
 

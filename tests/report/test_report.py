@@ -120,7 +120,7 @@ def test_long_lines_go_on_where_nothing_is_torn(name: str) -> None:
 
 
 COMMANDS = [
-    "  hint: to protect it before it is there: {}",
+    "  hint: to protect it in advance: {}",
     "  hint: {}",
     "  hint: run: {}, then try again",
     "        {}",

@@ -1,4 +1,4 @@
-"""`pkgupdate apply`: carry out a stored plan."""
+"""`pkgupdate apply`: apply a stored plan."""
 
 from __future__ import annotations
 
@@ -40,21 +40,21 @@ def apply(
         Path | None,
         typer.Argument(
             metavar="PKG",
-            help="The package, if it is elsewhere now.",
+            help="The package, if it has moved.",
             autocompletion=complete_package,
         ),
     ] = None,
     dry_run: Annotated[
-        bool, typer.Option("--dry-run", help="Say what would happen and write nothing.")
+        bool, typer.Option("--dry-run", help="Preview the result and write nothing.")
     ] = False,
     commit: Annotated[
         bool,
-        typer.Option("--commit", help="Commit what the plan changed, package by package."),
+        typer.Option("--commit", help="Create one commit per package."),
     ] = False,
     form: FormatOption = Format.TEXT,
     fail_on_warning: FailOnWarningOption = None,
 ) -> int:
-    """Carry out a stored plan, exactly; refused if a package changed since it was made."""
+    """Apply a stored plan exactly. Fails if a package has changed since it was planned."""
     stored, are_many = read_plans(plan, package)
     done: list[PackageReport] = []
     written: dict[Path, Sequence[FileChange]] = {}
@@ -62,9 +62,9 @@ def apply(
     has_changes = any(each.changes for each in stored)
     proposal: tuple[str, ...] = (command_for(plan),) if dry_run and has_changes else ()
     steps = proposal
-    clean = f"rm {quote(str(plan))}   # it is carried out"
+    clean = f"rm {quote(str(plan))}   # the plan was applied"
     for folder, report in ((each.folder, each.report) for each in stored):
-        config = load(context, folder)  # before the plan may bring other settings
+        config = load(context, folder)  # the plan may change the settings
         policy = config.policy()
         error = warning_refusal(under_policy(report.warnings, policy))
         if not (dry_run or error):
@@ -83,7 +83,7 @@ def apply(
         steps = next_steps(written, commits=commits, collided=collided) if written else ()
         steps = (*steps, clean) if written else proposal
         versions: Mapping[str, Tree] = {}
-        with suppress(PkgUpdateError):  # a page does without them where upstream is out of reach
+        with suppress(PkgUpdateError):  # the page also works if upstream is unreachable
             versions = output.upstream_texts(form, report, update_settings(config))
         report = report._replace(
             versions=versions,

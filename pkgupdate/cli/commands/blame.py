@@ -76,7 +76,7 @@ def blame(
         if " " in target:
             from pkgupdate.operations.named_places import NamedPlaces
 
-            wanted, _ = NamedPlaces(package).meant(words, anyway=True)
+            wanted, _ = NamedPlaces(package).resolve_target(words, anyway=True)
         found = forms.blame_package(package, settings, wanted, deep=deep)
         if form is BlameFormat.JSON:
             return forms.render_blame_json(found), found.is_complete

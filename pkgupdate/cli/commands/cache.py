@@ -1,4 +1,4 @@
-"""`pkgupdate cache info`, `prune` and `clear`: the repositories that were fetched."""
+"""`pkgupdate cache info`, `prune` and `clear`: manage cached repositories."""
 
 from __future__ import annotations
 
@@ -45,16 +45,16 @@ def prune(
     days: Annotated[
         float,
         typer.Option(
-            "--days", metavar="DAYS", help="Keep what was used within so many days.", min=0
+            "--days", metavar="DAYS", help="Keep repositories used within this period.", min=0
         ),
     ] = 60,
 ) -> None:
-    """Remove the fetched repositories that nobody has used for 60 days."""
+    """Remove cached repositories that have not been used for 60 days."""
     _remove(cache_dir, days * _DAY)
 
 
 def clear(cache_dir: CacheDir = None) -> None:
-    """Remove all fetched repositories; what is needed is fetched again."""
+    """Remove all cached repositories. They are fetched again when needed."""
     _remove(cache_dir, 0)
 
 
@@ -64,7 +64,7 @@ def _remove(cache_dir: Path | None, unused_for: float) -> None:
         if is_gone:
             removed.append(entry.size)
         else:
-            console.note(f"note: {entry.path.name} is in use, and stays")
+            console.note(f"note: {entry.path.name} is in use and was kept")
     number = count(len(removed), "repository", "repositories")
     console.result(f"removed {number}, {_size(sum(removed))}\n")
 

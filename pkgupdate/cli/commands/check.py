@@ -1,4 +1,4 @@
-"""`pkgupdate check`: is a package whole?"""
+"""`pkgupdate check`: validate packages."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pkgupdate.cli.options import note_interruption
 
 
 class Format(StrEnum):
-    """The form of the findings."""
+    """The output format."""
 
     TEXT = "text"
     JSON = "json"
@@ -26,16 +26,19 @@ def check(
         list[Path] | None,
         typer.Argument(help="Folders, or files whose packages are checked.", metavar="PATH"),
     ] = None,
-    form: Annotated[Format, typer.Option("--format", help="The form of the output.")] = Format.TEXT,
+    form: Annotated[Format, typer.Option("--format", help="The output format.")] = Format.TEXT,
     exit_code: Annotated[
-        bool, typer.Option("--exit-code", help="Exit 1 if there is no package, too.")
+        bool, typer.Option("--exit-code", help="Also exit 1 if no package is found.")
     ] = False,
     fail_on_warning: Annotated[
         bool | None,
         typer.Option("--fail-on-warning/--no-fail-on-warning", help="Exit 3 on a warning."),
     ] = None,
 ) -> int:
-    """Look for conflict markers, broken YAML, duplicates and locks that do not fit; exit 1."""
+    """Check for conflict markers, invalid YAML, duplicate resources and inconsistent Kptfiles.
+
+    Exits 1 if any are found.
+    """
     from pkgupdate.git import findings
     from pkgupdate.git.checks import check_packages, find_packages, package_warnings
     from pkgupdate.journal.state import find_repository
@@ -63,12 +66,12 @@ def check(
         Format.GITHUB: findings.as_github,
         Format.SARIF: findings.as_sarif,
     }[form]
-    show = console.data if form is Format.GITHUB else console.result  # its form is commands
+    show = console.data if form is Format.GITHUB else console.result  # workflow commands
     show(write(found, warnings))
     if not roots:
         console.note("no package found: there is no Kptfile")
         return 1 if exit_code else 0
-    console.note(f"looked at {count(len(roots), 'package')}")
+    console.note(f"checked {count(len(roots), 'package')}")
     if not found and (error := warning_refusal(warnings)):
         raise error
     return 1 if found else 0

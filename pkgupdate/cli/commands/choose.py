@@ -1,4 +1,4 @@
-"""`pkgupdate choose`: decide anew what collided in the last update."""
+"""`pkgupdate choose`: revisit the collisions of the last update."""
 
 from __future__ import annotations
 
@@ -34,10 +34,10 @@ def choose(
     ] = Path(),
     form: FormatOption = Format.TEXT,
 ) -> None:
-    """Show the collisions of the last update again, and decide some of them anew.
+    """Revisit the collisions of the last update: values that both sides changed.
 
-    All else stays as it is, later edits too. Nobody is asked if an option decides: --on-conflict
-    local, say, or --protect. Without one they are only listed where this is no terminal.
+    Prompts for new answers, unless an option such as --on-conflict or --protect supplies them.
+    Without a terminal or such an option, it only lists the collisions. Your later edits are kept.
     """
     root = package_around(package)
     protected: dict[DecisionKey, Target] = {}
@@ -61,13 +61,13 @@ def choose(
             answers = last.answers_of(load(context, root).policy())
             plan = last.plan(answers)
         if not answers:
-            console.note("nothing was chosen" if is_asked else "nothing is decided otherwise")
+            console.note("nothing was chosen" if is_asked else "these options change no decision")
             return
         changes = amend(root, last.changes(answers), [*protected.values()])
     steps = (
         next_steps({root: [*plan.changes, *changes]}, has_undo=can_undo(root)) if changes else ()
     )
-    notes = [f"from now on, yours stays at {place}" for place in protected.values()]
+    notes = [f"now protected: {place}" for place in protected.values()]
     report = make_report("choose", plan.decisions, changes, notes=notes, next_steps=steps)
     chosen = tuple(item for item in report.items if item.decision.key in answers)
     output.print_report(report._replace(items=chosen), form)

@@ -1,4 +1,4 @@
-"""`pkgupdate config`: every setting and where it comes from, and whether policy files are sound."""
+"""`pkgupdate config`: show settings and validate policy files."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _KEY = 17
 
 
 class SettingsFormat(StrEnum):
-    """Forms of the list of settings."""
+    """The output format."""
 
     TEXT = "text"
     JSON = "json"
@@ -39,7 +39,7 @@ def show(
         ),
     ] = Path(),
     form: Annotated[
-        SettingsFormat, typer.Option("--format", help="The form of the list.")
+        SettingsFormat, typer.Option("--format", help="The output format.")
     ] = SettingsFormat.TEXT,
 ) -> None:
     """Show each setting and where its value comes from."""
@@ -82,8 +82,8 @@ def show(
     width = max(len(value) for _, value, _ in cells)
     lines = [f"{key:<{_KEY}} {value:<{width}} {source}" for key, value, source in cells]
     files = [file.path for file in config.policies] or [policy_path(package)]
-    for name, path in (*(("policy file", file) for file in files), ("user's file", user_file())):
-        lines.append(f"{name:<{_KEY}} {path}" + ("" if path.exists() else " (there is none)"))
+    for name, path in (*(("policy file", file) for file in files), ("user config", user_file())):
+        lines.append(f"{name:<{_KEY}} {path}" + ("" if path.exists() else " (not found)"))
     console.result(console.fitted("\n".join(lines) + "\n"))
 
 
@@ -92,13 +92,13 @@ def validate(
         list[Path] | None,
         typer.Argument(
             metavar="PATH",
-            help="Policy files, or folders: those in them and around them are read.",
+            help="Policy files, or folders. A folder includes nested and inherited policies.",
             autocompletion=complete_package,
             exists=True,
         ),
     ] = None,
 ) -> int:
-    """Read every policy file, and say which are wrong, or protect what is not there."""
+    """Validate policy files, and report protections that match nothing."""
     from pkgupdate.operations.named_places import unknown_protections
     from pkgupdate.settings.policy_file import policy_files_at, read_policy
 
@@ -111,7 +111,7 @@ def validate(
             code = error.exit_code
             console.say(render_error(error))
             continue
-        console.result(f"{file}: sound\n")
+        console.result(f"{file}: valid\n")
         for hint in unknown_protections(policy) if policy else ():
             console.note(f"note: {file}: {hint}")
     if not files:
@@ -121,7 +121,7 @@ def validate(
 
 def schema(
     kind: Annotated[
-        str, typer.Argument(metavar="KIND", help="Of a policy file, or of what a command prints.")
+        str, typer.Argument(metavar="KIND", help="The `kind` of a policy file or JSON report.")
     ] = "UpdatePolicy",
 ) -> None:
     """Print the JSON Schema of a kind of file or report, for editors and programs."""

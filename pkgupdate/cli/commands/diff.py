@@ -61,9 +61,9 @@ def diff(
         Type | None,
         typer.Option(
             "--diff-type",
-            help="local: the package with what was fetched (the default). remote: REF with what "
-            "was fetched. combined: the package with REF (the default if REF is given). "
-            "3way: both with what was fetched.",
+            help="local: your changes since the merge base (the default). remote: upstream's "
+            "up to REF. combined: the package against REF (the default if REF is given). "
+            "3way: both local and remote.",
         ),
     ] = None,
     form: Annotated[
@@ -89,7 +89,7 @@ def diff(
     keep_local: Annotated[
         bool,
         typer.Option(
-            "--keep-local", help="Only those changes of REF that `update --keep-local` would drop."
+            "--keep-local", help="Show the changes that `update --keep-local` would withhold."
         ),
     ] = False,
     exit_code: Annotated[
@@ -125,7 +125,7 @@ def diff(
         if keep_local:
             kind = DiffType.THREE_WAY
         if ref and kind is DiffType.LOCAL:
-            console.note(f"note: {ref} plays no part in a diff of type local")
+            console.note(f"note: {ref} is ignored by --diff-type local")
         settings = update_settings(load(context, root), ref)._replace(source=given)
         with open_versions(root, ref, kind, settings, repositories) as versions:
             if wanted is DiffFormat.HTML:
@@ -184,11 +184,11 @@ def _check_options(
     if stat and (diff_tool or form not in (None, DiffFormat.TEXT)):
         raise UsageError("usage", "--stat works only with --format text")
     if diff_tool and form:
-        raise UsageError("usage", "--diff-tool and --format exclude each other")
+        raise UsageError("usage", "--diff-tool and --format cannot be combined")
     if show_secrets and form is not DiffFormat.PATCHES:
-        raise UsageError("usage", "--show-secrets goes with --format patches only")
+        raise UsageError("usage", "--show-secrets requires --format patches")
     if keep_local and (diff_type or diff_tool or form not in (None, *_BY_PATH)):
-        raise UsageError("usage", "--keep-local goes with --format text, json and markdown only")
+        raise UsageError("usage", "--keep-local requires --format text, json or markdown")
 
 
 class Compared(NamedTuple):

@@ -12,7 +12,7 @@ from pkgupdate.cli import console
 
 
 class Topic(StrEnum):
-    """What can be asked for instead of a run."""
+    """Help topics."""
 
     DOC = "doc"
 
@@ -20,13 +20,13 @@ class Topic(StrEnum):
 def fn(
     topic: Annotated[
         Topic | None,
-        typer.Argument(metavar="doc", help="`doc` prints the reference of the configuration."),
+        typer.Argument(metavar="doc", help="`doc` prints the function config reference."),
     ] = None,
 ) -> int:
     """Update a package in a KRM function pipeline.
 
     Reads a ResourceList on stdin and writes one with the merged items and results to stdout. Exits
-    1, with the items as they came, if a result is an error.
+    1, with the items unchanged, if a result is an error.
     """
     if topic is Topic.DOC:
         from pkgupdate.krm.function_config import reference

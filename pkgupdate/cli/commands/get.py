@@ -27,7 +27,7 @@ def get(
         ),
     ] = None,
     dest: Annotated[
-        Path | None, typer.Argument(metavar="DEST", help="The new folder, or one to make it in.")
+        Path | None, typer.Argument(metavar="DEST", help="The new folder, or an existing parent.")
     ] = None,
     chart: ChartOption = None,
     form: FormatOption = Format.TEXT,

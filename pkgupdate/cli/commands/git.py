@@ -18,7 +18,7 @@ _Global = Annotated[bool, typer.Option("--global", help="For all repositories of
 
 
 class Format(StrEnum):
-    """Forms of the status."""
+    """The output format."""
 
     TEXT = "text"
     JSON = "json"
@@ -38,7 +38,7 @@ def enable(
 
 
 def disable(local: _Local = False, globally: _Global = False) -> None:
-    """Take back what `enable` did."""
+    """Remove the merge driver, its attributes and the hooks."""
     from pkgupdate.git import setup
 
     _show(setup.disable(_scope(local, globally)), Format.TEXT)
@@ -47,9 +47,9 @@ def disable(local: _Local = False, globally: _Global = False) -> None:
 def status(
     local: _Local = False,
     globally: _Global = False,
-    form: Annotated[Format, typer.Option("--format", help="The form of the output.")] = Format.TEXT,
+    form: Annotated[Format, typer.Option("--format", help="The output format.")] = Format.TEXT,
 ) -> None:
-    """Show what is set up, as Git sees it."""
+    """Show whether the driver and hooks are active."""
     from pkgupdate.git import setup
 
     _show(setup.status(_scope(local, globally)), form)
@@ -66,7 +66,7 @@ def merge_driver(
 
 def _scope(local: bool, globally: bool) -> Scope:
     if local and globally:
-        raise typer.BadParameter("--local and --global exclude each other")
+        raise typer.BadParameter("--local and --global cannot be combined")
     return "global" if globally else "local"
 
 
@@ -79,13 +79,13 @@ def _show(status: Status, form: Format) -> None:
     driver = "not registered"
     if status.driver:
         driver = f"{program_of(status.driver)}  ({status.driver_scope})"
-    there = "has our lines" if status.has_attributes else "does not have our lines"
-    lines = [f"driver      {driver}", f"attributes  {status.attributes_file} {there}"]
+    configured = "is configured" if status.has_attributes else "is not configured"
+    lines = [f"driver      {driver}", f"attributes  {status.attributes_file} {configured}"]
     for pattern, ours in status.merged_by_us.items():
         lines.append(f"  {pattern:<9} {'merged by pkgupdate' if ours else 'merged by git alone'}")
     for hook in status.hooks:
         state = "installed" if hook.installed else "not installed"
-        chained = ", beside the hook that was there" if hook.chained else ""
+        chained = ", chained with the existing hook" if hook.chained else ""
         lines.append(f"hook        {hook.name}: {state}{chained}")
     console.result("\n".join(lines) + "\n")
     for text in status.notes:

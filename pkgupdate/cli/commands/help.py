@@ -1,4 +1,4 @@
-"""`pkgupdate help` and `explain`: what a command does, and what an error or a rule means."""
+"""`pkgupdate help` and `explain`: show documentation."""
 
 from __future__ import annotations
 
@@ -22,6 +22,7 @@ _FORMER_NAMES: Final = dict.fromkeys(
     ("blob-too-large", "directory-too-large", "yaml-too-deep", "yaml-too-large"), "too-large"
 )
 _SECTION: Final = regex(r"^### `([a-z-]+)`\n(.*?)(?=^##+ |\Z)", re.MULTILINE | re.DOTALL)
+_TERM: Final = regex(r"^- \*\*(.+?)\*\*: (.*\n(?:  .*\n)*)", re.MULTILINE)
 _BLOCK: Final = r'^```\w+(?: title="(\w+)")?\n(.*?)^```\n'
 _EXAMPLE: Final = regex(rf"(?:{_BLOCK})+", re.MULTILINE | re.DOTALL)
 _PART: Final = regex(_BLOCK, re.MULTILINE | re.DOTALL)
@@ -30,7 +31,7 @@ _LINK: Final = regex(r"\[([^\]]+)\]\([^)\s]+\)")
 
 
 def complete_name(incomplete: str) -> list[str]:
-    """The errors and rules whose names begin so."""
+    """List the explainable names that start with `incomplete`."""
     return [name for name in _sections() if name.startswith(incomplete)]
 
 
@@ -52,25 +53,25 @@ def explain(
         str,
         typer.Argument(
             metavar="NAME",
-            help="An error code, a check, or a rule from `update --verbose`.",
+            help="A term, an error code, a warning, or a rule from `update --verbose`.",
             autocompletion=complete_name,
         ),
     ],
 ) -> None:
-    """Explain an error, a warning or a merge rule.
+    """Explain a term, an error, a warning or a merge rule.
 
-    Rules have examples: the three versions of a file, and what becomes of them.
+    `pkgupdate explain glossary` lists all terms.
     """
     from rich.console import Console, Group
 
     from pkgupdate.settings.table import near_match
 
     sections = _sections()
-    name = name.removeprefix("error").strip("[]:")
+    name = _slug(name).removeprefix("error").strip("[]:")
     name = _FORMER_NAMES.get(name, name)
     if name not in sections:
-        hint = near_match(name, tuple(sections)) or "an error has its name in brackets: error[NAME]"
-        raise UsageError("usage", f"no error and no rule is called {name!r}", hint=hint)
+        hint = near_match(name, tuple(sections)) or "use the NAME from error[NAME], or `glossary`"
+        raise UsageError("usage", f"no term, error, warning or rule is named {name!r}", hint=hint)
     has_color = console.has_color(sys.stdout)
     page = Console(
         width=console.width(sys.stdout),
@@ -85,16 +86,30 @@ def explain(
 
 
 def _sections() -> dict[str, str]:
-    """The text below the heading of each error and rule on the pages of the documentation."""
+    """Read the documentation of each term, error, warning and rule."""
     from pkgutil import get_data
 
-    pages = ((get_data("pkgupdate.cli", f"pages/{page}") or b"").decode() for page in _PAGES)
-    found = (section for page in pages for section in _SECTION.findall(_HIDDEN.sub("", page)))
-    return {name: text.strip() + "\n" for name, text in found}
+    glossary = _read_page("glossary.md")
+    sections = {"glossary": glossary[glossary.index("## ") :]}
+    for terms, text in _TERM.findall(glossary):
+        for term in terms.split("**, **"):
+            sections[_slug(term)] = f"{text[0].upper()}{text[1:]}\n"
+    for page in _PAGES:
+        for name, text in _SECTION.findall(_read_page(page)):
+            sections[name] = f"{sections.get(name, '')}{text.strip()}\n\n"
+    return sections
+
+
+def _read_page(name: str) -> str:
+    return _HIDDEN.sub("", (get_data("pkgupdate.cli", f"pages/{name}") or b"").decode())
+
+
+def _slug(term: str) -> str:
+    return term.lower().replace(" ", "-")
 
 
 def _rendered(section: str) -> Iterator[RenderableType]:
-    """The text, and the files of each example side by side as far as the width allows."""
+    """Render a section, with the files of each example side by side if they fit."""
     from rich.columns import Columns
     from rich.markdown import Markdown
     from rich.text import Text

@@ -1,4 +1,4 @@
-"""`pkgupdate hook run NAME`: what the installed hooks call."""
+"""`pkgupdate hook run NAME`: the entry point of the installed hooks."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 class Hook(StrEnum):
-    """The hooks of Git that we take part in."""
+    """The supported Git hooks."""
 
     PRE_MERGE_COMMIT = "pre-merge-commit"
     PRE_COMMIT = "pre-commit"
@@ -27,7 +27,7 @@ class Hook(StrEnum):
 def run(
     hook: Annotated[Hook, typer.Argument(help="The hook that runs.", metavar="NAME")],
     fix: Annotated[
-        bool, typer.Option("--fix", help="Merge half merged packages again, and stage them.")
+        bool, typer.Option("--fix", help="Merge partly merged packages again, and stage them.")
     ] = False,
 ) -> None:
     """Check the packages that the merge touches; exit 1 stops the commit."""
@@ -49,13 +49,13 @@ def run(
         error.hint = "fix the cause, ignore the check in pkgupdate.yaml, or commit with --no-verify"
         raise error
     if (outcome.updated or outcome.fixed) and hook is not Hook.PRE_COMMIT:
-        # Git has made the tree already and would leave the staged files out of it.
+        # Git has already written the tree, so its commit would omit the newly staged files.
         console.note("the result is staged: `git commit` completes the merge with it")
         raise typer.Exit(1)
 
 
 def advice_on(findings: Sequence[Finding]) -> str:
-    """What to do about a merge in which the hooks find this."""
+    """Suggest how to complete a merge with these findings."""
     from pkgupdate.git.findings import Code
 
     if any(finding.code is Code.MARKERS for finding in findings):

@@ -18,17 +18,17 @@ def init(
         Path, typer.Argument(metavar="FOLDER", help="The folder; created if missing.")
     ] = Path(),
     description: Annotated[
-        str, typer.Option(metavar="TEXT", help="What the package is, in a sentence.")
+        str, typer.Option(metavar="TEXT", help="A short description.")
     ] = "sample description",
     keywords: Annotated[
         list[str] | None,
-        typer.Option(metavar="WORD,WORD", help="Words that describe it. May be repeated."),
+        typer.Option(metavar="WORD,WORD", help="Search keywords. Repeatable."),
     ] = None,
     site: Annotated[str, typer.Option(metavar="URL", help="The package's website.")] = "",
 ) -> None:
     """Create a package's Kptfile, README and package-context.yaml.
 
-    Files that are there already stay as they are.
+    Existing files are kept.
     """
     words = [word.strip() for text in keywords or () for word in text.split(",") if word.strip()]
     written = create_package(folder, description=description, keywords=words, site=site)

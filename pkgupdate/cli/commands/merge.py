@@ -19,26 +19,26 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.planning.update import refusal
 from pkgupdate.report.report import make_report
 
-_ABSENT = "; left out, it is taken as empty"
+_ABSENT = " (default: empty)"
 
 
 def merge(
     context: typer.Context,
     original: Annotated[
         Path | None,
-        typer.Option(metavar="PATH", help="The file or folder as it was fetched" + _ABSENT + "."),
+        typer.Option(metavar="PATH", help="The merge base, a file or folder" + _ABSENT + "."),
     ] = None,
     upstream: Annotated[
-        Path | None, typer.Option(metavar="PATH", help="What upstream has now" + _ABSENT + ".")
+        Path | None, typer.Option(metavar="PATH", help="The new upstream version" + _ABSENT + ".")
     ] = None,
     local: Annotated[
-        Path | None, typer.Option(metavar="PATH", help="What you have now" + _ABSENT + ".")
+        Path | None, typer.Option(metavar="PATH", help="Your version" + _ABSENT + ".")
     ] = None,
     output: Annotated[
         str | None,
         typer.Option(
             metavar="PATH",
-            help="Where the result goes; may be the local one, `-` for stdout (files only). "
+            help="Where to write the result; may equal --local. `-` prints a single file. "
             "Without it nothing is written.",
         ),
     ] = None,
@@ -46,8 +46,7 @@ def merge(
         str | None,
         typer.Option(
             metavar="NAME",
-            help="What the file is called, where no name given here tells its kind: `%P` in a "
-            "merge driver of Git.",
+            help="The file name that determines the file type, such as `%P` in a Git merge driver.",
         ),
     ] = None,
     merge_comments: Annotated[

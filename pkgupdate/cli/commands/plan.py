@@ -24,7 +24,7 @@ def plan(
     context: typer.Context,
     packages: Annotated[
         list[str] | None,
-        targets_argument("Packages, or folders that hold some, and the refs to update to."),
+        targets_argument("Packages, or folders with packages, and the refs to update to."),
     ] = None,
     everywhere: AllOption = False,
     output: PlanOutputOption = PLAN_FILE,
@@ -36,9 +36,9 @@ def plan(
     form: FormatOption = Format.TEXT,
     exit_code: ExitCodeOption = False,
 ) -> int:
-    """Compute updates and store them; `pkgupdate apply` carries them out after review.
+    """Compute updates and store them for `pkgupdate apply`.
 
-    The plan holds the new content of the files: keep it as you keep the packages.
+    The plan contains the new file contents, including Secrets.
     """
     from pkgupdate.cli.output import conclude
     from pkgupdate.cli.terminal import Terminal, edit_decisions
@@ -56,7 +56,7 @@ def show(
     plan: PlanArgument = PLAN_FILE,
     form: FormatOption = Format.TEXT,
 ) -> int:
-    """Show what a stored plan would do, in any form. (A package of that name is `./show`.)"""
+    """Show what a stored plan would do. To plan a package named show, write `./show`."""
     from pkgupdate.cli.commands.apply import apply
 
     return apply(context, plan, dry_run=True, form=form)

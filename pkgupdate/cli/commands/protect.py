@@ -1,4 +1,4 @@
-"""`pkgupdate protect` and `unprotect`: places where local always wins, in the policy file."""
+"""`pkgupdate protect` and `unprotect`: edit the protections in the policy file."""
 
 from __future__ import annotations
 
@@ -26,20 +26,23 @@ PackageOption = Annotated[
     ),
 ]
 _WORDS_HELP = (
-    "A resource, as Deployment/web or apps/Deployment/shop/web, or a file; may be a glob. Then a "
-    "path in it; without one, all of it. Or both as a report names them: Deployment web image."
+    "A resource (Deployment/web, apps/Deployment/shop/web), file or glob, then an optional "
+    "field path. RESOURCE:PATH and names from reports also work: Deployment web image."
 )
 
 
 def protect(
     words: Annotated[list[str] | None, typer.Argument(metavar="PLACE", help=_WORDS_HELP)] = None,
-    show: Annotated[bool, typer.Option("--list", help="List the protected places.")] = False,
+    show: Annotated[bool, typer.Option("--list", help="List the protections.")] = False,
     anyway: Annotated[
-        bool, typer.Option("--anyway", help="Also if nothing in the package is called so yet.")
+        bool, typer.Option("--anyway", help="Protect it even if it does not exist yet.")
     ] = False,
     package: PackageOption = Path(),
 ) -> None:
-    """Let local always win at a place; upstream's changes there are withheld and reported."""
+    """Always keep the local value of a field, resource or file.
+
+    Upstream changes to it are reported as withheld, and are not applied.
+    """
     from pkgupdate.operations.protect import add_protection, list_protections
 
     package = package_around(package)
@@ -53,7 +56,9 @@ def protect(
         add_protection(package, words, console.note, anyway=anyway)
     else:
         raise UsageError(
-            "usage", "which resource?", hint="pkgupdate protect RESOURCE PATH, or protect --list"
+            "usage",
+            "the resource to protect is missing",
+            hint="pkgupdate protect RESOURCE PATH, or protect --list",
         )
 
 
@@ -61,7 +66,7 @@ def unprotect(
     words: Annotated[list[str], typer.Argument(metavar="PLACE", help=_WORDS_HELP)],
     package: PackageOption = Path(),
 ) -> None:
-    """Take a protection back."""
+    """Remove a protection."""
     from pkgupdate.operations.protect import remove_protection
 
     package = package_around(package)

@@ -1,4 +1,4 @@
-"""`pkgupdate recover` and `pkgupdate undo`: back to a whole package."""
+"""`pkgupdate recover` and `undo`: repair or revert an update."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ Package = Annotated[
 
 
 def recover(package: Package = Path()) -> None:
-    """Bring a package whose update was interrupted back to a whole state."""
+    """Finish or roll back an interrupted update."""
     from pkgupdate.journal.journal import Recovery, recover
     from pkgupdate.planning.refusals import check_package
 
     words = {
         None: "nothing to recover",
         Recovery.RESTORED: "restored: the package is as it was before the update",
-        Recovery.FINISHED: "finished: all of the update was in place",
+        Recovery.FINISHED: "finished: the update was already fully written",
     }
     package = package_around(package)
     outcome = recover(package)
@@ -38,7 +38,7 @@ def recover(package: Package = Path()) -> None:
 
 
 def _name(package: Path) -> str:
-    """What the package is called: as it was named, or as its folder if that says nothing."""
+    """Return the package's path as given, or its folder name for `.` and `..`."""
     return str(package if package.name.strip(".") else package.resolve().name)
 
 
@@ -50,12 +50,12 @@ def undo(
         ),
     ] = None,
     walk: Annotated[
-        bool, typer.Option("--walk", help="All steps of the last walk, not only its last one.")
+        bool, typer.Option("--walk", help="Revert every step of the last `update --walk`.")
     ] = False,
 ) -> None:
-    """Take the last update of packages back.
+    """Revert the last update of each package.
 
-    A folder that holds packages stands for those whose last update can be taken back.
+    For a parent folder, revert every package below it that has an update to undo.
     """
     from pkgupdate.operations.undo import undo_package, updated_packages
     from pkgupdate.report.display import count

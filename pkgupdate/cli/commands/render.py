@@ -25,17 +25,17 @@ def render(
         Path, typer.Argument(metavar="PKG", help="The package.", autocompletion=complete_package)
     ] = Path(),
     dry_run: Annotated[
-        bool, typer.Option("--dry-run", help="Say what would change and write nothing.")
+        bool, typer.Option("--dry-run", help="Preview the result and write nothing.")
     ] = False,
     best_effort: Annotated[
-        bool, typer.Option("--best-effort", help="Leave out functions that nothing here can run.")
+        bool, typer.Option("--best-effort", help="Skip unavailable functions.")
     ] = False,
     form: FormatOption = Format.TEXT,
     exit_code: ExitCodeOption = False,
 ) -> int:
     """Run the functions of a package's pipeline on its files.
 
-    Values that do not change keep their bytes. `undo` takes it back.
+    Unchanged values keep their formatting. `undo` reverts the result.
     """
     root = package_around(package)
     config = load(context, root)
@@ -51,7 +51,7 @@ def render(
         notes=[*notes, *done.notes],
         next_steps=next_steps({root: done.changes}) if done.changes and not dry_run else (),
         dry_run=dry_run,
-        standing="the package is as its functions leave it.",
+        standing="already rendered.",
     )
     output.print_report(report, form, config.policy())
     return output.report_exit_code(report, wanted=exit_code)

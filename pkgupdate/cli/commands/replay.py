@@ -34,7 +34,7 @@ def replay(
         ),
     ],
     dry_run: Annotated[
-        bool, typer.Option("--dry-run", help="Say what would happen and write nothing.")
+        bool, typer.Option("--dry-run", help="Preview the result and write nothing.")
     ] = False,
     form: FormatOption = Format.TEXT,
     exit_code: ExitCodeOption = False,

@@ -47,7 +47,7 @@ def resolve(
     for file in files:
         state = "resolved" if os.path.lexists(root / file.path) else "deleted"
         if file.path in broken:
-            state = "cannot be read as YAML yet, not staged"
+            state = "not valid YAML, not staged"
         if any(decision.key not in answers for decision in file.collisions()):
             state = "left open"
         console.result(f"{printable(file.path)}: {state}\n")

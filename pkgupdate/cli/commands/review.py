@@ -27,9 +27,7 @@ if TYPE_CHECKING:
 
 TimeoutOption = Annotated[
     float,
-    typer.Option(
-        "--timeout", metavar="MINUTES", min=0.01, help="End when nobody used the page so long."
-    ),
+    typer.Option("--timeout", metavar="MINUTES", min=0.01, help="Exit after this much inactivity."),
 ]
 ShowSecretsOption = Annotated[
     bool, typer.Option("--show-secrets", help="Show the values of Secrets on the page.")
@@ -42,15 +40,15 @@ def review(
         str, target_argument("The package and the ref to update to, or a plan.")
     ] = ".",
     last: Annotated[
-        bool, typer.Option("--last", help="Decide anew what collided in the last update.")
+        bool, typer.Option("--last", help="Revisit the collisions of the last update.")
     ] = False,
     output: PlanOutputOption = PLAN_FILE,
     show_secrets: ShowSecretsOption = False,
     timeout: TimeoutOption = 60.0,
 ) -> None:
-    """Open a page on which the changes of an update are seen in place, and collisions decided.
+    """Review an update and settle its collisions in a browser.
 
-    It is served to this machine alone, until the update is applied or the page is closed.
+    The page is served on loopback until you apply the update or close the page.
     """
     from pkgupdate.cli.output import print_report
     from pkgupdate.cli.terminal import Terminal
@@ -64,10 +62,12 @@ def review(
     )
     ui, show = Terminal(context, in_detail=True), partial(serve, timeout=timeout)
     if last and ref:
-        raise UsageError("usage", "--last takes no ref: it is about an update that was made")
+        raise UsageError("usage", "--last takes no ref: it reviews a finished update")
     if last:
-        said = review_last(update_settings(ui.config(root)), root, show, shows_secrets=show_secrets)
-        console.result(f"{said or 'Nothing was chosen.'}\n")
+        message = review_last(
+            update_settings(ui.config(root)), root, show, shows_secrets=show_secrets
+        )
+        console.result(f"{message or 'Nothing was chosen.'}\n")
     elif report := review_update(ui, root, ref, output, stored, show, shows_secrets=show_secrets):
         print_report(report, Format.TEXT)
     else:
@@ -81,7 +81,7 @@ def mergetool(
     show_secrets: ShowSecretsOption = False,
     timeout: TimeoutOption = 60.0,
 ) -> int:
-    """Open a page on which the conflicts that a merge left are seen in place and decided.
+    """Resolve the conflicts of a Git merge in a browser.
 
     `git mergetool --tool pkgupdate` calls this, too, after `pkgupdate git enable`.
     """
@@ -96,8 +96,10 @@ def mergetool(
     if not found:
         console.note("nothing to resolve")
         return 0
-    said, is_resolved = review_conflicts(top, found, partial(serve, timeout=timeout), show_secrets)
-    console.note(said or "nothing was written")
+    message, is_resolved = review_conflicts(
+        top, found, partial(serve, timeout=timeout), show_secrets
+    )
+    console.note(message or "nothing was written")
     return int(not is_resolved)
 
 
@@ -110,7 +112,7 @@ def serve(
     timeout: float,
     **options: Any,
 ) -> str:
-    """Serve a review until it ends; gives what was done, if anything. timeout: in minutes."""
+    """Serve a review until it ends, and return its closing message. timeout: in minutes."""
     from pkgupdate.review.serving import ReviewServer
 
     server = ReviewServer(decided, title, apply, save, timeout=60 * timeout, **options)
@@ -119,7 +121,7 @@ def serve(
 
 
 def _open(address: str, port: int) -> None:
-    """Open a browser, or say how to reach the page from where one is."""
+    """Open a browser, or print a tunnel command when run over SSH."""
     connection = os.environ.get("SSH_CONNECTION", "").split()
     has_desktop = sys.platform == "darwin" or any(
         os.environ.get(name) for name in ("DISPLAY", "WAYLAND_DISPLAY", "BROWSER")

@@ -51,7 +51,7 @@ def status(
 ) -> int:
     """Show each package's ref, commit, newest version and local changes.
 
-    Exits 3 if something could not be found out for a package; the others are still shown. With -v,
+    Exits 3 if a package could not be checked; the others are still shown. With -v,
     each local change is listed.
     """
     from pkgupdate.inspect.status import render_status, status_line

@@ -25,43 +25,41 @@ def update(
     context: typer.Context,
     packages: Annotated[
         list[str] | None,
-        targets_argument("Packages, or folders that hold some, and the refs to update to."),
+        targets_argument("Packages, or folders with packages, and the refs to update to."),
     ] = None,
     everywhere: AllOption = False,
     dry_run: Annotated[
-        bool, typer.Option("--dry-run", help="Say what would happen and write nothing.")
+        bool, typer.Option("--dry-run", help="Preview the result and write nothing.")
     ] = False,
     commit: Annotated[
         bool,
-        typer.Option("--commit", help="Commit what the update changed, package by package."),
+        typer.Option("--commit", help="Create one commit per package."),
     ] = False,
     one_commit: Annotated[
-        bool, typer.Option("--one-commit", help="Commit the updates of all packages as one.")
+        bool, typer.Option("--one-commit", help="Create one commit for all packages.")
     ] = False,
     original: OriginalOption = None,
     accept_upstream: AcceptUpstreamOption = False,
-    most: Annotated[
+    max_commits: Annotated[
         int | None,
-        typer.Option("--max", metavar="N", min=1, help="Stop a walk after so many commits."),
+        typer.Option("--max", metavar="N", min=1, help="Stop --walk after N commits."),
     ] = None,
-    go_on: Annotated[
-        bool, typer.Option("--continue", help="Go on with a walk that stopped.")
-    ] = False,
+    resume: Annotated[bool, typer.Option("--continue", help="Resume a stopped --walk.")] = False,
     skip: Annotated[
-        bool, typer.Option("--skip", help="Go on without the step that it stopped at.")
+        bool, typer.Option("--skip", help="Resume a stopped --walk, skipping its current step.")
     ] = False,
-    abort: Annotated[
-        bool, typer.Option("--abort", help="Go back to before the walk that stopped.")
-    ] = False,
+    abort: Annotated[bool, typer.Option("--abort", help="Revert a stopped --walk.")] = False,
     form: Annotated[
         Format,
-        typer.Option("--format", "-o", help="The form of the report.", callback=check_form),
+        typer.Option("--format", "-o", help="The output format.", callback=check_form),
     ] = Format.TEXT,
     exit_code: ExitCodeOption = False,
 ) -> int:
     """Merge upstream's changes into packages and keep your own.
 
-    Without @REF, the ref in the package's Kptfile is taken again.
+    REF is a tag, branch, commit, version range or `latest`; it defaults to the ref in the Kptfile.
+    The report compares the original (the version last fetched), upstream and local values.
+    Afterwards, `choose` revisits collisions and `undo` reverts the update.
     """
     from pkgupdate.cli.output import conclude
     from pkgupdate.cli.terminal import Terminal
@@ -71,8 +69,8 @@ def update(
     load(context, None)  # invalid settings are reported before invalid targets
     targets = find_targets(packages or (), everywhere=everywhere)
     if abort and dry_run:
-        raise UsageError("usage", "--abort has no dry run", hint="leave --dry-run out")
-    if go_on or skip or abort:
+        raise UsageError("usage", "--abort has no dry run", hint="omit --dry-run")
+    if resume or skip or abort:
         from pkgupdate.operations import walk
 
         targets = walk.with_stopped_walks(targets)
@@ -82,7 +80,7 @@ def update(
         return 0
     ui = Terminal(context, form, original=original, accept_upstream=accept_upstream)
     updates = PackageUpdates(
-        ui, targets, dry_run, commit or one_commit, one_commit, go_on or skip, skip, most
+        ui, targets, dry_run, commit or one_commit, one_commit, resume or skip, skip, max_commits
     )
     done = with_real_run(updates.run(), context.obj or ()) if dry_run else updates.run()
     steps = updates.next_steps(everywhere=everywhere) if targets.are_many else ()
