@@ -150,7 +150,7 @@ def conclude(
             raise package.error
         return report_exit_code(package.report, wanted=exit_code)
     print_reports(done, form, next_steps)
-    tell_errors((package.folder, package.error) for package in done)
+    print_errors((package.folder, package.error) for package in done)
     return max(
         error.exit_code if error else report_exit_code(report, wanted=exit_code) if report else 0
         for _, report, error, _ in done
@@ -196,7 +196,7 @@ def print_reports(
     console.result(text, paged=form not in ("json", "sarif"))
 
 
-def tell_errors(failed: Iterable[tuple[str, PkgUpdateError | None]]) -> None:
+def print_errors(failed: Iterable[tuple[str, PkgUpdateError | None]]) -> None:
     """Print each distinct error once, with the affected packages."""
     folders: dict[str, list[str]] = {}
     for folder, error in failed:

@@ -166,7 +166,7 @@ def test_many_collisions_have_their_values_beside_each_other() -> None:
 def test_a_search_that_finds_nothing_says_so() -> None:
     talk = Talk("/data.b", "*data.b", "")
     flip({"a.yaml": (A, CONFIG.format("a", 2, 2), CONFIG.format("a", 3, 1))}, talk)
-    _, _, found = "\n".join(talk.shown).partition("none has 'data.b' in it; *data.b looks at all")
+    _, _, found = "\n".join(talk.shown).partition("no match for 'data.b'; *data.b searches all")
     assert "data.b 1 → 2" in found
 
 
@@ -353,7 +353,7 @@ def test_a_place_can_be_protected_for_good(
     talk = Talk("p", "p")
     monkeypatch.setattr(ask, "terminal_dialog", lambda: talk.dialog)
     outcome = run("update", "shop@v2", "--on-conflict", "ask")
-    assert outcome.code == 0 and "yours stays at apps/Deployment/shop/web" in outcome.out
+    assert outcome.code == 0 and "now protected: apps/Deployment/shop/web" in outcome.out
     assert "1Gi" in (shop / "web.yaml").read_text()
     listed = run("protect", "--list", "-p", "shop").out
     assert "resources.limits.memory" in listed
@@ -364,7 +364,7 @@ def test_a_place_can_be_protected_for_good(
     assert undone.code == 0 and "still protected:" in undone.err
     assert git(shop, "status", "--porcelain", ".") == "?? shop/pkgupdate.yaml\n"
     assert run("protect", "--list", "-p", "shop").out == listed
-    for command in re.findall("to end that: pkgupdate (.*)", undone.err):
+    for command in re.findall("to remove it: pkgupdate (.*)", undone.err):
         assert run(*shlex.split(command)).code == 0
     assert git(shop, "status", "--porcelain", ".") == ""
 
@@ -444,7 +444,7 @@ def test_protecting_a_text_takes_answers_in_it_back_and_says_so() -> None:
     talk = Talk("u", "p")
     answers = ask.ask(collisions({file: versions}), talk.dialog, [])
     assert [*answers.values()] == ["protect"]
-    assert "  takes back 1 answer in the same text" in talk.shown
+    assert "  discards 1 answer in the same text" in talk.shown
 
 
 @pytest.mark.parametrize("form", ["text", "json"])
@@ -473,7 +473,7 @@ def test_without_a_terminal_the_collisions_are_listed_with_options_that_decide_t
         outcome = run("choose", "shop")
         assert outcome.code == 0
         assert re.search(rf"\n  Deployment web .*limits.memory(.*\n)+?  > {stands} ", outcome.out)
-        commands = re.findall(r"next: pkgupdate (.*?)   # (?:your|upstream)", outcome.out)
+        commands = re.findall(r"next: pkgupdate (.*?)   # (?:keeps|local|upstream)", outcome.out)
         assert run(*shlex.split(commands[0])).code == 0
         stands = "local"
     assert "1Gi" not in (shop / "web.yaml").read_text(), "upstream wins everywhere"
@@ -615,7 +615,7 @@ def test_undo_leaves_in_the_index_what_is_not_of_the_update(run: Run, shop: Path
     git(shop, "add", "web.yaml")
     web.write_text(updated)
     undone = run("undo", "shop")
-    look = undone.err.partition("still is: git ")[2].strip()
+    look = undone.err.partition("still staged: git ")[2].strip()
     assert "# mine" in git(shop.parent, *look.split())
 
 

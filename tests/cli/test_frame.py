@@ -81,7 +81,7 @@ def test_version(option: str, run: Run) -> None:
 def test_explain_tells_what_the_documentation_tells(run: Run) -> None:
     assert run("explain", "ref-unknown").out.startswith(
         "ref-unknown\n\nThe upstream repository has no such branch, tag or commit.\n\n"
-        "What to do: the hint names near matches.\n"
+        "What to do: check the suggested names.\n"
     )
     assert run("explain", "error[ref-unknown]:").out == run("explain", "ref-unknown").out
     colored = run("explain", "secret", "--color", "always").out

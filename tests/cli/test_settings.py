@@ -331,7 +331,7 @@ def test_protect_understands_policies_and_reports(
 ) -> None:
     done = run("protect", "-p", web, *words.split(" "))
     assert done.code == (0 if protected else 2), done.err
-    assert ("the whole text is protected" in done.err) == words.endswith(" line 2")
+    assert ("the entire string is protected" in done.err) == words.endswith(" line 2")
     assert run("protect", "-p", web, "--list").out == (f"{protected}\n" if protected else "")
     if protected:
         assert run("unprotect", "-p", web, *words.split(" ")).code == 0
@@ -363,7 +363,7 @@ def test_protect_refuses_what_nothing_in_the_package_has(run: Run, web: Path) ->
         outcome = run("protect", "-p", web, *words)
         assert outcome.code == 2 and "error[unknown-place]" in outcome.err
         assert not (web / "pkgupdate.yaml").exists()
-        command = outcome.err.partition("before it is there: pkgupdate ")[2].partition("\n")[0]
+        command = outcome.err.partition("in advance: pkgupdate ")[2].partition("\n")[0]
         written = run(*shlex.split(command))
         assert written.code == 0 and "\nnote: nothing " in written.err
         (web / "pkgupdate.yaml").unlink()
@@ -387,7 +387,7 @@ def test_no_hint_writes_a_rule_about_nothing(run: Run, web: Path, words: str, ne
     for option in ([], ["--anyway"]):
         refused = run("protect", "-p", web, *option, *words.split())
         assert refused.code == 2
-        end = f"; did you mean {near}?" if near else " now"
+        end = f"; did you mean {near}?" if near else f"matches {words}"
         assert refused.err.partition("\n")[0].endswith(end)
         assert "--anyway" not in refused.err
         assert not (web / "pkgupdate.yaml").exists()
@@ -421,7 +421,7 @@ def test_config_show(run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) 
     assert ["onConflict", "fail", str(tmp_path / "pkgupdate.yaml")] in shown
     assert ["timeout", "7.0", "PKGUPDATE_TIMEOUT"] in shown
     assert f"policy file       {tmp_path / 'pkgupdate.yaml'}\n" in out
-    assert "config.yaml (there is none)\n" in out
+    assert "config.yaml (not found)\n" in out
     assert ["protect", "x", "a.b", str(tmp_path / "pkgupdate.yaml")] in shown
     data = json.loads(run("config", "show", tmp_path, "--format=json").out)
     assert data["settings"]["kptCompat"] == {"value": False, "source": "default"}
@@ -463,7 +463,7 @@ def test_config_validate_reads_every_file_that_counts(
     monkeypatch.chdir(shop)
     outcome = run("config", "validate")
     assert outcome.code == 0
-    assert outcome.out == "../pkgupdate.yaml: valid\npkgupdate.yaml: sound\n"
+    assert outcome.out == "../pkgupdate.yaml: valid\npkgupdate.yaml: valid\n"
     assert "did you mean apps/Deployment/shop/web?" in outcome.err
     write_policy(shop.parent, "protect: [{resource: shop/web.yaml}, {resource: shop/wep.yaml}]\n")
     found = run("config", "validate", "../pkgupdate.yaml").err

@@ -117,7 +117,7 @@ def test_names_in_a_locale_of_ascii(tmp_path: Path) -> None:
     [
         ("no-such-editor --wait", "no-such-editor --wait cannot be started", "e\n7\n"),
         ("'", "' cannot be started", "e\n7\n"),
-        ("false", "false ended with 1", "e\nu\n"),
+        ("false", "false exited with 1", "e\nu\n"),
     ],
 )
 def test_editors_that_fail(

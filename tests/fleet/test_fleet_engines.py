@@ -175,7 +175,7 @@ def test_an_interruption_leaves_no_repository_half_done(
     assert numbers[0] == 2 and set(numbers) <= {0, 2} and sum(numbers) < 6
     done, left = sum(numbers), 6 - sum(numbers)
     assert code == 130
-    assert err == f"interrupted; {left} updates not begun; run the command again to go on\n"
+    assert err == f"interrupted; {left} updates not started; run the command again to resume\n"
     assert f"{done} packages: {done} handed in.\n" in out
     assert len(Path("log.jsonl").read_text().splitlines()) == done
     assert f"6 packages: {left} handed in, {done} in review" in run("update").out

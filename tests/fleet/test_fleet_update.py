@@ -228,7 +228,7 @@ def test_what_people_pushed_to_is_named_whatever_upstream_does(fleet: Fleet, run
     outcome = run("update", "--prune")
     assert "left alone" not in outcome.out  # all of it has landed
     kept = f"team-0:pkgupdate/{SHOP}, team-1:pkgupdate/{OTHER}"
-    assert f"kept what has landed, but ends in a person's commit: {kept}\n" in outcome.err
+    assert f"kept merged branches that end in a manual commit: {kept}\n" in outcome.err
     assert SHOP in fleet.branches("team-0")
 
 
@@ -400,8 +400,9 @@ def test_many_updates_are_handed_in_only_by_request(
     monkeypatch.setattr(command, "_MANY", 5)
     outcome = run("update")
     assert outcome.code == 0 and "6 to hand in" in outcome.out
-    assert "6 packages are many, so this is a dry run: nothing is pushed; to push, add --yes" in (
-        " ".join(outcome.err.split())
+    assert (
+        "6 packages need confirmation, so this is a dry run: nothing is pushed; to push, add --yes"
+        in (" ".join(outcome.err.split()))
     )
     assert "add --yes" in run("update", "-qq").err
     assert fleet.branches("team-0") == {}

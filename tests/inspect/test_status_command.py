@@ -284,7 +284,7 @@ def test_interrupted_updates_are_reported(web: Path, run: Run) -> None:
 
     (make_state_directory(web) / "pending").write_bytes(b"")
     for command in ("diff", "outdated", "log", "tree", "check"):
-        assert "broke off; run: pkgupdate recover web" in run(command, "web").err
+        assert "was interrupted; run: pkgupdate recover web" in run(command, "web").err
     outcome = run("status", "--exit-code", "web")
     assert "an update was interrupted; run: pkgupdate recover web" in outcome.out
     assert outcome.code == 1

@@ -103,7 +103,7 @@ def diff(
 
     REF defaults to the ref in the Kptfile.
     """
-    from pkgupdate.cli.output import tell_errors
+    from pkgupdate.cli.output import print_errors
     from pkgupdate.inspect.compared_versions import DiffType, open_versions
     from pkgupdate.inspect.diff_tool import OPTIONS_VARIABLE, TOOL_VARIABLE, run_diff_tool
     from pkgupdate.planning.repositories import Repositories
@@ -162,7 +162,7 @@ def diff(
         alone = first.text if isinstance(first, Compared) and not targets.are_many else None
         console.result(_joined(found, wanted) if alone is None else alone, paged=True)
     failed = {name: one for name, one in found.items() if isinstance(one, PkgUpdateError)}
-    tell_errors(failed.items())
+    print_errors(failed.items())
     differs = any(one.differs for one in found.values() if isinstance(one, Compared))
     codes = [error.exit_code for error in failed.values()]
     return max([*codes, int(exit_code and differs)])

@@ -1,4 +1,4 @@
-"""`pkgupdate fleet …`: many forks in many repositories."""
+"""`pkgupdate fleet …`: update forks across many repositories."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ import typer
 
 from pkgupdate.cli import console
 from pkgupdate.cli.options import flags_of, load, update_settings
-from pkgupdate.cli.output import tell_errors
+from pkgupdate.cli.output import print_errors
 from pkgupdate.errors import ApplyError, Location, PkgUpdateError
 from pkgupdate.fleet.discover import with_repositories
 from pkgupdate.fleet.engine import Engine, open_engine
@@ -42,38 +42,36 @@ FleetOption = Annotated[
 ]
 WorkersOption = Annotated[
     int | None,
-    typer.Option(
-        "--workers", metavar="N", min=1, help="So many processes at a time; else one for each CPU."
-    ),
+    typer.Option("--workers", metavar="N", min=1, help="Parallel workers. Default: one per CPU."),
 ]
 EngineOption = Annotated[
     str,
     typer.Option(
         "--engine",
         metavar="ENGINE",
-        help="Who does the work: local processes; dask, or dask://HOST:8786.",
+        help="Where workers run: local, dask or dask://HOST:8786.",
     ),
 ]
 _INVENTORY = Path("fleet.yaml")
-_MANY = 50
-"""For more packages than this, something is pushed only by request."""
+_MAX_UNCONFIRMED = 50
+"""Larger fleets are pushed only with `--yes`."""
 
 
 class TableFormat(StrEnum):
-    """Forms of a table."""
+    """The output format of a table."""
 
     TEXT = "text"
     JSON = "json"
 
 
 class PageFormat(StrEnum):
-    """Forms of the report on a fleet."""
+    """The output format of a fleet report."""
 
     HTML = "html"
     MARKDOWN = "markdown"
 
 
-FormOption = Annotated[TableFormat, typer.Option("--format", help="The form of the table.")]
+FormOption = Annotated[TableFormat, typer.Option("--format", help="The output format.")]
 
 
 def discover(
@@ -85,13 +83,13 @@ def discover(
     engine: EngineOption = "local",
     workers: WorkersOption = None,
 ) -> int:
-    """Find packages in repositories and write them into the inventory.
+    """Find packages in repositories and add them to the inventory.
 
-    Nothing is checked out. What the inventory says already stays as it is.
+    Nothing is checked out. Existing entries are kept.
     """
     before = ""
     if fleet.exists():
-        read_fleet(fleet)  # refuses what is no inventory
+        read_fleet(fleet)  # validate it
         before = fleet.read_text(encoding="utf-8")
     named = {member.key: member for member in map(Member, reversed(urls))}  # once each
     members = list(reversed(named.values()))
@@ -109,7 +107,7 @@ def discover(
     failed += [
         (place(s.member.name, f.directory, short), f.error) for s in surveys for f in s.forks
     ]
-    return _tell_errors(failed)
+    return _print_errors(failed)
 
 
 def status(
@@ -119,7 +117,7 @@ def status(
     engine: EngineOption = "local",
     workers: WorkersOption = None,
 ) -> int:
-    """Show how many forks are at which version, who is behind, and who follows nothing."""
+    """Count the forks at each version, and list those that are behind or have no upstream."""
     with _opened(context, fleet, engine, workers) as run:
         standing = standing_of(run.surveys, run.packages, run.repositories)
     if form is TableFormat.JSON:
@@ -129,7 +127,7 @@ def status(
     else:
         text = render_standing(standing, console.table_width(), verbose=console.is_verbose())
         console.result(console.fitted(text), paged=True)
-    return _tell_errors(standing.errors)
+    return _print_errors(standing.errors)
 
 
 def plan(
@@ -139,7 +137,7 @@ def plan(
     engine: EngineOption = "local",
     workers: WorkersOption = None,
 ) -> int:
-    """Show what would arrive and collide in each package. Nothing is pushed."""
+    """Preview each package's changes and collisions. Nothing is pushed."""
     detail = Detail.TEXT if form is TableFormat.TEXT else Detail.NOTHING
     return _roll_out(context, fleet, form, engine, workers, dry_run=True, detail=detail)
 
@@ -148,14 +146,13 @@ def update(
     context: typer.Context,
     fleet: FleetOption = _INVENTORY,
     dry_run: Annotated[
-        bool, typer.Option("--dry-run", help="Say what would happen and push nothing.")
+        bool, typer.Option("--dry-run", help="Preview the result and push nothing.")
     ] = False,
     yes: Annotated[
-        bool, typer.Option("--yes", help=f"Push in fleets of more than {_MANY} packages, too.")
+        bool,
+        typer.Option("--yes", help=f"Push even if there are over {_MAX_UNCONFIRMED} packages."),
     ] = False,
-    prune: Annotated[
-        bool, typer.Option("--prune", help="Delete branches of updates that landed.")
-    ] = False,
+    prune: Annotated[bool, typer.Option("--prune", help="Delete merged update branches.")] = False,
     form: FormOption = TableFormat.TEXT,
     engine: EngineOption = "local",
     workers: WorkersOption = None,
@@ -164,9 +161,9 @@ def update(
         typer.Option("--log", metavar="FILE", help="Write a line of JSON for each package."),
     ] = None,
 ) -> int:
-    """Make a branch with the update of each package, push it, and hand it in for review.
+    """Push an update branch for each package, and open its pull request.
 
-    A branch is made anew only if its update would be another one; what people pushed is left alone.
+    A branch is rebuilt only if its update has changed, and never after someone else pushed to it.
     """
     return _roll_out(
         context, fleet, form, engine, workers, dry_run=dry_run, yes=yes, prune=prune, log=log
@@ -177,15 +174,16 @@ def report(
     context: typer.Context,
     fleet: FleetOption = _INVENTORY,
     output: Annotated[
-        Path, typer.Option("--output", "-o", metavar="NAME", help="The files, without ending.")
+        Path,
+        typer.Option("--output", "-o", metavar="NAME", help="The file name, without extension."),
     ] = Path("fleet-report"),
     form: Annotated[
-        PageFormat | None, typer.Option("--format", help="Print this one form instead.")
+        PageFormat | None, typer.Option("--format", help="Print this format instead.")
     ] = None,
     engine: EngineOption = "local",
     workers: WorkersOption = None,
 ) -> int:
-    """Write what is where, and what would arrive, into one HTML and one Markdown file."""
+    """Write the fleet's versions and pending updates to an HTML and a Markdown file."""
     from pkgupdate.fleet.fleet_page import fleet_html, fleet_markdown, fleet_page
     from pkgupdate.review.page import check_available
 
@@ -204,13 +202,13 @@ def report(
             console.data(fleet_html(page))
         else:
             console.result(fleet_markdown(page))
-        return run.tell_errors(outcomes)
+        return run.print_errors(outcomes)
     for ending, text in ((".md", fleet_markdown(page)), (".html", fleet_html(page))):
         file = output.with_name(output.name + ending)
         write_file(file, FileState.whole(FileKind.FILE, text.encode()))
     written = "" if console.is_quiet() else f"written to {output}.md and {output}.html\n"
     console.result(f"{summary(outcomes)}\n{written}")
-    return run.tell_errors(outcomes)
+    return run.print_errors(outcomes)
 
 
 def _roll_out(
@@ -232,9 +230,9 @@ def _roll_out(
         rollout.width = console.width(sys.stdout)
         known, outcomes = list(rollout.outcomes.values()), []
         number = len(known) + rollout.size
-        if number > _MANY and (rollout.size or prune) and not (dry_run or yes):
+        if number > _MAX_UNCONFIRMED and (rollout.size or prune) and not (dry_run or yes):
             dry_run = True
-            many = f"{number} packages are many, so this is a dry run: nothing is pushed"
+            many = f"{number} packages need confirmation, so this is a dry run: nothing is pushed"
             console.say(f"note: {many}; to push, add --yes", is_needed=True)
         try:
             for outcome in chain(known, rollout.run(run.engine, dry_run=dry_run)):
@@ -244,9 +242,9 @@ def _roll_out(
                 outcomes.append(outcome)
             if prune and not dry_run:
                 code = _prune(run, rollout)
-        except KeyboardInterrupt:  # what was done until then is told as ever
+        except KeyboardInterrupt:  # still report the finished work
             left = len(known) + rollout.size - len(outcomes)
-            interrupted = f"{count(left, 'update')} not begun; run the command again to go on"
+            interrupted = f"{count(left, 'update')} not started; run the command again to resume"
     outcomes.sort(key=place_of)
     if form is TableFormat.JSON:
         data = {
@@ -264,13 +262,13 @@ def _roll_out(
     for note in rollout.notes.values():
         console.note(f"note: {note}")
     if interrupted:
-        run.tell_errors(outcomes)
+        run.print_errors(outcomes)
         raise KeyboardInterrupt(interrupted)
-    return max(code, run.tell_errors(outcomes))
+    return max(code, run.print_errors(outcomes))
 
 
 def _log_file(path: Path | None) -> AbstractContextManager[TextIO | None]:
-    """The file, open before anything is done. Raises ApplyError `write-failed`."""
+    """Open the log before any work starts. Raises ApplyError `write-failed`."""
     try:
         return path.open("w", encoding="utf-8") if path else nullcontext()
     except OSError as error:
@@ -279,7 +277,7 @@ def _log_file(path: Path | None) -> AbstractContextManager[TextIO | None]:
 
 
 class _Run(NamedTuple):
-    """What every command on the whole fleet begins with."""
+    """The state that all fleet commands share."""
 
     engine: Engine
     expect: Callable[[int, str], None]
@@ -291,13 +289,13 @@ class _Run(NamedTuple):
 
     @property
     def short(self) -> Mapping[str, str]:
-        """The names of the repositories."""
+        """Abbreviated repository names."""
         return short_names(survey.member.name for survey in self.surveys)
 
     def rollout(
         self, detail: Detail | None = None, *, again: bool = False, commits: bool = False
     ) -> Rollout:
-        """See `Rollout`. commits: it is to make some."""
+        """Create a `Rollout`. commits: it needs the user's Git identity."""
         package_label = identity() if commits else ("pkgupdate <> 0 +0000",) * 2
         detail = detail or Detail.NOTHING
         rollout = Rollout(
@@ -307,13 +305,13 @@ class _Run(NamedTuple):
         return rollout
 
     def failures(self, outcomes: Iterable[Outcome]) -> list[tuple[str, PkgUpdateError | None]]:
-        """What went wrong, and where."""
+        """Pair each package with its error, if any."""
         short = self.short
         return [(package_label(outcome, short), outcome.error) for outcome in outcomes]
 
-    def tell_errors(self, outcomes: Sequence[Outcome]) -> int:
-        """Say what went wrong, and give the exit code of the worst."""
-        _tell_errors(self.failures(outcomes))
+    def print_errors(self, outcomes: Sequence[Outcome]) -> int:
+        """Print the errors and return the highest exit code."""
+        _print_errors(self.failures(outcomes))
         return exit_code(outcomes)
 
 
@@ -321,7 +319,7 @@ class _Run(NamedTuple):
 def _opened(
     context: typer.Context, fleet: Path, engine: str, workers: int | None
 ) -> Iterator[_Run]:
-    """Look at all repositories, and find out where their packages are to go."""
+    """Survey all repositories and resolve each package's target version."""
     inventory, options, flags = read_fleet(fleet), _options(context), flags_of(context)
     reviews = any(group.hand_in.for_review for group in inventory.groups)
     with (
@@ -337,7 +335,7 @@ def _opened(
 
 
 def _prune(run: _Run, rollout: Rollout) -> int:
-    """Delete the branches that nobody needs any more; the exit code."""
+    """Delete obsolete branches and return the exit code."""
     unneeded = rollout.unneeded(run.surveys).items()
     deletions = [Deletion(member, changes, run.flags) for member, changes in unneeded]
     number, failed = 0, []
@@ -345,7 +343,7 @@ def _prune(run: _Run, rollout: Rollout) -> int:
         deleted, error = (0, result) if isinstance(result, PkgUpdateError) else result
         number += deleted
         failed.append((deletion.member.name, error))
-    console.note(f"deleted {count(number, 'branch', 'branches')} that nobody needs")
+    console.note(f"deleted {count(number, 'branch', 'branches')} no longer needed")
     kept = {
         place(survey.member.name, request.ref.removeprefix("refs/heads/"), run.short): None
         for survey in run.surveys
@@ -354,12 +352,12 @@ def _prune(run: _Run, rollout: Rollout) -> int:
     }
     if kept:
         names = some(list(kept), everybody=console.is_verbose())
-        console.note(f"kept what has landed, but ends in a person's commit: {names}")
-    return _tell_errors(failed)
+        console.note(f"kept merged branches that end in a manual commit: {names}")
+    return _print_errors(failed)
 
 
 class _Progress:
-    """What is being worked on, at a terminal: a line for each, and one for the whole."""
+    """A progress display with one line per task and one for the total."""
 
     def __init__(self) -> None:
         from rich.console import Console
@@ -372,26 +370,26 @@ class _Progress:
         self.expect(0, "")
 
     def expect(self, number: int, what: str) -> None:
-        """Say what comes next, and how much of it."""
+        """Start a phase with `number` items."""
         self._done, self._what = 0, f"{number} {what}"
-        self._tell()
+        self._refresh()
 
     def listen(self, name: str, begins: bool) -> None:
-        """Hear of the workers; see `Listener`."""
+        """Record that a task started or finished; see `Listener`."""
         if begins:
             self._open[name] = self.lines.add_task(printable(name))
         elif name in self._open:
             self.lines.remove_task(self._open.pop(name))
             self._done += 1
-            self._tell()
+            self._refresh()
 
-    def _tell(self) -> None:
+    def _refresh(self) -> None:
         self.lines.update(self._whole, description=f"{self._done} of {self._what}")
 
 
 @contextmanager
 def _engine(name: str, workers: int | None) -> Iterator[tuple[Engine, Callable[[int, str], None]]]:
-    """The engine, and what is to be told how much comes next."""
+    """Open the engine, with a callback that starts a progress phase."""
     if console.shows_progress():
         progress = _Progress()
         with progress.lines, open_engine(name, workers, progress.listen) as engine:
@@ -408,7 +406,7 @@ def _options(context: typer.Context) -> UpdateOptions:
 def _survey(
     members: Sequence[Member], engine: Engine, flags: Mapping[str, Any], *, reviews: bool = False
 ) -> list[Survey]:
-    """What is in the repositories, in their order."""
+    """Survey the repositories, preserving their order."""
     look = partial(survey, flags=flags, reviews=reviews)
     found = {
         member: Survey(member, error=result) if isinstance(result, PkgUpdateError) else result
@@ -417,8 +415,8 @@ def _survey(
     return [found[member] for member in members]
 
 
-def _tell_errors(failed: Iterable[tuple[str, PkgUpdateError | None]]) -> int:
-    """Say what went wrong, and give the exit code for it."""
+def _print_errors(failed: Iterable[tuple[str, PkgUpdateError | None]]) -> int:
+    """Print the errors and return the highest exit code."""
     found = [(place, error) for place, error in failed if error]
-    tell_errors(found)
+    print_errors(found)
     return max((error.exit_code for _, error in found), default=0)

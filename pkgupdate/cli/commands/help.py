@@ -87,8 +87,6 @@ def explain(
 
 def _sections() -> dict[str, str]:
     """Read the documentation of each term, error, warning and rule."""
-    from pkgutil import get_data
-
     glossary = _read_page("glossary.md")
     sections = {"glossary": glossary[glossary.index("## ") :]}
     for terms, text in _TERM.findall(glossary):
@@ -101,6 +99,8 @@ def _sections() -> dict[str, str]:
 
 
 def _read_page(name: str) -> str:
+    from pkgutil import get_data
+
     return _HIDDEN.sub("", (get_data("pkgupdate.cli", f"pages/{name}") or b"").decode())
 
 
