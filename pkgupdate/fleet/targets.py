@@ -12,13 +12,13 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.inventory import Fleet, Group, matches
 from pkgupdate.fleet.survey import Fork, Survey, parent_directories
 from pkgupdate.kptfile.kptfile import source_of
-from pkgupdate.planning.package_walk import brings_along
+from pkgupdate.planning.package_walk import retargets_subpackage
 from pkgupdate.planning.planner import is_older
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import parse_policy
 from pkgupdate.upstream.address import check_ref, normal_directory
-from pkgupdate.upstream.gateway import side_by_side
+from pkgupdate.upstream.gateway import run_concurrently
 from pkgupdate.upstream.refs import Resolved
 from pkgupdate.upstream.remote import same_repo
 from pkgupdate.upstream.versions import is_constraint
@@ -128,7 +128,7 @@ def _prefetch_refs(repositories: Repositories, addresses: Iterable[str]) -> None
     for address in addresses:
         with suppress(PkgUpdateError):
             opened.append(repositories.open(address))
-    side_by_side(ask, dict.fromkeys(opened))
+    run_concurrently(ask, dict.fromkeys(opened))
 
 
 def _with_group(package: Package, groups: Iterable[Group]) -> Package:
@@ -308,7 +308,7 @@ def _brings_along(outer: Package, inner: Fork, repositories: Repositories) -> bo
     with suppress(PkgUpdateError):
         upstream = repositories.open(follows.repo)
         old, new = (CommitTree(upstream, *version) for version in versions)
-        return brings_along(
+        return retargets_subpackage(
             follows, outer.target.ref, (old, new), place, (inner.follows, inner.lock)
         )
     return False

@@ -258,7 +258,7 @@ def _merge_structurally(
         return CLEAN
     for decision in merged.protected:
         _report(arguments.path, decision, "protected, but the other branch changed it")
-    _say("to be asked about each: pkgupdate resolve")
+    _say("to resolve interactively: pkgupdate resolve")
     return CONFLICT
 
 

@@ -107,7 +107,7 @@ def names_of_sides(git: Git) -> Sides[str]:
 def about_sides(names: Sides[str]) -> str:
     """Explain to the user which side is local and which is upstream."""
     if names == GIT_SIDES:
-        return "local is the branch that you are on, upstream is what comes into it"
+        return "local is your current branch, upstream is the incoming change"
     return "local is your commit, upstream is what it is rebased onto"
 
 

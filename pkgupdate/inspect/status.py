@@ -44,7 +44,7 @@ from pkgupdate.report.display import Style, count, plain, table_in
 from pkgupdate.report.markdown import code, escape, table
 from pkgupdate.report.report import FORM_UNKNOWN, short_ref
 from pkgupdate.upstream.address import check_ref, normal_directory
-from pkgupdate.upstream.gateway import side_by_side
+from pkgupdate.upstream.gateway import run_concurrently
 from pkgupdate.upstream.refs import is_unversioned_tag
 from pkgupdate.upstream.remote import parse_remote
 
@@ -148,7 +148,7 @@ def package_statuses(
             _Survey(group, stack.enter_context(Repositories(options)), options, local)
             for group in groups.values()
         ]
-        side_by_side(_Survey.fetch, surveys)
+        run_concurrently(_Survey.fetch, surveys)
         for survey in surveys:
             survey.compare()
     return statuses

@@ -62,7 +62,7 @@ class _Parent(NamedTuple):
         return source_of(self.follows) == source_of(sub)
 
 
-def brings_along(
+def retargets_subpackage(
     around: UpstreamSection, new_ref: str, versions: tuple[Tree, Tree], place: str, sub: _Sections
 ) -> bool:
     """Return whether updating a parent to `new_ref` retargets the subpackage at `place`.

@@ -77,9 +77,9 @@ class Repositories:
                 wants = (wanted, follows, kptfile.lock)
                 groups.setdefault(self.open(follows.repo), []).append(wants)
         if groups:
-            from pkgupdate.upstream.gateway import side_by_side
+            from pkgupdate.upstream.gateway import run_concurrently
 
-            side_by_side(self._fetch, groups.items())
+            run_concurrently(self._fetch, groups.items())
 
     def _fetch(
         self, group: tuple[Upstream, list[tuple[str, UpstreamSection, LockSection | None]]]

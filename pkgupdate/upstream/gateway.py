@@ -105,7 +105,7 @@ class _Timeout(Exception):
     """A process timed out. The message names the limit."""
 
 
-def side_by_side(work: Callable[[_T], object], items: Iterable[_T]) -> None:
+def run_concurrently(work: Callable[[_T], object], items: Iterable[_T]) -> None:
     """Run network-bound work on all items in threads.
 
     Only the main thread receives an interrupt, so it cancels the others.

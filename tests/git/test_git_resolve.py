@@ -151,7 +151,7 @@ def test_the_command_needs_a_terminal(conflicted: Repository) -> None:
 def test_a_person_sees_what_was_changed_in_a_whole_file(conflicted: Repository) -> None:
     answers = "d\nl\nd\nl\nd\nl\nL\n"
     _, shown = at_a_terminal(["resolve", str(conflicted.path)], answers)
-    told = ["what comes into it", "+d: 1", "local: deleted", "upstream: deleted", "+e: 1"]
+    told = ["the incoming change", "+d: 1", "local: deleted", "upstream: deleted", "+e: 1"]
     told += ["+7 bytes, ", "the same for 1 other", "next: git commit"]
     places = [shown.find(text) for text in told]
     assert -1 not in places and places == sorted(places)

@@ -14,7 +14,7 @@ from pkgupdate.journal.journal import undo
 from pkgupdate.kptfile.kptfile import UpstreamSection
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.planning.get import get_package
-from pkgupdate.planning.package_walk import brings_along
+from pkgupdate.planning.package_walk import retargets_subpackage
 from pkgupdate.planning.plan import Plan, plan_update
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.upstream.address import parse_address
@@ -66,7 +66,7 @@ def test_upstream_leads_a_subpackage_elsewhere_that_is_as_it_put_it(
 
     around = UpstreamSection("https://git.example.com/shop.git", "/shop", "v1")
     trees = version(fetched), version(arriving)
-    assert brings_along(around, "v2", trees, "queue", (follows(here), None)) is expected
+    assert retargets_subpackage(around, "v2", trees, "queue", (follows(here), None)) is expected
 
 
 @pytest.mark.parametrize("with_parent", [False, True])

@@ -22,7 +22,7 @@ from upstream_servers import Proxy, free_port, git_daemon, http_status, lying_ht
 from pkgupdate.errors import UpstreamError
 from pkgupdate.limits import LIMITS
 from pkgupdate.upstream.cache import Cache, cache_name
-from pkgupdate.upstream.gateway import Gateway, side_by_side
+from pkgupdate.upstream.gateway import Gateway, run_concurrently
 from pkgupdate.upstream.remote import parse_remote
 from pkgupdate.upstream.repository import Upstream
 
@@ -159,7 +159,7 @@ def test_an_interruption_ends_all_that_wait_for_servers() -> None:
         with mute_server() as port, pytest.raises(KeyboardInterrupt):
             upstreams = [Upstream(f"git://127.0.0.1:{port}/{number}") for number in range(2)]
             threading.Timer(1, os.kill, (os.getpid(), signal.SIGINT)).start()
-            side_by_side(Upstream.refs, upstreams)
+            run_concurrently(Upstream.refs, upstreams)
     finally:
         signal.signal(signal.SIGINT, before)
     assert time.monotonic() - started < 50
