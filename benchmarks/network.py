@@ -21,8 +21,8 @@ import threading
 import time
 from pathlib import Path
 
-from compare import _environment
 from synthetic import Shape, git, make
+from timing import caches
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "tests" / "upstream"))
 from upstream_servers import git_daemon, smart_http
@@ -90,7 +90,11 @@ def main() -> None:
 def _timed(command: list[str], place: Path) -> float:
     start = time.perf_counter()
     subprocess.run(
-        command, cwd=place / "use", env=_environment(place), check=True, stdout=subprocess.DEVNULL
+        command,
+        cwd=place / "use",
+        env=(caches(place) | {"GIT_ALLOW_PROTOCOL": "git:http"}),
+        check=True,
+        stdout=subprocess.DEVNULL,
     )
     return time.perf_counter() - start
 

@@ -3,8 +3,8 @@
     python benchmarks/real_packages.py REPOSITORY DIRECTORY OLD NEW [--runs 3]
 
 REPOSITORY is a Git repository on this machine, bare or not. kpt fetches DIRECTORY as it is at the
-tag OLD, every tenth file gets a label more, and both programs update copies of that to NEW, by
-turns, with empty caches. Printed are medians.
+tag OLD, every tenth file gets an extra label, and both programs update copies of that to NEW,
+interleaved and with empty caches. The output has medians.
 """
 
 from __future__ import annotations
@@ -17,17 +17,17 @@ import sys
 import tempfile
 from pathlib import Path
 
-from compare import Series, timed
-from synthetic import GIT_ENVIRONMENT, git
+from synthetic import git
+from timing import caches, interleaved
 
 
 def make(data: Path, repository: Path, directory: str, versions: list[str]) -> None:
-    """An upstream with both versions, and a consumer's repository with the edited older one."""
+    """Create an upstream with both versions, and an edited fork of the older one."""
     up, use = data / "up", data / "use"
     for place in (up, use):
         place.mkdir()
         git(place, "init", "-q", "-b", "main")
-    for version in versions:
+    for tag, version in zip(("v1", "v2"), versions, strict=True):
         shutil.rmtree(up / "pkg", ignore_errors=True)
         (up / "pkg").mkdir()
         archive = ["git", "-C", str(repository), "archive", f"{version}:{directory}"]
@@ -35,9 +35,9 @@ def make(data: Path, repository: Path, directory: str, versions: list[str]) -> N
         subprocess.run(["tar", "-x", "-C", str(up / "pkg")], input=files, check=True)
         git(up, "add", "-A", "-f")
         git(up, "commit", "-q", "-m", version)
-        git(up, "tag", version)
+        git(up, "tag", tag)
     git(up, "gc", "-q")  # as a server has it
-    kpt(data, "get", f"{up}/.git/pkg@{versions[0]}", str(use / "pkg"))
+    kpt(data, "get", f"{up}/.git/pkg@v1", str(use / "pkg"))
     for file in sorted((use / "pkg").rglob("*.yaml"))[::10]:
         text = file.read_text()
         labels = re.compile(r"(?m)^  labels:\n|^metadata:.*\n(?!(?:  .*\n)*  labels:)")
@@ -54,12 +54,6 @@ def kpt(data: Path, *arguments: str) -> None:
     subprocess.run(["kpt", "pkg", *arguments], check=True, capture_output=True, env=caches(data))
 
 
-def caches(place: Path) -> dict[str, str]:
-    """An environment whose caches are all in a folder."""
-    names = ("PKGUPDATE_CACHE_DIR", "PKGUPDATE_STATE_DIR", "KPT_CACHE_DIR")
-    return GIT_ENVIRONMENT | {name: str(place / name) for name in names}
-
-
 def main() -> None:
     """Measure, and print a row of the table."""
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0] if __doc__ else "")
@@ -68,21 +62,14 @@ def main() -> None:
     parser.add_argument("versions", nargs=2, metavar="VERSION")
     parser.add_argument("--runs", type=int, default=3)
     options = parser.parse_args()
-    ours, theirs = Series(), Series()
-    commands = {
-        "ours": ([sys.executable, "-m", "pkgupdate", "update"], ours),
-        "kpt": (["kpt", "pkg", "update"], theirs),
-    }
+    commands = ([sys.executable, "-m", "pkgupdate"], ["kpt", "pkg"])
     with tempfile.TemporaryDirectory() as folder:
         data = Path(folder)
         make(data, options.repository.resolve(), options.directory, options.versions)
         files = sum(path.is_file() for path in (data / "use/pkg").rglob("*"))
-        for run in range(options.runs):
-            for name, (command, figures) in commands.items():
-                place = data / f"{name}{run}"
-                shutil.copytree(data / "use", place / "use")
-                update = [*command, f"pkg@{options.versions[1]}"]
-                timed(update, place / "use", caches(place), figures)
+        ours, theirs = interleaved(
+            data, options.runs, *([*c, "update", "pkg@v2"] for c in commands)
+        )
     cpu, kpt_cpu, wall, kpt_wall = (s.median(f) for f in ("cpu", "wall") for s in (ours, theirs))
     print("| package | files | CPU, s | kpt, s | of kpt | wall, s | kpt, s |")
     print("|---|---|---|---|---|---|---|")

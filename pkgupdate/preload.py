@@ -18,14 +18,22 @@ MODULES: Final[dict[Step, tuple[str, ...]]] = {
         "pkgupdate.document.yaml_events",
         "pkgupdate.upstream.repository",
     ),
-    # Only the modules that every merge needs; more would take CPU time from Git. Dependencies come
-    # first, so that we can check between imports whether Git has finished.
+    # What nearly every update with changes needs. Dependencies come first, so that we can check
+    # between imports whether Git has finished.
     "merge": (
-        "pkgupdate.package.load.resource_index",
-        "pkgupdate.package.combine.files",
         "pkgupdate.document.write.apply",
-        "pkgupdate.package.package_merge",
         "pkgupdate.journal.journal",
+        "pkgupdate.package.load.resource_index",
+        "pkgupdate.package.match.stage",
+        "pkgupdate.package.package_merge",
+        "pkgupdate.merge.match.lists",
+        "pkgupdate.merge.walk",
+        "pkgupdate.package.load.setters",
+        "pkgupdate.package.combine.parallel",
+        "pkgupdate.package.assemble.layout",
+        "pkgupdate.package.checks.lifecycle",
+        "pkgupdate.report.detail",
+        "pkgupdate.report.text",
     ),
 }
 _wanted: list[str] = []

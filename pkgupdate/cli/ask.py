@@ -18,8 +18,6 @@ from itertools import dropwhile
 from pathlib import Path
 from typing import Final, NamedTuple, Protocol, TypeVar
 
-from rich.text import Text
-
 from pkgupdate.cli import console
 from pkgupdate.document.values import MaybeValue, Missing
 from pkgupdate.errors import PkgUpdateError, UsageError
@@ -42,6 +40,7 @@ from pkgupdate.report.display import as_yaml, count
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.message import place
 from pkgupdate.report.report import Item, ItemCache
+from pkgupdate.report.styled import Text
 from pkgupdate.report.text import VALUES, collision_block, decision_lines
 from pkgupdate.review.answers import (
     NOTHING_TELLS,

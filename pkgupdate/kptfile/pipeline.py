@@ -31,7 +31,6 @@ from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
 from pkgupdate.merge.judge import Allowed, Case, Restriction, Verdict, judge
 from pkgupdate.merge.match.item_names import KeyOf, by_name, keys_of
 from pkgupdate.merge.match.lists import RowPass, join_renamed, join_rows, match_by_key
-from pkgupdate.merge.match.positional import match_items
 from pkgupdate.merge.match.rows import Matching, items_of
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.policy import OnConflict, Policy
@@ -237,6 +236,8 @@ def _merge_functions(key_of: KeyOf | None, walk: Walk, sides: SlotSides, path: P
         names = items.map(
             lambda side: {i: by_name(f) or _fingerprint(f) for i, f in enumerate(side)}
         )
+        from pkgupdate.merge.match.positional import match_items
+
         matching = match_items(items, _function_similarity, names)
         if both_changed and not is_kept and walk.policy.pipeline_fallback == "replace":
             _replace_list(walk, sides, path, _disputed(items, matching.rows, own), own)

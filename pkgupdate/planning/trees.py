@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING
 from pkgupdate.document.encoding import encode_like
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.package.assemble.path_clashes import refuse_clashes
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.tree import (
@@ -189,6 +188,8 @@ class Workspace:
         for change in changes:
             self.plan(path_in(directory, change.path), change.after)
         if added := (present := set(self)) - here:
+            from pkgupdate.package.assemble.path_clashes import refuse_clashes
+
             refuse_clashes(present, added)
 
     def rewrite(self, path: str, content: bytes) -> None:

@@ -25,6 +25,7 @@ from pkgupdate.lines import bare_lines
 from pkgupdate.merge.text.diff import WORD, same_lines
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
+from pkgupdate.report.styled import cell_len
 
 Style = Callable[[str, str], str]
 """Colours a text according to its role (`title`, `winner`, `warning`, `added`, …)."""
@@ -384,8 +385,6 @@ def table_in(
 
 def columns(rows: Sequence[Sequence[str]]) -> list[str]:
     """Format rows as aligned columns."""
-    from rich.cells import cell_len
-
     widths = [max(map(cell_len, column)) for column in zip(*rows, strict=True)]
     return [
         "  ".join(

@@ -5,12 +5,11 @@ from __future__ import annotations
 import io
 from collections.abc import Iterable, Iterator
 from functools import cached_property
+from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
-from rich.cells import cell_len
-from rich.text import Text
-
 from pkgupdate.regex import regex
+from pkgupdate.report.styled import Span, Text, cell_len
 
 if TYPE_CHECKING:
     import re
@@ -60,16 +59,19 @@ class Page:
             return
         rest = max(self.width - indent, _SHORTEST)
         cuts = list(_cuts(line.plain, words, max(self.width, 1), rest))
-        for number, part in enumerate(line.divide(cuts)):
-            part.rstrip()
+        for number, (start, end) in enumerate(pairwise([0, *cuts, len(line.plain)])):
+            part = line.line(start, end)
             yield Text(" " * indent) + part if number else part
 
     def paint(self, line: Text) -> str:
         """Render a line, with colour codes if enabled."""
         if not self.color:
             return line.plain
+        from rich import text
+
+        styled = text.Text(line.plain, line.style, spans=[text.Span(*s) for s in line.spans])
         with self._console.capture() as capture:
-            self._console.print(line, soft_wrap=True, end="")
+            self._console.print(styled, soft_wrap=True, end="")
         return capture.get()
 
     def fitted(self, text: str) -> str:
@@ -80,7 +82,7 @@ class Page:
                 lines.append(line)
                 continue
             indent = len(line) - len(line.lstrip(" ")) + 4
-            lines += map(self.paint, self.wrap(Text.from_ansi(line), indent, COPIED))
+            lines += map(self.paint, self.wrap(_from_ansi(line), indent, COPIED))
         return "\n".join(lines)
 
     def title(self, text: str) -> str:
@@ -90,8 +92,15 @@ class Page:
     def render(self, blocks: Iterable[Iterable[Text]]) -> str:
         """Join blocks of lines, separated by blank lines."""
         listed = [list(block) for block in blocks]
-        text = Text("\n\n").join(Text("\n").join(block) for block in listed if block)
-        return self.paint(text) + "\n"
+        texts = (Text.assemble(*(p for line in b for p in (line, "\n"))) for b in listed if b)
+        return "\n".join(map(self.paint, texts)) or "\n"
+
+
+def _from_ansi(line: str) -> Text:
+    from rich import text
+
+    parsed = text.Text.from_ansi(line)
+    return Text(parsed.plain, spans=(Span(*span) for span in parsed.spans))
 
 
 def _cuts(text: str, words: re.Pattern[str], room: int, rest: int) -> Iterator[int]:

@@ -10,8 +10,6 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Final, NamedTuple, TypeAlias
 
-from rich.text import Text
-
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Kind
@@ -31,6 +29,7 @@ from pkgupdate.report.report import (
     Report,
     counted,
 )
+from pkgupdate.report.styled import Text
 from pkgupdate.report.text import BY_VERBOSE, details
 
 KIND: Final = "ReportList"

@@ -6,9 +6,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
 from typing import Final
 
-from rich.cells import cell_len
-from rich.text import Text
-
 from pkgupdate.document.values import MISSING
 from pkgupdate.lines import bare_lines
 from pkgupdate.merge.decisions import Kind, Rule
@@ -46,6 +43,7 @@ from pkgupdate.report.grouping import (
 )
 from pkgupdate.report.message import origin_text
 from pkgupdate.report.report import NAMES, Item, Report, letter, package_line, step_text, summary
+from pkgupdate.report.styled import Text, cell_len
 from pkgupdate.report.warnings import grouped
 
 _STYLES: Final = {
@@ -181,7 +179,7 @@ def _collision_row(group: Sequence[Item], page: Page, names: Names) -> list[Text
     )
     row = Text("  " if is_beside else "      ")
     if not (is_beside or tags):
-        texts = value_lines(decision, found, room - len(row))
+        texts = value_lines(decision, found, room - len(row.plain))
     for name, (value,) in texts.items():
         row.append(" | " if name != "original" else "")
         is_winner = name == found.winner
@@ -250,7 +248,7 @@ def _followed(lines: Iterable[Text], words: Text, page: Page) -> list[Text]:
     *others, last = lines
     if cell_len(last.plain) + cell_len(words.plain) <= page.width:
         return [*others, last + words]
-    return [*others, last, *page.wrap(words[1:])]
+    return [*others, last, *page.wrap(words.line(1, len(words.plain)))]
 
 
 def decision_lines(item: Item, names: Names, page: Page, *, is_dense: bool) -> Iterator[Text]:
@@ -274,7 +272,7 @@ def _carets(line: Text) -> str:
     marked = {
         i for span in line.spans if span.style == "underline" for i in range(span.start, span.end)
     }
-    signs = ("^" if i in marked else " " for i in range(len(line)))
+    signs = ("^" if i in marked else " " for i in range(len(line.plain)))
     return "".join(s * cell_len(c) for s, c in zip(signs, line.plain, strict=True)).rstrip()
 
 
@@ -309,7 +307,7 @@ def _table(section: Section, page: Page, elsewhere: str) -> Iterator[Text]:
             yield from page.wrap(head, 4)
             head, start = Text(), column
         for line in lines:
-            head.pad_right(start - cell_len(head.plain))
+            head.append(" " * (start - cell_len(head.plain)))
             yield head + line
             head = Text()
     if section.omitted:

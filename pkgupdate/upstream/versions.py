@@ -109,7 +109,10 @@ def parse_version(tag: str) -> Version | None:
 
 def compare(one: Version, other: Version) -> int:
     """Return a negative number if `one` is lower, 0 if equal. Build metadata is ignored."""
-    import nodesemver
+    left, right = ((*version.numbers, 0, 0)[:3] for version in (one, other))
+    if left != right or not (one.is_prerelease or other.is_prerelease):
+        return (left > right) - (left < right)
+    import nodesemver  # slow to import, and needed only to order prereleases
 
     return int(nodesemver.compare(one.text, other.text, False))
 

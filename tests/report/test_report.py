@@ -8,7 +8,6 @@ from itertools import pairwise
 import jsonschema
 import pytest
 import yaml
-from rich.text import Text
 
 from pkgupdate import merge_package
 from pkgupdate.document.document import Document
@@ -25,6 +24,7 @@ from pkgupdate.report.display import as_yaml, cut_alike, one_line, without_commo
 from pkgupdate.report.fitting import COPIED, Page
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Item, PackageLine, Report, make_report
+from pkgupdate.report.styled import Text
 from pkgupdate.report.text import collision_block, render_text
 from pkgupdate.report.unified import render_diff
 

@@ -17,7 +17,8 @@ from pkgupdate.planning.plan import apply_plan, plan_tree, plan_update
 from pkgupdate.planning.update_options import UpdateOptions
 
 HEAVY = (
-    *("filelock", "git", "jsonpatch", "pydantic", "rich", "rich.console", "ruamel.yaml", "yaml"),
+    *("filelock", "git", "jsonpatch", "nodesemver", "pydantic", "rich", "ruamel.yaml", "yaml"),
+    *("tomlkit", "pkgupdate.merge.match.positional", "pkgupdate.sources.url"),
     *(
         "pkgupdate.document.write.edits",
         "pkgupdate.package.package_merge",
@@ -178,11 +179,10 @@ def test_an_update_loads_only_what_it_needs(up: Repo, use: Repo) -> None:
     package = fork(up, use, 3, 1, 1)
     target = f"{package}@{git(up.path, 'rev-parse', 'v1')}"
     writing = {"pkgupdate.document.write.edits", "pkgupdate.journal.journal"}
-    assert modules("update", target) == {"rich", "yaml", *writing}  # the ref alone is new
+    assert modules("update", target) == {"yaml", *writing}  # the ref alone is new
     assert modules("update", target, "--allow-dirty") == {"yaml"}
     use.commit({})
-    assert modules("update", f"{package}@v2", own=225) == {
-        "rich",
+    assert modules("update", f"{package}@v2", own=255) == {
         "yaml",
         *writing,
         "pkgupdate.package.package_merge",

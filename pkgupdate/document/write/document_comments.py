@@ -17,8 +17,7 @@ from pkgupdate.document.nodes import Mapping, Node, Sequence, is_block
 from pkgupdate.document.stream import has_directives
 from pkgupdate.document.write.comment_edits import CommentEditor
 from pkgupdate.document.write.edits import DocumentCommentPlace, SetDocumentComment
-from pkgupdate.document.write.fallback import edit_failed
-from pkgupdate.document.write.splices import Splices
+from pkgupdate.document.write.splices import Splices, edit_failed
 from pkgupdate.document.write.verify import same_value
 from pkgupdate.regex import regex
 

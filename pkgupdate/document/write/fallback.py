@@ -28,8 +28,8 @@ from pkgupdate.document.write.edits import (
 )
 from pkgupdate.document.write.intent import Intent
 from pkgupdate.document.write.splice import spliced
+from pkgupdate.document.write.splices import edit_failed
 from pkgupdate.document.write.verify import Expectation
-from pkgupdate.errors import DocumentError, Location
 
 
 def write_with_fallback(
@@ -50,19 +50,6 @@ def write_with_fallback(
         if text is not None and expectation.holds(text):
             return text
     raise edit_failed(document, _position(edits))
-
-
-def edit_failed(document: Document, position: int) -> DocumentError:
-    """Return the error for an edit that no writer can make."""
-    return DocumentError(
-        "edit-failed",
-        "this YAML document cannot be changed without risk to the rest of it",
-        where=Location(document.name, document.line_of(position)),
-        why="a line ends in a lone carriage return or another rare line break"
-        if document.has_odd_breaks
-        else "no way of writing the change reads back as intended and keeps all comments",
-        hint="write that part of the file in plain block style, or make the change by hand",
-    )
 
 
 def _by_value(

@@ -5,7 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import NamedTuple, TypeAlias
 
+from pkgupdate.document.document import Document
 from pkgupdate.document.geometry import SpliceError
+from pkgupdate.errors import DocumentError, Location
 
 
 class Span(NamedTuple):
@@ -114,3 +116,16 @@ def merged(ranges: list[tuple[int, int]]) -> list[tuple[int, int]]:
         else:
             merged.append((start, end))
     return merged
+
+
+def edit_failed(document: Document, position: int) -> DocumentError:
+    """Return the error for an edit that no writer can make."""
+    return DocumentError(
+        "edit-failed",
+        "this YAML document cannot be changed without risk to the rest of it",
+        where=Location(document.name, document.line_of(position)),
+        why="a line ends in a lone carriage return or another rare line break"
+        if document.has_odd_breaks
+        else "no way of writing the change reads back as intended and keeps all comments",
+        hint="write that part of the file in plain block style, or make the change by hand",
+    )

@@ -43,8 +43,26 @@ from pkgupdate.regex import regex
 _DECIDED: Final = (Rule.CHOICE, Rule.POLICY_RULE)
 _QUOTE: Final = regex("[\"']")
 _BLANK: Final = regex(r"(?m)^[ \t]*\r?\n")
+_GAP: Final = regex(r"\n(?:(?:[ \t\r]*+(?:#.*)?|(?:---|\.\.\.)[ \t]+#.*)\n)++")
 _YAML: Final = regex(r"(?m)^(?:- |[^\s#:]+:(?:\s|$))")
 """A line that starts a map entry or list item."""
+
+
+def has_unchanged_comments(*texts: str) -> bool:
+    """Return whether all texts have the same comments and blank lines between the same lines.
+
+    This is the usual case, and much cheaper to test than a line merge.
+    """
+    first, *others = map(_gaps_in_context, texts)
+    return all(gaps == first for gaps in others)
+
+
+def _gaps_in_context(text: str) -> list[str]:
+    text = f"\n{text}\n"
+    return [
+        text[text.rfind("\n", 0, gap.start()) + 1 : text.find("\n", gap.end())]
+        for gap in _GAP.finditer(text, endpos=len(text) - text.endswith("\n\n"))
+    ]
 
 
 def with_comments_by_lines(

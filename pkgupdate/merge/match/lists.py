@@ -20,7 +20,6 @@ from pkgupdate.document.write.anchors import is_same_anchor
 from pkgupdate.matching.engine import Basis, Evidence, Matcher, Pairs, Pass
 from pkgupdate.matching.thresholds import MAX_ITEM_PAIRS, SIMILAR_MOVED_ITEM
 from pkgupdate.merge.match.cli_flags import edited_flags
-from pkgupdate.merge.match.inferred_keys import infer_key
 from pkgupdate.merge.match.item_names import (
     KeyOf,
     by_identity,
@@ -32,7 +31,6 @@ from pkgupdate.merge.match.item_names import (
     profile,
 )
 from pkgupdate.merge.match.item_references import is_named_anew
-from pkgupdate.merge.match.positional import match_items, replaces_all
 from pkgupdate.merge.match.rows import LOCAL, ORIGINAL, UPSTREAM, Items, Matching, Row, items_of
 from pkgupdate.merge.match.same_item import (
     is_distinctive,
@@ -134,6 +132,8 @@ def _by_similarity_to_deleted(m: RowMatcher) -> Pairs[Row]:
     for a, b in product(olds, news) if len(olds) * len(news) <= MAX_ITEM_PAIRS else ():
         old, new = m.item[a], m.item[b]
         if similarity(old, new, ignore_extra=True) >= SIMILAR_MOVED_ITEM:
+            from pkgupdate.merge.match.inferred_keys import infer_key
+
             key = infer_key([old], [new])
             if keeps_identity(old, new) and not (key and key.separates(0, 0)):
                 yield a, b
@@ -233,6 +233,8 @@ def _match_unkeyed(sides: SlotSides, items: Items, refinements: Refinements) -> 
     if not is_list(sides.original) and not types <= {dict}:
         return None  # two commands that were written independently do not combine
     names = sides.map(lambda slot: _anchor_names(slot, sides.local))
+    from pkgupdate.merge.match.positional import match_items, replaces_all
+
     matching = match_items(items, names=names)
     if {str, Typed} <= types:
         matching = join_rows(matching, items, [REQUOTED], _CHANGED + _ADDED)

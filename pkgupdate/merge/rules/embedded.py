@@ -24,7 +24,6 @@ from pkgupdate.merge.judge import Case, applied_parts, judge
 from pkgupdate.merge.match.guesses import Guesses, marked
 from pkgupdate.merge.match.lists import match_resources
 from pkgupdate.merge.match.order import insertion_points, orders
-from pkgupdate.merge.match.positional import match_items
 from pkgupdate.merge.match.rows import Row, positions
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.rules.secrets import is_encrypted
@@ -233,6 +232,8 @@ def _match_documents(documents: Sides[list[Document]], guesses: Guesses) -> list
     if len({tuple(map(type, side)) for side in data}) == len(data.local) == 1:
         return [Sides(0, 0, 0)]
     matching = match_resources(data)
+    from pkgupdate.merge.match.positional import match_items
+
     found = matching or match_items(data)
     rows = guesses.review_items(found.by_position(), data, ()).rows
     if guesses.atomic:

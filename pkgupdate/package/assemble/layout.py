@@ -21,7 +21,7 @@ from pkgupdate.document.write.joined_check import check_text, documents_after
 from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.lines import lines_of, newline_of, with_line_ends_of
 from pkgupdate.merge.comments.attachment import became_json
-from pkgupdate.merge.comments.by_line import with_comments_by_lines
+from pkgupdate.merge.comments.by_line import has_unchanged_comments, with_comments_by_lines
 from pkgupdate.merge.comments.by_node import merge_comment, removed_comments_note
 from pkgupdate.merge.comments.gaps import is_comment, is_content, line_counts
 from pkgupdate.merge.comments.reconcile import confirmed_decisions, line_merge_decisions
@@ -162,7 +162,7 @@ def _with_comments(
 ) -> Joined:
     """Place comments as a line merge of the file does, where that is unambiguous."""
     texts = sources.map(lambda source: source.text(path) or "")
-    if not all(texts):
+    if not all(texts) or has_unchanged_comments(*texts, joined.text):
         return joined
     decisions = [*joined.decisions, *(d for item in items for d in item.decisions)]
     undecided = [

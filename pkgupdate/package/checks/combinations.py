@@ -16,13 +16,25 @@ from pkgupdate.references.fields import get, holds, paths_of, select, values
 from pkgupdate.references.index import Manifest, labels_at
 from pkgupdate.schema.quantity import quantity
 
+_WORTH_SHARING: Final = 100
+"""Fork workers from this many resources to validate."""
+
 
 def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
     """Report violations in the result that neither the local nor the upstream version has."""
     custom = ({**row, "unions": [row["fields"]]} for row in ctx.rows("unions"))
     rows = [*profiles.rows("validation", "rules"), *custom]
-    for new, sides in ctx.blended:
-        found = dict.fromkeys(_violations(new, rows))
+
+    def violations(index: int) -> list[tuple[Path, str]]:
+        return list(dict.fromkeys(_violations(ctx.blended[index][0], rows)))
+
+    done = {}
+    if len(ctx.blended) >= _WORTH_SHARING:
+        from pkgupdate.package.workers import processes, shared_out
+
+        done = shared_out(violations, range(len(ctx.blended)), processes())
+    for index, (new, sides) in enumerate(ctx.blended):
+        found = done[index] if index in done else violations(index)
         if not found or is_patch(new, ctx.result):
             continue
         known: Counter[str] = Counter()

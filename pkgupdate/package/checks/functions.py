@@ -9,7 +9,6 @@ from typing import Final
 from pkgupdate.document.document import Document
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.validation import problems_of
 from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.rules.setter_patterns import MARK, fillable
 from pkgupdate.merge.rules.setters import Setters
@@ -90,6 +89,8 @@ def _problems(index: ReferenceIndex, folder: str) -> set[str]:
         data = Document(index.text(path_in(folder, KPTFILE))).data
     except DocumentError:
         return set()
+    from pkgupdate.kptfile.validation import problems_of
+
     return {p.message for p in problems_of(data, lambda path: path_in(folder, path) in index.paths)}
 
 
