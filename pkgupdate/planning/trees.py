@@ -1,4 +1,4 @@
-"""The trees of an update: those of upstream commits, and the local package as planned so far."""
+"""The trees of an update: upstream commits, and the local package with its planned changes."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _READ_AHEAD = 60
 
 
 def expect_changes(one: CommitTree, other: CommitTree) -> None:
-    """Tell two versions of a package that the files in which they differ will be read."""
+    """Enable read-ahead for the files that differ between two versions."""
     changed = _changed(one, other)
     one.expect(changed)
     other.expect(changed)
@@ -51,10 +51,10 @@ def _changed(one: CommitTree, other: CommitTree) -> list[str]:
 def fetched_trees(
     repositories: Repositories, locks: Iterable[LockSection]
 ) -> Mapping[LockSection, Tree]:
-    """What was fetched, as far as it can still be had.
+    """Return the tree of each lock that is still available.
 
-    All versions of one repository come in one fetch, or one by one where some are gone. What each
-    has changed since the one before will be read.
+    Each repository is fetched once, or once per version if some commits are gone. Files that
+    changed between consecutive versions are read ahead.
     """
     by_repo: dict[str, list[LockSection]] = {}
     for lock in locks:
@@ -78,10 +78,10 @@ def fetched_trees(
 
 
 class CommitTree:
-    """A directory of an upstream commit, which has to be in the cache.
+    """A directory of a cached upstream commit.
 
-    Its entries have the ids of `blob_id`, like those of all trees. So the files of a repository
-    with SHA-256 objects are read when somebody asks for their entries.
+    All trees use the ids of `blob_id`, so listing a SHA-256 repository reads and rehashes its
+    files.
     """
 
     def __init__(self, upstream: Upstream, commit: str, directory: str) -> None:
@@ -89,7 +89,7 @@ class CommitTree:
         self._commit = commit
         self._directory = directory
         self._expected: list[str] = []
-        self._places: dict[str, int] = {}
+        self._positions: dict[str, int] = {}
         self._ahead: dict[str, bytes] = {}
 
     @cached_property
@@ -99,7 +99,7 @@ class CommitTree:
         Raises PackageError `unsafe-path` and what `Upstream.tree` raises.
         """
         check_upstream_paths(frozenset(self._found))
-        kinds = {kind.value: kind for kind in FileKind}  # quicker than to call the class for each
+        kinds = {kind.value: kind for kind in FileKind}  # faster than calling FileKind per file
         entries = {path: FileEntry(kinds[e.kind], e.oid) for path, e in self._found.items()}
         foreign = [path for path, e in entries.items() if len(e.oid) != BLOB_ID_LENGTH]
         files = [path for path in foreign if self._has_content(path)]
@@ -115,23 +115,23 @@ class CommitTree:
     def read(self, path: str) -> bytes:
         """The content of a file, or the target of a link."""
         if path not in self._ahead:
-            place = self._places.get(path)
+            place = self._positions.get(path)
             batch = [path] if place is None else self._expected[place : place + _READ_AHEAD]
             blobs = self._upstream.read(self._found[each].oid for each in batch)
             self._ahead.update((each, blob) for each, (_, blob) in zip(batch, blobs, strict=True))
         return self._ahead.pop(path)
 
     def expect(self, paths: Iterable[str]) -> None:
-        """Say which files will be read, in about which order, so that Git is asked for many."""
+        """Announce the files to be read, in approximate order, so that reads can be batched."""
         self._expected = [path for path in paths if self._has_content(path)]
-        self._places = {path: place for place, path in enumerate(self._expected)}
+        self._positions = {path: place for place, path in enumerate(self._expected)}
 
     def _has_content(self, path: str) -> bool:
         return path in self._found and self._found[path].kind != FileKind.SUBMODULE.value
 
 
 class Workspace:
-    """The local package in memory: its files, and on top of them what is planned so far.
+    """The local package in memory, overlaid with the changes planned so far.
 
     A file is read from the package at most once, so that every step, and the plan's `before`, sees
     the same content.
@@ -153,20 +153,21 @@ class Workspace:
         yield from (path for path, state in self._planned.items() if state is not None)
 
     def on_disk(self, path: str) -> bytes | None:
-        """The content of the file in the package as it is on disk; None if it is not there."""
+        """Return a file's content before any planned change; None if it did not exist."""
         return self._read_base(path) if path in self._base.entries else None
 
     def entry(self, path: str) -> FileEntry:
-        """The entry of a file that is there."""
+        """Return the entry of an existing file."""
         state = self._planned.get(path)
         if state is None:
             return self._base.entries[path]
         return FileEntry(state.kind, blob_id(state.content))
 
     def read(self, path: str) -> bytes:
-        """The content of a file that is there, or the target of a link.
+        """Return an existing file's content, or a symlink's target.
 
-        Raises WriteCheckError `write-check`: another merge may take the file as it is.
+        Planned content is verified here because a later merge may copy it unchecked. Raises
+        WriteCheckError `write-check`.
         """
         state = self._planned.get(path)
         if state is None:
@@ -175,14 +176,13 @@ class Workspace:
         return state.content
 
     def plan(self, path: str, state: FileState | None) -> None:
-        """Let the file have this content from now on; None deletes it."""
+        """Set a file's planned content; None deletes it."""
         self._planned[path] = state
 
     def take(self, directory: str, changes: Iterable[FileChange]) -> None:
-        """Let the package in a directory be as its merge left it.
+        """Record the merge result of the package in a directory.
 
-        Raises PackageError `paths-clash` if its files cannot lie beside each other, or beside
-        those that took no part in the merge.
+        Raises PackageError `paths-clash` if a new path conflicts with any other path.
         """
         here = set(self)
         for change in changes:
@@ -198,11 +198,11 @@ class Workspace:
         self.plan(path, FileState.whole(self.entry(path).kind, content))
 
     def tree(self, directory: str) -> Tree:
-        """The files in a directory (empty: all), as they are planned at this moment."""
-        return _Below(self, f"{directory}/" if directory else "")
+        """Return the planned files in a directory; an empty name means the root."""
+        return _Subtree(self, f"{directory}/" if directory else "")
 
     def changes(self) -> list[FileChange]:
-        """What differs from the package on disk: deletions, then files, the Kptfiles last."""
+        """Return the differences from disk: deletions first, Kptfiles last."""
         found = []
         for path, after in self._planned.items():
             before = None
@@ -219,8 +219,8 @@ class Workspace:
         return self._contents[path]
 
 
-class _Below:
-    """The files of a workspace below a prefix; a tree."""
+class _Subtree:
+    """A view of the workspace files below a path prefix."""
 
     def __init__(self, workspace: Workspace, prefix: str) -> None:
         self._workspace = workspace
@@ -239,7 +239,7 @@ class _Below:
 
 
 def changed_tree(tree: Tree, changes: Iterable[FileChange]) -> Tree:
-    """A package as it is after these changes. Raises PackageError `paths-clash`."""
+    """Return a tree with these changes applied. Raises PackageError `paths-clash`."""
     workspace = Workspace(tree)
     workspace.take("", changes)
     return workspace.tree("")
