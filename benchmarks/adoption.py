@@ -51,6 +51,13 @@ def retagged(files, rng):
     return {p: re.sub(r"(image: \S+):\S+", r"\1:v99.0.0", t, count=1) for p, t in files.items()}
 
 
+def mirrored(files, rng):
+    """Pull every image from another registry, keeping its tag."""
+    return {
+        p: re.sub(r"(image: \W?)(\S*/)?", r"\1mirror.example.com/", t) for p, t in files.items()
+    }
+
+
 def reformatted(files, rng):
     for path, text in files.items():
         with suppress(yaml.YAMLError):
@@ -74,7 +81,10 @@ def moved(files, rng):
     return {f"our-{p}": re.sub(r"namespace: \S+", "namespace: ours", t) for p, t in files.items()}
 
 
-def accuracy(address, copies, rng):
+CHANGES = {each.__name__: each for each in (retagged, mirrored, reformatted, split, pruned, moved)}
+
+
+def accuracy(address, copies, rng, changes):
     counts, path = Counter(), address.directory
     with Upstream(address.repo) as upstream:
 
@@ -90,7 +100,7 @@ def accuracy(address, copies, rng):
         for number in range(copies):
             while not (files := manifests(truth := rng.choice(revisions))):
                 pass
-            change = (retagged, reformatted, split, pruned, moved)[number % 5]
+            change = CHANGES[changes[number % len(changes)]]
             local = {p: text.encode() for p, text in change(edited(dict(files), rng), rng).items()}
             found, explained = BaseSearch(upstream, path, local).rank(revisions).best[0]
             if explained < MIN_EXPLAINED:
@@ -145,6 +155,7 @@ if __name__ == "__main__":
     parser.add_argument("addresses", nargs="+", type=parse_address)
     parser.add_argument("--copies", type=int, default=50)
     parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--changes", nargs="+", choices=CHANGES, default=list(CHANGES))
     arguments = parser.parse_args()
     for address in arguments.addresses:
         with TemporaryDirectory() as scratch:
@@ -154,6 +165,13 @@ if __name__ == "__main__":
             else:
                 print(
                     address.directory,
-                    dict(accuracy(address, arguments.copies, random.Random(arguments.seed))),
+                    dict(
+                        accuracy(
+                            address,
+                            arguments.copies,
+                            random.Random(arguments.seed),
+                            arguments.changes,
+                        )
+                    ),
                     flush=True,
                 )

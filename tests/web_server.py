@@ -1,5 +1,6 @@
 """An HTTP server on loopback."""
 
+import ssl
 from contextlib import contextmanager
 from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
@@ -24,12 +25,17 @@ class _Handler(SimpleHTTPRequestHandler):
 
 
 @contextmanager
-def web_server(folder):
+def web_server(folder, certificate_and_key=None):
     """Serve a folder. `answers` maps a path to status, headers and body; `logins` records."""
     folder.mkdir(exist_ok=True)
     with ThreadingHTTPServer(("127.0.0.1", 0), partial(_Handler, directory=folder)) as server:
         server.folder, server.answers, server.logins = folder, {}, []
         server.url = f"http://127.0.0.1:{server.server_port}"
+        if certificate_and_key:
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain(*certificate_and_key)
+            server.socket = context.wrap_socket(server.socket, server_side=True)
+            server.url = server.url.replace("http", "https")
         Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
         try:
             yield server

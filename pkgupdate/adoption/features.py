@@ -67,7 +67,9 @@ class FeatureReader:
         for raw, number in Counter(lines).items():
             line, masked, comment = self._normalize(raw)
             if line:
-                found.lines[line] = found.lines.get(line, 0) + number
+                # A tag identifies a version even if the image comes from a mirror.
+                for piece in line.rsplit(":", 1) if line.startswith("image: ") else (line,):
+                    found.lines[piece] = found.lines.get(piece, 0) + number
                 found.masked[masked] = found.masked.get(masked, 0) + number
             if comment:
                 found.comments.add(comment)

@@ -13,6 +13,7 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.origins import locked_trees
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.planning.views import tracked_files
 from pkgupdate.printable import printable
 from pkgupdate.provenance.changed_files import ChangedFiles, find_changed_files
 from pkgupdate.report.display import Style, count, plain
@@ -41,6 +42,11 @@ def blame_files(root: Path, options: UpdateOptions) -> FileBlame:
     with readable(root), Repositories(options) as repositories:
         uncommitted = Checkout(root).uncommitted
         changed = find_changed_files(root, partial(locked_trees, root, repositories), uncommitted)
+    if tracked := tracked_files(package.kptfile):
+        files = [file for file in changed.files if file.path in tracked]
+        used = {commit for file in files for commit in file.commits}
+        commits = {name: commit for name, commit in changed.commits.items() if name in used}
+        changed = changed._replace(files=files, commits=commits)
     return FileBlame(package, changed, [f.path for f in changed.files if f.path in uncommitted])
 
 

@@ -15,7 +15,7 @@ from pkgupdate.package.load.subpackages import package_dirs, without
 from pkgupdate.package.tree import MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_package
-from pkgupdate.planning.views import upstream_view
+from pkgupdate.planning.views import tracked_files, upstream_view
 from pkgupdate.settings.policy_file import folders_with
 
 
@@ -65,19 +65,23 @@ def find_packages(paths: Sequence[Path]) -> list[Path]:
 
 
 def packages_in(folder: Path) -> list[Path]:
-    """Find the outermost packages with an upstream at or below a folder.
+    """Find the packages with an upstream at or below a folder, except those a parent updates.
 
     Packages with an unreadable Kptfile are included, so that opening them reports the error.
     """
     found: list[Path] = []
+    recurses: dict[Path, bool] = {}
     for root in folders_with((KPTFILE,), folder):
-        if any(parent in found for parent in root.parents):
-            continue
+        is_covered = next((recurses[p] for p in root.parents if p in recurses), False)
         try:
-            follows = open_package(root).kptfile.upstream is not None
+            kptfile = open_package(root).kptfile
+            if kptfile.upstream is None:
+                continue
+            is_covered = is_covered and not kptfile.stores_base
+            recurses[root] = not tracked_files(kptfile)
         except PackageError:
-            follows = True
-        if follows:
+            recurses[root] = True
+        if not is_covered:
             found.append(root)
     return found
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import os
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -28,8 +29,11 @@ from pkgupdate.kptfile.kptfile import (
     read_kptfile,
 )
 from pkgupdate.kptfile.rewrite import set_name
-from pkgupdate.package.changes import FileChange
+from pkgupdate.package.changes import FileChange, Stats
 from pkgupdate.package.comparison import Difference, differences
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.sources import Source
 from pkgupdate.package.tree import FileKind, FileState, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_package
@@ -39,6 +43,7 @@ from pkgupdate.planning.trees import CommitTree, Workspace
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import local_view, with_git_upstream
 from pkgupdate.printable import printable
+from pkgupdate.report.brief import kind_and_name
 from pkgupdate.settings.policy_file import POLICY_FILES, UNDEPLOYED_POLICY, policy_among
 from pkgupdate.sources.addresses import SourceAddress, parse_source
 from pkgupdate.upstream.address import (
@@ -147,7 +152,7 @@ class _Copy:
         is_pinned = lock.ref in (lock.commit, candidates[0].tag)
         targets = {"generator": "@LABEL --from -", "url": "@VERSION"}
         target = targets.get(kptfile.source_type, "@latest" * is_pinned)
-        command = f"pkgupdate update {quote(str(self.root))}{target}"
+        command = f"pkgupdate update {quote(str(self.path))}{target}"
         return Adoption(
             self.root,
             source,
@@ -185,6 +190,10 @@ def adopt_package(
             adoption = _adopt_snapshot(copy, address, repositories, options)
         else:
             adoption = _adopt_from_git(copy, _git_address(copy, address), repositories, options)
+        if options.original is None:
+            if not isinstance(address, SourceAddress):
+                _require_same_folder(copy, adoption)
+            _require_same_names(copy, adoption)
     if not dry_run:
         apply_changes(copy.root, adoption.changes)
     return adoption
@@ -279,6 +288,62 @@ def _require_good_match(copy: _Copy, source: str, candidates: Sequence[Candidate
             why="\n".join(["the closest are:", *map(str, candidates)]),
             hint="check the address; if it is right, choose the base with --original REF",
         )
+
+
+def _require_same_folder(copy: _Copy, adoption: Adoption) -> None:
+    """Refuse a parent of the copied folder, whose other files every update would add.
+
+    Heuristic: all resources moved out of one subfolder, and files outside it were not copied.
+    """
+    changes = adoption.local_changes
+    moved = [d.place.file for d in changes if d.change == "moved" and d.place.resource]
+    if not moved or len(moved) < _matched_resources(copy, adoption):
+        return
+    folder = os.path.commonpath([Path(file).parent for file in moved])
+    if not folder or any(name.startswith(f"{folder}/") for name in copy.contents):
+        return
+    if any(d.change == "deleted" and not d.place.file.startswith(f"{folder}/") for d in changes):
+        raise PackageError(
+            "base-not-found",
+            f"{copy.path} is a copy of the subfolder {printable(folder)} of {adoption.source}",
+            hint="add that subfolder, or the file that you copied, to the address\n"
+            f"to follow the whole folder anyway, add {_override(adoption)}",
+        )
+
+
+def _require_same_names(copy: _Copy, adoption: Adoption) -> None:
+    """Refuse a base whose resources mostly count as deleted and added again under other names.
+
+    Its lines are similar, but updates would withhold upstream's changes to these resources.
+    """
+    added, deleted = (_kinds(adoption, change) for change in ("added", "deleted"))
+    if (renamed := (added & deleted).total()) > _matched_resources(copy, adoption):
+        raise PackageError(
+            "base-not-found",
+            f"the resources of {copy.path} have other names in {adoption.source}",
+            why=f"{renamed} of them match no upstream resource, so they would never be updated",
+            hint="for a chart, give the --release, --namespace and --values that rendered it\n"
+            "otherwise, mark each with `metadata: # kpt-merge: NAMESPACE/UPSTREAM-NAME`\n"
+            f"to adopt it anyway, add {_override(adoption)}",
+        )
+
+
+def _override(adoption: Adoption) -> str:
+    return f"--original {printable(quote(adoption.base.tag or adoption.base.commit[:12]))}"
+
+
+def _kinds(adoption: Adoption, change: str) -> Counter[str]:
+    """Count the resources that were added or deleted locally, by kind."""
+    places = (d.place for d in adoption.local_changes if d.change == change)
+    return Counter(kind_and_name(p.resource)[0] for p in places if p.resource and p.is_whole)
+
+
+def _matched_resources(copy: _Copy, adoption: Adoption) -> int:
+    """Count the local resources that have a counterpart in the base."""
+    files = Source(copy.tree, Stats())
+    names = (name for name in adoption.files or copy.contents if route_of(name) is not Route.PLAIN)
+    total = sum(bool(each.identity) for name in names for each in resources_of(files, name))
+    return max(0, total - _kinds(adoption, "added").total())
 
 
 def _describe(

@@ -74,7 +74,7 @@ def folders(paths: Sequence[Path], *, everywhere: bool) -> Sequence[Path]:
         if paths:
             raise _all_alone()
         return [_top()]
-    return paths or [package_around(Path())]
+    return [package_around(p) if p.is_file() else p for p in paths] or [package_around(Path())]
 
 
 def _all_alone() -> UsageError:
@@ -95,7 +95,13 @@ def split_target(text: str) -> tuple[Path, str | None]:
 
 
 def package_around(folder: Path) -> Path:
-    """Resolve ``.`` to the enclosing package in this repository; keep any other folder."""
+    """Resolve ``.`` to the enclosing package in this repository, and an adopted file to its own."""
+    if folder.is_file() and (folder.parent / KPTFILE).is_file():
+        from pkgupdate.kptfile.kptfile import kptfile_of
+
+        tracking = kptfile_of(folder.parent).tracking
+        if folder.name in tracking.get("files", tracking.get("file", "")).split("\n"):
+            return folder.parent
     here = Path.cwd()
     for around in (here, *here.parents) if folder == Path() else ():
         if (around / KPTFILE).is_file():

@@ -102,7 +102,8 @@ class PackageWalk:
         left_out = partial(self._left_out, directory, follows)
         plan = self._planner.update(directory, ref=ref, strategy=strategy, left_out=left_out)
         self.plans.append(plan)
-        if self._recurse:
+        # An adopted file does not own the folders beside it.
+        if self._recurse and "files" not in self._planner.kptfile(directory).tracking:
             new_ref = self._planner.kptfile(directory).require_upstream().ref
             self._enter(directory, (*around, _Parent(follows, new_ref)))
 
@@ -133,7 +134,7 @@ class PackageWalk:
             self._skip(directory, e.why or e.what)
             return
         if kptfile.stores_base:
-            self._skip(directory, "its source is not Git; name it to update it")
+            self._skip(directory, "its source is not Git, so it is updated separately")
         elif kptfile.lock is None and any(outer.is_same_package(follows) for outer in around):
             self._skip(directory, "it would contain itself")
         elif _introduces_local_path(follows, around[-1].follows, on_disk):

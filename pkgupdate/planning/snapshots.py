@@ -59,7 +59,11 @@ def take_snapshot(
         new = read_base(options.recorded, after)
         sides = [MemoryTree(masker.restore(b.files, options.recorded, local)) for b in (old, new)]
         return Snapshot(sides[0], sides[1], old, new, after.tracking, [])
-    if kptfile.source_type == "generator" and not given.paths and ref in (None, old.version):
+    if (
+        kptfile.source_type == "generator"
+        and not given.paths
+        and ref in (None, LATEST, old.version)
+    ):
         same = MemoryTree(masker.restore(old.files, local))
         return Snapshot(
             same, same, old, old, tracking, ["this package is generated; update it with --from"]

@@ -166,6 +166,8 @@ def _substitute(text: str, values: Mapping[str, str]) -> str:
     if text in values:
         return values[text]
     if (plain := from_base64(text)) and (kept := _substitute(plain, values)) != plain:
+        if masked := PLACEHOLDER.search(kept):  # encoding would hide it from `record_snapshot`
+            return masked[0]
         return base64.b64encode(kept.encode()).decode()
     for new in sorted(values, key=len, reverse=True):
         if len(new) >= MIN_WORD:

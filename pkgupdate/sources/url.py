@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import os
 import re
+import ssl
 import string
 import time
 from base64 import b64encode
@@ -64,9 +65,7 @@ class UrlSource:
                 "source-failed",
                 f"cannot download {printable(name)}",
                 why=f"HTTP status {status}" if status else clean(str(cause).partition("?")[0]),
-                hint="put the login in ~/.netrc"
-                if status in (401, 403)
-                else "check the address, the version and the connection",
+                hint=_hint(status, cause),
             ) from None
         return unpack(content, name, folder)._replace(digest=digest_of(content))
 
@@ -117,6 +116,14 @@ class UrlSource:
             user, _, password = netrc(os.environ.get("NETRC")).hosts[urlsplit(url).hostname or ""]
             return f"{user}:{password}"
         return ""
+
+
+def _hint(status: int, cause: object) -> str:
+    if status in (401, 403):
+        return "put the login in ~/.netrc"
+    if isinstance(cause, ssl.SSLCertVerificationError):
+        return "check the host name; for a private CA, set SSL_CERT_FILE"
+    return "check the address, the version and the connection"
 
 
 class _NoRedirects(HTTPRedirectHandler):

@@ -219,3 +219,61 @@ def test_kubectl_sees_only_the_resources(fork, base):
     assert names("label", "--local", "-R", "-f", ".", "x=y", "-o", "yaml") == ["a", "b", "c"]
     fork.edit({"kustomization.yaml": "resources: [all.yaml]\n"})
     assert names("kustomize", "p") == ["a", "b"]
+
+
+def test_the_tag_of_a_mirrored_image_identifies_the_base(fork):
+    for tag in ("v1.0.0", "v2.0.0", "v3.0.0"):
+        fork.release({"a.yaml": resource("a", image=f"example.com/a:{tag}")}, tag)
+    fork.edit({"a.yaml": resource("a", image="mirror.example.com:5000/a:v2.0.0")})
+    assert pkgupdate.adopt("p", fork.address).base.tag == "v2.0.0"
+
+
+def test_a_parent_of_the_copied_folder_is_refused(fork):
+    fork.release({"deploy/all.yaml": bundle("two"), "main.go": "package main\n"}, "v1")
+    fork.edit(LAYOUTS["edited"])
+    error = fork.run("adopt", "p", fork.address).err
+    assert "subfolder deploy" in error and "--original v1" in error
+    assert not Path("p/Kptfile").exists()
+    fork.ok("adopt", "p", fork.address, "--original=v1")
+
+
+def test_resources_that_would_never_be_updated_are_refused(fork):
+    def rendered(release):
+        return "---\n".join(
+            resource("a").replace("name: a", f"name: {release}{n}\n  namespace: {release}")
+            for n in range(3)
+        )
+
+    fork.release({"all.yaml": rendered("theirs")}, "v1")
+    fork.edit({"ours.yaml": (copy := rendered("my"))})
+    assert "3 of them match no upstream resource" in fork.run("adopt", "p", fork.address).err
+    for n in range(3):
+        copy = copy.replace("metadata:\n", f"metadata: # kpt-merge: theirs/theirs{n}\n", 1)
+    fork.edit({"ours.yaml": copy})
+    fork.ok("adopt", "p", fork.address)
+
+
+def test_an_adopted_file_names_its_package(fork, base):
+    fork.edit({"ours.yaml": EDITED, "notes.txt": "unrelated"})
+    shown = fork.ok("adopt", "p/ours.yaml", f"{fork.address}/all.yaml")
+    assert "update p/ours.yaml@latest" in shown
+    fork.edit({})
+    assert "v2.0.0" in fork.ok("status", "p/ours.yaml")
+    blamed = fork.ok("blame", "p")
+    assert "ours.yaml" in blamed and "notes.txt" not in blamed
+    assert "package-missing" in fork.run("update", "p/notes.txt").err
+    assert "three" in fork.ok("update", "p/ours.yaml@latest")
+    fork.ok("undo", "p/ours.yaml")
+    assert fork.read("ours.yaml") == EDITED
+
+
+def test_packages_below_an_adopted_file_stay_separate(fork, base):
+    fork.edit({"ours.yaml": EDITED})
+    fork.ok("adopt", "p/ours.yaml", f"{fork.address}/all.yaml")
+    fork.ok("get", f"{fork.address}@main", "p/other")
+    fork.edit({})
+    fork.release({"all.yaml": bundle("four")}, "v3.0.0")
+    fork.ok("update", "p@v2.0.0", "--commit")
+    assert "four" not in fork.read("other/all.yaml")
+    assert "2 updated" in fork.ok("update", "--all", "@latest")
+    assert "four" in fork.read("other/all.yaml")

@@ -365,13 +365,13 @@ def test_protect_refuses_what_nothing_in_the_package_has(run: Run, web: Path) ->
         assert not (web / "pkgupdate.yaml").exists()
         command = outcome.err.partition("in advance: pkgupdate ")[2].partition("\n")[0]
         written = run(*shlex.split(command))
-        assert written.code == 0 and "\nnote: nothing " in written.err
+        assert written.code == 0 and re.search(r"\nnote: (nothing|\S+ has no field) ", written.err)
         (web / "pkgupdate.yaml").unlink()
         return outcome.err.partition("\n")[0]
 
-    assert fault("Deployment/web", "spec.replica").endswith("now; did you mean spec.replicas?")
-    assert fault("Deployment/wep", "spec").endswith("now; did you mean Deployment/web?")
-    assert fault("Job", "web").endswith("is called Job/web now")
+    assert fault("Deployment/web", "spec.replica").endswith("replica; did you mean spec.replicas?")
+    assert fault("Deployment/wep", "spec").endswith("wep; did you mean Deployment/web?")
+    assert fault("Job", "web").endswith("matches Job/web")
 
 
 @pytest.mark.parametrize(
@@ -387,7 +387,7 @@ def test_no_hint_writes_a_rule_about_nothing(run: Run, web: Path, words: str, ne
     for option in ([], ["--anyway"]):
         refused = run("protect", "-p", web, *option, *words.split())
         assert refused.code == 2
-        end = f"; did you mean {near}?" if near else f"matches {words}"
+        end = f"; did you mean {near}?" if near else "matches Job/web"
         assert refused.err.partition("\n")[0].endswith(end)
         assert "--anyway" not in refused.err
         assert not (web / "pkgupdate.yaml").exists()
@@ -467,10 +467,10 @@ def test_config_validate_reads_every_file_that_counts(
     assert "did you mean apps/Deployment/shop/web?" in outcome.err
     write_policy(shop.parent, "protect: [{resource: shop/web.yaml}, {resource: shop/wep.yaml}]\n")
     found = run("config", "validate", "../pkgupdate.yaml").err
-    assert "wep.yaml now" in found and "web.yaml now" not in found
+    assert "matches wep.yaml" in found and "matches web.yaml" not in found
     shutil.copytree(shop, shop.parent / "other")
     found = run("config", "validate", "../pkgupdate.yaml").err
-    assert "no package has shop/wep.yaml now" in found and "web.yaml" not in found
+    assert "no package has shop/wep.yaml\n" in found and "web.yaml" not in found
     write_policy(shop.parent, "onConflct: fail\n")
     outcome = run("config", "validate")
     assert outcome.code == 3

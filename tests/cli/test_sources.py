@@ -1,5 +1,6 @@
 """Packages from generators and URLs, and the base that is stored with them."""
 
+import base64
 import io
 import json
 import os
@@ -96,12 +97,9 @@ def test_update_in_a_shallow_clone_with_crlf(generated, pipe, tmp_path):
     assert "Nothing to do" in generated.ok("update", f"{package}@v2", pipe(manifests("two")))
 
 
-def test_the_stored_format(generated, pipe):
+def test_the_stored_format(generated):
     recorded = Path(__file__).parents[2] / "testdata/stored-base-1"
     assert generated.read(BASE) == (recorded / BASE).read_text()
-    generated.edit({file.name: file.read_bytes() for file in recorded.iterdir()})
-    generated.ok("update", "p@v2", pipe(manifests("two", "second")), "--on-conflict=fail")
-    assert documents(generated) == list(yaml.safe_load_all(manifests("two", "second")))
 
 
 def test_commands(generated, pipe):
@@ -388,3 +386,69 @@ def test_git_updates_load_no_adapter(fork):
     code = "import sys, pkgupdate.cli as c; c.main(['update', 'p@v2']); print(*sys.modules)"
     loaded = subprocess.check_output([sys.executable, "-c", code], text=True)
     assert "one → two" in loaded and "pkgupdate.sources" not in loaded
+
+
+def with_copies(password, step="one"):
+    text = f"|\n    requirepass {password}\n    step {step}\n    db.password=inline-hunter2"
+    copies = config_map("copies", conf=text, flag=f"'--auth {password}'")
+    encoded = base64.b64encode(password.encode()).decode()
+    return f"{copies}---\n{manifests(password=encoded).replace('stringData', 'data')}"
+
+
+@pytest.mark.parametrize("is_random", [False, True])
+@pytest.mark.parametrize("keeps_secret", [False, True])
+def test_copies_of_secrets_are_not_stored(fork, pipe, tmp_path, keeps_secret, is_random):
+    fork.ok("get", pipe(with_copies("hunter2-first")), "p")
+    assert "hunter2" not in fork.read(BASE)
+    text = fork.read("manifests.yaml")
+    fork.edit({} if keeps_secret else {"manifests.yaml": text.rpartition("---")[0]})
+    assert "copies" not in fork.ok("diff", "p")
+    for name in "ab":
+        (tmp_path / name).write_text(with_copies(f"hunter2-{name}", "two"))
+    words = "update", "p@v2", "--on-conflict=fail", "--from=../a", *["--from=../b"] * is_random
+    fork.ok(*words, "--commit")
+    expected = with_copies("hunter2-first" if is_random else "hunter2-a", "two")
+    assert documents(fork)[0] == next(yaml.safe_load_all(expected))
+    assert "hunter2" not in fork.read(BASE)
+    assert "Nothing to do" in fork.ok(*words)
+
+
+def test_a_random_password_replaced_everywhere_stays(fork, pipe, tmp_path):
+    fork.ok("get", pipe(with_copies("hunter2-first")), "p")
+    fork.edit({"manifests.yaml": with_copies("hunter2-mine")})
+    for name in "ab":
+        (tmp_path / name).write_text(with_copies(f"hunter2-{name}", "two"))
+    fork.ok("update", "p@v2", "--on-conflict=fail", "--from=../a", "--from=../b")
+    assert documents(fork) == list(yaml.safe_load_all(with_copies("hunter2-mine", "two")))
+
+
+def test_all_includes_nested_sources(fork, web):
+    for version in ("v1", "v2"):
+        fork.release({"a.yaml": config_map("a", step=version)}, version)
+        (web.folder / version).write_text(manifests(version))
+    fork.get("v1")
+    fork.ok("get", f"{web.url}/{{version}}@v1", "p/inner")
+    fork.edit({})
+    assert "2 updated" in fork.ok("update", "--all", "@v2")
+    assert "step: v2" in fork.read("inner/manifests.yaml")
+
+
+def test_all_latest_passes_over_generated_packages(generated):
+    assert "--from" in generated.ok("update", "--all", "@latest")
+
+
+@pytest.mark.skipif(not shutil.which("openssl"), reason="needs openssl")
+def test_https_verifies_the_certificate(fork, tmp_path, monkeypatch):
+    command = """openssl req -x509 -newkey rsa:2048 -nodes -keyout key -out ca -subj /CN=test
+        -addext subjectAltName=IP:127.0.0.1"""
+    subprocess.run(command.split(), cwd=tmp_path, check=True)
+    monkeypatch.setenv("no_proxy", "*")
+    with web_server(tmp_path / "web", (tmp_path / "ca", tmp_path / "key")) as web:
+        (web.folder / "a.yaml").write_text(manifests())
+        url = f"{web.url}/a.yaml"
+        assert "SSL_CERT_FILE" in fork.run("get", url, "p").err
+        monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "ca"))
+        assert "mismatch" in fork.run("get", url.replace("127.0.0.1", "localhost"), "p").err
+        assert not web.logins
+        fork.ok("get", url, "p")
+    assert documents(fork, "a.yaml") == list(yaml.safe_load_all(manifests()))

@@ -26,6 +26,13 @@ class ApiServer:
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         self.connection = HTTPSConnection(HOST, port, context=context, timeout=30)
         self._token = token
+        self.kubectl_options = [
+            "--kubeconfig=/dev/null",
+            f"--server=https://{HOST}:{port}",
+            f"--token={token}",
+            f"--certificate-authority={certificate}",
+            f"--cache-dir={certificate.parent}/kubectl",
+        ]
 
     def request(self, method, path, body=None, media="json"):
         headers = {"Authorization": f"Bearer {self._token}", "Content-Type": f"application/{media}"}

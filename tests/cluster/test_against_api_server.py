@@ -3,6 +3,8 @@
 import json
 import os
 import random
+import shutil
+import subprocess
 from collections import defaultdict
 from itertools import permutations
 from pathlib import Path
@@ -11,6 +13,7 @@ import pytest
 import yaml
 
 from pkgupdate import Kind, merge_yaml
+from pkgupdate.cli import main
 
 EDITS = Path(__file__).parents[2] / "testdata" / "valid-edits.yaml"
 PAIRS = int(os.environ.get("API_SERVER_PAIRS", "1000"))
@@ -80,3 +83,25 @@ def test_warnings_agree_with_the_api_server(api_server):
     print(f"{rejected} rejected, {len(missed)} missed; {accepted} accepted, {len(false)} false")
     assert min(rejected, accepted) > 100
     assert len(missed) <= 0.05 * rejected and len(false) <= 0.01 * accepted
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not shutil.which("kubectl"), reason="needs kubectl")
+def test_kubectl_applies_only_the_resources_of_an_adopted_package(
+    api_server, tmp_path, monkeypatch
+):
+    text = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: adopted\ndata:\n  a: x\n  b: x\n"
+    (tmp_path / "repo/p").mkdir(parents=True)
+    monkeypatch.chdir(tmp_path / "repo")
+    monkeypatch.setenv("NO_PROXY", "*")
+    subprocess.run(["git", "init", "-q"], check=True)
+    for name, value in (("p/cm.yaml", "x"), ("../v1", "x"), ("../v2", "z")):
+        Path(name).write_text(text.replace("x", value))
+    for command in (
+        "adopt p --from ../v1",
+        "protect -p p ConfigMap/adopted data.a",
+        "update p@v2 --from ../v2 --allow-dirty",
+    ):
+        assert main(command.split()) == 0
+    command = ["kubectl", *api_server.kubectl_options, "apply", "-R", "-f", ".", "-o", "json"]
+    assert json.loads(subprocess.check_output(command))["data"] == {"a": "x", "b": "z"}

@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -126,3 +127,13 @@ def test_fleet_recognises_its_branches(top):
     assert before.count("refs/heads/pkgupdate/") == 2
     sh(top, "pkgupdate fleet update")
     assert sh(top, refs) == before
+
+
+def test_stored_base(tmp_path):
+    shutil.copytree(RELEASES.parent / "stored-base-1", tmp_path / "p")
+    manifests = tmp_path / "p/manifests.yaml"
+    new = manifests.read_text().replace("one", "two").replace("hunter2-first", "second")
+    (tmp_path / "new.yaml").write_text(new)
+    manifests.write_text(manifests.read_text().replace("small", "large"))
+    sh(tmp_path, f"{sys.executable} -m pkgupdate update p@v2 --from new.yaml --on-conflict fail")
+    assert manifests.read_text() == new.replace("small", "large")

@@ -21,6 +21,9 @@ from pkgupdate.printable import printable
 from pkgupdate.report.as_json import API_VERSION
 
 _MAX_LINES = 30
+_LEGEND = """\
+The base is the version that you copied. Percentages count your lines that a version contains,
+ignoring images and version numbers. If a local change is not yours, rerun with --original REF."""
 
 
 class AdoptFormat(StrEnum):
@@ -35,10 +38,15 @@ def adopt(
     path: Annotated[Path, typer.Argument(metavar="DIR", help="The copy: a folder, or one file.")],
     address: Annotated[
         str | None,
-        typer.Argument(metavar="REPO.git/PATH", help="The folder or file that was copied."),
+        typer.Argument(
+            metavar="REPO.git/PATH", help="The upstream folder or file; browser URLs work too."
+        ),
     ] = None,
     original: Annotated[
-        str | None, typer.Option(metavar="REF", help="Use this version as the base; do not search.")
+        str | None,
+        typer.Option(
+            metavar="REF", help="The version that you copied (the merge base). Skips the search."
+        ),
     ] = None,
     chart: ChartOption = None,
     dry_run: Annotated[
@@ -72,6 +80,7 @@ def _lines(found: Adoption, dry_run: bool) -> Iterator[str]:
     yield f"\n  base       {found.base}"
     yield from (f"  runner-up  {candidate}" for candidate in found.runners_up)
     yield from (f"  file       {printable(file)}" for file in found.files)
+    yield console.fitted(f"\n{_LEGEND}")
     size = extent_text(extent(found.local_changes)) if found.local_changes else "none"
     yield "\n" + console.style(f"Local changes: {size}", "title")
     lines = list(difference_lines(found.local_changes, console.style))

@@ -11,7 +11,7 @@ import typer
 
 from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.operations.target import package_around
+from pkgupdate.operations.target import folders, package_around
 from pkgupdate.printable import printable
 
 Package = Annotated[
@@ -65,6 +65,6 @@ def undo(
         names = "".join(f"  {printable(path)}\n" for path in paths if console.is_verbose())
         console.result(f"{_name(package)}: {done}\n{names}")
 
-    named = packages or [package_around(Path())]
+    named = folders(packages or (), everywhere=False)
     for package in [package for folder in named for package in updated_packages(folder)]:
         undo_package(package, partial(show, package), console.note, whole_walk=walk)
