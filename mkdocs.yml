@@ -35,42 +35,44 @@ validation:
   unrecognized_links: warn
 nav:
   - Home: index.md
-  - First minutes: first-minutes.md
-  - Adopting a copy: adopt.md
-  - Generators, URLs, charts and OCI: sources.md
-  - Coming from kpt: coming-from-kpt.md
-  - Guide:
-      - Merge rules: merge-rules.md
-      - Matching: matching.md
-      - Settings and policy: policy.md
-      - Warnings: warnings.md
-      - Walking and replaying: history.md
-      - Blame and provenance: provenance.md
+  - Tutorial:
+      - First minutes: first-minutes.md
+  - How-to guides:
+      - Adopt a copy: adopt.md
+      - Follow charts, URLs and OCI artifacts: sources.md
+      - Switch from kpt: coming-from-kpt.md
+      - Protect values: policy.md
       - Review in a browser: review.md
-      - CI recipes: ci.md
-      - Fleets of forks: fleet.md
-      - In Git: git.md
-      - The KRM function: krm-function.md
-      - Patches and matching: patches.md
-      - Merging as kpt merges: kpt-compat.md
+      - Walk and replay history: history.md
+      - Blame a value: provenance.md
+      - Git hooks and merge driver: git.md
+      - Update in CI: ci.md
+      - Update a fleet: fleet.md
+      - Run as a KRM function: krm-function.md
+      - Patches and drift: patches.md
   - Reference:
       - Glossary: glossary.md
-      - The command line: cli.md
-      - The Python API: api.md
+      - Commands: cli.md
+      - Merge rules: merge-rules.md
+      - Matching and heuristics: matching.md
+      - Warnings: warnings.md
+      - Compatibility with kpt: kpt-compat.md
       - Errors and exit codes: errors.md
-      - Decisions and reports: decision-format.md
+      - Python API: api.md
+      - Decision format: decision-format.md
       - JSON output: json.md
       - Changelog: changelog.md
-  - Inside:
+  - Design:
       - Architecture: architecture.md
       - Performance: performance.md
-      - What 100,000 forks take: fleet-size.md
+      - Fleet size: fleet-size.md
       - Security: security.md
       - Decisions:
           - Decisions carry the edits: decisions/0001-decisions-carry-edits.md
           - Splice, do not dump: decisions/0002-splice-do-not-dump.md
           - Atomic lists: decisions/0003-atomic-lists.md
           - Who wins a collision: decisions/0004-on-conflict.md
-          - Forked copies: decisions/0005-forked-copies.md
+          - Forked workers: decisions/0005-forked-copies.md
           - No Windows: decisions/0006-no-windows.md
           - State in branches: decisions/0007-state-in-branches.md
+          - Stages and tables: decisions/0008-stages-and-tables.md

@@ -161,3 +161,11 @@ def test_the_page_names_every_folder_and_only_files_that_exist() -> None:
     chain = page.partition("## Imports point one way")[2].partition(":")[0].split("<")
     ranks = [tuple(part for part in layer if part in FOLDERS) for layer in LAYERS]
     assert [set(re.findall(r"`(\w+)`", names)) for names in chain] == [set(r) for r in ranks if r]
+
+
+def test_the_rule_table_names_existing_files() -> None:
+    page = (PROGRAM.parent / "docs" / "architecture.md").read_text()
+    table = page.partition("## Where each rule lives")[2].partition("\n## ")[0]
+    files = re.findall(r"`([\w/]+\.py)`", table)
+    assert len(files) > 10
+    assert not [file for file in files if not (PROGRAM / file).is_file()]
