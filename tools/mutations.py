@@ -111,7 +111,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         (".run(ADDITION_PASSES)", ".run(NAME_PASSES)"),
     ),
     ("package/match/resource_passes.py", MATCH): (
-        ('profile("retired_group")', "()"),
+        ('profile("retired_group"))', "())"),
         (", when=is_compatible", ""),
         ("a.kind == b.kind and a.is_named != b.is_named", "True"),
         ("or m.is_moved(old, new),", "or True,"),
@@ -169,9 +169,9 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
     ("upstream/failures.py", SERVERS): (
         ("if failure.timed_out:", "if False:"),
         ("returned error: 40[13]", "returned error: 409"),
-        ("_NOT_FOUND) and not _says(failure, _NO_CONNECTION)", "_NO_CONNECTION)"),
+        ("_NOT_FOUND) and not _matches(failure, _NO_CONNECTION)", "_NO_CONNECTION)"),
         (
-            '        "fetch-interrupted",\n        _BROKEN_OFF,',
+            '        "fetch-interrupted",\n        _INTERRUPTED,',
             '        "git-failed",\n        "x{99}",',
         ),
     ),

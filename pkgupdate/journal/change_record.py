@@ -20,7 +20,7 @@ from pkgupdate.errors import ApplyError, Location, newer_format
 from pkgupdate.journal.folder import ChangedError, Folder, Found, mode_for
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.tree import FileKind
-from pkgupdate.package.upstream_paths import path_fault, shortened
+from pkgupdate.package.upstream_paths import path_problem, shortened
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
@@ -89,7 +89,7 @@ def record_changes(folder: Folder, purpose: Purpose, changes: Iterable[FileChang
     """
     entries = []
     for change in changes:
-        if why := path_fault(change.path):
+        if why := path_problem(change.path):
             what = f"refusing to write to {shortened(change.path)}"
             raise ApplyError("unsafe-path", what, why=why, hint="nothing was changed")
         found = folder.find(change.path)
@@ -253,7 +253,7 @@ def decode(data: bytes, *, file: str = "the journal") -> Record:
 
 
 def _checked(path: str) -> str:
-    if why := path_fault(path):
+    if why := path_problem(path):
         raise ValueError(f"{shortened(path)}: {why}")
     return path
 

@@ -120,7 +120,7 @@ def merge_kptfiles(
     )
     if diverged is not None:
         walk.record.add(diverged)
-    return walk.run(_KPTFILE if policy.refinements.tells_types else _WITHOUT_TYPES)
+    return walk.run(_KPTFILE if policy.refinements.matches_condition_types else _WITHOUT_TYPES)
 
 
 def judge_upstream_ref(
@@ -159,7 +159,9 @@ def _ignored(own: tuple[Path, ...], kptfiles: Sides[MaybeValue], policy: Policy)
         types = [c.get("type") for c in conditions.upstream if isinstance(c, dict)]
         if list(upstream) == ["conditions"] and RENDERED not in types:
             return frozenset(own) - {STATUS}  # the first ones that the package states
-    are_keyed = policy.refinements.tells_types and conditions.upstream and conditions.local
+    are_keyed = (
+        policy.refinements.matches_condition_types and conditions.upstream and conditions.local
+    )
     if STATUS not in own or not are_keyed:
         return frozenset(own)
     known = {RENDERED}

@@ -195,7 +195,9 @@ def _ruled(outcome: Outcome, policy: Policy, case: Case, ruling: Ruling) -> Verd
     return Verdict(case, kind, Rule.POLICY_RULE, "local", ruling)
 
 
-def remark(case: Case, rule: Rule, note: str, *, result: MaybeValue | None = None) -> Decision:
+def note_decision(
+    case: Case, rule: Rule, note: str, *, result: MaybeValue | None = None
+) -> Decision:
     """Build a decision that only carries a note and changes nothing."""
     return Verdict(case, Kind.KEPT, rule, "local").decision(result=result, note=note)
 

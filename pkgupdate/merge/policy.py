@@ -105,7 +105,7 @@ class Refinements(NamedTuple):
     """An item whose merge key changed on one side is matched by its name."""
     follows_contents: bool = True
     """An item renamed on one side and edited on the other is matched by its contents."""
-    tells_types: bool = True
+    matches_condition_types: bool = True
     """Readiness gates and conditions of a Kptfile are matched by type."""
     merges_lines: bool = True
     """Multi-line strings are merged by line."""

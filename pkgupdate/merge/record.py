@@ -20,7 +20,7 @@ from pkgupdate.merge.judge import (
     Verdict,
     choice_for,
     judge,
-    remark,
+    note_decision,
     restriction_at,
     ruling_on,
 )
@@ -154,7 +154,7 @@ class Record:
 
     def note(self, path: Path, values: Sides[MaybeValue], rule: Rule, text: str) -> None:
         """Record a note that changes nothing."""
-        self.decisions.append(remark(self.case(path, values), rule, text))
+        self.decisions.append(note_decision(self.case(path, values), rule, text))
 
     def finished(self) -> list[Decision]:
         """Return all decisions, with Secret values flagged and list items named."""

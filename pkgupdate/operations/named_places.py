@@ -18,7 +18,7 @@ from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.pipeline import FUNCTION_LISTS, choose_key
 from pkgupdate.kptfile.pipeline import short_name as function_name
 from pkgupdate.merge.decisions import Decision, Place, Rule
-from pkgupdate.merge.judge import Case, remark
+from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.match.item_names import (
     KeyOf,
     by_identity,
@@ -260,7 +260,7 @@ class NamedPlaces:
         file, _, resource = entry
         with suppress(DocumentError):
             data = resource.part.document.data if resource else NULL
-            about = remark(Case(Place(file, entry.known_as)), Rule.LOCAL_ONLY, "")
+            about = note_decision(Case(Place(file, entry.known_as)), Rule.LOCAL_ONLY, "")
             root = _Place(about, data)
             if not isinstance(data, dict):
                 yield root
@@ -357,7 +357,7 @@ def _names_of(target: Target) -> set[str]:
     path = tuple(segment for segment in target.path if not isinstance(segment, Wildcard))
     if path != target.path:
         return set()
-    about = remark(Case(Place("", target.resource), path), Rule.LOCAL_ONLY, "")
+    about = note_decision(Case(Place("", target.resource), path), Rule.LOCAL_ONLY, "")
     place = short_place(about) if path else ""
     return {f"{name} {place}".rstrip() for name in _Entry("", target.resource).shown_as}
 

@@ -31,7 +31,7 @@ def check_upstream_paths(paths: frozenset[str]) -> None:
     seen: dict[str, str] = {}
     inside: defaultdict[str, set[str]] = defaultdict(set)
     for path in sorted(paths):
-        if why := path_fault(path):
+        if why := path_problem(path):
             raise _unsafe(path, why)
         prefix = ""
         for part in path.split("/"):
@@ -47,7 +47,7 @@ def check_upstream_paths(paths: frozenset[str]) -> None:
 
 
 @lru_cache(maxsize=1 << 14)  # the versions of a package have most names in common
-def path_fault(path: str) -> str:
+def path_problem(path: str) -> str:
     """Return why a path is unsafe to write, or an empty string."""
     if not path or path.startswith("/"):
         return "it is not relative to the package"

@@ -13,7 +13,7 @@ from pkgupdate.errors import Location, PatchError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.identity import Identity, identity_of
-from pkgupdate.package.upstream_paths import path_fault
+from pkgupdate.package.upstream_paths import path_problem
 from pkgupdate.patch import json_merge, json_patch, strategic
 from pkgupdate.patch.directives import DELETE, PATCH, REPLACE
 from pkgupdate.patch.json_values import Data, Map, to_json
@@ -83,7 +83,7 @@ def _read_patch(data: Data, name: str) -> FilePatch:
         path = str(target.get("path") or "")
     if not isinstance(data, dict | list):
         raise PatchError("patch-format", "a patch must be a map or a list", why=f"in {name}")
-    if path and (fault := path_fault(path)):
+    if path and (fault := path_problem(path)):
         raise PatchError("patch-format", f"the patch targets an invalid path: {path!a}", why=fault)
     if _is_redacted(data):
         raise PatchError(

@@ -9,7 +9,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, from_plain, to_plain
 from pkgupdate.document.write.render import flow_text
 from pkgupdate.merge.decisions import Kind, MatchedBy, Place, Rule, Ruling, Subject, Then
-from pkgupdate.merge.judge import Case, remark
+from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.origin import Origin, Source
 from pkgupdate.merge.sides import Sides
 from pkgupdate.paths import Path, Wildcard, parse_pattern
@@ -65,7 +65,9 @@ def _read_item(data: Mapping[str, Any]) -> Item:
     values = Sides(value("original"), value("upstream"), value("local"))
     where = Place(data["file"], data["resource"])
     case = Case(where, place("path"), Subject(data["subject"]), values)
-    decision = remark(case, Rule(data["rule"]), data["note"], result=value("result"))._replace(
+    decision = note_decision(
+        case, Rule(data["rule"]), data["note"], result=value("result")
+    )._replace(
         kind=Kind(data["kind"]),
         new_path=data.get("newPath", ""),
         function=data.get("function", ""),

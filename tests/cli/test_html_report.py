@@ -49,8 +49,8 @@ def test_a_plan_is_one_file_without_secrets(shop: Path, run: Run) -> None:
     assert "edit-edit" in page.text
     assert '"ours"' in page.text  # the commit behind the local value
     assert "correct-horse" not in done.out
-    added_here = re.findall(r'at-\d (\w+)"><code>(?:(?!</code>).)*set-annotations', done.out)
-    assert added_here == ["kept"]  # though upstream added another function at the same place
+    added_locally = re.findall(r'at-\d (\w+)"><code>(?:(?!</code>).)*set-annotations', done.out)
+    assert added_locally == ["kept"]  # though upstream added another function at the same place
     assert len(page.headings()) == 8
     outside = [
         a

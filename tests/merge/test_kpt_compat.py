@@ -120,7 +120,7 @@ REFINED: dict[str, tuple[str, str, str, str]] = {
         "apiVersion: v1\nkind: Pod\nspec: {containers: [{name: b, image: x, tty: false}]}\n",
         "apiVersion: v1\nkind: Pod\nspec: {containers: [{name: a, image: x, tty: true}]}\n",
     ),
-    "tells_types": (
+    "matches_condition_types": (
         "",
         gates("{conditionType: a}"),
         gates("{conditionType: a}, {conditionType: b}"),

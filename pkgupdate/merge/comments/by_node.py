@@ -46,7 +46,7 @@ from pkgupdate.document.write.edits import (
 from pkgupdate.lines import bare_lines
 from pkgupdate.merge.comments.attachment import EntryId
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule, Subject
-from pkgupdate.merge.judge import Verdict, remark
+from pkgupdate.merge.judge import Verdict, note_decision
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.sides import Sides
@@ -145,7 +145,7 @@ def _note_no_room(
 ) -> None:
     case = record.case(path, lines.map(_value), subject)
     note = "upstream's comment does not fit the local layout"
-    record.decisions.append(remark(case, Rule.COMMENT, note))
+    record.decisions.append(note_decision(case, Rule.COMMENT, note))
 
 
 def _is_replaced(record: Record, local: Slot, path: Path) -> bool:
@@ -354,7 +354,7 @@ def merge_comment(
     record.add(verdict, edits, result=shown)
     if block is not None and block.collisions:
         case = record.case(path, _colliding_lines(block), subject)
-        record.decisions.append(remark(case, Rule.COMMENT, "both sides changed these lines"))
+        record.decisions.append(note_decision(case, Rule.COMMENT, "both sides changed these lines"))
     return result
 
 

@@ -10,7 +10,7 @@ from pkgupdate.document.values import MISSING, MaybeValue, Value
 from pkgupdate.merge.comments.examples import omitted_examples
 from pkgupdate.merge.comments.gaps import is_comment, line_counts
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, judge, remark
+from pkgupdate.merge.judge import Case, judge, note_decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
@@ -80,7 +80,7 @@ def line_merge_decisions(
     """
     reported = _reported_lines(decisions)
     found = [
-        remark(Case(place, (), Subject.COMMENT_FOOT, sides.map(_value)), Rule.COMMENT, "")
+        note_decision(Case(place, (), Subject.COMMENT_FOOT, sides.map(_value)), Rule.COMMENT, "")
         for sides in omitted_examples(texts, text)
         if not reported.keys() >= {*sides.upstream} - {*sides.original}
     ]

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from pkgupdate.document.document import Document
 
 
-def is_named_anew(name: str, slot: Slot | Missing, original: Slot | Missing) -> bool:
+def has_new_reference(name: str, slot: Slot | Missing, original: Slot | Missing) -> bool:
     """Return whether a side added references to the item `name` of the collection in `slot`.
 
     Textual mentions count for unknown kinds of items, and for items whose names are host names.

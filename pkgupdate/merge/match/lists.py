@@ -30,7 +30,7 @@ from pkgupdate.merge.match.item_names import (
     keys_of,
     profile,
 )
-from pkgupdate.merge.match.item_references import is_named_anew
+from pkgupdate.merge.match.item_references import has_new_reference
 from pkgupdate.merge.match.rows import LOCAL, ORIGINAL, UPSTREAM, Items, Matching, Row, items_of
 from pkgupdate.merge.match.same_item import (
     is_distinctive,
@@ -315,7 +315,9 @@ def _joined(matching: Matching, side: int, pairs: list[tuple[Row, Row, Evidence]
     return matching._replace(rows=[*rows.values()], segments=[*rows], evidence=evidence)
 
 
-def match_filled(matching: Matching, merged: Matching | None, blank: Matching | None) -> Matching:
+def match_substituted(
+    matching: Matching, merged: Matching | None, blank: Matching | None
+) -> Matching:
     """Combine three matchings of a list whose keys depend on setters.
 
     `merged` uses the merged setter values and is the most reliable. `matching` (the values as
@@ -348,7 +350,7 @@ def join_renamed(
         assert isinstance(old, dict) and isinstance(new, dict)
         names = [key_text(old[key]) for key in keys if key in old and old[key] != new.get(key)]
         return by_name(old) not in in_use and not any(
-            row[side] is not None and is_named_anew(name, sides[side], sides.original)
+            row[side] is not None and has_new_reference(name, sides[side], sides.original)
             for side, name in product((UPSTREAM, LOCAL), names)
         )
 

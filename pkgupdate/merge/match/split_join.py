@@ -108,7 +108,7 @@ class Regrouped:
                     elif restored == entries:
                         self._found[path] |= {freeze(items[side][row[side] or 0])}
                     elif restored:
-                        who = "was deleted here" if side == UPSTREAM else "upstream deleted"
+                        who = "was deleted locally" if side == UPSTREAM else "upstream deleted"
                         yield (*path, segment), f"the new item holds something that {who}"
 
     def with_original(self, path: Path, slots: SlotSides) -> SlotSides:

@@ -22,7 +22,7 @@ from pkgupdate.document.write.changeset import group_edits
 from pkgupdate.document.write.edits import Edit, OnCopy
 from pkgupdate.document.write.intent import Intent, apply_to_data
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, remark
+from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.rules.anchors import (
     MERGE_KEY,
     AnchorIndex,
@@ -78,12 +78,12 @@ def expand_unsafe_aliases(
     _follow_shared_anchors(indexes)
 
     def merged(expanded: list[_Expansion]) -> _Attempt:
-        here, there = (
+        in_local, in_upstream = (
             [expansion.route for expansion in expanded if expansion.is_local is is_local]
             for is_local in (True, False)
         )
         copies = indexes.map(
-            lambda s: s.expanded(here if s is indexes.local else there, indexes.original)
+            lambda s: s.expanded(in_local if s is indexes.local else in_upstream, indexes.original)
         )
         local = copies.local
         assert local is not None
@@ -130,7 +130,7 @@ def _expansion_notes(
             note = f"upstream has {names} here, but it resolves to a different value"
         else:
             continue
-        yield remark(Case(place, side.paths[route]), Rule.UPSTREAM_ONLY, note)
+        yield note_decision(Case(place, side.paths[route]), Rule.UPSTREAM_ONLY, note)
 
 
 def _edits(decisions: list[Decision]) -> list[Edit]:

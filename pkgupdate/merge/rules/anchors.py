@@ -97,8 +97,8 @@ class AnchorIndex:
 
     def has_same(self, place: Route, original: AnchorIndex) -> bool:
         """Return whether a route has the same value and aliases as in the original."""
-        here, before = (side.nodes.get(place, ()) for side in (self, original))
-        return [(n.data, with_names(n)) for n in here] == [(n.data, with_names(n)) for n in before]
+        after, before = (side.nodes.get(place, ()) for side in (self, original))
+        return [(n.data, with_names(n)) for n in after] == [(n.data, with_names(n)) for n in before]
 
     def refers_to_items(self, route: Route) -> bool:
         """Return whether an alias at the route points into a list."""
@@ -143,16 +143,16 @@ class AnchorIndex:
             return
         for index, (entry, step) in enumerate(zip(node.entries, _steps(node), strict=True)):
             inner = (*route, step)
-            here = (*path, index if entry.key is None else key_text(key_data(entry)))
+            entry_path = (*path, index if entry.key is None else key_text(key_data(entry)))
             aliases = [n for n in _bases(entry) if isinstance(n, Alias)]
             for alias in aliases:
                 if id(alias.target) in self._names:  # anchors on keys are not indexed
                     self.aliases.setdefault(inner, {})[self._names[id(alias.target)]] = alias
             if inner in self.aliases or _is_merge(entry):
                 self._places.setdefault(inner, []).append((node, index))
-                self.paths.setdefault(inner, here)
+                self.paths.setdefault(inner, entry_path)
             if not _is_merge(entry):
-                self._visit(entry.value, inner, here)
+                self._visit(entry.value, inner, entry_path)
 
     def expanded(self, routes: list[Route], original: AnchorIndex) -> Document | None:
         """Expand the aliases at these routes recursively, reusing the original's formatting."""

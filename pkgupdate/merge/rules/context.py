@@ -9,7 +9,7 @@ from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.merge.comments.attachment import EntryId
 from pkgupdate.merge.decisions import Rule, Subject
-from pkgupdate.merge.match.lists import match, match_filled
+from pkgupdate.merge.match.lists import match, match_substituted
 from pkgupdate.merge.match.rows import Matching
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.embedded import Combined, MergeData
@@ -98,7 +98,7 @@ class Node(NamedTuple):
         substituted = self.context.substitution.lists(self.sides)
         if substituted == (self.sides, self.sides):
             return matching
-        return match_filled(matching, *(match(lists, *how) for lists in substituted))
+        return match_substituted(matching, *(match(lists, *how) for lists in substituted))
 
 
 class Proposal(NamedTuple):

@@ -13,7 +13,7 @@ from pkgupdate.matching.thresholds import MAX_RENAME_PAIRS
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.judge import Allowed, Restriction
 from pkgupdate.merge.match.guesses import Guesses
-from pkgupdate.merge.match.item_references import is_named_anew
+from pkgupdate.merge.match.item_references import has_new_reference
 from pkgupdate.merge.match.maps import fields_of
 from pkgupdate.merge.match.same_item import has_same_content, leaves_of
 from pkgupdate.merge.record import Record
@@ -69,7 +69,7 @@ def renamed_keys(
         if new is None or own is None or (new != own and (new in local or own in upstream)):
             continue
         kept = (side for key, side in ((new, sides.upstream), (own, sides.local)) if key == old)
-        if any(is_named_anew(old, side, sides.original) for side in kept):
+        if any(has_new_reference(old, side, sides.original) for side in kept):
             continue
         keys: Sides[Value] = Sides(old, new, own)
         if guesses.review_key(keys, Sides(original[old], upstream[new], local[own]), path, by):

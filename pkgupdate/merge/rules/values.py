@@ -72,7 +72,7 @@ def _lost_setter(node: Node, _: Proposal) -> Proposal | None:
 
 
 def _hardcoded_name(node: Node, proposal: Proposal) -> Proposal | None:
-    """Collide if upstream removes the setter from a name that is rendered differently here.
+    """Collide if upstream removes the setter from a name that is rendered differently locally.
 
     Upstream's references, in any file, then use its literal name and would dangle.
     """

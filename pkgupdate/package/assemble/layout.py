@@ -20,6 +20,7 @@ from pkgupdate.document.stream import Stream, below_header, without_marker
 from pkgupdate.document.write.joined_check import check_text, documents_after
 from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.lines import lines_of, newline_of, with_line_ends_of
+from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.comments.attachment import became_json
 from pkgupdate.merge.comments.by_line import has_unchanged_comments, with_comments_by_lines
 from pkgupdate.merge.comments.by_node import merge_comment, removed_comments_note
@@ -62,7 +63,7 @@ def follow_files(merged: Sequence[Merged], sources: Sources, policy: Policy) -> 
     renamed = {
         old: new
         for (old, new), count in moved.items()
-        if 2 * count > total[old]
+        if count > MAJORITY * total[old]
         if old not in sources.upstream.paths and new not in sources.local.paths
         if route_of(new) is Route.RESOURCES
     }
@@ -206,7 +207,7 @@ def _bare(document: str) -> list[str]:
     return [line.rstrip() for line in lines_of(text.strip())]
 
 
-def with_true_comments(
+def with_confirmed_comments(
     merged: Sequence[Merged], files: Mapping[str, Joined | None], sources: Sources
 ) -> list[Merged]:
     """Correct the decisions to describe the comments in the assembled `files`.

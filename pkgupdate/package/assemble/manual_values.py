@@ -76,7 +76,7 @@ def write_manual_values(
             lost = [c for _, c in Document(choice.text).all_comments if c not in new]
             if lost:
                 named = "" if decision.is_secret else f": {', '.join(lost)}"
-                notes.append(f"a comment could not be written here{named}")
+                notes.append(f"a comment could not be written{named}")
         found.append(decision._replace(note="; ".join(filter(None, notes))))
     return found
 

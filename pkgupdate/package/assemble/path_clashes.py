@@ -39,7 +39,7 @@ class Clash(NamedTuple):
         is_taken = verdict.winner == "upstream"
         names = ", ".join(sorted(self.ours if is_taken else self.new))
         end = f"removed: {names}" if is_taken else f"left out: {names}"
-        return f"there is a {local} here where upstream has a {upstream}; {end}"
+        return f"local has a {local} where upstream has a {upstream}; {end}"
 
 
 def find_clashes(present: Set[str], added: Set[str]) -> list[Clash]:
@@ -80,9 +80,10 @@ def refuse_clashes(present: Set[str], added: Set[str]) -> None:
     if clashes:
         raise PackageError(
             "paths-clash",
-            "a file would lie where a folder is, or the other way round",
+            "a file and a directory would have the same path",
             why="\n".join(
-                f"upstream has {min(clash.new)}, and {min(clash.ours)} is here" for clash in clashes
+                f"upstream has {min(clash.new)}, and local has {min(clash.ours)}"
+                for clash in clashes
             ),
-            hint="move what is here to another place, then run the command again",
+            hint="move the local file or directory, then run the command again",
         )

@@ -19,12 +19,12 @@ from pkgupdate.document.values import MISSING, Missing
 from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, SetValue
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
-from pkgupdate.merge.judge import Case, judge, remark
+from pkgupdate.merge.judge import Case, judge, note_decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
 from pkgupdate.package.assemble.layout import with_documents
-from pkgupdate.package.combine.apply import carry_out
+from pkgupdate.package.combine.apply import apply_decisions
 from pkgupdate.package.combine.kustomizations import RenamedEntries
 from pkgupdate.package.combine.stage import Draft
 from pkgupdate.package.load.file_types import is_kustomization
@@ -102,7 +102,7 @@ def follow_path_references(loaded: Loaded, matched: Matched, draft: Draft) -> It
                 found = [*targets.follow(part, path, loaded.policy)]
                 if any(decision.edits for decision in found):
                     documents = Sides(None, None, part.document)
-                    texts[number], found = carry_out(documents, found)
+                    texts[number], found = apply_decisions(documents, found)
                 yield from found
         if texts:
             check_write(path, state)
@@ -133,9 +133,9 @@ class _Targets:
             file, ours = self._local.entry(entry, path) or (path, entry)
             case = Case(Place(file, str(identity_of_part(part) or "")), ours.path)
             if text in (entry.text, None):
-                yield remark(case, Rule.FILE_MOVED if text else Rule.DELETE_EDIT, note)._replace(
-                    check="dangling-reference"
-                )
+                yield note_decision(
+                    case, Rule.FILE_MOVED if text else Rule.DELETE_EDIT, note
+                )._replace(check="dangling-reference")
                 continue
             is_listed = (id(entry.collection), text) in listed
             is_twice = is_listed and isinstance(entry.collection, nodes.Sequence)
@@ -163,7 +163,7 @@ class _Targets:
         if found is None:
             return entry.text, ""
         if len(found) != 1:
-            parts = f"; what was in it is in {', '.join(found)} now" if found else ""
+            parts = f"; its content is in {', '.join(found)} now" if found else ""
             return None, f"there is no {entry.name} any more{parts}"
         name = relative(found[0], posixpath.dirname(path))
         return entry.renamed(name), self._why_unread(name, found[0])
@@ -187,4 +187,4 @@ class _Targets:
         """Explain why kustomize's load restrictions reject a file; empty if they do not."""
         if not name.startswith("../") or path not in self._files:
             return ""
-        return f"{name} is outside of the folder, where kustomize reads no files unless told to"
+        return f"{name} is outside the directory, which kustomize's load restrictor forbids"

@@ -58,13 +58,13 @@ def assemble(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
 
 
 def _lay_out_resources(loaded: Loaded, draft: Draft) -> None:
-    from pkgupdate.package.assemble.layout import follow_files, lay_out, with_true_comments
+    from pkgupdate.package.assemble.layout import follow_files, lay_out, with_confirmed_comments
 
     sources, policy, merged = loaded.sources, loaded.policy, draft.resources
     if policy.refinements.follows_files:
         merged = follow_files(merged, sources, policy)
     files = lay_out(merged, sources, policy)
-    draft.resources[:] = with_true_comments(merged, files, sources)
+    draft.resources[:] = with_confirmed_comments(merged, files, sources)
     draft.decisions.extend(decision for item in draft.resources for decision in item.decisions)
     for path, file in files.items():
         if file is None:
@@ -87,7 +87,7 @@ def _require_json(path: str, content: bytes, sources: Sources) -> None:
         incoming = upstream.content if upstream else b""
         is_merged = content != incoming and not _json_error(incoming)
     if is_merged and (why := _json_error(content)):
-        raise NotMergeable({path: Reason(f"the result would be no JSON: {why}")})
+        raise NotMergeable({path: Reason(f"the result would not be valid JSON: {why}")})
 
 
 def _json_error(content: bytes) -> str:
@@ -130,9 +130,9 @@ def _merge_moved_setters(kptfile: str, loaded: Loaded, draft: Draft) -> None:
     check_write(path, state)
     document = Document(lenient_text(state.content), name=path)
     if decisions := carry_over(moved, document, loaded.policy):
-        from pkgupdate.package.combine.apply import carry_out
+        from pkgupdate.package.combine.apply import apply_decisions
 
-        text, decisions = carry_out(Sides(None, None, document), decisions)
+        text, decisions = apply_decisions(Sides(None, None, document), decisions)
         draft.files[path] = FileState.whole(state.kind, text.encode())
         draft.decisions.extend(decisions)
 

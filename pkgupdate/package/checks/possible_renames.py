@@ -32,7 +32,7 @@ def possible_successors(ctx: CheckContext) -> Iterator[Finding]:
             old, is_local = merged.unit.original, decision.rule is Rule.EDIT_DELETE
             if old and not decision.path and (is_local or decision.rule is Rule.DELETE_EDIT):
                 where = "locally, without upstream's" if is_local else "upstream, without local"
-                unrelated = partial(ctx.finder.is_for_others, is_here=is_local)
+                unrelated = partial(ctx.finder.configure_different_packages, is_local=is_local)
                 if message := _successor(old, added(is_local), f"{where} changes", unrelated):
                     yield Finding(Place(decision.file, decision.resource), message, (), decision)
 
@@ -55,7 +55,7 @@ def returning_resources(ctx: CheckContext) -> Iterator[Finding]:
     """
     deleted = _by_kind(_only_in(ctx, "original"))
     added = {(new.file, new.id) for new in ctx.resources.added} if deleted else set()
-    upstream = [*_only_in(ctx, "upstream"), *ctx.finder.added_there()] if added else []
+    upstream = [*_only_in(ctx, "upstream"), *ctx.finder.added_upstream()] if added else []
     for kind, new in _by_kind(r for r in upstream if (r.path, str(r.identity)) in added).items():
         for resource in new if len(new) * len(deleted[kind]) <= MAX_PAIRS else ():
             related = (
@@ -84,7 +84,7 @@ def _only_in(ctx: CheckContext, side: str) -> list[Resource]:
 def _added(ctx: CheckContext, is_local: bool) -> _Groups:
     """Group one side's new resources by name and by file; non-KRM YAML goes under `()`."""
     new = _only_in(ctx, "local" if is_local else "upstream")
-    new += ctx.finder.added_here() if is_local else ctx.finder.added_there()
+    new += ctx.finder.added_locally() if is_local else ctx.finder.added_upstream()
     found: _Groups = defaultdict(list)
     for resource in new:
         if resource.identity:
@@ -155,8 +155,8 @@ def renamed_on_both_sides(ctx: CheckContext) -> Iterator[Finding]:
     gone, new = (_by_kind(_only_in(ctx, side)) for side in ("original", "upstream"))
     if gone.keys().isdisjoint(new):
         return
-    known = {resource.identity for resource in ctx.finder.all_before()}
-    local = _by_kind(ctx.finder.all_here())
+    known = {resource.identity for resource in ctx.finder.all_original()}
+    local = _by_kind(ctx.finder.all_local())
     for kind in gone.keys() & new.keys() & local.keys():
         own = [resource for resource in local[kind] if resource.identity not in known]
         others = [resource.features for resource in local[kind] if resource.identity in known]

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
-from pkgupdate.merge.judge import Case, remark
+from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.warnings import MergeWarning, under_policy
 from pkgupdate.package.changes import PackageMerge, Stats
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations
@@ -173,7 +173,7 @@ def run_checks(ctx: CheckContext, stats: Stats) -> PackageMerge:
                 notes[id(about)] = "; ".join(filter(None, (about.note, finding.message)))
             elif (note := check.note) and getattr(ctx.policy.refinements, note.feature):
                 case = Case(finding.place, finding.path, note.subject)
-                decision = remark(case, note.rule, finding.message)._replace(check=check.id)
+                decision = note_decision(case, note.rule, finding.message)._replace(check=check.id)
                 (leading if note.leads else trailing).append(decision)
     own = (d._replace(note=notes[id(d)]) if id(d) in notes else d for d in ctx.decisions)
     decisions = [*leading, *own, *trailing, *outside_links(ctx.changes)]

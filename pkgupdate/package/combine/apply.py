@@ -22,10 +22,10 @@ from pkgupdate.merge.slots import freeze
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import contested
 
-_NOTE: Final = "it cannot be written here without risk to the rest; change it by hand"
+_NOTE: Final = "the edit cannot be written safely; change it by hand"
 
 
-def carry_out(
+def apply_decisions(
     documents: Sides[Document | None], decisions: list[Decision]
 ) -> tuple[str, list[Decision]]:
     """Return the edited text and the final decisions, without their edits.

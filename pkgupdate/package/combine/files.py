@@ -148,7 +148,7 @@ class FileMerger:
             return self._take(file, judge(outcome, self._policy, file.case))
         verdict = judge(outcome._replace(winner="local"), self._policy, file.case)
         stays = "; the local one stays" if verdict.winner == "local" else ""
-        return self._take(file, verdict, f"one side has a link here, the other a file{stays}")
+        return self._take(file, verdict, f"one side has a symlink, the other a file{stays}")
 
     def _mode(self, file: _File) -> tuple[FileKind, list[Decision]]:
         kinds = file.entries.map(lambda entry: entry.kind if entry else MISSING)

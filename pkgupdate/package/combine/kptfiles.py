@@ -100,5 +100,5 @@ def _document(source: Source, path: str) -> Document | None:
         return None
     text = source.text(path)
     if text is None:
-        raise DocumentError("yaml-syntax", "the Kptfile is no text", where=Location(path))
+        raise DocumentError("yaml-syntax", "the Kptfile is not a text file", where=Location(path))
     return Document(text, name=path)

@@ -34,7 +34,7 @@ from pkgupdate.merge.judge import (
     Allowed,
     Verdict,
     judge,
-    remark,
+    note_decision,
     restriction_at,
     takes_whole,
 )
@@ -47,7 +47,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import Outcome, contested, decide
 from pkgupdate.merge.walk import Walk
-from pkgupdate.package.combine.apply import carry_out
+from pkgupdate.package.combine.apply import apply_decisions
 from pkgupdate.package.combine.resource_changes import (
     case_of,
     is_renamed_file,
@@ -79,7 +79,7 @@ from pkgupdate.package.load.normalize import (
 from pkgupdate.package.load.pipeline_edits import without_edits
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.stage import Loaded
-from pkgupdate.package.match.files import stays_here
+from pkgupdate.package.match.files import unfollowed_move_note
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.tree import fingerprint
 from pkgupdate.references.image_fields import count_images
@@ -336,17 +336,19 @@ class UnitMerger:
         verdict = judge(outcome._replace(rule=rule_of_move(unit)), self._policy, case)
         note = self._why_not_into_json(original, upstream, local)
         if verdict.winner == "upstream" and note:
-            return local.path, [remark(case_of(unit, self._policy), rule_of_move(unit), note)]
+            return local.path, [
+                note_decision(case_of(unit, self._policy), rule_of_move(unit), note)
+            ]
         if verdict.winner == "upstream":
             return upstream.path, [verdict.decision(new_path=upstream.path)]
-        return local.path, [verdict.decision(note=stays_here(upstream.path))]
+        return local.path, [verdict.decision(note=unfollowed_move_note(upstream.path))]
 
     def _why_not_into_json(self, original: Resource, upstream: Resource, local: Resource) -> str:
         """Explain why a resource cannot move into a JSON file (one document, no comments)."""
         if not _is_json_elsewhere(upstream, local):
             return ""
         if upstream.path in self._occupied:
-            return f"upstream has it in {upstream.path} now, where another one is here"
+            return f"upstream has it in {upstream.path} now, where local has a different document"
         text = without_marker(local.part.text.removeprefix(BOM))
         is_edited = original.core != local.core and not reads_as_json(text)
         if not is_edited and not own_comments_on_top(
@@ -354,7 +356,7 @@ class UnitMerger:
         ):
             return ""
         moved = f"upstream has it as JSON in {upstream.path} now"
-        return f"{moved}; it was changed here and stays YAML"
+        return f"{moved}; it was changed locally and stays YAML"
 
     @cached_property
     def _occupied(self) -> Set[str]:
@@ -428,7 +430,7 @@ class UnitMerger:
                 return local.part.text, decisions
             if not self._loaded.options.writes:
                 return local.part.text, [decision._replace(edits=()) for decision in decisions]
-            return carry_out(documents, decisions)
+            return apply_decisions(documents, decisions)
         except DocumentError as e:
             raise _not_mergeable(unit, Reason.of(e, as_text=False)) from e
 

@@ -13,7 +13,7 @@ from pkgupdate.merge.three_way import contested
 from pkgupdate.package.combine.files import FileMerge, FileMerger
 from pkgupdate.package.load.file_types import Reason, Route, is_kustomization, route_of
 from pkgupdate.package.load.stage import Loaded
-from pkgupdate.package.match.files import judge_move, stays_here
+from pkgupdate.package.match.files import judge_move, unfollowed_move_note
 from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.tree import FileState
 
@@ -86,7 +86,7 @@ def _merge_file(path: str, merger: FileMerger, loaded: Loaded) -> FileMerge:
         return merger.withhold(paths, note)
     reason = loaded.as_text.get(path, Reason(""))
     if not reason.as_text and path in loaded.sources.local.paths:
-        note = f"the merge cannot be written here: {reason.note}"
+        note = f"the merge cannot be written: {reason.note}"
         return merger.choose(path, contested(Rule.NOT_YAML, "local"), note)
     return merger.merge(paths, note=reason.note)
 
@@ -100,7 +100,11 @@ def _merge_moved(paths: Sides[str], merger: FileMerger, loaded: Loaded) -> list[
     else:
         note = loaded.as_text.get(paths.local, Reason("")).note
         merge = merger.merge(paths, path=new_path, note=note)
-    note = stays_here(paths.upstream) if verdict.kind is Kind.COLLISION and not new_path else ""
+    note = (
+        unfollowed_move_note(paths.upstream)
+        if verdict.kind is Kind.COLLISION and not new_path
+        else ""
+    )
     moves = [] if verdict.kind is Kind.KEPT else [verdict.decision(new_path=new_path, note=note)]
     return [FileMerge(paths.local, None, moves), merge._replace(path=new_path or paths.local)]
 

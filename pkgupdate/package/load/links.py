@@ -9,7 +9,7 @@ from collections.abc import Iterable, Set
 from pkgupdate.document.values import MISSING
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
-from pkgupdate.merge.judge import Allowed, Case, Restriction, judge, remark
+from pkgupdate.merge.judge import Allowed, Case, Restriction, judge, note_decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
@@ -22,7 +22,7 @@ from pkgupdate.printable import printable
 def outside_links(changes: Iterable[FileChange]) -> list[Decision]:
     """Report each written link that points outside the package."""
     return [
-        remark(
+        note_decision(
             Case(Place(change.path), subject=Subject.FILE),
             Rule.LINK,
             "this link points outside the package; it is not followed",
@@ -86,7 +86,7 @@ def leave_submodules(sources: Sources) -> list[Decision]:
 def submodule_note(path: str) -> Decision:
     """Report that an upstream submodule is not fetched."""
     note = "this is a Git submodule, which is not fetched"
-    return remark(Case(Place(path), subject=Subject.FILE), Rule.SUBMODULE, note)
+    return note_decision(Case(Place(path), subject=Subject.FILE), Rule.SUBMODULE, note)
 
 
 def leads_outside(path: str, target: str) -> bool:

@@ -65,19 +65,19 @@ class LocalFinder:
             ]
         return self._found[question]
 
-    def all_before(self) -> Iterator[Resource]:
+    def all_original(self) -> Iterator[Resource]:
         """Yield all resources of the original."""
         for path in sorted(self._sources.original.paths):
             if self._holds_resources(path):
                 yield from self._before(path)
 
-    def all_here(self) -> Iterator[Resource]:
+    def all_local(self) -> Iterator[Resource]:
         """Yield all local resources."""
         for paths in self._directories.values():
             for path in paths:
                 yield from resources_of(self._sources.local, path)
 
-    def all_there(self) -> Iterator[Resource]:
+    def all_upstream(self) -> Iterator[Resource]:
         """Yield the local resources, with upstream's version of each file that it changed."""
         original, upstream, local = self._sources
         for path in sorted(upstream.paths | local.paths):
@@ -85,17 +85,19 @@ class LocalFinder:
                 is_changed = upstream.entry(path) != original.entry(path)
                 yield from resources_of(upstream if is_changed else local, path)
 
-    def added_here(self) -> list[Resource]:
+    def added_locally(self) -> list[Resource]:
         """Return the resources that local added, not merely moved, outside the excluded files."""
         return self._added_to(self._sources.local)
 
-    def added_there(self) -> list[Resource]:
+    def added_upstream(self) -> list[Resource]:
         """Return the resources that upstream added, likewise."""
         return self._added_to(self._sources.upstream)
 
-    def is_for_others(self, old: Resource, new: Resource, *, is_here: bool = False) -> bool:
+    def configure_different_packages(
+        self, old: Resource, new: Resource, *, is_local: bool = False
+    ) -> bool:
         """Return whether both are function configs of different packages, upstream or locally."""
-        side = self._sources.local if is_here else self._sources.upstream
+        side = self._sources.local if is_local else self._sources.upstream
         is_for_functions = old.identity is not None and not old.identity.is_of_cluster
         return is_for_functions and _package_of(side, old.path) != _package_of(side, new.path)
 

@@ -218,7 +218,7 @@ def _added_twice(directory: str, sources: Sources, policy: Policy) -> _Decided |
 def _identity(kptfile: Kptfile | None) -> tuple[str, Hashable]:
     """Return a description of a package and a key to compare it by."""
     if kptfile is None:
-        return "one without a Kptfile that can be read", None
+        return "a package without a readable Kptfile", None
     name = repr(kptfile.name)
     try:
         follows = kptfile.upstream

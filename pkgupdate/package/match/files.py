@@ -12,7 +12,7 @@ from pkgupdate.matching.engine import Matcher, Pairs, Pass, unambiguous
 from pkgupdate.matching.scores import Features, by_score
 from pkgupdate.matching.thresholds import MAX_CANDIDATES
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, Verdict, judge, remark
+from pkgupdate.merge.judge import Case, Verdict, judge, note_decision
 from pkgupdate.merge.match.guesses import matched_by, refused
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import Policy
@@ -40,9 +40,9 @@ class Move(NamedTuple):
     guess: MatchedBy | None = None
 
 
-def stays_here(upstream_path: str) -> str:
+def unfollowed_move_note(upstream_path: str) -> str:
     """Return the note for something that the two sides moved to different paths."""
-    return f"upstream moved it to {upstream_path}; it stays where it is here"
+    return f"upstream moved it to {upstream_path}; it keeps its local path"
 
 
 def judge_move(paths: Sides[str], rule: Rule, policy: Policy) -> Verdict:
@@ -152,11 +152,14 @@ class FileMatcher(Matcher[str]):
         """Report the possible moves that were not followed."""
         doubts = [(old, f"{new} may have taken its place") for old, new in sorted(self.variants)]
         doubts += (
-            (old, "it may have been moved, but several are equally alike: " + ", ".join(names))
+            (old, "it may have been moved, but several are equally similar: " + ", ".join(names))
             for old, names in self.ambiguous.items()
             if old not in self.pairs
         )
-        return [remark(Case(Place(p), subject=Subject.FILE), Rule.AMBIGUOUS, n) for p, n in doubts]
+        return [
+            note_decision(Case(Place(p), subject=Subject.FILE), Rule.AMBIGUOUS, n)
+            for p, n in doubts
+        ]
 
 
 def _same_content_and_path(m: FileMatcher) -> Pairs[str]:

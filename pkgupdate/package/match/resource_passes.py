@@ -49,8 +49,8 @@ class ResourceMatcher(Matcher[Resource]):
         super().__init__(old, new)
         self.finder, self.sources, self.config_paths = finder, sources, config_paths
         self.renames, self.is_upstream = renames, is_upstream
-        after = Version(new, finder.all_there if is_upstream else finder.all_here)
-        self.around = Surroundings(Version(old, finder.all_before), after)
+        after = Version(new, finder.all_upstream if is_upstream else finder.all_local)
+        self.around = Surroundings(Version(old, finder.all_original), after)
         self.edited: set[Resource] = set()
         """The originals that the other side changed. Matching them needs more evidence."""
         self.repeated: list[tuple[Resource, bool]] = []

@@ -9,7 +9,7 @@ from pkgupdate.matching.engine import Evidence, Pass
 from pkgupdate.matching.scores import similarity
 from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, remark
+from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.rules.setter_patterns import MARK
 from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.merge.sides import Sides
@@ -144,16 +144,16 @@ def _result(upstream: ResourceMatcher, local: ResourceMatcher, added: ResourceMa
         for resource, rule, text in _doubts(m):
             place = Place(resource.path, str(resource.identity or ""))
             notes.setdefault(
-                (place, rule), remark(Case(place, subject=Subject.RESOURCE), rule, text)
+                (place, rule), note_decision(Case(place, subject=Subject.RESOURCE), rule, text)
             )
     return Matching(units, list(notes.values()), {})
 
 
 def _doubts(m: ResourceMatcher) -> Iterator[tuple[Resource, Rule, str]]:
     for old, is_matched in m.repeated:
-        outcome = "its copies are paired by their order"
+        outcome = "its copies are matched by their order"
         if not is_matched:
-            outcome = "their numbers differ, so that they are not paired"
+            outcome = "their numbers differ, so they are not matched"
         yield (
             old,
             Rule.REPEATED_IDENTITY,
@@ -165,5 +165,5 @@ def _doubts(m: ResourceMatcher) -> Iterator[tuple[Resource, Rule, str]]:
             yield (
                 old,
                 Rule.AMBIGUOUS,
-                f"it may have been moved, but several are equally alike: {names}",
+                f"it may have been moved, but several are equally similar: {names}",
             )

@@ -26,13 +26,13 @@ class Finder(Protocol):
     def find(self, identity: Identity, directory: str | None = None) -> list[Resource]:
         """Return the locally moved or added resources with this identity."""
 
-    def all_before(self) -> Iterable[Resource]:
+    def all_original(self) -> Iterable[Resource]:
         """Return all resources of the original."""
 
-    def all_here(self) -> Iterable[Resource]:
+    def all_local(self) -> Iterable[Resource]:
         """Return all local resources."""
 
-    def all_there(self) -> Iterable[Resource]:
+    def all_upstream(self) -> Iterable[Resource]:
         """Return the local resources, with upstream's version of each file that it changed."""
 
 
@@ -43,7 +43,7 @@ class NoFinder:
         """Find nothing."""
         return []
 
-    all_before = all_there = all_here = find
+    all_original = all_upstream = all_local = find
 
 
 class Version:

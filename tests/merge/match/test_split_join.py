@@ -74,6 +74,6 @@ def test_a_restored_entry_is_reported() -> None:
         [("web", ["a"])],
     )
     merged = merge(*map(written, (original, new, less)))
-    assert "the new item holds something that was deleted here" in [
+    assert "the new item holds something that was deleted locally" in [
         d.note for d in merged.decisions
     ]

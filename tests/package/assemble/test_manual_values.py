@@ -162,5 +162,5 @@ def test_a_comment_without_a_line_to_stand_on_is_named() -> None:
     assert not isinstance(answer, str)
     outcome = merge_trees(sides, policy=Policy(choices={decision.key: answer}))
     assert [decision.note for decision in outcome.decisions] == [
-        "a comment could not be written here: # mine"
+        "a comment could not be written: # mine"
     ]

@@ -159,12 +159,12 @@ GENERATOR = "configMapGenerator:\n- name: own\n  files: [app.yaml]\n"
         ({}, "there is no app.yaml any more"),
         (
             {"common/app.yaml": DATA},
-            "../common/app.yaml is outside of the folder, where kustomize reads no files unless"
-            " told to",
+            "../common/app.yaml is outside the directory, which kustomize's load restrictor"
+            " forbids",
         ),
         (
             {"own/a.yaml": resource("a"), "own/b.yaml": resource("b")},
-            "there is no app.yaml any more; what was in it is in own/a.yaml, own/b.yaml now",
+            "there is no app.yaml any more; its content is in own/a.yaml, own/b.yaml now",
         ),
     ],
 )

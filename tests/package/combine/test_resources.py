@@ -62,9 +62,9 @@ def test_files_without_data_hold_no_resource(nothing: str) -> None:
     assert merged(nothing, UP, nothing)[0] == UP
     assert merged(A, nothing, MINE)[0].endswith(MINE)
     assert merged(A, UP, nothing) == (nothing, [Kind.WITHHELD])
-    added_here, _ = merged(nothing, UP, nothing + "# mine\n")
-    assert UP in added_here
-    assert "# mine" in added_here
+    added_locally, _ = merged(nothing, UP, nothing + "# mine\n")
+    assert UP in added_locally
+    assert "# mine" in added_locally
 
 
 def test_a_file_that_upstream_left_empty_stays() -> None:
