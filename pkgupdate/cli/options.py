@@ -120,7 +120,8 @@ def policy_options(
         _flag(
             "--on-conflict",
             "Who wins a collision. With `rules` (the default), upstream wins if both sides edited; "
-            "local wins in Secrets or if one side deleted. `fail` writes nothing; `ask` prompts.",
+            "local wins in Secrets, config files and setters, or if one side deleted. "
+            "`fail` writes nothing; `ask` prompts.",
         ),
     ] = None,
     protect: Annotated[

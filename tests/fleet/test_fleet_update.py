@@ -291,7 +291,7 @@ def test_landed_branches_are_deleted_by_request(fleet: Fleet, run: Run) -> None:
     assert f"refused to delete pkgupdate/{SHOP}" in outcome.err
     assert "why: deletion prohibited" in outcome.err
     fleet.git("team-0", "config", "receive.denyDeletes", "false")
-    assert "deleted 1 branch that" in run("update", "--prune").err
+    assert "deleted 1 branch no longer" in run("update", "--prune").err
     assert set(fleet.branches("team-0")) == {OTHER}
     pending = fleet.git("team-0", "for-each-ref", "--format=%(refname)", "refs/pkgupdate/")
     assert pending == f"refs/pkgupdate/pending/{OTHER}\n"
@@ -397,7 +397,7 @@ def test_one_broken_repository_never_stops_the_others_nor_tells_secrets(
 def test_many_updates_are_handed_in_only_by_request(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(command, "_MANY", 5)
+    monkeypatch.setattr(command, "_MAX_UNCONFIRMED", 5)
     outcome = run("update")
     assert outcome.code == 0 and "6 to hand in" in outcome.out
     assert (
