@@ -69,7 +69,7 @@ def test_forks_inside_of_forks_count_and_come_along_or_get_a_branch(fleet: Fleet
 def test_an_upstream_that_is_down_is_told_once(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(output, "_MOST", 4)
+    monkeypatch.setattr(output, "_MAX_LISTED", 4)
     (fleet.folder / "catalog.git").rename(fleet.folder / "away")
     assert run("status", "--quiet").out == "6 forks, 0 behind, 6 errors.\n"
     outcome = run("status")
