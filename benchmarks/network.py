@@ -1,11 +1,9 @@
-"""Count the connections of a cold update, and take its time, where the server is 50 ms away.
+"""Time a cold update and count its connections, with a round trip of 50 ms to the server.
 
-    python benchmarks/network.py
+Usage: python benchmarks/network.py
 
-A proxy holds back every byte for half of that, in both directions, and each new connection for all
-of it. Beside the update stands what no tool can go below: one `git fetch` of both commits by
-their ids. The server is Git's own, and sends files with their commits; one that can leave them out,
-as those of the large hosts do, gets a second visit for the files of the package.
+A proxy adds the latency. The reference is one `git fetch` of both commits. This server does not
+support partial clones; one that does needs a second request for the package's files.
 """
 
 from __future__ import annotations
@@ -31,8 +29,8 @@ _ROUND_TRIP = 0.05
 _RUNS = 5
 
 
-class FarAway:
-    """Passes on what is said to a port of this machine, late, and counts who comes."""
+class SlowProxy:
+    """A loopback proxy that adds latency and counts connections."""
 
     def __init__(self, target: int) -> None:
         self.connections = 0
@@ -64,7 +62,7 @@ def main() -> None:
         commits = [git(data / "up.git", "rev-parse", f"{tag}^{{commit}}") for tag in ("v1", "v2")]
         for scheme, server in (("http", smart_http), ("git", git_daemon)):
             with server(data) as port:
-                proxy = FarAway(port)
+                proxy = SlowProxy(port)
                 url = f"{scheme}://127.0.0.1:{proxy.port}/up.git"
                 ours: list[float] = []
                 alone: list[float] = []

@@ -27,7 +27,7 @@ from browser import program
 
 
 def cpu_seconds(pid: int) -> float:
-    """What a process and its ended children took so far."""
+    """Return the CPU time of a process and its finished children."""
     fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
     return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
 

@@ -1,7 +1,7 @@
-"""The layers of a merge, timed per KB: `pytest benchmarks/test_layers_bench.py`.
+"""Time each layer of a merge per KB: `pytest benchmarks/test_layers_bench.py`.
 
-Each benchmark works on one resource of about 1.5 KB, of which each side edited two values. Below
-the table of the plug-in stands what one KB takes, beside ruamel.yaml's round trip of the same text.
+The input is one resource of 1.5 KB with two edits on each side. The reference is ruamel.yaml's
+round trip of the same text.
 """
 
 from __future__ import annotations

@@ -37,7 +37,7 @@ class Place(Sandbox):
         super().__init__(folder, date="2025-01-01T12:00:00Z")
 
     def prepare(self) -> None:
-        """Make the upstream repository with v1 and v2, and the team's repository `kpt`."""
+        """Create the upstream repository with v1 and v2, and the fork `kpt`."""
         for repository in ("upstream", "kpt"):
             self.run("", "git", "init", "--quiet", "--initial-branch=main", repository)
         for tag, edits in ("v1", ()), ("v2", OF_UPSTREAM):
@@ -64,7 +64,7 @@ Fact = tuple[str, str, str]
 
 @dataclass(frozen=True)
 class Package:
-    """Text by path, and what it says."""
+    """The files of a package and their values."""
 
     files: dict[str, str]
 
@@ -85,7 +85,7 @@ class Package:
 
     @cached_property
     def comments(self) -> Counter[tuple[str, str]]:
-        """How often each comment stands in each file; kpt's own marks aside."""
+        """Count each comment in each file, except kpt's merge comments."""
         found = Counter(
             (file, comment)
             for file, text in self.files.items()
@@ -110,7 +110,7 @@ def _resource(file: str, document: Any) -> str:
 
 
 def _leaves(value: Any, path: str = "") -> Iterator[tuple[str, str]]:
-    """The leaves of a value, in a form that does not depend on where in a list they stand."""
+    """Yield the leaves of a value, independently of list positions."""
     if path in ("upstream", "upstreamLock", "metadata.name"):
         return
     if isinstance(value, dict) and value:
@@ -147,7 +147,7 @@ class Outcome:
     said: str
 
     def fate(self, fact: Fact) -> str:
-        """What became of a local value."""
+        """Describe whether a local value survived."""
         if fact in self.package.facts:
             return "kept"
         return "overwritten, reported" if fact[2] in self.said else "overwritten, silently"
@@ -164,30 +164,30 @@ def update(place: Place, where: str, *command: str) -> Outcome:
 
 @dataclass(frozen=True)
 class Input:
-    """The three versions that go into the updates, and what they say of each other."""
+    """The three input versions and their differences."""
 
     v1: Package
     v2: Package
     local: Package
 
     @cached_property
-    def of_the_team(self) -> set[Fact]:
-        """What only the local version states."""
+    def of_local(self) -> set[Fact]:
+        """The local changes."""
         return self.local.facts - self.v1.facts
 
     @cached_property
     def of_upstream(self) -> set[Fact]:
-        """What upstream changed."""
+        """The upstream changes."""
         return self.v2.facts - self.v1.facts
 
     @cached_property
     def uncontested(self) -> set[Fact]:
-        """What upstream changed and the team did not."""
-        return {fact for fact in self.of_upstream if not _rivals(fact, self.of_the_team)}
+        """The upstream changes that collide with nothing."""
+        return {fact for fact in self.of_upstream if not _rivals(fact, self.of_local)}
 
     def fates(self, outcome: Outcome) -> Counter[str]:
         """How many local values had which fate."""
-        return Counter(outcome.fate(fact) for fact in self.of_the_team)
+        return Counter(outcome.fate(fact) for fact in self.of_local)
 
     def values_lost(self, outcome: Outcome) -> int:
         """Values that neither side changed and that are gone."""
@@ -250,12 +250,12 @@ def describe(versions: Input, outcomes: dict[str, Outcome]) -> str:
     }
     contested = {
         fact
-        for fact in versions.of_the_team
+        for fact in versions.of_local
         if any(fact not in outcome.package.facts for outcome in outcomes.values())
     }
     lines = [
         f"{versions.local.resources} resources in {len(versions.local.files)} files. Upstream "
-        f"changed {len(versions.of_upstream)} values, the team {len(versions.of_the_team)}.",
+        f"changed {len(versions.of_upstream)} values, the team {len(versions.of_local)}.",
         "",
         *head(""),
         *(row(what, *map(measure, outcomes.values())) for what, measure in measures.items()),
@@ -279,7 +279,7 @@ def describe(versions: Input, outcomes: dict[str, Outcome]) -> str:
 
 
 def _rivals(fact: Fact, facts: set[Fact]) -> bool:
-    """Does another one of the facts state something about the same single value?"""
+    """Return whether another fact concerns the same scalar."""
     is_part_of_many = fact[1].endswith("[]") or fact[1].endswith(".properties")
     return not is_part_of_many and any(fact[:2] == other[:2] for other in facts)
 

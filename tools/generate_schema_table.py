@@ -18,7 +18,7 @@ the type is named otherwise). `types` maps a struct's name to its fields, one wo
 SHAPE is `[]` for a list and `{}` for a map, from the outside in; TYPE is the struct inside. Marks:
 `keys=a,b~DEFAULT` (associative list), `set`, `atomic`, `patch=STRATEGY,...` and `key=MERGEKEY` (of
 strategic merge patch). A type without fields holds arbitrary data. Types of several API versions
-that are alike share one entry; the others carry their version as in `Event@events.v1`. Lists of
+that are equal share one entry; the others carry their version as in `Event@events.v1`. Lists of
 resources (`DeploymentList`) are left out: they follow from the kinds.
 """
 
@@ -180,11 +180,10 @@ def reachable(structs: dict[str, Struct]) -> set[str]:
 
 
 def name_types(structs: dict[str, Struct], names: Iterable[str]) -> dict[str, str]:
-    """A short id for every definition; definitions of the same name that are alike share it.
+    """Give each definition a short id, shared by equivalent definitions of the same name.
 
-    Alike means equal fields whose types are alike, which partition refinement finds: begin with
-    "same name", split until the words of all members of each class agree. The class with the
-    newest version goes by the bare name.
+    Equivalent means equal fields of equivalent types, found by partition refinement. The class with
+    the newest version gets the bare name.
     """
     newest_first = sorted(sorted(names), key=definition_priority, reverse=True)
     id_of = {name: short(name) for name in newest_first}
@@ -193,14 +192,14 @@ def name_types(structs: dict[str, Struct], names: Iterable[str]) -> dict[str, st
         taken: set[str] = set()
         refined = {}
         for name in newest_first:
-            alike = (short(name), words(structs[name], id_of))
-            if alike not in leaders:
+            equivalent = (short(name), words(structs[name], id_of))
+            if equivalent not in leaders:
                 is_newest = short(name) not in taken
-                leaders[alike] = short(name) if is_newest else qualified(name)
-                if leaders[alike] in taken:
-                    raise SystemExit(f"two types would be called {leaders[alike]}")
-                taken.add(leaders[alike])
-            refined[name] = leaders[alike]
+                leaders[equivalent] = short(name) if is_newest else qualified(name)
+                if leaders[equivalent] in taken:
+                    raise SystemExit(f"two types would be called {leaders[equivalent]}")
+                taken.add(leaders[equivalent])
+            refined[name] = leaders[equivalent]
         if refined == id_of:
             return id_of
         id_of = refined

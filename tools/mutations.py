@@ -1,10 +1,9 @@
-"""Do the tests notice when a rule is broken? Each mutation below breaks one.
+"""Mutation tests: break one rule at a time and check that a test fails.
 
-    python tools/mutations.py [--verbose] [--processes N] [WORD ...]
+Usage: python tools/mutations.py [--verbose] [--processes N] [WORD ...]
 
-runs, for each mutation (of files whose path has one of the WORDs), the tests that concern it, in a
-copy of the working tree, up to the first that fails. Prints those that no test noticed, and fails
-if that is more than 5 %, or if a text is not just once in its file any more.
+WORDs select files by path. Each mutation runs its tests in a copy of the working tree. The run
+fails if over 5% of mutations survive, or if a source text does not occur exactly once.
 """
 
 from __future__ import annotations

@@ -29,7 +29,7 @@ class Sandbox:
         }
 
     def run(self, where: str, *command: str, with_stderr: bool = False) -> str:
-        """What a command prints that runs in a folder of the sandbox; if it fails, the end."""
+        """Run a command in the sandbox and return its output; exit if it fails."""
         done = subprocess.run(
             command,
             cwd=self.folder / where,
@@ -44,7 +44,7 @@ class Sandbox:
         return done.stdout
 
     def start(self, where: str, *command: str) -> subprocess.Popen[str]:
-        """Start a command that goes on running; what it says is on its stderr."""
+        """Start a long-running command with its stderr piped."""
         return subprocess.Popen(
             command,
             cwd=self.folder / where,

@@ -254,7 +254,7 @@ def _marked(text: str, data: object, name: Name) -> str:
 
 
 def fetched_by_kpt(files: Files) -> dict[str, bytes]:
-    """What the installed kpt makes of the files when it fetches them."""
+    """Return the files as the installed kpt fetches them."""
     with tempfile.TemporaryDirectory() as place:
         up, use = Path(place, "up"), Path(place, "use")
         for path, content in files.items():
@@ -292,7 +292,7 @@ def after(local: Files, merge: PackageMerge) -> dict[str, bytes]:
 def judge(
     original: Files, upstream: Files, local: Files, edits: list[Edit], merge: PackageMerge
 ) -> Iterator[str]:
-    """What is wrong with the result of a merge, one line each."""
+    """Describe each problem in the result of a merge."""
     result = after(local, merge)
     sides = [Resources.of(files).texts for files in (original, upstream, local)]
     found = Resources.of(result).texts
@@ -357,7 +357,7 @@ def _judge_edit(
 
 
 def _setters(content: bytes, name: str) -> set[str]:
-    """What makes this name, as the comments beside it say, whichever setters are in it."""
+    """Return the setter patterns that produce a name."""
     patterns = re.findall(rf"name: {re.escape(name)} # kpt-set: (.+)", content.decode())
     return {re.sub(r"\$\{.*?\}", "${}", pattern) for pattern in patterns}
 

@@ -13,7 +13,7 @@ class Style(NamedTuple):
     """Indents in columns; None if the document has no example.
 
     map_in_map: a block map below its key.
-    list_in_map: the dash of a block list below its key (0: the dash stands under the key).
+    list_in_map: the dash of a block list below its key (0: the dash aligns with the key).
     after_dash: from the dash to the content of its item (2 for ``- name``).
     """
 

@@ -290,7 +290,7 @@ _WINNERS = {
 def winner_of(decision: Decision) -> str:
     """``upstream``, ``local``, ``both`` (they are the same) or ``merged`` (neither).
 
-    Takes the decision with its true values: hidden ones all look alike.
+    Takes the decision with its true values: hidden ones all look equal.
     """
     upstream = decision.result == decision.upstream
     local = decision.result == decision.local

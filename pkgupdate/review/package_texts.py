@@ -101,7 +101,7 @@ class PackageTexts:
         """Return the texts of a resource, or of a file (no resource), by version, absent ones left
         out.
 
-        paths: the files that it is in, here or upstream.
+        paths: the files that it is in, locally or upstream.
         """
         texts = {name: side.find(resource, paths) for name, side in self._sides.items()}
         found = {name: text for name, text in texts.items() if text is not None}

@@ -21,7 +21,7 @@ class SchemaEntry:
     rule: how the list merges.
 
     Raises PolicyError (`schema-path`) for an empty path, or one that names a single item: a rule
-    is about a type, and holds for all items alike.
+    is about a type, and applies to every item.
     """
 
     resource: str

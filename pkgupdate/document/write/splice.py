@@ -252,7 +252,7 @@ class Splicer:
             self.splices.put(start, root.end, text.removesuffix(geometry.newline))
 
     def _add_anchor(self, collection: Collection, index: int, name: str) -> None:
-        """Give a value the anchor that an arriving alias refers to."""
+        """Give a value the anchor that an inserted alias refers to."""
         value, depth = collection.entries[index].value, self._depth(collection) + 1
         if is_block(value):
             position = self.geometry.first_line_end(collection, index)
