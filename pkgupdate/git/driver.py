@@ -201,9 +201,9 @@ def merge_contents(
     by_lines: Git's clean line merge, which is returned if it is sound.
     """
     from pkgupdate.document.encoding import decode, decoding_problem, encode, encoding_of
-    from pkgupdate.git.line_merge import is_sound
+    from pkgupdate.git.line_merge import is_sound, resolved_by_lines
     from pkgupdate.git.markers import has_markers, take_side, write_markers
-    from pkgupdate.git.two_ways import NotStructural, TwoWays, merge_file
+    from pkgupdate.git.two_ways import NotStructural, TwoWays, is_disputed, merge_file
 
     texts: list[str] = []
     for content in contents:
@@ -218,7 +218,10 @@ def merge_contents(
     if by_lines and not is_strict and (text := decode(by_lines)):
         is_same = text == merged.local == merged.upstream
         if not is_same and is_sound(text, Sides(*texts), merged, path):
-            return by_lines, TwoWays(text, text)
+            guesses = resolved_by_lines(merged.decisions)
+            settled = [d for d in merged.decisions if d.kind in (Kind.APPLIED, Kind.KEPT)]
+            reported = [d for d in settled if (d.matched_by or d.check) and not is_disputed(d)]
+            return by_lines, TwoWays(text, text, reported, guesses=guesses)
     encoding = encoding_of(contents.local)
     if merged.is_clean or (winner and not merged.protected):
         return encode(merged.upstream if winner == "theirs" else merged.local, encoding), merged
@@ -244,9 +247,7 @@ def _merge_structurally(
     )
     _write(arguments.files.local, result)
     winner = "" if merged.protected else settings.winner
-    guesses = (p.matched_by for d in merged.decisions for p in d.places if p.matched_by)
-    for assumption in dict.fromkeys(guess.assumption for guess in guesses):
-        _say(f"{arguments.path}: heuristic-match: {assumption}")
+    _warn(arguments.path, merged, winner)
     for decision in merged.collisions:
         if decision.kind is Kind.COLLISION and not decision.is_unsettled:
             _report(arguments.path, decision, "the higher version was taken")
@@ -262,11 +263,35 @@ def _merge_structurally(
     return CONFLICT
 
 
+def _warn(path: str, merged: TwoWays, winner: str) -> None:
+    """Print the warnings that one file can show. The hooks check the entire package."""
+    places = [place for decision in merged.decisions for place in decision.places]
+    for assumption in dict.fromkeys(p.matched_by.assumption for p in places if p.matched_by):
+        _say(f"{path}: heuristic-match: {assumption}")
+    for decision in merged.guesses:
+        _report(
+            path,
+            decision,
+            "heuristic-match: one branch replaced it; Git applied the other's edit by line",
+        )
+    for decision in places:
+        if decision.check in ("permissions", "possible-rename"):
+            _report(path, decision, f"{decision.check}: {decision.note}")
+    if winner == "theirs":
+        from pkgupdate.merge.versions import downgrades_in
+
+        for decision in downgrades_in(
+            p._replace(result=p.upstream) if p.is_unsettled else p for p in places
+        ):
+            _report(path, decision, "version-downgrade: their version is lower than ours")
+
+
 def _report(path: str, decision: Decision, text: str) -> None:
     from pkgupdate.report.brief import short_name, short_place
 
     resource = short_name(decision.resource) if decision.resource else ""
-    _say(" ".join(filter(None, (path, resource, short_place(decision)))) + f": {text}")
+    place = "" if decision.is_whole else short_place(decision)
+    _say(" ".join(filter(None, (path, resource, place))) + f": {text}")
 
 
 def _merge_as_git(git: Git, arguments: Arguments, *options: str) -> tuple[bytes | None, int]:

@@ -104,7 +104,9 @@ def _fix(git: Git, root: Path, state: MergeState, package: str, inner: set[str])
     sides: Sides[Tree] = Sides(*(tree.below(package, without=inner) for tree in trees))
     settings = read_settings(git)
     config = load_config(root / package, {"prefer_newer": settings.prefer_newer})
-    policy = Policy(protected=config.protected, prefer_newer=config["prefer_newer"])
+    policy = Policy(
+        protected=config.protected, prefer_newer=config["prefer_newer"], matching=config["matching"]
+    )
     stage(git, root, package, remerge(sides, MarkerForm(settings.style), policy=policy))
 
 

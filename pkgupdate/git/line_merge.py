@@ -6,16 +6,22 @@ structural merge takes over if the lines hide a real collision or produce a dupl
 
 from __future__ import annotations
 
+import posixpath
 from collections import Counter
 from collections.abc import Hashable, Iterator
 
+from pkgupdate import profiles
 from pkgupdate.document.document import Document
 from pkgupdate.document.stream import Stream
-from pkgupdate.document.values import MISSING, Value, key_text
+from pkgupdate.document.values import MISSING, MaybeValue, Value, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.git.two_ways import TwoWays
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
+from pkgupdate.merge.match import cli_flags
+from pkgupdate.merge.match.guesses import holds_principals, principal_of
+from pkgupdate.merge.match.item_names import profile
+from pkgupdate.merge.match.lists import profile_key
 from pkgupdate.merge.rules.unions import unions_of
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import freeze
@@ -37,11 +43,29 @@ def is_sound(text: str, texts: Sides[str], merged: TwoWays, path: str) -> bool:
             return True
         if is_kptfile(path) or any(_overrules(d, data) for d in merged.decisions):
             return False
+        renamed = {d.resource for d in resolved_by_lines(merged.decisions) if d.is_whole}
+        if renamed and renamed & _principals(_documents(texts.original)):
+            return False
         ours, theirs = (_duplicates(_documents(side)) for side in texts[1:])
         return _duplicates(result) <= ours | theirs
     except DocumentError:  # acceptable only if it was invalid before, and just whitespace differs
         is_same = text.split() == merged.local.split() == merged.upstream.split()
         return is_same and not _parses(merged.local)
+
+
+def resolved_by_lines(decisions: list[Decision]) -> list[Decision]:
+    """Return the edits whose target the structural merge lost, so that only Git placed them."""
+    return [d for d in decisions if _is_deleted_and_edited(d) or _is_restructured(d)]
+
+
+def _is_deleted_and_edited(decision: Decision) -> bool:
+    return decision.rule in (Rule.DELETE_EDIT, Rule.EDIT_DELETE) and decision.kind is not Kind.KEPT
+
+
+def _is_restructured(decision: Decision) -> bool:
+    """Return whether one side converted between a list and a map that the other side edited."""
+    types = {*map(type, (decision.original, decision.upstream, decision.local))}
+    return decision.kind is Kind.COLLISION and types == {list, dict}
 
 
 def _parses(text: str) -> bool:
@@ -60,20 +84,43 @@ def _overrules(decision: Decision, data: list[Value]) -> bool:
     """Return whether a decision shows something that the line merge missed.
 
     A deletion against an edit usually means an undetected rename, which Git merged correctly.
-    It is real if Git dropped the deletion, or if the deleted value is unedited but still in use.
+    It is real if Git dropped the deletion, if the deleted value is unedited but still in use, or
+    if the edit reached a different principal or tenant.
     """
-    is_deletion = decision.rule in (Rule.DELETE_EDIT, Rule.EDIT_DELETE)
-    if is_deletion and decision.kind is not Kind.KEPT:
+    if _is_deleted_and_edited(decision):
         if decision.is_whole:
             return decision.resource in {str(identity_of(value)) for value in data}
         edited = decision.local if decision.upstream is MISSING else decision.upstream
-        return edited == decision.original or edited in _values(data)
+        is_real = edited == decision.original or edited in _values(data)
+        return is_real or _changes_principal(decision, data)
+    if _is_restructured(decision):
+        return False
     if decision.kind is Kind.COLLISION:
         return decision.subject is Subject.VALUE and decision.rule is not Rule.LIST_REPLACED
     return decision.rule in _EMBEDDED and decision.result not in _values(data)
 
 
-def _values(value: Value) -> Iterator[object]:
+def _changes_principal(decision: Decision, data: list[Value]) -> bool:
+    """Return whether the edited item's principal or tenant is missing from Git's result."""
+    parent = decision.path[:-1]
+    if decision.path and isinstance(decision.path[-1], str):
+        return holds_principals(parent)
+    old = principal_of(decision.original, parent)
+    return bool(old) and all(principal_of(value, parent) != old for value in _values(data))
+
+
+def _principals(documents: list[Document]) -> set[str]:
+    """Return the resources that are principals, or that exist once per tenant namespace."""
+    found = {identity for document in documents if (identity := identity_of(document.data))}
+    tenants = Counter(
+        (i.kind, i.name) for i in found if i.namespace not in profile("system_namespace")
+    )
+    return {
+        str(i) for i in found if i.kind in profile("principal_kind") or tenants[i.kind, i.name] > 1
+    }
+
+
+def _values(value: Value) -> Iterator[MaybeValue]:
     yield value
     if isinstance(value, dict | list):
         for part in value.values() if isinstance(value, dict) else value:
@@ -94,7 +141,11 @@ def _duplicates(documents: list[Document]) -> Counter[Hashable]:
 
 def _duplicates_in(value: Value, schema: Schema, schemas: SchemaSet) -> Iterator[Hashable]:
     if isinstance(value, list):
-        yield from _surplus([_list_key(item, schema) for item in value])
+        flags = cli_flags.flags_with_values(Sides(value, [], []))
+        items = cli_flags.group_with_values(flags, value).values()
+        yield from _surplus([_list_key(item, schema) for item in items])
+        for row in profiles.rows("matching", "key"):
+            yield from _surplus([profile_key(row, item) for item in value])
         for item in value:
             yield from _duplicates_in(item, schema.items(), schemas)
     elif isinstance(value, dict):
@@ -115,7 +166,7 @@ def _list_key(item: Value, schema: Schema) -> Hashable:
         if (rule := schema.list_rule) and rule.keys:
             return tuple(key_text(item.get(key, rule.defaults.get(key, ""))) for key in rule.keys)
         return freeze(item.get("name", item))
-    return freeze(item)
+    return posixpath.normpath(item) if isinstance(item, str) else freeze(item)
 
 
 def _surplus(keys: list[Hashable]) -> Iterator[Hashable]:

@@ -36,12 +36,14 @@ class TwoWays:
 
     decisions: those of the merge that ours wins.
     spans: ranges of our lines whose differences form a single conflict.
+    guesses: if the text is Git's line merge, the decisions that it settled by position alone.
     """
 
     upstream: str
     local: str
     decisions: list[Decision] = field(default_factory=list)
     spans: Sequence[tuple[int, int]] = ()
+    guesses: Sequence[Decision] = ()
 
     @property
     def is_clean(self) -> bool:

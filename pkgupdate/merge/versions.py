@@ -7,12 +7,14 @@ an image tag, as `@v4`, or in a string under a key that ends in `version` or `ta
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Iterator
 from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.document.values import MaybeValue, key_text
+from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.paths import Path
-from pkgupdate.references.image_ref import full_name, parse_image, split_qualified
+from pkgupdate.references.image_ref import full_name, image_name, parse_image, split_qualified
 from pkgupdate.regex import regex
 
 _NUMBER: Final = regex(r"(?<![\w.])(v?\d{1,9}(?:\.\d{1,14})*)(?!\w|\.\d)((?:[-+][\w.+-]*)?)")
@@ -35,6 +37,28 @@ def compare_versions(one: MaybeValue, other: MaybeValue, path: Path = ()) -> int
     if not isinstance(one, str) or not isinstance(other, str):
         return 0
     return _compare_strings(one, other, path[-1] if path and isinstance(path[-1], str) else "")
+
+
+def downgrades_in(decisions: Iterable[Decision]) -> Iterator[Decision]:
+    """Yield collisions that lower a local version, unless its chart or image is replaced too."""
+    places = [place for decision in decisions for place in decision.places]
+    replaced = {(d.file, d.resource, d.path[:-1]) for d in places if _replaces_owner(d)}
+    for d in places:
+        is_automatic = d.kind is Kind.COLLISION and d.rule is not Rule.CHOICE
+        is_comparable = not d.is_secret and (d.file, d.resource, d.path[:-1]) not in replaced
+        if is_automatic and is_comparable and compare_versions(d.result, d.local, d.path) < 0:
+            yield d
+
+
+def _replaces_owner(d: Decision) -> bool:
+    return (
+        bool(d.path)
+        and d.path[-1] in profiles.names("merge_rules", "versioned_by")
+        and isinstance(d.result, str)
+        and isinstance(d.local, str)
+        and not is_same_image(image_name(d.result), image_name(d.local))
+        and not compare_versions(d.result, d.local, d.path)
+    )
 
 
 def _compare_strings(one: str, other: str, key: str) -> int:

@@ -52,11 +52,23 @@ def common_strings(
     """Return the shared features, or None if any changed by more than replacing `old` by `new`."""
     added = other - one
     paths = {path for path, _ in added}
-    name = rf"(?<![^\W_]){re.escape(old)}(?![^\W_])"
     for path, text in one - other:
-        if path in paths and not (old in text and (path, new.join(re.split(name, text))) in added):
+        if path in paths and not (old in text and (path, _renamed(text, old, new)) in added):
             return None
     return {(path, text) for path, text in one & other if path[:1] not in _BOILERPLATE}
+
+
+def similarity_after_rename(one: Features, other: Features, old: str, new: str) -> float:
+    """Score two resources, counting labels and other values that follow the name as unchanged."""
+    renamed: Features = Counter(
+        (path, text if (path, text) in other or not old else _renamed(text, old, new))
+        for path, text in one.elements()
+    )
+    return similarity(renamed, other)
+
+
+def _renamed(text: str, old: str, new: str) -> str:
+    return new.join(re.split(rf"(?<![^\W_]){re.escape(old)}(?![^\W_])", text))
 
 
 def _leaves(data: MaybeValue, path: tuple[str, ...]) -> Iterator[Feature]:

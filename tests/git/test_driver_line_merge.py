@@ -6,6 +6,7 @@ import pytest
 from git_repository import Repository, use_driver
 
 from pkgupdate.git.driver import main
+from pkgupdate.git.hook_run import run_hook
 from pkgupdate.git.markers import take_side
 
 CASES = Path(__file__).parents[2] / "testdata" / "cases" / "rules"
@@ -66,11 +67,50 @@ def test_a_comment_block_merges_when_git_conflicts_elsewhere() -> None:
     assert drive(text(1, 1, 1, 1), text(2, 1, 2, 1), text(1, 2, 1, 3)) == (0, text(2, 2, 2, 3))
 
 
-def test_an_edit_follows_a_rename_that_only_git_sees() -> None:
+def test_an_edit_follows_a_rename_that_only_git_sees(capsys: pytest.CaptureFixture[str]) -> None:
     def renamed(text: str) -> str:
         return text.replace("web", "store").replace("Pod", "Sandbox")
 
     assert drive(POD, renamed(POD), OURS) == (0, renamed(OURS))
+    assert "Pod web: heuristic-match" in capsys.readouterr().err
+
+
+def test_a_guess_is_reported_with_gits_formatting(capsys: pytest.CaptureFixture[str]) -> None:
+    text = "- database: {}\n  bucket: s3://a\n  size: {}\n  every: day\n  zone:{}a\n".format
+    assert drive(text("a", 1, "  "), text("b", 1, " "), text("a", 2, "  ")) == (
+        0,
+        text("b", 2, " "),
+    )
+    assert "heuristic-match" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    "base",
+    [
+        "subjects:\n- name: alice\n  kind: ServiceAccount\n  namespace: one\n",
+        "- tenantID: alice\n  url: http://a/b\n  plan: one\n",
+        "- who: {kind: User, name: alice}\n  url: http://a/b\n  plan: one\n",
+        "users:\n  alice:\n    shell: sh\n    role: one\n",
+        "apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: alice\nsecrets:\n- name: one\n",
+        "---\n".join(before("spec", f"  namespace: {name}\n") for name in ("carol", "alice")),
+    ],
+)
+def test_git_does_not_move_an_edit_to_a_different_principal(base: str) -> None:
+    assert drive(base, base.replace("alice", "bob"), base.replace("one", "two"))[0] == 1
+
+
+@pytest.mark.parametrize(
+    ("key", "ours", "theirs"), [("resources", "c", "./c/"), ("args", "--c=d", "--c\n- d")]
+)
+def test_one_addition_in_two_forms_appears_once(key: str, ours: str, theirs: str) -> None:
+    base = f"{key}:\n- a\n- b\n"
+    local = base.replace("- a", f"- {ours}\n- a")
+    assert drive(base, f"{base}- {theirs}\n", local, "kustomization.yaml") == (0, local)
+
+
+def test_an_edit_follows_a_list_under_a_new_key() -> None:
+    base, ours = "- a\n- b\n", "- a\n- c\n"
+    assert drive(base, f"repos:\n{base}", ours) == (0, f"repos:\n{ours}")
 
 
 @pytest.mark.parametrize(
@@ -162,3 +202,21 @@ def test_prefer_newer(repository: Repository, versions: tuple[str, str]) -> None
     assert done.returncode == 0
     assert "higher version" in done.stderr
     assert repository.read("shop/web.yaml") == POD.replace("1.0.0", "1.10.0 # 1.10.0")
+
+
+def test_a_downgrade_by_on_conflict_is_reported(repository: Repository) -> None:
+    branches(repository, *(POD.replace("1.0.0", v) for v in ("1.1.0", "1.2.0")))
+    done = repository.run("git", "-c", "pkgupdate.onConflict=theirs", "merge", "theirs")
+    assert done.returncode == 0 and "version-downgrade" in done.stderr
+
+
+def test_the_hooks_fix_does_not_override_protection(repository: Repository) -> None:
+    kptfile = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: shop\n"
+    repository.commit("package", {"shop/Kptfile": kptfile})
+    branches(repository, THEIRS, OURS)
+    repository.run("git", "merge", "theirs")
+    (repository.path / "shop/web.yaml").write_text(f"{BOTH}---\n{BOTH}")
+    repository.git("add", "shop")
+    assert run_hook(fix=True, directory=repository.path).findings
+    text = repository.read("shop/web.yaml")
+    assert (take_side(text, "ours"), take_side(text, "theirs")) == (OURS, BOTH)

@@ -89,3 +89,9 @@ def test_a_downgrade_gets_a_warning() -> None:
     assert (warning.check, warning.path) == ("version-downgrade", ("image", "tag"))
     assert not merge_yaml(original, higher, lower).warnings
     assert not merge_yaml(original, lower, higher, policy=NEWER).warnings
+
+
+@pytest.mark.parametrize(("charts", "count"), [("aba", 0), ("abc", 0), ("aab", 1)])
+def test_a_replaced_chart_is_not_a_downgrade(charts: str, count: int) -> None:
+    sides = (f"chart: {chart}\nversion: 1.{n}.0\n" for n, chart in enumerate(charts))
+    assert [w.check for w in merge_yaml(*sides).warnings] == ["version-downgrade"] * count

@@ -22,7 +22,7 @@ _ASSIGNMENT: Final = {
         rf"(?P<raw>(?:[^\\\r\n]|\\\r?\n|\\.)*+){_END}"
     ),
     "env": regex(
-        r"(?P<prefix>[ \t]*+(?:export[ \t]++)?(?P<key>[\w.-]++)[ \t]*+=[ \t]*+)"
+        r"(?P<prefix>[ \t]*+(?:export[ \t]++)?(?P<key>[\w.-]++)[ \t]*+(?:=[ \t]*+|(?=\r?\n)))"
         rf"""(?P<raw>(?:"(?:[^"\\]|\\[\s\S])*+"|'[^']*+'|(?!["']))[^\r\n]*+)(?<!\\){_END}"""
     ),
     "ini": regex(

@@ -12,7 +12,12 @@ from pkgupdate.merge.slots import freeze
 from pkgupdate.regex import regex
 
 _FLAG: Final = regex("--?[A-Za-z]")
-_FLAG_VALUE: Final = regex(r"(--?[A-Za-z][^=]*)=(?:[^=]+\Z|.*\n)")
+_FLAG_KEY: Final = regex(
+    r"--?([A-Za-z][^=]*)=(?:[^=]+\Z|.*\n)"  # --port=80, or -c with a script
+    r"|--?([A-Za-z][^=]*=[^=]+)="  # --set=a=b
+    r"|--(?:no-)?([A-Za-z][\w.-]*)(?: [^=]+)?\Z"  # --tls, --no-tls, "--port 80"
+    r"|-(Xm[sx])\d"  # the JVM's heap sizes
+)
 _ASSIGNMENT: Final = regex(r"([A-Za-z_][\w./-]*)=(?![=~])")
 _SHELL: Final = regex("(.*/)?[a-z]*sh")
 _SCRIPT_FLAG: Final = regex("-[a-z]*c")
@@ -47,12 +52,20 @@ def has_script(items: list[Value]) -> bool:
 def assigned_keys(items: list[Value]) -> list[Hashable]:
     """Return the key that each item assigns, as `--port=80` or `LEVEL=info` does, or else ''.
 
-    `--set=a=b` has none, since it is usually repeatable, but `-c` with a script has. Among flags,
-    `a=b` is a value and has no key.
+    `--set=a=b` is usually repeatable, so its key includes `a`. Among flags, `a=b` is a value and
+    has no key.
     """
-    pattern = _FLAG_VALUE if any(map(is_flag, items)) else _ASSIGNMENT
-    found = (pattern.match(item) if isinstance(item, str) else None for item in items)
+    if any(map(is_flag, items)):
+        return ["" if may_take_value(items, i) else _flag_key(v) for i, v in enumerate(items)]
+    found = (_ASSIGNMENT.match(item) if isinstance(item, str) else None for item in items)
     return [match[1] if match else "" for match in found]
+
+
+def _flag_key(item: Value) -> str:
+    """Normalize a flag's name. Kubernetes components treat `-a_b` and `--a-b` as one flag."""
+    match = _FLAG_KEY.match(item) if isinstance(item, str) else None
+    name, sign, entry = "".join(match.groups("") if match else ()).partition("=")
+    return name and f"--{name.replace('_', '-')}{sign}{entry}"
 
 
 def may_take_value(items: list[Value], index: int) -> bool:

@@ -61,7 +61,7 @@ class Guesses(NamedTuple):
             return True
         side = LOCAL if keys.upstream == keys.original else UPSTREAM
         place = (*path, key_text(keys.local))
-        if self.is_allowed and not _holds_principals(path):
+        if self.is_allowed and not holds_principals(path):
             found = matched_by(by, side, key_text(keys.original), key_text(keys[side]))
             score = round(similarity(values.original, values[side]), 2)
             self.followed[place] = found._replace(score=score)
@@ -148,14 +148,30 @@ def _is_typed(item: Value, field: str) -> bool:
     return isinstance(item, dict) and not isinstance(item.get(field, ""), str)
 
 
-def _holds_principals(path: Path) -> bool:
+def holds_principals(path: Path) -> bool:
+    """Return whether the entries of the list or map at `path` are principals or tenants."""
     return bool(path) and path[-1] in profile("principal_list")
 
 
+def is_principal_field(field: str) -> bool:
+    """Return whether a field names a principal or tenant, as `tenantID` and `tenant_id` do."""
+    return field.lower().replace("_", "").replace("-", "") in profile("principal")
+
+
+def principal_of(item: MaybeValue, path: Path) -> dict[Value, Value]:
+    """Return the fields that name the principal or tenant of an item of the list at `path`."""
+    if not isinstance(item, dict):
+        return {}
+    is_principal = holds_principals(path) or item.get("kind") in profile("principal_kind")
+    found = {}
+    for key, value in item.items():
+        if is_principal_field(key_text(key)) or (is_principal and key in ("kind", "name", "id")):
+            found[key] = value
+        elif isinstance(value, dict) and value.get("kind") in profile("principal_kind"):
+            found[key] = value.get("name", "")
+    return found
+
+
 def _is_other_principal(old: Value, new: Value, path: Path) -> bool:
-    if not isinstance(old, dict) or not isinstance(new, dict):
-        return False
-    fields = profile("principal")
-    if _holds_principals(path) or old.get("kind") in profile("principal_kind"):
-        fields = (*fields, "kind", "name", "id")
-    return any(field in old and field in new and old[field] != new[field] for field in fields)
+    before, after = principal_of(old, path), principal_of(new, path)
+    return any(before[field] != after[field] for field in before.keys() & after.keys())

@@ -44,6 +44,7 @@ from pkgupdate.merge.policy import Refinements
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, SlotSides, collection_in, freeze, is_list, with_names
 from pkgupdate.paths import Keyed, Segment
+from pkgupdate.references.fields import get
 from pkgupdate.references.image_fields import overrides_image
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import ListRule, Schema, is_field_name
@@ -104,16 +105,18 @@ def _by_image_suffix(m: RowMatcher) -> Pairs[Row]:
             yield old, new
 
 
+def profile_key(row: profiles.Row, item: Value) -> Hashable:
+    """Return an item's key under one `[[key]]` row of the profile, or None if it lacks a field."""
+    if any(get(item, field) is None for field in row["names"]):
+        return None
+    defaults = row.get("defaults", {})
+    return freeze([get(item, f) or defaults.get(f, NULL) for f in (*row["names"], *row["with"])])
+
+
 def _by_profile_key(m: RowMatcher) -> Pairs[Row]:
     """Propose items that agree in one of the keys of the profile, such as `id`."""
-
-    def key_of(row: profiles.Row, item: Value) -> Hashable:
-        if not isinstance(item, dict) or not all(field in item for field in row["names"]):
-            return None
-        return freeze([item.get(field, NULL) for field in (*row["names"], *row["with"])])
-
     rows = profiles.rows("matching", "key") if m.new else ()
-    return dict.fromkeys(pair for row in rows for pair in m.by_unique(partial(key_of, row)))
+    return dict.fromkeys(pair for row in rows for pair in m.by_unique(partial(profile_key, row)))
 
 
 def _by_only_key(m: RowMatcher) -> Pairs[Row]:
@@ -127,8 +130,12 @@ def _by_only_key(m: RowMatcher) -> Pairs[Row]:
 
 
 def _by_similarity_to_deleted(m: RowMatcher) -> Pairs[Row]:
-    """Propose a moved and edited item that the other side deleted, so that the two collide."""
-    olds, news = ([row for row in side if row.count(None) == 2] for side in (m.old, m.new))
+    """Propose a moved and edited item that the other side deleted, so that the two collide.
+
+    Single words are left out: similar names or addresses are usually different things.
+    """
+    rows = {row for row, item in m.item.items() if not isinstance(item, str) or " " in item}
+    olds, news = ([r for r in side if r in rows and r.count(None) == 2] for side in (m.old, m.new))
     for a, b in product(olds, news) if len(olds) * len(news) <= MAX_ITEM_PAIRS else ():
         old, new = m.item[a], m.item[b]
         if similarity(old, new, ignore_extra=True) >= SIMILAR_MOVED_ITEM:
@@ -244,7 +251,8 @@ def _match_unkeyed(sides: SlotSides, items: Items, refinements: Refinements) -> 
     )
     if refinements.follows_names and dict in types:
         matching = join_rows(matching, items, KEY_PASSES, _CHANGED + _ADDED)
-        matching = join_rows(matching, items, [MOVED] if types == {dict} else ())
+    if refinements.follows_names and types <= {dict, str}:
+        matching = join_rows(matching, items, [MOVED])
     return matching
 
 

@@ -83,15 +83,18 @@ def _insertions(
             above = was.get(j, 0) - 1
             is_rewrite = above in in_local and above not in in_upstream and not original[above].path
             at = in_local[above] if is_rewrite else shared[j]
-            comments[at], pending = _without_double_blank(pending, local, at), []
+            comments[at], pending = pending, []
             point = _after_additions(local, shared[j] + 1, known)
         elif statement.path in merged:
             keys[point] += [*pending, statement]
             pending = []
         elif j not in was and (not owners[j] or owners[j] in merged):
             pending.append(statement)
-    comments[len(local)] = _without_double_blank(pending, local, len(local))
-    return {at: keys[at] + comments.get(at, []) for at in {*keys, *comments}}
+    comments[len(local)] = pending
+    return {
+        at: _without_double_blank(keys[at] + comments.get(at, []), local, at)
+        for at in {*keys, *comments}
+    }
 
 
 def _without_double_blank(new: list[Statement], local: list[Statement], at: int) -> list[Statement]:

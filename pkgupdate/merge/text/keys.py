@@ -17,7 +17,9 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.text.key_layout import lay_out
 from pkgupdate.merge.three_way import Outcome, contested, decide
+from pkgupdate.regex import regex
 
+_VARIABLE = regex(r"\$\{?(\w+)")
 JudgeKey: TypeAlias = Callable[[Outcome, Name, Sides[MaybeValue]], Verdict]
 
 
@@ -40,14 +42,34 @@ def merge_keys(texts: Sides[str], format: str, judge: JudgeKey) -> KeyMerge | No
     values = {path: s.value for path, s in merged.items() if s.value is not MISSING}
     for text in _candidates(texts, files, merged):
         result = parse_config(text, format)
-        if result and result.values == values:
+        if result and result.values == values and not _breaks_order(files, result, format):
             return KeyMerge(text, decisions)
     return None
 
 
+def _breaks_order(files: Sides[ConfigFile], result: ConfigFile, format: str) -> bool:
+    """Return whether an env file newly uses a variable above its definition, where it is empty."""
+    if format != "env" or not (found := _forward_references(result)):
+        return False
+    return bool(found.difference(*map(_forward_references, files[1:])))
+
+
+def _forward_references(file: ConfigFile) -> set[tuple[Name, str]]:
+    position = {path: i for i, path in enumerate(file.named)}
+    return {
+        (path, name)
+        for path, statement in file.named.items()
+        for name in _VARIABLE.findall(statement.raw)
+        if position.get((name,), -1) > position[path]
+    }
+
+
 def breaks_format(texts: Sides[str], merged: str, format: str) -> bool:
-    """Return whether a line merge of valid texts is invalid or repeats a key."""
-    return not parse_config(merged, format) and all(parse_config(text, format) for text in texts)
+    """Return whether a line merge of valid texts is invalid, or repeats or misorders keys."""
+    original, upstream, local, result = (parse_config(text, format) for text in (*texts, merged))
+    if not (original and upstream and local):
+        return False
+    return not result or _breaks_order(Sides(original, upstream, local), result, format)
 
 
 def _candidates(

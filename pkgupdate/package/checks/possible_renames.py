@@ -14,7 +14,7 @@ from pkgupdate.merge.decisions import Place, Rule
 from pkgupdate.merge.match.same_item import shares_words
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.similarity import line_features
+from pkgupdate.package.similarity import line_features, similarity_after_rename
 
 MAX_NEW_IN_FILE: Final = 3
 """A shared file is no evidence of a rename if it gained more resources of the kind than this."""
@@ -64,7 +64,7 @@ def returning_resources(ctx: CheckContext) -> Iterator[Finding]:
                 if not ctx.local.may_hide(kind[1], _name(old))
                 if shares_words(_name(old), _name(resource))
                 or (old.path == resource.path and len(new) <= MAX_NEW_IN_FILE)
-                if similarity(old.features, resource.features) >= SIMILAR_CONTENT
+                if _resembles(old, resource)
             )
             if (old := next(related, None)) and (
                 "possible-rename",
@@ -132,9 +132,14 @@ def _similar_resources(old: Resource, same_name: list[Resource], new: _Groups) -
             *of_other_kind,
             *(in_same_file if len(in_same_file) <= MAX_NEW_IN_FILE else ()),
         ]
-        if similarity(old.features, resource.features) >= SIMILAR_CONTENT
+        if _resembles(old, resource)
     ]
     return " or ".join(dict.fromkeys(successors))
+
+
+def _resembles(old: Resource, new: Resource) -> bool:
+    score = similarity_after_rename(old.features, new.features, _name(old), _name(new))
+    return score >= SIMILAR_CONTENT
 
 
 def _similar_file(old: Resource, new: _Groups) -> str:

@@ -179,7 +179,9 @@ class FileMerger:
                 return self._lines(file, texts, upstream, local, outcome, decisions)
             outcome = outcome._replace(rule=Rule.BINARY, winner="local")
             what = next(words for kind, words in _NO_LINES.items() if kind in kinds)
-            if what == "binary" and route_of(file.path) is not Route.PLAIN:
+            if what == "binary" and (
+                format_of(file.path) or route_of(file.path) is not Route.PLAIN
+            ):
                 invalid = next(content for content in contents[::-1] if decode(content) is None)
                 what += f" ({decoding_problem(invalid)[1]})"
             note = (

@@ -18,8 +18,11 @@ from pkgupdate.package.load.identity import Identity, identity_of, identity_of_p
 from pkgupdate.package.load.sources import Source, Sources
 from pkgupdate.regex import regex
 
-_ITEMS = regex(r"(?m)^items:[ \t]*\r?\n((?:[ \t]*(?:#.*)?\r?\n)*( *- +).*\n(?:[ #\r-].*\n|\n)*)")
+_ITEMS = regex(
+    r"(?m)^items:[ \t]*(?:#.*)?\r?\n((?:[ \t]*(?:#.*)?\r?\n)*( *- +).*\n(?:[ #\r-].*\n|\n)*)"
+)
 """The block of items, and the prefix of each item's first line."""
+_COMMENT = regex(r"(?<!\S)#(?! kpt-merge:).*\n")
 
 
 def align_lists(sources: Sources, paths: Iterable[str]) -> None:
@@ -104,12 +107,14 @@ def _unwrapped(source: Source, path: str) -> str | None:
 
 
 def _as_documents(part: Part) -> str:
+    """Split a List. Comments on its own fields move to the top."""
     text = _terminated(part.text)
     if not (block := _ITEMS.search(text)):
         return text
     header, frame = cut_header(text[: block.start()])
-    if "#" in frame + text[block.end() :]:
-        return text  # a comment on the List itself would be lost
+    header += "".join(
+        _COMMENT.findall(frame + block[0].removesuffix(block[1]) + text[block.end() :])
+    )
     dash, separator = block[2], "---\r\n" if "\r\n" in text else "---\n"
     start = rf"(?m)((?:^ {{0,{dash.index('-')}}}#.*\n)*)^{dash}"
     items = re.sub(start, lambda m: separator + m[1] + " " * len(dash), block[1])

@@ -11,11 +11,13 @@ from typing import Final
 from pkgupdate.matching.engine import Pairs, Pass
 from pkgupdate.matching.scores import Features, similarity
 from pkgupdate.matching.thresholds import MAX_RENAME_PAIRS, SIMILAR_IN_PLACE
+from pkgupdate.merge.match.guesses import is_principal_field
 from pkgupdate.merge.match.item_names import fits_pattern, profile
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match.rename_evidence import contradicts_rename, name_of
 from pkgupdate.package.match.resource_passes import ResourceMatcher, ResourcePass
 from pkgupdate.package.match.surroundings import kind_of
+from pkgupdate.package.similarity import similarity_after_rename
 
 POSITION: Final[ResourcePass] = Pass("resource-position", "heuristic")
 
@@ -72,21 +74,30 @@ def _content(resource: Resource) -> Features:
     )
 
 
+def _images(resource: Resource) -> set[str]:
+    return {text for path, text in resource.strings if path[-1:] == ("image",)}
+
+
 def _score(old: Resource, new: Resource) -> float:
+    """Score the content. Labels may follow the name if a workload still runs the same images."""
+    if _images(old) and _images(old) == _images(new):
+        return similarity_after_rename(_content(old), _content(new), name_of(old), name_of(new))
     return similarity(_content(old), _content(new))
 
 
 def _must_not_follow(old: Resource, new: Resource) -> bool:
     """Return whether the new name means a different principal, target or store of data."""
     assert old.identity
-    kind, fields = old.identity.kind, {*profile("attachment"), *profile("principal")}
+    kind = old.identity.kind
+    changed = {field for path, _ in old.strings - new.strings for field in path}
     return (
         name_of(old) == name_of(new)
         or old.role != new.role
         or (old.is_named_by_setters and new.is_named_by_setters)
         or kind in profile("principal_kind")
         or fits_pattern("stateful_pattern", kind)
-        or any(fields.intersection(path) for path, _ in old.strings - new.strings)
+        or not changed.isdisjoint(profile("attachment"))
+        or any(map(is_principal_field, changed.difference(profile("runs_as"))))
     )
 
 

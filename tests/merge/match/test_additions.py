@@ -32,6 +32,17 @@ def test_a_flag_keeps_one_value_in_either_form(original: str, winner: str) -> No
     ("old", "upstream", "local", "is_one"),
     [
         ("A=1", "OPTS=-Da=1", "OPTS=-Da=2", True),
+        ("--a", "--v=1", "-v=2", True),
+        ("--a", "--tls", "--tls=false", True),
+        ("--a", "--color", "--no-color", True),
+        ("--a", "--log_dir=a", "--log-dir=b", True),
+        ("--a", "--port 80", "--port=81", True),
+        ("--a", "--set=b=1", "--set=b=2", True),
+        ("--a", "-Xmx1g", "-Xmx2g", True),
+        ("--a", "-Xmx1g", "-Xms1g", False),
+        ("{a: 1}", "{destination: {host: b}, w: 1}", "{destination: {host: b}, w: 2}", True),
+        ("{a: 1}", "{destination: {host: b}}", "{destination: {host: b, subset: x}}", False),
+        ("{a: 1}", "{name: b, kind: Service, weight: 1}", "{name: b, weight: 2}", True),
         ("A=1", "B=1", "C=1", False),
         ("--set, a=1", "--set, b=1", "--set, c=1", False),
         ("{name: a}", "{name: b, id: x}", "{name: c, id: x}", True),
@@ -75,3 +86,8 @@ def test_a_moved_and_edited_item_without_a_key_collides_with_its_deletion() -> N
 def test_rename_detection_accepts_tagged_collections(form: str, tagged: str) -> None:
     sides = (form % (name, tagged, n) for name, n in (("Old", 1), ("New", 1), ("Old", 2)))
     assert merge(*sides).text == form % ("New", tagged, 2)
+
+
+@pytest.mark.parametrize(("item", "count"), [("make all -j1", 1), ("10.0.0.1", 0)])
+def test_a_moved_and_edited_command_collides_with_its_deletion(item: str, count: int) -> None:
+    assert len(merge(f"[{item}, a, b]", "[a, b]", f"[a, b, {item}6]").collisions) == count

@@ -187,3 +187,27 @@ def test_a_custom_value(name: str, written: str) -> None:
 def test_secret_keys_are_flagged(name: str, key: str, is_secret: bool) -> None:
     (decision,) = merge_package(*({name: f"{key}={n}\n".encode()} for n in range(3))).decisions
     assert decision.is_secret is is_secret
+
+
+def test_a_new_paragraph_keeps_its_blank_line() -> None:
+    upstream = "A=1\n\nN=1\n\nB=2\nC=1\n"
+    text, _ = merge(".env", "A=1\n\nB=1\nC=1\n", upstream, "A=1\n\nB=1\nC=2\n")
+    assert text == upstream.replace("C=1", "C=2")
+
+
+@pytest.mark.parametrize("embedded", [False, True])
+def test_an_env_variable_without_a_value_is_a_key(embedded: bool) -> None:
+    base = "A=1\nHOME\nB=1\n"
+    text, kinds = merge("a.env", base, f"{base}N=1\n", f"N=2\n{base}", embedded=embedded)
+    assert (text.count("N="), kinds) == (1, {("N",): "collision"})
+
+
+def test_a_variable_is_not_used_above_its_definition() -> None:
+    local = "A=1\nB=2\nN=1\n"
+    text, kinds = merge("a.env", "A=1\nB=2\n", "N=1\nA=${N}\nB=2\n", local)
+    assert (text, [*kinds.values()]) == (local, ["collision"])
+
+
+def test_a_latin_1_file_collides_with_the_cause() -> None:
+    merged = merge_package(*({"a.properties": b"a=\xe9%d\n" % n} for n in range(3)))
+    assert "Latin-1" in merged.decisions[0].note

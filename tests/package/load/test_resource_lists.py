@@ -52,3 +52,11 @@ def test_edits_of_both_sides_meet(listed: str, other: str, newline: str) -> None
 def test_an_unedited_file_takes_upstreams_form() -> None:
     original, upstream = version("list", "a", "b"), version("documents", "c", "b")
     assert texts(original, merge(original, upstream, original)) == upstream
+
+
+@pytest.mark.parametrize("line", ["# note\nitems:", "items: # note"])
+def test_a_comment_on_the_list_survives_a_split(line: str) -> None:
+    local = {"all.yaml": version("list", "a", "c")["all.yaml"].replace("items:", line)}
+    merged = texts(local, merge(version("list", "a", "b"), version("files", "d", "b"), local))
+    assert objects(merged) == objects(version("files", "d", "c"))
+    assert "# note" in "".join(merged.values())

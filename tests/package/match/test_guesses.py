@@ -216,3 +216,18 @@ def test_case(case: Path) -> None:
     ]
     assert len(collisions(result)) == settings["expected_conflicts"]
     assert all(word in repr(collisions(result)) for word in settings["must_report"])
+
+
+@pytest.mark.parametrize("image", ["nginx", "redis"])
+def test_labels_may_follow_the_new_name_of_a_workload(image: str) -> None:
+    text = (
+        "apiVersion: v1\nkind: Pod\nmetadata: {{name: {0}, labels: {{a: {0}, b: {0}}}}}\n"
+        "spec: {{priority: {1}, hostname: {0}, containers: [{{name: {0}, image: {2}}}]}}\n"
+    ).format
+    sides = ("web", 1, "nginx"), ("web", 2, "nginx"), ("shop", 1, image)
+    original, upstream, local = ({"a.yaml": text(*side)} for side in sides)
+    result, follows = merge(original, upstream, local), image == "nginx"
+    assert texts(local, result) == {"a.yaml": text("shop", 2 if follows else 1, image)}
+    assert ("heuristic-match" if follows else "possible-rename") in {
+        w.check for w in result.warnings
+    }
