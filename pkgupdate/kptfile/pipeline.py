@@ -33,7 +33,7 @@ from pkgupdate.merge.match.item_names import KeyOf, by_name, keys_of
 from pkgupdate.merge.match.lists import RowPass, join_renamed, join_rows, match_by_key
 from pkgupdate.merge.match.rows import Matching, items_of
 from pkgupdate.merge.match.similarity import similarity
-from pkgupdate.merge.policy import OnConflict, Policy
+from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.unions import FUNCTION
 from pkgupdate.merge.rules.values import content_of
@@ -88,12 +88,14 @@ def merge_kptfiles(
     policy: Policy,
     *,
     is_root: bool,
+    is_fork: bool = False,
     moved: MaybeValue = MISSING,
 ) -> list[Decision]:
     """Merge a Kptfile. Raises DocumentError as `merge_documents` does.
 
     is_root: this is the package being updated, which keeps its name, `upstream` and `upstreamLock`.
         A subpackage merges those fields, but keeps both sections if both sides changed its source.
+    is_fork: local is a fork, not a branch, so a subpackage keeps its `inventory` too.
     moved: the original function whose config upstream moved between the Kptfile and a file. Local
         edits of that config are merged in its new location.
     """
@@ -103,7 +105,7 @@ def merge_kptfiles(
     diverged = None if is_root else judge_upstream_ref(data, place, policy)
     diverged = diverged if diverged and diverged.winner == "local" else None
     own = OWN_FIELDS if is_root else _local_status(data)
-    if policy.on_conflict is OnConflict.RULES and _has_own_inventory(data):
+    if is_fork:
         own = (*own, ("inventory",))
     walk = Walk(
         sides,
@@ -133,11 +135,6 @@ def judge_upstream_ref(
         return None
     case = Case(place, ("upstream", "git"), values=follows)
     return judge(outcome._replace(winner="local"), policy, case, at)
-
-
-def _has_own_inventory(kptfiles: Sides[MaybeValue]) -> bool:
-    original, _, local = (k.get("inventory") if isinstance(k, dict) else None for k in kptfiles)
-    return local not in (None, original)
 
 
 def _local_status(kptfiles: Sides[MaybeValue]) -> tuple[Path, ...]:

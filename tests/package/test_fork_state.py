@@ -85,3 +85,9 @@ def test_a_header_comment_survives_joining_files(
     )
     assert "".join(files.values()).count("# ours") == 1
     assert files[target].count("kind: ConfigMap") == 2
+
+
+@pytest.mark.parametrize("own", ["", "inventory:\n  name: old\n"])
+def test_an_unedited_subpackage_keeps_its_inventory(own: str) -> None:
+    fork, upstream = ({"db/Kptfile": KPTFILE + text} for text in (own, "inventory:\n  name: a\n"))
+    assert merge(fork, upstream, fork) == (fork, [])

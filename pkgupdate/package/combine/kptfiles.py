@@ -6,6 +6,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.errors import DocumentError, Location
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
 from pkgupdate.kptfile.pipeline import merge_kptfiles
 from pkgupdate.kptfile.rewrite import with_fields_of
@@ -24,7 +25,7 @@ from pkgupdate.package.tree import FileKind, FileState
 
 
 def merge_kptfile(
-    path: str, sources: Sources, files: FileMerger, policy: Policy, *, is_root: bool
+    path: str, sources: Sources, files: FileMerger, policy: Policy, *, is_fork: bool
 ) -> FileMerge:
     """Merge the Kptfile at `path`.
 
@@ -32,6 +33,7 @@ def merge_kptfile(
     layout and comments are not edits, because kpt rewrites them. An unmergeable Kptfile collides.
     Raises DocumentError `too-large`.
     """
+    is_root = is_fork and path == KPTFILE
     entries = sources.map(lambda source: source.entry(path))
     local = sources.local.state(path)
     if entries.original == entries.upstream or (is_root and entries.upstream is None):
@@ -44,22 +46,26 @@ def merge_kptfile(
         assert outcome is not None
         return files.choose(path, outcome)
     is_taken_whole = (
-        entries.local == entries.original and not is_root and takes_whole(policy, Place(path))
+        entries.local == entries.original
+        and not is_root
+        and takes_whole(policy, Place(path))
+        and not (is_fork and any("inventory:" in (s.text(path) or "") for s in sources))
     )
     if is_taken_whole or entries.upstream is None or local is None:
         return files.merge(Sides(path, path, path))
-    return _merge_fields(path, local, sources, files, policy, is_root)
+    return _merge_fields(path, local, sources, files, policy, is_fork)
 
 
 def _merge_fields(
-    path: str, local: FileState, sources: Sources, files: FileMerger, policy: Policy, is_root: bool
+    path: str, local: FileState, sources: Sources, files: FileMerger, policy: Policy, is_fork: bool
 ) -> FileMerge:
+    is_root = is_fork and path == KPTFILE
     try:
         documents = sources.map(lambda source: _document(source, path))
         moved = moved_setters(path, sources, policy)
         function = moved.function if moved else MISSING
         decisions = merge_kptfiles(
-            documents, Place(path, ""), policy, is_root=is_root, moved=function
+            documents, Place(path, ""), policy, is_root=is_root, is_fork=is_fork, moved=function
         )
         edits = [edit for decision in decisions for edit in decision.edits]
         assert documents.local is not None

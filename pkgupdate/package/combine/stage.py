@@ -5,7 +5,6 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
-from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.match.guesses import marked, refused
 from pkgupdate.merge.sides import Sides
@@ -79,8 +78,9 @@ def _merge_file(path: str, merger: FileMerger, loaded: Loaded) -> FileMerge:
     if route_of(path) is Route.KPTFILE:
         from pkgupdate.package.combine.kptfiles import merge_kptfile
 
-        is_root = loaded.options.is_root and path == KPTFILE
-        return merge_kptfile(path, loaded.sources, merger, loaded.policy, is_root=is_root)
+        return merge_kptfile(
+            path, loaded.sources, merger, loaded.policy, is_fork=loaded.options.is_root
+        )
     paths = Sides(path, path, path)
     if note := _why_withheld(path, loaded):
         return merger.withhold(paths, note)

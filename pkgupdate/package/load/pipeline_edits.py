@@ -21,7 +21,6 @@ from pkgupdate.references.image_ref import image_name
 Edits: TypeAlias = Set[tuple[str, str, str]]
 """The entries that functions write: the key of the enclosing map (or `ANY`), a key and a value."""
 ANY: Final = "*"
-_PAYLOAD: Final = ("data", "stringData", "binaryData")
 
 
 def pipeline_edits(local: Source, path: str) -> Edits:
@@ -62,7 +61,11 @@ def without_edits(edits: Edits, original: MaybeValue, local: Value, parent: str 
     """Return the local value with the pipeline's entries reverted to the original."""
     if isinstance(local, list) and isinstance(original, list) and len(original) == len(local):
         return [without_edits(edits, *pair, parent) for pair in zip(original, local, strict=True)]
-    if not edits or not isinstance(local, dict) or parent in _PAYLOAD:
+    if (
+        not edits
+        or not isinstance(local, dict)
+        or parent in profiles.names("pipeline_edits", "payload")
+    ):
         return local
     before = original if isinstance(original, dict) else {}
     result = {}

@@ -33,7 +33,7 @@ def match_by_position(upstream: ResourceMatcher, local: ResourceMatcher) -> None
         pairs = []
         for old, new in candidates[m].items():
             twin = other.pairs.get(old) or candidates[other].get(old)
-            score = m.scores[old, new] = _score(old, new)
+            score = m.scores[old, new] = _score(old, new, is_local=m is local)
             if twin and old in candidates[other]:
                 score = max(score, _score(twin, new))
             is_similar = score >= SIMILAR_IN_PLACE and not _must_not_follow(old, new)
@@ -78,9 +78,12 @@ def _images(resource: Resource) -> set[str]:
     return {text for path, text in resource.strings if path[-1:] == ("image",)}
 
 
-def _score(old: Resource, new: Resource) -> float:
-    """Score the content. Labels may follow the name if a workload still runs the same images."""
-    if _images(old) and _images(old) == _images(new):
+def _score(old: Resource, new: Resource, *, is_local: bool = False) -> float:
+    """Score the content. Labels may follow a local name if the workload keeps its images.
+
+    A missed upstream rename collides, but a missed local one would only stop getting updates.
+    """
+    if is_local and _images(old) and _images(old) == _images(new):
         return similarity_after_rename(_content(old), _content(new), name_of(old), name_of(new))
     return similarity(_content(old), _content(new))
 
