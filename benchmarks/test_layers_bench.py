@@ -13,11 +13,11 @@ from synthetic import resource
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.write.apply import apply_edits
+from pkgupdate.document.write.joined_check import check_text, documents_after
 from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.walk import merge_documents
-from pkgupdate.package.write_check import check_text, documents_after
 from pkgupdate.schema import SchemaSet
 
 ORIGINAL = resource(1, {})

@@ -67,7 +67,7 @@ def run_built_in(version: profiles.Row, items: Sequence[Item], config: Map) -> N
     if version["runs"] == "setters":
         for item in items:
             if MARK in item.document.text:
-                item.write_text(_apply_setters(item.document, map_at(config, "data")))
+                item.set_text(_apply_setters(item.document, map_at(config, "data")))
         return
     resources = [item.read() for item in items]
     _ON_DATA[version["runs"]](resources, config)

@@ -40,9 +40,9 @@ class Item:
         """Edit the document so that it holds this data."""
         if not same(self.read(), data):
             schema = _SCHEMAS.for_resource(str(data.get("apiVersion")), str(data.get("kind")))
-            self.write_text(write_back(self.document, data, schema))
+            self.set_text(write_back(self.document, data, schema))
 
-    def write_text(self, text: str) -> None:
+    def set_text(self, text: str) -> None:
         """Replace the document's text."""
         if text != self.document.text:
             self.document = Document(text, name=self.path)

@@ -73,13 +73,13 @@ def test_options_count_before_the_command_and_after_it(run: Run, shop: Path) -> 
     assert "\x1b[" not in run(*UPDATE).out
 
 
-def test_a_report_needs_rich_and_an_empty_one_does_not(shop: Path) -> None:
+def test_a_report_into_a_pipe_does_not_load_rich(shop: Path) -> None:
     code = "import sys; from pkgupdate.cli import main; main(sys.argv[1:])"
     code += "; print('rich' in sys.modules)"
-    for ref, expected in (("v1", "False"), ("v2", "True")):
+    for ref in ("v1", "v2"):
         command = [sys.executable, "-c", code, "update", f"shop@{ref}", "--dry-run"]
         done = subprocess.run(command, capture_output=True, text=True, check=True)
-        assert done.stdout.split()[-1] == expected, done.stdout + done.stderr
+        assert done.stdout.split()[-1] == "False", done.stdout + done.stderr
 
 
 def test_long_errors_go_on_indented_and_leave_commands_whole(

@@ -187,7 +187,8 @@ def test_what_a_merge_left_for_the_next_one() -> None:
 
 
 WRITERS = {
-    "cli/write_file.py": "asks check_write",
+    "planning/write_file.py": "asks check_write",
+    "sources/helm.py": "input for helm, in a temporary folder",
     "journal/system_calls.py": "for the journal and for `get`, which ask check_write",
     "journal/state.py": "who holds the lock of a package",
     "journal/stopped_walk.py": "where a walk stopped",
@@ -203,7 +204,7 @@ WRITERS = {
     "package/tree.py": "copies in a temporary folder, for other programs to look at",
     "package/workers.py": "pipes between processes",
     "upstream/cache.py": "the cache",
-    "provenance.history_cache.py": "the cache",
+    "provenance/history_cache.py": "the cache",
     "fleet/request_command.py": "when a host may next be called",
     "cli/commands/fleet.py": "a log",
     "cli/ask.py": "a value for the person's editor",

@@ -137,8 +137,8 @@ class Version:
     @property
     def data(self) -> dict[str, Any]:
         """What the file means."""
-        uses = {"uses": [self.resolve_target(key) for key in self.uses]} if self.uses else {}
-        return HEAD | {key: self.resolve_target(key) for key in self.values} | uses
+        uses = {"uses": [self.meant(key) for key in self.uses]} if self.uses else {}
+        return HEAD | {key: self.meant(key) for key in self.values} | uses
 
 
 @dataclass(frozen=True)
@@ -227,7 +227,7 @@ class Shared:
         return {key: becomes(key) for key in KEYS}
 
     def _merge(self, key: str, becomes: Becomes) -> Meant | None:
-        before = self.original.resolve_target(key)
+        before = self.original.meant(key)
         upstream, local = (
             self._meant(key, side, other, becomes)
             for side, other in ((self.upstream, self.local), (self.local, self.upstream))
@@ -264,21 +264,19 @@ class Shared:
         now, *others = [side for side in (upstream, local) if side != before] or [before]
         if not isinstance(before, str) or not isinstance(now, str) or others:
             return None
-        is_same = now != before and self.original.resolve_target(
-            now
-        ) == self.original.resolve_target(before)
+        is_same = now != before and self.original.meant(now) == self.original.meant(before)
         return None if is_same else now
 
     def _meant(self, key: str, side: Version, other: Version, becomes: Becomes) -> Meant | None:
         """What a key means to a side, if new aliases stand for what becomes of their anchors."""
 
         def stands_for(target: str, is_new: bool) -> Meant:
-            brought = side.resolve_target(target)
+            brought = side.meant(target)
             assert brought is not None
             if not is_new or self.original.owner(target) == self.original.owner(key):
                 return brought
-            found, before = becomes(target), self.original.resolve_target(key)
-            if found is None or other.resolve_target(key) != before:
+            found, before = becomes(target), self.original.meant(key)
+            if found is None or other.meant(key) != before:
                 raise _CollisionError
             if target in self.original.values and other.owner(target) != self.original.owner(
                 target
@@ -418,7 +416,7 @@ def _edited(rng: Random, original: Version, number: int) -> Version:
             for other in values
             if not isinstance(values[other], str)
             and not version.needs(other, key)
-            and (version.resolve_target(other) == version.resolve_target(key) or rng.random() < 0.1)
+            and (version.meant(other) == version.meant(key) or rng.random() < 0.1)
         ]
         maps = [other for other in equal if isinstance(values[other], Own)]
         if kind == "edit" and isinstance(value, Own):
@@ -433,7 +431,7 @@ def _edited(rng: Random, original: Version, number: int) -> Version:
         elif kind == "part" and (
             isinstance(value, str) or (isinstance(value, Own) and value.bases)
         ):
-            meant = version.resolve_target(key)
+            meant = version.meant(key)
             values[key] = Own(meant) if isinstance(meant, dict) else meant or 0
         elif kind == "add" and (new := [key for key in KEYS if key not in values]):
             values[new[0]] = _value(rng, version, new[0])

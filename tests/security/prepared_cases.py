@@ -27,7 +27,7 @@ from pkgupdate.report.report import report_plan
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import POLICY_FILE, parse_policy
 from pkgupdate.upstream.cache import Cache, cache_name
-from pkgupdate.upstream.failures import meaning, unexplained
+from pkgupdate.upstream.failures import classify_failure, unknown_failure
 from pkgupdate.upstream.gateway import GitFailure
 from pkgupdate.upstream.remote import parse_remote
 
@@ -87,7 +87,7 @@ def prepared_fetch(rng: Random, root: Path) -> None:
     plan_of({"Kptfile": (KPTFILE + FOLLOWS).encode()}, up, ref, rng)
     said = GitFailure("fetch", 128, damaged(rng, rng.choice(SAID).encode()).decode("latin-1"))
     remote = parse_remote("https://user:pearl@example.org/up")
-    check_text(render_error(meaning(said, remote) or unexplained(said, remote)))
+    check_text(render_error(classify_failure(said, remote) or unknown_failure(said, remote)))
 
 
 def prepared_plan(rng: Random, root: Path) -> None:

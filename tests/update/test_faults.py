@@ -145,7 +145,7 @@ def bench(
     others only wait for each other where nothing is synced."""
     alike = getattr(request, "param", ALIKE)
     if alike < ALIKE:
-        monkeypatch.setattr("pkgupdate.journal.folder._FEW", ALIKE)
+        monkeypatch.setattr("pkgupdate.journal.folder._MAX_SEQUENTIAL_SYNCS", ALIKE)
     memory = Path("/dev/shm")  # many thousand small writes: in memory where the system has that
     place = memory if os.access(memory, os.W_OK) else tmp_path
     with tempfile.TemporaryDirectory(dir=place, prefix="pkgupdate-test-") as folder:

@@ -16,8 +16,8 @@ from pkgupdate.references.fields import get, holds, paths_of, select, values
 from pkgupdate.references.index import Manifest, labels_at
 from pkgupdate.schema.quantity import quantity
 
-_WORTH_SHARING: Final = 100
-"""Fork workers from this many resources to validate."""
+_WORTH_SHARING: Final = 200_000
+"""Fork workers from this many characters to parse."""
 
 
 def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
@@ -29,7 +29,7 @@ def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
         return list(dict.fromkeys(_violations(ctx.blended[index][0], rows)))
 
     done = {}
-    if len(ctx.blended) >= _WORTH_SHARING:
+    if sum(len(new.text) for new, _ in ctx.blended) >= _WORTH_SHARING:
         from pkgupdate.package.workers import processes, shared_out
 
         done = shared_out(violations, range(len(ctx.blended)), processes())
