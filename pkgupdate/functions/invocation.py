@@ -15,7 +15,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from pkgupdate.errors import UsageError
+from pkgupdate.errors import Location, PackageError, UsageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.tree import MemoryTree, Overlay, Tree
 from pkgupdate.references.image_ref import image_name
@@ -90,7 +90,12 @@ class Invocation(NamedTuple):
         pipeline = MemoryTree({KPTFILE: text.encode(errors="replace")})
         has_kptfile = KPTFILE in tree.entries  # kpt renders only packages
         package = tree if has_kptfile else Overlay(tree, pipeline)
-        changes = run_pipelines(package, settings._replace(best_effort=False), pipeline).changes
+        try:
+            changes = run_pipelines(package, settings._replace(best_effort=False), pipeline).changes
+        except PackageError as error:
+            if error.where.file == KPTFILE:  # the entry is not in the user's Kptfile
+                error.where = Location()
+            raise
         return [change for change in changes if has_kptfile or change.path != KPTFILE]
 
     def trailer_value(self) -> str:

@@ -2,20 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Final
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode, encode_like
 from pkgupdate.document.stream import Stream
+from pkgupdate.document.values import Typed, key_text
+from pkgupdate.functions.selection import map_at
+from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.assemble.layout import with_documents
 from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.identity import identity_of
 from pkgupdate.package.load.krmignore import Ignore
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree
 from pkgupdate.patch.json_values import Map, same
-from pkgupdate.patch.kubernetes_data import resource_data
+from pkgupdate.patch.kubernetes_data import kubernetes_data, plain_key, resource_data
 from pkgupdate.patch.writeback import write_back
 from pkgupdate.schema import SchemaSet
 
@@ -34,11 +37,24 @@ class Item:
     def read(self) -> Map:
         """Return a copy of the resource as plain data."""
         data: Map = resource_data(self.document.data, self.path)
+        for field, key, word in self._boolean_words():
+            data["metadata"][field][key] = key_text(word)
         return data
+
+    def _boolean_words(self) -> Iterator[tuple[str, str, Typed]]:
+        """Yield labels and annotations such as `yes`, which functions read as strings."""
+        for field in ("labels", "annotations") if not is_kptfile(self.path) else ():
+            for key, value in map_at(self.document.data, "metadata", field).items():
+                if isinstance(value, Typed) and value.tag == "bool11":
+                    yield field, plain_key(key), value
 
     def write(self, data: Map) -> None:
         """Edit the document so that it holds this data."""
         if not same(self.read(), data):
+            for field, key, word in self._boolean_words():
+                if (found := map_at(data, "metadata", field)).get(key) == key_text(word):
+                    unquoted = {field: found | {key: kubernetes_data(word)}}
+                    data = data | {"metadata": data["metadata"] | unquoted}
             schema = _SCHEMAS.for_resource(str(data.get("apiVersion")), str(data.get("kind")))
             self.set_text(write_back(self.document, data, schema))
 

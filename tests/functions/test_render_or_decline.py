@@ -246,3 +246,12 @@ def test_apply_replacements_agrees_with_kustomize(target, tmp_path):
     (tmp_path / "r.yaml").write_text(yaml.safe_dump_all(targets()))
     built = subprocess.check_output([program("kustomize"), "build", tmp_path])
     assert replace("v0.1.2", target) == list(yaml.safe_load_all(built)) != targets()
+
+
+@pytest.mark.parametrize("word", ["y", "off"])
+def test_a_label_that_looks_like_a_boolean_is_selected_as_written(word):
+    text = f"apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  labels:\n    t: {word}\n"
+    pipeline = yaml.safe_dump_all(kptfile(LABEL | {"selectors": [{"labels": {"t": word}}]}))
+    tree = MemoryTree({"Kptfile": pipeline.encode(), "a.yaml": text.encode()})
+    (change,) = run_pipelines(tree, BUILT_IN).changes
+    assert change.after.content.decode() == text + "    a: b\n"
