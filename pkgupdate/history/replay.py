@@ -11,6 +11,8 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
+from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.stream import Stream
 from pkgupdate.errors import PackageError
 from pkgupdate.git.merge_state import GitTree, commit_tree
 from pkgupdate.git.process import Git, top_level
@@ -19,10 +21,12 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, UpstreamSection, address_of, kptfile_of, source_of
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.load.identity import identity_of_part
 from pkgupdate.package.load.sources import ancestors
 from pkgupdate.package.load.subpackages import kptfile_dirs, kptfile_in
 from pkgupdate.package.package_merge import merge_trees
-from pkgupdate.package.tree import Tree
+from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_clean, check_package
 from pkgupdate.planning.trees import Workspace
@@ -118,7 +122,7 @@ class _Replayer:
             if _is_update(pick):  # it would overwrite the restored values again
                 self._note(f"{pick.title}, skipped because it moves the upstream lock")
                 continue
-            sides = Sides(pick.before, pick.after, restored.tree(""))
+            sides = Sides(_original_of(pick, current), pick.after, restored.tree(""))
             restored.take("", self._merge(sides, winning).changes)
             self._note(f"{pick.title}, reapplied")
         # Report the net effect, in which nothing collides.
@@ -136,6 +140,32 @@ class _Replayer:
 
     def _note(self, text: str) -> None:
         self.result.notes.append(printable(text))
+
+
+def _original_of(pick: _Pick, current: Tree) -> Tree:
+    """Return the commit's parent, plus its new resources that have since changed their namespace.
+
+    The merge would otherwise add them a second time, in the old namespace.
+    """
+    files = {}
+    for path, entry in pick.after.entries.items():
+        unchanged = (pick.before.entries.get(path), current.entries.get(path))
+        if route_of(path) is not Route.RESOURCES or entry in unchanged:
+            continue
+        texts = [
+            lenient_text(tree.read(path)) if path in tree.entries else ""
+            for tree in (pick.before, pick.after, current)
+        ]
+        before, after, now = (
+            {key: p.text for p in Stream(text, name=path).parts if (key := identity_of_part(p))}
+            for text in texts
+        )
+        moved = {key.renamed("", key.name) for key in now if key not in after}
+        moved -= {key.renamed("", key.name) for key in before}
+        if known := [after[k] for k in after if k not in now and k.renamed("", k.name) in moved]:
+            documents = (text.removesuffix("\n") + "\n" for text in (texts[0], *known) if text)
+            files[path] = FileState.whole(entry.kind, "---\n".join(documents).encode())
+    return Overlay(pick.before, MemoryTree(files)) if files else pick.before
 
 
 def _picks(git: Git, name: str, target: Kptfile) -> Iterator[_Pick]:

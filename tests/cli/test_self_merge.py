@@ -59,3 +59,13 @@ def test_crlf_checkout_keeps_its_line_endings(overwritten):
     before = file.read_bytes()
     overwritten.ok("replay", "HEAD~2", "--onto", "p")
     assert file.read_bytes() == before.replace(b"a: new\r\n", b"a: mine\r\n") != before
+
+
+@pytest.mark.parametrize("file", ["own.yaml", "cm.yaml"])
+def test_an_added_resource_that_changed_its_namespace_is_not_duplicated(overwritten, file):
+    head = overwritten.read(file) + "---\n" if file == "cm.yaml" else ""
+    overwritten.edit({file: head + config_map("own", k="v")})
+    moved = overwritten.read(file).replace("name: own", "name: own\n  namespace: shop")
+    overwritten.edit({file: moved})
+    overwritten.ok("replay", "HEAD~1", "--onto", "p")
+    assert overwritten.read(file) == moved
