@@ -262,6 +262,10 @@ def _plan(
         "", root.name, repo, directory, strategy, "", "", lock.ref, lock.commit, decisions
     )
     planner = Planner(workspace, repositories, options)
+    if where:
+        from pkgupdate.planning.resource_filter import unfiltered_notes
+
+        planner.notes += unfiltered_notes(sides.upstream, sides.upstream.entries.keys())
     if repo != address.repo:
         planner.notes.append(
             "the credentials in the address are not stored; "

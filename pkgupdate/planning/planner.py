@@ -245,6 +245,10 @@ class Planner:
         plan.decisions += merged.decisions
         plan.warnings += merged.warnings
         self._note_skipped(plan)
+        if "where" in kptfile.tracking:
+            from pkgupdate.planning.resource_filter import unfiltered_notes
+
+            self.notes += unfiltered_notes(taking_part.upstream, {c.path for c in merged.changes})
 
     def _note_skipped(self, plan: PackagePlan) -> None:
         """Explain how to recover filtered changes: the lock moves past them."""

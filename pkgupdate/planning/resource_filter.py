@@ -63,6 +63,23 @@ def require_match(tree: Tree, where: str) -> None:
         )
 
 
+def unfiltered_notes(tree: Tree, written: Set[str]) -> Iterator[str]:
+    """Name the written files whose resources bypassed the filter because they cannot be parsed."""
+    paths = (p for p in _manifests(tree) if p in written and tree.entries[p].kind.is_file)
+    if invalid := sorted(path for path in paths if _hides_resources(decode(tree.read(path)) or "")):
+        names = printable(", ".join(invalid))
+        yield f"--where cannot filter templates or invalid YAML, so these are included: {names}"
+
+
+def _hides_resources(text: str) -> bool:
+    try:
+        for part in Stream(text).parts if "kind" in text else ():
+            _ = part.document.data
+    except DocumentError:
+        return True
+    return False
+
+
 class _Selector:
     def __init__(self, where: str) -> None:
         self._condition = resource_condition(where)

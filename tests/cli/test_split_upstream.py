@@ -101,3 +101,10 @@ def test_kustomization_loses_excluded_files():
     files = {"in.yaml": INSIDE, "out.yaml": OUTSIDE, "patch.yaml": OUTSIDE}
     result = select({"kustomization.yaml": text, **files})["kustomization.yaml"]
     assert yaml.safe_load(result) == {"resources": ["in.yaml"], "patches": []}
+
+
+def test_files_that_cannot_be_filtered_are_named(split):
+    invalid = {"bad.yaml": OUTSIDE + "a: [\n", "tpl.yaml": OUTSIDE + "{{ if a }}\n{{ end }}\n"}
+    split.release({"both.yaml": INSIDE, **invalid}, "v2")
+    for command in (["update", "p@v2"], ["get", f"{split.address}@v2", "q", "--where", WHERE]):
+        assert "included: bad.yaml, tpl.yaml" in " ".join(split.ok(*command).split())
