@@ -475,3 +475,20 @@ def test_page_shows_the_counts_of_a_dry_run(shop: Path, run: Run) -> None:
         page = Visitor(address).read()
     assert summary in page
     assert "upstream-only" not in page
+
+
+def test_warnings_follow_the_answers(browser: Browser, fork: Any) -> None:
+    text = "apiVersion: v1\nkind: Service\nmetadata:\n  name: a\nspec:\n  clusterIP: 10.0.0.%d\n"
+    fork.release({"a.yaml": text % 1}, "v1")
+    fork.get("v1", {"a.yaml": text % 2})
+    fork.release({"a.yaml": text % 3}, "v2")
+    page, faults = watched(browser)
+    warning = page.locator(".warnings", has_text="immutable-field")
+    with reviewing("p@v2", cwd=fork.local) as (_, address):
+        page.goto(address)
+        warning.wait_for()
+        page.locator(".card button[value=local]").click()
+        warning.wait_for(state="detached")
+        page.get_by_role("button", name="Undo").click()
+        assert "Delete the Service" in warning.inner_text()
+        assert faults == []

@@ -291,3 +291,18 @@ def test_merge_requests_on_gitlab(
     assert fields["target_branch"] == "release-1"
     assert fields["title"] == subject("shop") and fields["source_branch"] == "updates"
     assert fields["description"].startswith("## Update shop")
+
+
+def test_fail_on_warning_skips_the_package(job: Job) -> None:
+    (job.folder / "shop" / "pkgupdate.yaml").write_text(
+        "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\n"
+        "immutable: [{kind: Deployment, path: spec.template}]\n"
+    )
+    job.run("git", "add", "--all")
+    job.run("git", "commit", "--quiet", "--message=Our own")
+    with pytest.raises(AssertionError, match="update of shop failed"):
+        job.act(branch="strict", fail_on_warning="true")
+    assert job.subjects("strict") == [subject("cart"), "Our own"]
+    job.run("git", "checkout", "--quiet", "main")
+    job.act(packages="shop", branch="lenient", pull_requests="one")
+    assert "immutable-field" in (job.home / "requests").read_text()

@@ -413,3 +413,17 @@ def test_a_report_is_two_files(fleet: Fleet, run: Run) -> None:
     assert run("report", "--format", "html").out == page
     assert run("report", "--format", "markdown").out == text
     assert fleet.branches("team-0") == {}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("walk", ["false", "true"])
+def test_a_fatal_warning_keeps_the_branch_from_being_pushed(
+    fleet: Fleet, run: Run, walk: str
+) -> None:
+    policy = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nfailOnWarning: true\n"
+    policy += f"immutable: [{{kind: Deployment, path: spec.template}}]\nwalk: {walk}\n"
+    fleet.commit("team-0", "main", "apps/shop/pkgupdate.yaml", policy)
+    fleet.add_to_inventory(ONE)
+    outcome = run("update")
+    assert outcome.code == 1 and "immutable-field" in outcome.err
+    assert SHOP not in fleet.branches("team-0") and SHOP in fleet.branches("team-1")
