@@ -14,7 +14,7 @@ from pkgupdate.package.assemble.path_clashes import settle_clashes
 from pkgupdate.package.assemble.stage import assemble, file_changes
 from pkgupdate.package.changes import FileChange, PackageMerge
 from pkgupdate.package.checks.context import CheckContext
-from pkgupdate.package.checks.registry import run_checks
+from pkgupdate.package.checks.stage import run_checks
 from pkgupdate.package.combine.stage import Draft, combine
 from pkgupdate.package.load.file_types import NotMergeable
 from pkgupdate.package.load.stage import Loaded, MergeOptions, load

@@ -25,6 +25,11 @@ _YAML = (".yaml", ".yml", "Kustomization")
 Labels: TypeAlias = frozenset[tuple[str, str]]
 
 
+def is_built_in_group(group: str) -> bool:
+    """Return whether an API group is part of Kubernetes, which moves kinds between its groups."""
+    return "." not in group or group.endswith(".k8s.io")
+
+
 class Manifest:
     """One YAML document, parsed on demand. `key` is empty strings for non-KRM YAML."""
 
@@ -68,7 +73,7 @@ class Manifest:
     @property
     def is_built_in(self) -> bool:
         """Whether the API group is part of Kubernetes."""
-        return "." not in self.group or self.group.endswith(".k8s.io")
+        return is_built_in_group(self.group)
 
     @property
     def cluster_key(self) -> tuple[str, str, str, str]:
@@ -124,11 +129,12 @@ class ReferenceIndex:
         return self._read(path) or ""
 
     def documents(self, path: str) -> Sequence[Manifest]:
-        """Return the documents of a YAML file."""
-        return (
-            self._split(path, self.text(path))
-            if path in self.paths and path.endswith(_YAML)
-            else ()
+        """Return the documents of a YAML file or JSON manifest."""
+        return self._split(path, self.text(path)) if self._has_documents(path) else ()
+
+    def _has_documents(self, path: str) -> bool:
+        return path in self.paths and (
+            path.endswith(_YAML) or (path.endswith(".json") and '"apiVersion"' in self.text(path))
         )
 
     def only(self, paths: Iterable[str]) -> ReferenceIndex:
@@ -136,8 +142,8 @@ class ReferenceIndex:
         return ReferenceIndex({p for p in paths if p in self.paths}, self._read, self._split)
 
     def mentioning(self, words: Set[str]) -> ReferenceIndex:
-        """Return the index of the YAML files that contain one of the words."""
-        paths = (path for path in self.paths if words and path.endswith(_YAML))
+        """Return the index of the manifest files that contain one of the words."""
+        paths = (path for path in self.paths if words and self._has_documents(path))
         return self.only(path for path in paths if not words.isdisjoint(tokens(self.text(path))))
 
     @cached_property

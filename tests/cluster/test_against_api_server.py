@@ -41,7 +41,7 @@ def dump(resource):
     return yaml.dump(resource, Dumper=getattr(yaml, "CSafeDumper", yaml.SafeDumper))
 
 
-def verdicts(server, topics):
+def verdicts(server, topics, prefix):
     pairs = [
         (t, *pair)
         for t, topic in enumerate(topics)
@@ -51,7 +51,7 @@ def verdicts(server, topics):
     for t, local, upstream in random.Random(1).sample(pairs, min(PAIRS, len(pairs))):
         by_local[t, local].append(topics[t]["edits"][upstream])
     for (t, number), edits in by_local.items():
-        topic, name = topics[t], f"web-{t}-{number}"
+        topic, name = topics[t], f"{prefix}-{t}-{number}"
         own = topic["edits"][number]
         original, local = edited(topic, {}), edited(topic, own)
         merges = [merge_yaml(*map(dump, (original, edited(topic, edit), local))) for edit in edits]
@@ -65,12 +65,13 @@ def verdicts(server, topics):
 
 @pytest.mark.slow
 @pytest.mark.timeout(600)
-def test_warnings_agree_with_the_api_server(api_server):
-    topics = yaml.safe_load(EDITS.read_text())
+@pytest.mark.parametrize("file", [EDITS.name, "more-valid-edits.yaml"])
+def test_warnings_agree_with_the_api_server(api_server, file):
+    topics = yaml.safe_load(EDITS.with_name(file).read_text())
     reasons = (api_server.validate(edited(t, edit)) for t in topics for edit in ({}, *t["edits"]))
     assert not "\n".join(filter(None, reasons))
     rejected, accepted, missed, false = 0, 0, [], []
-    for merge, reason, case in verdicts(api_server, topics):
+    for merge, reason, case in verdicts(api_server, topics, Path(file).stem):
         warned = [
             w.text for w in merge.warnings if w.check in ("invalid-combination", "immutable-field")
         ]

@@ -102,11 +102,33 @@ def test_the_fallback_keeps_variant_functions_and_suggests_align():
     assert "--pipeline-fallback align" in lost.note
 
 
-def test_removing_the_config_of_a_local_function_is_a_warning():
-    old, own = ({"image": image, "configPath": "c.yaml"} for image in ("f:v1", "g:v1"))
-    config = VALUES.format("dev")
-    merged = merge_package(package(old, c=config), package(), package(old, own, c=config))
-    assert ["configPath c.yaml does not exist" in w.text for w in merged.warnings] == [True]
+OLD, OWN = ({"image": image, "configPath": "c.yaml"} for image in ("f:v1", "g:v1"))
+CONFIG = VALUES.format("dev")
+
+
+@pytest.mark.parametrize(("deleter", "order"), [("upstream", 1), ("local", -1)])
+def test_a_config_that_the_other_sides_function_uses_is_kept(deleter, order):
+    sides = package(OLD, c=CONFIG), *(package(), package(OLD, OWN, c=CONFIG))[::order]
+    mutators, (collision,), files = merge(*sides)
+    assert (mutators, collision.file, files["c.yaml"]) == ([OWN], "c.yaml", CONFIG.encode())
+    assert not merge_package(*sides).warnings
+    for policy in Policy(on_conflict=OnConflict(deleter)), Policy(choices={collision.key: deleter}):
+        (warning,) = merge_package(*sides, policy=policy).warnings
+        assert "configPath c.yaml does not exist" in warning.text
+
+
+@pytest.mark.parametrize("order", [1, -1])
+def test_a_function_follows_its_renamed_config(order):
+    new = {"configPath": "d.yaml"}
+    edits = package(OLD | new, d=CONFIG), package(OLD, OWN, c=CONFIG)
+    mutators, collisions, files = merge(package(OLD, c=CONFIG), *edits[::order])
+    assert mutators == [OLD | new, OWN | new] and not collisions and not files.get("c.yaml")
+
+
+def test_removing_the_target_of_a_config_ref_is_a_warning():
+    local = package({"image": "g:v1", "configRef": REF}, c=CONFIG)
+    (warning,) = merge_package(package(c=CONFIG), package(), local).warnings
+    assert "references ConfigMap `values`" in warning.text
 
 
 def kpt_accepts(files, folder):

@@ -1,4 +1,4 @@
-"""Update kustomization entries that reference files which the other side moved.
+"""Update kustomization and pipeline entries that reference files which the other side moved.
 
 Example: upstream renames a file that a local overlay lists. No file changed on both sides, yet the
 build would fail. The entry follows the file; if the new path is unclear, it is reported instead.
@@ -18,6 +18,7 @@ from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import MISSING, Missing
 from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, SetValue
 from pkgupdate.errors import DocumentError
+from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
 from pkgupdate.merge.judge import Case, judge, note_decision
 from pkgupdate.merge.policy import Policy
@@ -82,7 +83,7 @@ class Side:
 
 
 def follow_path_references(loaded: Loaded, matched: Matched, draft: Draft) -> Iterator[Decision]:
-    """Rewrite the kustomizations in the draft so that they reference the final paths."""
+    """Rewrite the kustomizations and Kptfiles in the draft to reference the final paths."""
     folders, subpackages = loaded.options.folders, loaded.options.subpackages
     moved = {old: new_path(new, folders) for old, new in subpackages.upstream.items()}
     local = Side(subpackages.local, matched.in_local, matched.in_upstream)
@@ -91,7 +92,9 @@ def follow_path_references(loaded: Loaded, matched: Matched, draft: Draft) -> It
     files = {path for path in ours.paths | results.keys() if results.get(path, path)}
     targets = _Targets(files, local, upstream, draft.renamed_entries)
     has_moved = bool(local.renamed) or any(not results.get(path, path) for path in ours.paths)
-    for path in sorted(filter(is_kustomization, files if has_moved else results)):
+    for path in sorted(
+        p for p in (files if has_moved else results) if is_kustomization(p) or is_kptfile(p)
+    ):
         state = results.get(path) or ours.state(path)
         if path not in files or state is None:
             continue
@@ -125,10 +128,14 @@ class _Targets:
     def follow(self, part: Part, path: str, policy: Policy) -> Iterator[Decision]:
         """Decide each entry of a kustomization whose target moved or vanished."""
         entries = [*entries_in(part.document.root)]
+        if is_kptfile(path):
+            entries = [e for e in entries if e.path[3:] == ("configPath",)]
         listed = {(id(entry.collection), entry.text) for entry in entries}
         for entry in entries:
             text, note = self._new_text(entry, path)
             if text == entry.text and not note:
+                continue
+            if note and is_kptfile(path):  # `keep_function_configs` restores the file
                 continue
             file, ours = self._local.entry(entry, path) or (path, entry)
             case = Case(Place(file, str(identity_of_part(part) or "")), ours.path)
@@ -163,8 +170,10 @@ class _Targets:
         if found is None:
             return entry.text, ""
         if len(found) != 1:
+            if self._local.entry(entry, path) and self._local.target_of(entry, path) is None:
+                return entry.text, ""  # it dangled before the update
             parts = f"; its content is in {', '.join(found)} now" if found else ""
-            return None, f"there is no {entry.name} any more{parts}"
+            return None, f"references `{entry.name}`, which no longer exists{parts}"
         name = relative(found[0], posixpath.dirname(path))
         return entry.renamed(name), self._why_unread(name, found[0])
 

@@ -35,10 +35,15 @@ def assemble(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
         _lay_out_resources(loaded, draft)
     if policy.refinements.follows_files:
         _follow_directories(loaded, draft)
-        if writes and any(map(is_kustomization, local.paths | draft.files.keys())):
+        pipelines = _pipelines_at_risk(loaded.sources, draft) if writes else []
+        if pipelines or (writes and any(map(is_kustomization, local.paths | draft.files.keys()))):
             from pkgupdate.package.assemble.path_references import follow_path_references
 
             draft.decisions.extend(follow_path_references(loaded, matched, draft))
+        if pipelines:
+            from pkgupdate.package.assemble.function_configs import keep_function_configs
+
+            keep_function_configs(pipelines, loaded, draft)
     kptfiles = {path_in(folder, KPTFILE) for folder in folders_of(loaded.changed)}
     for path in sorted(kptfiles & local.paths):
         _merge_moved_setters(path, loaded, draft)
@@ -55,6 +60,17 @@ def assemble(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
         if not d.matched_by and (guess := guess_around(d.file, loaded.options.guesses)):
             draft.decisions[i] = d._replace(matched_by=guess)
     return draft
+
+
+def _pipelines_at_risk(sources: Sources, draft: Draft) -> list[str]:
+    """Return the Kptfiles that use `configPath` and enclose a file that the result lacks."""
+    _, upstream, local = sources
+    lost = (p for p in local.paths | upstream.paths if not draft.files.get(p, p in local.paths))
+    return [
+        path
+        for path in sorted(path_in(folder, KPTFILE) for folder in folders_of(lost))
+        if (state := draft.files.get(path, local.state(path))) and b"configPath" in state.content
+    ]
 
 
 def _lay_out_resources(loaded: Loaded, draft: Draft) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from itertools import combinations
 from typing import Any, Final
 
 from pkgupdate import profiles
@@ -133,7 +134,11 @@ def _members(data: Any, rule: Any) -> Iterator[str]:
 
 def _requests(container: Any) -> Iterator[str]:
     limits = dict(labels_at(container, "resources.limits"))
-    for name, request in sorted(labels_at(container, "resources.requests")):
+    requests = dict(labels_at(container, "resources.requests"))
+    names = {name.partition("-")[0] for name in limits | requests}
+    if "hugepages" in names and names.isdisjoint(("cpu", "memory")):
+        yield "huge pages need a request or limit for cpu or memory"
+    for name, request in sorted(requests.items()):
         limit = limits.get(name)
         if _exceeds(request, limit):
             yield f"the {name} request ({request}) exceeds its limit ({limit})"
@@ -175,6 +180,15 @@ def _devices(container: Any) -> Iterator[str]:
             yield f"{used} is in both `volumeMounts` and `volumeDevices`"
 
 
+def _block_volumes(pod: Any) -> Iterator[str]:
+    devices = values(pod, "*.*.volumeDevices.*.name")
+    for volume in values(pod, "volumes.*"):
+        if get(volume, "name") in devices and not values(
+            volume, "persistentVolumeClaim", "ephemeral"
+        ):
+            yield f"`volumeDevices` uses the volume {volume['name']}, which is not a claim"
+
+
 def _selector(spec: Any) -> Iterator[str]:
     labels = dict(labels_at(spec, "template.metadata.labels"))
     unmet = [
@@ -203,6 +217,14 @@ def _port_names(spec: Any) -> Iterator[str]:
         yield "with several `ports`, each needs a name"
 
 
+def _limit_range(limit: Any) -> Iterator[str]:
+    for low, high in combinations(("min", "defaultRequest", "default", "max"), 2):
+        bounds = dict(labels_at(limit, high))
+        for name, amount in sorted(labels_at(limit, low)):
+            if _exceeds(amount, bounds.get(name)):
+                yield f"`{low}.{name}` ({amount}) exceeds `{high}.{name}` ({bounds[name]})"
+
+
 def _data_keys(config_map: Any) -> Iterator[str]:
     text, binary = (dict(labels_at(config_map, field)) for field in ("data", "binaryData"))
     for key in sorted(text.keys() & binary.keys()):
@@ -215,8 +237,10 @@ _CODE: Final[Mapping[str, Callable[[Any], Iterator[str]]]] = {
     "host_network": _host_network,
     "sysctls": _sysctls,
     "devices": _devices,
+    "block_volumes": _block_volumes,
     "selector": _selector,
     "progress_deadline": _progress_deadline,
     "port_names": _port_names,
+    "limit_range": _limit_range,
     "data_keys": _data_keys,
 }

@@ -56,7 +56,7 @@ class CheckContext:
     local_successors: finds the local paths of the original's files.
     is_ignored: whether `.krmignore` covers a path.
     is_complete: false if the merge only made decisions, so that `results` lacks some edits.
-    reported: the check and the file of each earlier finding.
+    reported: the function and the file of each earlier finding.
     """
 
     sources: Sources
@@ -98,6 +98,14 @@ class CheckContext:
     def changed(self) -> Sequence[str]:
         """The text files that the update adds, edits or deletes."""
         return [p for p in sorted(self.results) if self.local.text(p) != self.result.text(p)]
+
+    @cached_property
+    def customized(self) -> Sequence[str]:
+        """The files that were added, edited or deleted locally."""
+        original, _, local = self.sources
+        return sorted(
+            p for p in original.paths | local.paths if original.entry(p) != local.entry(p)
+        )
 
     @cached_property
     def combined(self) -> Sequence[str]:

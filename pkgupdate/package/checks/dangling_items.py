@@ -50,7 +50,9 @@ def items(ctx: CheckContext) -> Iterator[Finding]:
     for place, path, item in dangling:
         locally = resolutions(local, place, item)
         if all(locally) and locally | resolutions(upstream(), place, item) == {True}:
-            yield Finding(place, f"there is no {item.kind} {item.name} any more", path)
+            yield Finding(
+                place, f"references {item.kind} `{item.name}`, which no longer exists", path
+            )
 
 
 def _items(index: ReferenceIndex) -> _Items:

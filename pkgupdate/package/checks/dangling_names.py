@@ -14,7 +14,7 @@ from pkgupdate.references.index import Manifest, Reference, ReferenceIndex, refe
 from pkgupdate.references.mentions import tokens
 from pkgupdate.regex import regex
 
-_KEY: Final = regex(r"(?:\n {1,4}|[{,] ?)[\"']?([\w.-]+)[\"']?:")
+_KEY: Final = regex(r"(?:\n {1,4}|[{,]\s*)[\"']?([\w.-]+)[\"']?:")
 _NAME: Final = regex(r"(?:[nN]ame|secret|configmap)\W*:.*")
 _VARIABLE: Final = regex(r"\$\$|\$\(([\w.-]+)\)")
 
@@ -48,7 +48,7 @@ def removed_resources(ctx: CheckContext) -> Iterator[Finding]:
     generated = ctx.before.generated - ctx.result.only(ctx.changed).generated
     names = {old.name for old in ctx.resources.removed} | {name for _, name in generated}
     for owner, ref in _referrers(ctx, names):
-        if ref.key or (ref.port and ("dangling-reference", owner.file) in ctx.reported):
+        if ref.key or (ref.port and ("dangling.ports_and_selectors", owner.file) in ctx.reported):
             continue
         if _exists(ref, ctx.before) and not _exists(ref, ctx.result):
             yield Finding(
@@ -86,17 +86,20 @@ def _has_key(ref: Reference, index: ReferenceIndex) -> bool:
 
 def new_references(ctx: CheckContext) -> Iterator[Finding]:
     """Report references that upstream adds to a resource that was removed or renamed locally."""
-    original, _, local = ctx.sources
-    added = [found for pair in ctx.restructured if original.paths for found in _added(ctx, *pair)]
-    result = ctx.result.mentioning({ref.name for _, ref in added})
-    # Namespaces are ignored: a fork often moves everything to its own when it renders.
-    added = [(m, ref) for m, ref in added if not _exists(ref._replace(namespace=""), result)]
-    edited = [
-        path for path in original.paths if added and original.entry(path) != local.entry(path)
+    added = [
+        found for pair in ctx.restructured if ctx.original.paths for found in _added(ctx, *pair)
     ]
-    before = ctx.original.only(edited).mentioning({ref.name for _, ref in added})
+    if not added:
+        return
+    names = {ref.name for _, ref in added}
+    before, after = (s.only(ctx.customized).mentioning(names) for s in (ctx.original, ctx.local))
     for owner, ref in added:
-        if before.named(ref.kind, ref.name) and not ctx.before.named(ref.kind, ref.name):
+        # Namespaces are ignored: a fork often moves everything to its own when it renders.
+        if (
+            len(before.named(ref.kind, ref.name)) > len(after.named(ref.kind, ref.name))
+            and not ctx.before.named(ref.kind, ref.name)
+            and not _exists(ref._replace(namespace=""), ctx.result)
+        ):
             message = f"references {ref.kind} `{ref.name}`, which was removed or renamed locally"
             yield Finding(place_of(owner), message, ref.path)
 
@@ -131,6 +134,7 @@ def _unexpanded(manifest: Manifest) -> Iterator[tuple[Path, str, str]]:
             names = [get(entry, "name") for _, entry in env]
             uses = [(path, get(entry, "value"), n) for n, (path, entry) in enumerate(env)]
             uses += (((*at, key), get(container, key), len(env)) for key in ("command", "args"))
+            uses += ((*m, len(env)) for m in select(container, "volumeMounts.*.subPathExpr", at))
             for path, text, position in uses:
                 for name in filter(None, _VARIABLE.findall(str(text))):
                     if name in names and names.index(name) >= position:

@@ -17,6 +17,8 @@ _KEY_START: Final = regex(r"\n( +)[\w.-]*")
 _FIRST_KEY: Final = regex(r"(?:[ \t\r]*(?:#.*)?\n(?:---)?)+( *)\w")
 _INDIRECT: Final = regex(r"""[-:,\[] *\*\w|\n *(?:["']\w+["']|\w+ +):""")
 """An alias, or a key that a search for `key:` would miss."""
+_SIGNIFICANT_METADATA: Final = regex(r"&|/ingress\.class")
+"""An anchor, or an annotation that a cross-field rule reads."""
 _INERT: Final = regex(r"(image|replicas): .*")
 
 
@@ -75,6 +77,6 @@ def _replace_blocks(text: str, key_end: str, replace: Callable[[str], str]) -> s
 def essence(text: str) -> str:
     """Remove what no cross-field rule depends on: top-level metadata, images and replicas."""
     head, _, rest = text.partition("\nmetadata:")
-    if "&" not in rest[: (end := _block_end(rest, 0, 0))]:
+    if not _SIGNIFICANT_METADATA.search(rest, 0, end := _block_end(rest, 0, 0)):
         text = head + rest[end:]
     return _INERT.sub(lambda line: line[0] if "," in line[0] else line[1], text).strip("-\r\n")

@@ -14,21 +14,28 @@ from pkgupdate.package.load.resource_index import resources_of
 from pkgupdate.package.load.sources import old_path
 from pkgupdate.package.match.paths import are_variants
 from pkgupdate.references.files import files_named_in
+from pkgupdate.references.index import ReferenceIndex
+
+
+def newly_unlisted(ctx: CheckContext) -> set[str]:
+    """Return the paths that a kustomization lists before the update, and none does after it."""
+
+    def listed(index: ReferenceIndex) -> set[str]:
+        return {
+            name for p in kustomizations(index).paths for name in files_named_in(p, index.text(p))
+        }
+
+    dropped = listed(ctx.local.only(ctx.changed)) - listed(ctx.result.only(ctx.changed))
+    return dropped and dropped - listed(ctx.result)
 
 
 def unlisted_files(ctx: CheckContext) -> Iterator[Finding]:
     """Report files that exist only locally and that no kustomization lists after the update."""
-    if not any(is_kustomization(path) and path in ctx.local.paths for path in ctx.changed):
-        return
-    before, after = (
-        {name for path in side.paths for name in files_named_in(path, side.text(path))}
-        for side in map(kustomizations, (ctx.local, ctx.result))
-    )
-    unlisted = before - after
+    unlisted = newly_unlisted(ctx)
     for path in sorted(ctx.local.paths & ctx.result.paths - ctx.upstream.paths):
         if path in unlisted or (is_kustomization(path) and path.rpartition("/")[0] in unlisted):
             yield Finding(
-                Place(path), "no kustomization lists this file any more, so it is not built"
+                Place(path), "no kustomization lists this file after the update, so it is not built"
             )
 
 

@@ -1,4 +1,4 @@
-"""Report changes that take effect only when the package's functions next run."""
+"""Report changes that break the pipeline, or that take effect only when it next runs."""
 
 from __future__ import annotations
 
@@ -8,13 +8,14 @@ from typing import Final
 
 from pkgupdate.document.document import Document
 from pkgupdate.errors import DocumentError
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.rules.setter_patterns import MARK, fillable
 from pkgupdate.merge.rules.setters import Setters
-from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split
 from pkgupdate.package.load.setters import FUNCTION, setters_given
 from pkgupdate.package.load.sources import below, folders_of, path_in
+from pkgupdate.references.fields import get, select
 from pkgupdate.references.index import ReferenceIndex
 
 _SET_NAMESPACE: Final = "set-namespace"
@@ -82,6 +83,19 @@ def invalid_pipelines(ctx: CheckContext) -> Iterator[Finding]:
             known = _problems(ctx.local, folder) | _problems(ctx.upstream, folder)
             for message in sorted(found - known):
                 yield Finding(Place(path_in(folder, KPTFILE)), message)
+
+
+def removed_configs(ctx: CheckContext) -> Iterator[Finding]:
+    """Report a function's `configRef` to a resource that the update removes or renames."""
+    for path in sorted(filter(is_kptfile, ctx.result.paths)):
+        text = ctx.result.text(path)
+        for kptfile in split(path, text) if "configRef" in text else ():
+            for at, ref in select(kptfile.data, "pipeline.*.*.configRef"):
+                kind, name = str(get(ref, "kind")), str(get(ref, "name"))
+                if ctx.before.named(kind, name) and not ctx.result.named(kind, name):
+                    yield Finding(
+                        Place(path), f"references {kind} `{name}`, which this update removes", at
+                    )
 
 
 def _problems(index: ReferenceIndex, folder: str) -> set[str]:

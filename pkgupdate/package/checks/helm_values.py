@@ -8,7 +8,7 @@ from typing import Any, Final, TypeAlias
 
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding
-from pkgupdate.package.load.sources import below, path_in
+from pkgupdate.package.load.sources import below, folders_of, path_in
 from pkgupdate.paths import format_path
 from pkgupdate.references.index import ReferenceIndex
 from pkgupdate.regex import regex
@@ -61,12 +61,16 @@ def _is_related(one: _Keys, other: _Keys) -> bool:
 
 def unused_values(ctx: CheckContext) -> Iterator[Finding]:
     """Report local values that a chart's defaults and templates both stop mentioning."""
-    for defaults in ctx.results:
-        chart, name = posixpath.split(defaults)
-        if name != _DEFAULTS or defaults not in ctx.upstream.paths:
+    for chart in sorted(folders_of(ctx.results)):
+        if (defaults := path_in(chart, _DEFAULTS)) not in ctx.upstream.paths:
+            continue
+        used, still_used = (
+            _used(side.only(ctx.changed), chart) for side in (ctx.local, ctx.result)
+        )
+        if defaults not in ctx.results and used <= still_used:
             continue
         before, after = _values(ctx.original, defaults), _values(ctx.upstream, defaults)
-        if not after or not (removed := before.keys() - after.keys()):
+        if not after or not (removed := (before.keys() | used - still_used) - after.keys()):
             continue
         # A key below an empty default, or below a map that a template uses whole, is still read.
         read = after.keys() | _used(ctx.result, chart)
@@ -82,7 +86,7 @@ def unused_values(ctx: CheckContext) -> Iterator[Finding]:
                 ):
                     yield Finding(
                         Place(file),
-                        f"has no effect: upstream removed this value from {defaults}",
+                        f"has no effect: upstream removed it from {defaults} and the templates",
                         path,
                     )
 
@@ -94,16 +98,11 @@ def _used(index: ReferenceIndex, chart: str) -> set[_Keys]:
 
 def _override_files(ctx: CheckContext, chart: str) -> Iterator[tuple[str, _Keys]]:
     """Yield the locally changed values files of a chart, each with the key of the chart in it."""
-    original, _, local = ctx.sources
     charts = {
         posixpath.dirname(p) for p in ctx.upstream.paths if posixpath.basename(p) == _DEFAULTS
     }
-    for file in sorted(local.paths):
-        if (
-            "values" not in file
-            or original.entry(file) == local.entry(file)
-            or ("stale-override", file) in ctx.reported
-        ):
+    for file in ctx.customized:
+        if "values" not in file or ("helm_values.moved_values", file) in ctx.reported:
             continue
         owner = max((c for c in charts if below(file, c)), key=len, default=None)
         if path_in(posixpath.dirname(file), "charts") == posixpath.dirname(chart):

@@ -105,14 +105,14 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
     The merge cannot know whether the mirror has the image, so it leaves upstream's name in place.
     """
     referenced = cache(_referenced)  # most files are the same in several versions
-    paths = {path for path in ctx.changed if ("stale-override", path) not in ctx.reported}
+    paths = {path for path in ctx.changed if ("images.stale_overrides", path) not in ctx.reported}
     files = defaultdict(list)
     for path in sorted(paths):
         for image in referenced(path, ctx.result.text(path)) - referenced(
             path, ctx.local.text(path)
         ):
             files[image].append(path)
-    if not files:
+    if not files or not any(_may_mirror(ctx, path, referenced) for path in ctx.customized):
         return
     sides = ctx.original, ctx.local, ctx.result
     pods, functions = ([_images(side, route, referenced) for side in sides] for route in _ROUTES)
@@ -121,6 +121,15 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
         if users := [path for path in files[image] if (path, _base_name(image)) not in collided]:
             count = f" (in {len(users)} files)" if len(users) > 1 else ""
             yield Finding(Place(users[0]), f"{image}{count} is {reason}")
+
+
+def _may_mirror(ctx: CheckContext, path: str, referenced: Callable[[str, str], Set[str]]) -> bool:
+    """Return whether the local edits to a file may change the name of an image."""
+    if is_kustomization(path):
+        return "newName" in ctx.original.text(path) + ctx.local.text(path)
+    return route_of(path) in _ROUTES and (
+        referenced(path, ctx.original.text(path)) != referenced(path, ctx.local.text(path))
+    )
 
 
 def _unmirrored(pods: list[Set[str]], functions: list[Set[str]]) -> Iterator[tuple[str, str]]:
@@ -184,7 +193,8 @@ def _images(
     paths = [path for path in index.paths if route_of(path) is route]
     images = {i for p in paths if not is_kustomization(p) for i in referenced(p, index.text(p))}
     renamed: dict[str, str] = {}
-    for (_, name), entry in _overrides(index.only(paths)).items():
+    renaming = index.only(path for path in paths if "newName" in index.text(path))
+    for (_, name), entry in _overrides(renaming).items():
         new = full_name(str(entry.get("newName", name)))
         if new != full_name(name) or new not in renamed:
             renamed[full_name(name)] = new

@@ -44,13 +44,14 @@ def _violations(old: Manifest, new: Manifest, row: Row) -> Iterator[tuple[Path, 
                 # Adding or removing a list item does not change a field of that item.
                 is_comparable = "*" not in field or (path in before and path in after)
                 if is_comparable and (problem := _problem(mode, before.get(path), after.get(path))):
-                    yield path, problem
+                    yield path, row.get("message", problem)
 
 
 def _applies(old: Manifest, new: Manifest, row: Row) -> bool:
     return (
         bool(old.data and new.data)
         and all(holds(old.data, condition) for condition in row.get("when", ()))
+        and all(holds(new.data, condition) for condition in row.get("becomes", ()))
         and not any(holds(side.data, c) for side in (old, new) for c in row.get("unless", ()))
         and not any(holds(new.data, c) for c in profiles.names("lifecycle", "recreated"))
     )
@@ -81,6 +82,8 @@ def _normalized(value: Any, path: Path, row: Row) -> Any:
     key = path[-1] if path else ""
     if "table" in row or key in profiles.names("lifecycle", "user_keys"):
         return None if value == {} else value  # the defaults of a user's CRD are unknown
+    if key in profiles.names("lifecycle", "significant_when_empty"):
+        return value
     if value in ("", profiles.rows("lifecycle", "defaults")[0]["values"].get(key)) or any(
         covers(parse_pattern(pattern), path) for pattern in row.get("except", ())
     ):

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from typing import Any, Final
 
+from pkgupdate import profiles
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations, split
 from pkgupdate.package.load.sources import ancestors, path_in
@@ -15,7 +16,7 @@ from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.regex import regex
 
 _FIELDS: Final = ("patches.*", "patchesStrategicMerge.*", "patchesJson6902.*")
-_BY_INDEX: Final = regex(r"(?:path|from)\W{1,6}/\S*/\d")
+_NEEDS_TARGET: Final = regex(r"(?:path|from)\W{1,6}/\S*/\d|op\W{1,6}(?:remove|test)")
 
 
 def patches_in(
@@ -77,12 +78,21 @@ def removed_targets(ctx: CheckContext) -> Iterator[Finding]:
             )
 
 
+def replica_counts(ctx: CheckContext) -> Iterator[Finding]:
+    """Report kustomize `replicas` entries whose workload the update removes or renames."""
+    kinds = profiles.names("lifecycle", "scaled")
+    removed = {old.name: old.kind for old in ctx.resources.removed if old.kind in kinds}
+    for owner in kustomizations(ctx.result).mentioning(removed.keys()).manifests:
+        for name in map(str, values(owner.data, "replicas.*.name")):
+            if name in removed and not any(ctx.result.named(kind, name) for kind in kinds):
+                message = f"references {removed[name]} `{name}`, which this update removes"
+                yield Finding(Place(owner.file), message, ("replicas",))
+
+
 def shifted_indexes(ctx: CheckContext) -> Iterator[Finding]:
-    """Report local JSON patches whose list index addresses a different item after the update."""
-    original, _, local = ctx.sources
+    """Report local JSON patches whose path addresses a different list item, or a removed field."""
     edited = [(old, new) for old, new in ctx.restructured if old]
-    own = (p for p in local.paths if original.entry(p) != local.entry(p))
-    if not edited or not any(_BY_INDEX.search(ctx.local.text(path)) for path in own):
+    if not edited or not any(_NEEDS_TARGET.search(ctx.local.text(path)) for path in ctx.customized):
         return
     for patch, target in _own_patches(ctx):
         for old, new in (pair for pair in edited if _selects(target, pair[1])):
@@ -91,16 +101,15 @@ def shifted_indexes(ctx: CheckContext) -> Iterator[Finding]:
                     steps = [
                         s.replace("~1", "/").replace("~0", "~") for s in pointer.split("/")[1:]
                     ]
-                    is_insertion = get(operation, "op") == "add"
-                    if problem := _shift(old.data, new.data, steps[:-1] if is_insertion else steps):
+                    if problem := _shift(old.data, new.data, steps, get(operation, "op")):
                         yield Finding(
                             Place(patch.file),
                             f"the patch of {new.kind} `{new.name}` at {pointer}: {problem}",
                         )
 
 
-def _shift(old: Any, new: Any, steps: list[str]) -> str:
-    for step in steps:
+def _shift(old: Any, new: Any, steps: list[str], operation: Any) -> str:
+    for step in steps[:-1] if operation == "add" else steps:
         if isinstance(old, dict):
             old, new = old.get(step), new.get(step) if isinstance(new, dict) else None
         elif isinstance(old, list) and step in map(str, range(len(old))):
@@ -110,8 +119,9 @@ def _shift(old: Any, new: Any, steps: list[str]) -> str:
                 return f"item {index} is " + ("removed" if now is None else f"now at index {now}")
             old, new = old[index], new[index]
         else:
-            break
-    return ""
+            return ""
+    is_removed = old is not None and new is None
+    return "the field is removed" if is_removed and operation in ("remove", "test") else ""
 
 
 def _position(old: list[Any], index: int, new: list[Any]) -> int | None:

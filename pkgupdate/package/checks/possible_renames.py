@@ -15,6 +15,7 @@ from pkgupdate.merge.match.same_item import shares_words
 from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.similarity import line_features, similarity_after_rename
+from pkgupdate.references.index import is_built_in_group
 
 MAX_NEW_IN_FILE: Final = 3
 """A shared file is no evidence of a rename if it gained more resources of the kind than this."""
@@ -56,6 +57,7 @@ def returning_resources(ctx: CheckContext) -> Iterator[Finding]:
     deleted = _by_kind(_only_in(ctx, "original"))
     added = {(new.file, new.id) for new in ctx.resources.added} if deleted else set()
     upstream = [*_only_in(ctx, "upstream"), *ctx.finder.added_upstream()] if added else []
+    renamed = cache(lambda: {finding.place.file for finding in renamed_on_both_sides(ctx)})
     for kind, new in _by_kind(r for r in upstream if (r.path, str(r.identity)) in added).items():
         for resource in new if len(new) * len(deleted[kind]) <= MAX_PAIRS else ():
             related = (
@@ -66,10 +68,7 @@ def returning_resources(ctx: CheckContext) -> Iterator[Finding]:
                 or (old.path == resource.path and len(new) <= MAX_NEW_IN_FILE)
                 if _resembles(old, resource)
             )
-            if (old := next(related, None)) and (
-                "possible-rename",
-                resource.path,
-            ) not in ctx.reported:
+            if (old := next(related, None)) and resource.path not in renamed():
                 yield Finding(
                     Place(resource.path, str(resource.identity)),
                     f"is added, and resembles `{_name(old)}`, which was deleted locally",
@@ -183,7 +182,8 @@ def _by_kind(resources: Iterable[Resource | None]) -> _Groups:
     found: _Groups = defaultdict(list)
     for resource in resources:
         if resource and resource.identity and resource.identity.is_named:
-            found[resource.identity[:2]].append(resource)
+            group, kind = resource.identity[:2]
+            found["" if is_built_in_group(group) else group, kind].append(resource)
     return found
 
 

@@ -14,9 +14,11 @@ from pkgupdate.package.checks.context import CheckContext, Finding, split
 from pkgupdate.references.index import Manifest
 from pkgupdate.regex import regex
 
-_KEY: Final = regex(
-    r"\n( *+)((?:- +)*+)([\w./-]++|\"[\w./-]++\"):(?=\s)(?: +[|>].*(?:\n\1  .*|\n(?=\n))*+)?"
-)
+_NAME: Final = r"[\"']?([\w./-]++)[\"']? *+:"
+_KEY: Final = regex(rf"\n( *+)((?:- +)*+){_NAME}(?=\s)(?: +[|>].*(?:\n\1  .*|\n(?=\n))*+)?")
+_FLOW_KEY: Final = rf"\s*+(?:#.{{0,200}}+\s++)?{_NAME}"
+_FLOW_MAP: Final = regex(rf"\{{{_FLOW_KEY}")
+_FLOW_TOKEN: Final = regex(rf"""([{{,}}])(?:{_FLOW_KEY}(?: *+(?:"(?:[^"\\]|\\.)*+"|'[^']*+'))?)?""")
 _ACTION: Final = regex(
     r"(?s)\{\{-?\s*(?:/\*.*?(?:\*/|\Z)|`[^`]*|(if|range|with|define|block|end)\b)"
 )
@@ -60,6 +62,27 @@ def _duplicates(manifest: Manifest) -> list[tuple[str, int]]:
 
 
 def _may_repeat_key(text: str) -> bool:
+    """Scan a document without parsing it. The parser confirms each hit."""
+    return _may_repeat_flow_key(text) or (text[:1] != "{" and _may_repeat_block_key(text))
+
+
+def _may_repeat_flow_key(text: str) -> bool:
+    """Scan the keys of flow-style maps by their braces."""
+    first = _FLOW_MAP.search(text)
+    maps: list[set[str]] = []
+    for sign, key in _FLOW_TOKEN.findall(text, first.start()) if first else ():
+        if sign == "{":
+            maps.append({key})
+        elif maps and sign == "}":
+            maps.pop()
+        elif maps and key:
+            if key in maps[-1]:
+                return True
+            maps[-1].add(key)
+    return False
+
+
+def _may_repeat_block_key(text: str) -> bool:
     """Scan the keys of block-style maps by their indentation."""
     maps: list[tuple[int, set[str]]] = [(-1, set())]
     for indent, dashes, key in _KEY.findall(f"\n{text}"):
@@ -67,9 +90,9 @@ def _may_repeat_key(text: str) -> bool:
             maps.pop()
         if maps[-1][0] < (column := len(indent) + len(dashes)):
             maps.append((column, set()))
-        if key.strip('"') in maps[-1][1]:
+        if key in maps[-1][1]:
             return True
-        maps[-1][1].add(key.strip('"'))
+        maps[-1][1].add(key)
     return False
 
 

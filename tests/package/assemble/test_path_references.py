@@ -156,7 +156,7 @@ GENERATOR = "configMapGenerator:\n- name: own\n  files: [app.yaml]\n"
 @pytest.mark.parametrize(
     ("there", "note"),
     [
-        ({}, "there is no app.yaml any more"),
+        ({}, "references `app.yaml`, which no longer exists"),
         (
             {"common/app.yaml": DATA},
             "../common/app.yaml is outside the directory, which kustomize's load restrictor"
@@ -164,7 +164,8 @@ GENERATOR = "configMapGenerator:\n- name: own\n  files: [app.yaml]\n"
         ),
         (
             {"own/a.yaml": resource("a"), "own/b.yaml": resource("b")},
-            "there is no app.yaml any more; its content is in own/a.yaml, own/b.yaml now",
+            "references `app.yaml`, which no longer exists; "
+            "its content is in own/a.yaml, own/b.yaml now",
         ),
     ],
 )
@@ -195,3 +196,10 @@ def test_files_added_to_a_list_stay_beside_one_that_upstream_renamed() -> None:
     local = original | own | generator("app.yaml # theirs", "own.yaml")
     expected = upstream | own | generator("config.yaml # theirs", "own.yaml")
     assert texts(local, merge(original, upstream, local)) == expected
+
+
+def test_an_entry_that_already_dangled_is_not_reported() -> None:
+    local = {"kustomization.yaml": "resources: [a.yaml]\n"}
+    original = local | {"a.yaml": resource("a")}
+    upstream = original | {"kustomization.yaml": "resources: [a.yaml]\nsortOptions: {}\n"}
+    assert not merge(original, upstream, local).warnings

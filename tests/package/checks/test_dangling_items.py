@@ -45,7 +45,9 @@ def files(text: str) -> Files:
 
 def reported(original: str, upstream: str, local: str, policy: Policy | None = None) -> list[str]:
     merged = merge(*map(files, (original, upstream, local)), policy or Policy())
-    return [f"{format_path(d.path)}: {d.note}" for d in merged.decisions if "there is no" in d.note]
+    return [
+        f"{format_path(d.path)}: {d.note}" for d in merged.decisions if "no longer exists" in d.note
+    ]
 
 
 @pytest.mark.parametrize("name", USES)
@@ -54,7 +56,7 @@ def test_reference_to_a_renamed_item(name: str) -> None:
     renamed = text.replace("build", "compile")
     for upstream, local in ((renamed, text + ours), (text + ours, renamed)):
         (note,) = reported(text, upstream, local)
-        assert note.endswith(f": there is no {kind} build any more")
+        assert note.endswith(f": references {kind} `build`, which no longer exists")
         assert where in note
     assert not reported(text, text + "# more\n", text + ours)
     assert not reported(text, renamed, renamed + ours)

@@ -1,0 +1,59 @@
+"""Keep the files that the merged pipeline needs, because kpt rejects a dangling `configPath`.
+
+Example: upstream deletes a function with its config, which a local function also uses.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from posixpath import dirname, normpath
+
+from pkgupdate.document.document import Document
+from pkgupdate.document.encoding import lenient_text
+from pkgupdate.errors import DocumentError
+from pkgupdate.merge.decisions import Kind, Rule
+from pkgupdate.merge.three_way import contested
+from pkgupdate.package.combine.files import FileMerger
+from pkgupdate.package.combine.stage import Draft
+from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.load.stage import Loaded
+from pkgupdate.package.tree import FileState
+from pkgupdate.references.fields import values
+
+
+def keep_function_configs(kptfiles: Iterable[str], loaded: Loaded, draft: Draft) -> None:
+    """Turn the deletion of a config in use into a collision, which keeps the file by default."""
+    _, upstream, local = loaded.sources
+    # Protection, a choice or an earlier collision has already decided these files.
+    decided = {
+        d.file
+        for d in draft.decisions
+        if d.kind is Kind.COLLISION
+        or d.ruling
+        or d.rule in (Rule.CHOICE, Rule.PROTECTED, Rule.SCOPE)
+    }
+    for kptfile in kptfiles:
+        before = local.state(kptfile)
+        for path in sorted(_configs(kptfile, draft.files.get(kptfile, before)) - decided):
+            if draft.files.get(path, path in local.paths) or path in loaded.blocked:
+                continue
+            if path in local.paths and path not in upstream.paths:
+                outcome = contested(Rule.DELETE_EDIT, "local")
+            elif path in upstream.paths and path not in local.paths | _configs(kptfile, before):
+                outcome = contested(Rule.EDIT_DELETE, "upstream")
+            else:
+                continue
+            note = f"a function in {kptfile} uses it as its configPath"
+            merge = FileMerger(loaded.sources, loaded.policy).choose(path, outcome, note)
+            draft.files[path] = merge.state
+            draft.decisions[:] = [d for d in draft.decisions if d.file != path or d.new_path]
+            draft.decisions.extend(merge.decisions)
+
+
+def _configs(kptfile: str, state: FileState | None) -> set[str]:
+    try:
+        data = Document(lenient_text(state.content), name=kptfile).data if state else None
+    except DocumentError:
+        return set()
+    paths = values(data, "pipeline.*.*.configPath")
+    return {normpath(path_in(dirname(kptfile), path)) for path in paths if isinstance(path, str)}

@@ -1,0 +1,142 @@
+"""Warnings that depend on the format of a manifest, on a kustomization or on other resources."""
+
+import json
+
+import pytest
+import yaml
+
+from pkgupdate.document.document import Document
+from tests.package.checks.test_deployment import SELECTOR, VOLUME, of, pod, warned
+
+
+def built(fields="", listed="a.yaml"):
+    return {"kustomization.yaml": f"resources: [{listed}]\n{fields}\n"}
+
+
+@pytest.mark.parametrize("style", [{"indent": 4}, {"indent": "\t"}, {"separators": ",:"}])
+def test_json_manifests(style):
+    def as_json(text):
+        return {"a.json": json.dumps(yaml.safe_load(text), **style)}
+
+    assert "immutable" in warned(as_json(SELECTOR), as_json(SELECTOR.replace("old", "new")))[0]
+    assert "destructive" in warned(as_json(of("Namespace")), {})[0]
+    assert not warned(of("Namespace"), as_json(of("Namespace")))
+    config = {"c.yaml": of("ConfigMap")}
+    assert "ConfigMap `web`" in warned(config, {}, config | as_json(VOLUME))[0]
+    twice = {"a.json": as_json(of("Role"))["a.json"][:-1] + ', "metadata": {}}'}
+    assert "duplicate key `metadata`" in warned({}, twice)[0]
+
+
+@pytest.mark.parametrize(
+    ("text", "count"),
+    [
+        ("x: {a: 1, a: 2}", 1),
+        ("x: [{a: '}', b: {c: [1, 2]}, # why\n  \"a\": 2}]", 1),
+        ("'a': 1\na: 2", 1),
+        ("x: [{a: {a: 1}}, {a: 2}]", 0),
+        ("x: '{a: 1, a: 2}'", 0),
+    ],
+)
+def test_duplicate_keys_in_any_style(text, count):
+    assert ["duplicate key `a`" in w for w in warned({}, f"{text}\n")] == [True] * count
+
+
+def test_additions_to_a_vacated_namespace():
+    def package(*namespaces):
+        files = {
+            f"{i}.yaml": of("Service", f"s{i}", f"  namespace: {n}")
+            for i, n in enumerate(namespaces)
+        }
+        return files | {"n.yaml": of("Namespace", "old")}
+
+    original, moved = package("old", "old", "old"), package("new", "new", "old")
+    upstream = original | {
+        "a.yaml": of("Role", body="  namespace: old"),
+        "b.yaml": of("ClusterRoleBinding", body="subjects: [{name: a, namespace: old}]"),
+        "c.yaml": of("Role", body="  namespace: other"),
+    }
+    assert [w.partition(": ")[2] for w in warned(original, upstream, moved)] == [
+        f"{verb} namespace `old`, which is `new` locally" for verb in ("is added to", "references")
+    ]
+    assert not warned(original, upstream, package("new", "old", "old"))
+    assert not warned(original, upstream, moved | built("namespace: new", ""))
+
+
+@pytest.mark.parametrize(
+    ("labels", "count"),
+    [
+        ("commonLabels: {v: b}", 1),
+        ("labels: [{pairs: {v: a}}]", 1),
+        ("labels: [{pairs: {v: a}, includeSelectors: true}]", 0),
+        ("commonLabels: {v: a, app: old}", 0),
+    ],
+)
+def test_kustomize_labels_in_selectors(labels, count):
+    base = {f"base/{path}": text for path, text in ({"a.yaml": SELECTOR} | built()).items()}
+    found = warned(base | built("commonLabels: {v: a}", "base"), base | built(labels, "base"))
+    assert ["selector of Deployment `web`" in w for w in found] == [True] * count
+
+
+def test_a_namespace_that_is_no_longer_built():
+    files = {"a.yaml": of("Namespace")}
+    assert "no longer built" in warned(files | built(), files | built(listed=""))[0]
+    assert not warned(files | built(), files | {"b.yaml": of("Namespace")} | built(listed="b.yaml"))
+
+
+@pytest.mark.parametrize(
+    ("override", "upstream"),
+    [
+        ("replicas: [{name: web, count: 3}]", SELECTOR.replace("web", "shop")),
+        ("patches: [{target: {name: web}, patch: '[{op: remove, path: /spec/paused}]'}]", SELECTOR),
+    ],
+)
+def test_overrides_that_break_the_build(override, upstream):
+    text = SELECTOR + "  paused: true\n"
+    local = {"a.yaml": text} | built(override)
+    assert [w.split()[0] for w in warned(text, upstream, local)] == ["stale-override"]
+    assert not warned(text, text.replace("true", "false"), local)
+
+
+def test_a_helm_value_that_only_a_template_declared():
+    old, new = (
+        {"values.yaml": "a: 1\n", "templates/a.tpl": f"{{{{ .Values.{k} }}}}\n"} for k in "bc"
+    )
+    assert "b: has no effect" in warned(old, new, old | {"values.yaml": "a: 1\nb: 2\n"})[0]
+
+
+def test_a_variable_in_a_mount():
+    env, mount = "env: [{name: A}]", "volumeMounts: [{mountPath: /a, subPathExpr: $(A)}]"
+    sides = (pod(f"containers: [{{name: a, {x}}}]") for x in (env, "tty: false", f"{env}, {mount}"))
+    assert any("uses $(A)" in w for w in warned(*sides))
+
+
+def test_an_addition_parses_no_unchanged_file(monkeypatch):
+    parsed, parse = set(), Document.__init__
+
+    def recording(self, text, **options):
+        parsed.add(options.get("name"))
+        parse(self, text, **options)
+
+    monkeypatch.setattr(Document, "__init__", recording)
+    others = {
+        "prod/kustomization.yaml": "resources: [..]\nimages: [{name: a, newName: b}]\n",
+        "c.yaml": of("Certificate", body="spec: {secretName: tls}"),
+        "s.json": json.dumps(yaml.safe_load(of("Secret", "tls"))),
+    }
+    new = of(
+        "Pod",
+        body="spec:\n  imagePullSecrets: [{name: tls}]\n  containers:\n  - image: a.example/b:1",
+    )
+    original = others | built(listed="c.yaml")
+    upstream = others | {"a.yaml": new} | built(listed="c.yaml, a.yaml")
+    assert not warned(original, upstream, original | {"own.yaml": of("Role")})
+    assert "a.yaml" in parsed and parsed.isdisjoint(others)
+
+
+def test_a_deleted_resource_returns_in_a_different_group_and_namespace():
+    old = SELECTOR.replace("v1", "extensions/v1beta1") + "  replicas: 2\n  minReadySeconds: 3\n"
+    new = old.replace("extensions/v1beta1", "apps/v1").replace("web", "web\n  namespace: shop")
+    kept = {"a.yaml": new}  # a second copy keeps the merge from matching the two
+    original, upstream = kept | {"b.yaml": old}, kept | {"c.yaml": new}
+    (warning,) = warned(original, upstream, kept)
+    assert warning.startswith("deleted-returns")
