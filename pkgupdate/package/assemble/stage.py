@@ -35,15 +35,8 @@ def assemble(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
         _lay_out_resources(loaded, draft)
     if policy.refinements.follows_files:
         _follow_directories(loaded, draft)
-        pipelines = _pipelines_at_risk(loaded.sources, draft) if writes else []
-        if pipelines or (writes and any(map(is_kustomization, local.paths | draft.files.keys()))):
-            from pkgupdate.package.assemble.path_references import follow_path_references
-
-            draft.decisions.extend(follow_path_references(loaded, matched, draft))
-        if pipelines:
-            from pkgupdate.package.assemble.function_configs import keep_function_configs
-
-            keep_function_configs(pipelines, loaded, draft)
+        if writes:
+            _follow_references(loaded, matched, draft)
     kptfiles = {path_in(folder, KPTFILE) for folder in folders_of(loaded.changed)}
     for path in sorted(kptfiles & local.paths):
         _merge_moved_setters(path, loaded, draft)
@@ -60,6 +53,19 @@ def assemble(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
         if not d.matched_by and (guess := guess_around(d.file, loaded.options.guesses)):
             draft.decisions[i] = d._replace(matched_by=guess)
     return draft
+
+
+def _follow_references(loaded: Loaded, matched: Matched, draft: Draft) -> None:
+    """Keep the file references of kustomizations and pipelines valid."""
+    pipelines = _pipelines_at_risk(loaded.sources, draft)
+    if pipelines or any(map(is_kustomization, loaded.sources.local.paths | draft.files.keys())):
+        from pkgupdate.package.assemble.path_references import follow_path_references
+
+        draft.decisions.extend(follow_path_references(loaded, matched, draft))
+    if pipelines:
+        from pkgupdate.package.assemble.function_configs import keep_function_configs
+
+        keep_function_configs(pipelines, loaded, draft)
 
 
 def _pipelines_at_risk(sources: Sources, draft: Draft) -> list[str]:
