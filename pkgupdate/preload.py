@@ -34,6 +34,12 @@ MODULES: Final[dict[Step, tuple[str, ...]]] = {
         "pkgupdate.package.checks.lifecycle",
         "pkgupdate.report.detail",
         "pkgupdate.report.text",
+        "pkgupdate.package.checks.dangling",
+        "pkgupdate.package.checks.dangling_items",
+        "pkgupdate.package.checks.images",
+        "pkgupdate.package.checks.syntax",
+        "pkgupdate.package.checks.functions",
+        "pkgupdate.profiles.common",
     ),
 }
 _wanted: list[str] = []

@@ -265,6 +265,8 @@ def _merge_structurally(
 
 def _warn(path: str, merged: TwoWays, winner: str) -> None:
     """Print the warnings that one file can show. The hooks check the entire package."""
+    from pkgupdate.git.two_ways import FILE_CHECKS
+
     places = [place for decision in merged.decisions for place in decision.places]
     for assumption in dict.fromkeys(p.matched_by.assumption for p in places if p.matched_by):
         _say(f"{path}: heuristic-match: {assumption}")
@@ -275,7 +277,7 @@ def _warn(path: str, merged: TwoWays, winner: str) -> None:
             "heuristic-match: one branch replaced it; Git applied the other's edit by line",
         )
     for decision in places:
-        if decision.check in ("permissions", "possible-rename"):
+        if decision.check in FILE_CHECKS:
             _report(path, decision, f"{decision.check}: {decision.note}")
     if winner == "theirs":
         from pkgupdate.merge.versions import downgrades_in

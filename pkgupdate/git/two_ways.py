@@ -6,17 +6,23 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
-from typing import TypeAlias, TypeVar
+from typing import TYPE_CHECKING, TypeAlias, TypeVar
 
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.errors import DocumentError, PkgUpdateError
-from pkgupdate.kptfile import BASE_FILE, KPTFILE, lock
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner
+from pkgupdate.merge.warnings import only_checks
+
+if TYPE_CHECKING:
+    from pkgupdate.kptfile.lock import IsAncestor
 
 NO_POLICY = Policy()
+FILE_CHECKS = ("permissions", "possible-rename")
+"""The checks that run on a single file. The hooks run the others on the package."""
 _COMMENTS_AND_ORDER = (
     Subject.ORDER,
     Subject.COMMENT_HEAD,
@@ -87,7 +93,7 @@ def merge_file(
     texts: Sides[str],
     path: str,
     *,
-    is_ancestor: lock.IsAncestor = known_ancestor,
+    is_ancestor: IsAncestor = known_ancestor,
     policy: Policy = NO_POLICY,
 ) -> TwoWays:
     """Merge three versions of one file; an empty original means that both sides added it.
@@ -168,6 +174,7 @@ def _merge_resources(texts: Sides[str], path: str, policy: Policy) -> tuple[str,
         MemoryTree({path: texts.upstream.encode()}),
         MemoryTree({path: texts.local.encode()}),
     )
+    policy = replace(policy, warning_rules=only_checks(*FILE_CHECKS))
     merged = merge_trees(trees, policy=policy, is_root=False)
     for decision in merged.decisions:
         if decision.rule in _BY_LINES or (
@@ -180,6 +187,7 @@ def _merge_resources(texts: Sides[str], path: str, policy: Policy) -> tuple[str,
 
 def _merge_base(texts: Sides[str]) -> TwoWays:
     """Take one side's stored base whole: a mixture would match neither lock."""
+    from pkgupdate.kptfile import lock
     from pkgupdate.sources.base_file import parse_base
 
     try:
@@ -197,9 +205,11 @@ def _merge_base(texts: Sides[str]) -> TwoWays:
 
 
 def _merge_kptfile(
-    texts: Sides[str], path: str, is_ancestor: lock.IsAncestor, policy: Policy
+    texts: Sides[str], path: str, is_ancestor: IsAncestor, policy: Policy
 ) -> TwoWays:
     """Decide the lock first, then merge the other fields."""
+    from pkgupdate.kptfile import lock
+
     documents = lock.with_changed_status(texts.map(lambda text: Document(text, name=path)))
     winner = lock.later_side(documents, is_ancestor)
     if winner is not None:
@@ -218,6 +228,7 @@ def _merge_around(
 ) -> TwoWays:
     """Merge both ways, taking the lock from the given side in each."""
     from pkgupdate.document.write.apply import apply_edits
+    from pkgupdate.kptfile import lock
     from pkgupdate.kptfile.pipeline import merge_kptfiles
     from pkgupdate.merge.decisions import Place
 

@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.check_registry import CHECKS
-from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.policy import Policy, WarningRule
 from pkgupdate.paths import Path, format_path
 from pkgupdate.printable import printable, redact
 
@@ -55,6 +55,17 @@ def under_policy(warnings: Iterable[MergeWarning], policy: Policy) -> list[Merge
             message, hint = redact(warning.message), warning.hint or HINTS.get(warning.check, "")
             kept.append(warning._replace(message=message, hint=hint, is_fatal=then == "fail"))
     return kept
+
+
+def is_ignored_everywhere(check: str, policy: Policy) -> bool:
+    """Return whether the policy ignores every warning of a check, so that it need not run."""
+    rule = next((rule for rule in policy.warning_rules if rule.check in ("*", check)), None)
+    return rule is not None and rule == WarningRule(rule.check, "ignore")
+
+
+def only_checks(*checks: str) -> tuple[WarningRule, ...]:
+    """Return the warning rules that disable all other checks."""
+    return (*(WarningRule(check, "warn") for check in checks), WarningRule("*", "ignore"))
 
 
 def warning_refusal(warnings: Iterable[MergeWarning]) -> PkgUpdateError | None:

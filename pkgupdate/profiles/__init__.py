@@ -15,15 +15,16 @@ Row: TypeAlias = Mapping[str, Any]
 
 
 @cache
-def _load(subject: str) -> Mapping[str, Sequence[Row]]:
-    import tomllib  # most small updates need no profile
+def load(subject: str) -> Mapping[str, Sequence[Row]]:
+    """Return the tables of `subject.toml`."""
+    import tomllib  # commands that merge nothing need no profile
 
     return tomllib.loads(Path(__file__).with_name(f"{subject}.toml").read_text("utf-8"))
 
 
 def rows(subject: str, table: str) -> Sequence[Row]:
     """Return the rows of `[[table]]` in `subject.toml`, in file order."""
-    return _load(subject)[table]
+    return load(subject)[table]
 
 
 @cache

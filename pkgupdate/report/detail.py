@@ -12,6 +12,7 @@ from pkgupdate.document.values import MISSING
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import only_checks
 from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.identity import identity_of_part
 from pkgupdate.package.load.normalize import is_new_mark
@@ -202,7 +203,8 @@ def _field_decisions(change: FileChange) -> list[Decision] | None:
         MemoryTree({change.path: state} if state.content.strip() else {})
         for state in (change.before, change.after)
     )
-    merge = merge_trees(Sides(before, after, before), policy=Policy(in_detail=True), writes=False)
+    policy = Policy(in_detail=True, warning_rules=only_checks())
+    merge = merge_trees(Sides(before, after, before), policy=policy, writes=False)
     is_text = any(
         d.subject is Subject.FILE and d.original and d.upstream and not d.new_path
         for d in merge.decisions

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from functools import lru_cache
 from typing import Final
 
 from pkgupdate.paths import parse_pattern
@@ -29,16 +30,28 @@ def _block_end(text: str, start: int, indent: int) -> int:
 
 def excerpt(text: str, path: str) -> str:
     """Return a part of the text that determines the value at a path."""
-    if _INDIRECT.search(text):
+    if _is_indirect(text):
         return text
     text = f"\n{text}"
     for key in parse_pattern(path):
-        first = _FIRST_KEY.match(text)
-        if not first or not isinstance(key, str) or not key.isalnum():
+        if not isinstance(key, str) or not key.isalnum() or (block := _block(text, key)) is None:
             break
-        _, found, rest = text.partition(f"\n{first[1]}{key}:")
-        text = rest[: _block_end(rest, 0, len(first[1]))] if found else ""
+        text = block
     return text
+
+
+@lru_cache(maxsize=2)  # checks compare many fields of the same two versions
+def _is_indirect(text: str) -> bool:
+    return _INDIRECT.search(text) is not None
+
+
+@lru_cache(maxsize=16)
+def _block(text: str, key: str) -> str | None:
+    """Return the text below a key; None if the text is not a block map."""
+    if not (first := _FIRST_KEY.match(text)):
+        return None
+    _, found, rest = text.partition(f"\n{first[1]}{key}:")
+    return rest[: _block_end(rest, 0, len(first[1]))] if found else ""
 
 
 def list_items(text: str) -> list[str] | None:

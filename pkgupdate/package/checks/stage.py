@@ -10,7 +10,7 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.check_registry import CHECKS, Probe
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.merge.judge import Case, note_decision
-from pkgupdate.merge.warnings import MergeWarning, under_policy
+from pkgupdate.merge.warnings import MergeWarning, is_ignored_everywhere, under_policy
 from pkgupdate.package.changes import PackageMerge, Stats
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations
 from pkgupdate.package.load.links import outside_links
@@ -111,7 +111,8 @@ def run_checks(ctx: CheckContext, stats: Stats) -> PackageMerge:
     warnings = [
         MergeWarning(d.check, d.file, d.resource, d.path, d.note) for d in ctx.decisions if d.check
     ]
-    probes = [(check, probe) for check in CHECKS for probe in check.probes]
+    checks = (check for check in CHECKS if not is_ignored_everywhere(check.id, ctx.policy))
+    probes = [(check, probe) for check in checks for probe in check.probes]
     for check, probe in probes if ctx.results or ctx.merged else ():
         for finding in _findings(probe, ctx):
             ctx.reported.add((probe.function, finding.place.file))

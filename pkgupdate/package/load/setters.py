@@ -21,7 +21,6 @@ from pkgupdate.document.write.intent import apply_to_data
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.functions import functions_of, is_referenced, owner_of
-from pkgupdate.kptfile.pipeline import by_image, merge_kptfiles
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.merge.judge import Case, Verdict, judge
 from pkgupdate.merge.match.item_names import by_name
@@ -124,6 +123,8 @@ def _locate(source: Source, kptfile: str) -> _Location | None:
     if function is None:
         return None
     if not _has_reference(function):
+        from pkgupdate.kptfile.pipeline import by_image
+
         key = by_name(function) or by_image(function)
         assert key
         path = ("pipeline", "mutators", key, "configMap")
@@ -293,6 +294,8 @@ class PackageSetters:
     def _of(self, directory: str) -> Setters | None:
         """Merge one package's setters; None if it has none or they cannot be compared."""
         kptfile = path_in(directory, KPTFILE)
+        if not any(FUNCTION in (source.text(kptfile) or "") for source in self._sources):
+            return None
         try:
             documents = self._sources.map(lambda source: _document(source, kptfile))
             functions = documents.map(lambda d: _function(d.data if d else None))
@@ -326,6 +329,8 @@ class PackageSetters:
         """Return the `apply-setters` entry of the merged Kptfile."""
         if documents.local is None:
             return _function(documents.upstream.data if documents.upstream else None)
+        from pkgupdate.kptfile.pipeline import merge_kptfiles
+
         decisions = merge_kptfiles(
             documents,
             Place(path_in(directory, KPTFILE)),

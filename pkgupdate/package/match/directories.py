@@ -25,7 +25,6 @@ from pkgupdate.package.load.sources import (
 )
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.files import FileMatcher, Move, guess_of
-from pkgupdate.package.match.resources import match_two
 from pkgupdate.regex import regex
 
 _WORD: Final = regex(r"[\w./-]+")
@@ -119,6 +118,8 @@ class Successors:
         )
         before = [r for path in old if not is_plain(path) for r in resources_of(original, path)]
         after = [r for path in new if not is_plain(path) for r in resources_of(other, path)]
+        from pkgupdate.package.match.resources import match_two
+
         matcher = match_two(before, after, self._finder, original, other)
         for resource, moved in matcher.result(guesses=self._may_guess).items():
             found[resource.path].add(moved.path)

@@ -13,7 +13,6 @@ from pkgupdate.package.load.resource_index import resources_of, unnamed_in
 from pkgupdate.package.load.stage import Loaded, load
 from pkgupdate.package.match.directories import Successors, find_local_renames
 from pkgupdate.package.match.files import Move, find_moves, refusal
-from pkgupdate.package.match.resources import match as match_resources
 from pkgupdate.package.match.subpackages import (
     RenamedTree,
     find_renamed,
@@ -54,6 +53,8 @@ def match(loaded: Loaded) -> Matched:
     files, pool = _partition(loaded, {path for move in moves for path in move.paths})
     units, unit_guesses = [], {}
     if pool:
+        from pkgupdate.package.match.resources import match as match_resources
+
         pool += _with_unnamed_documents(loaded, pool) if follows else []
         resources = sources.map(lambda source: [r for p in pool for r in resources_of(source, p)])
         finder.leave_out({*pool, *loaded.as_text})
