@@ -12,6 +12,7 @@ import pytest
 from faults import count
 from upstream_repo import Repo, config_map, git, kptfile
 
+from pkgupdate import merge_yaml
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.plan import apply_plan, plan_tree, plan_update
 from pkgupdate.planning.update_options import UpdateOptions
@@ -187,3 +188,26 @@ def test_an_update_loads_only_what_it_needs(up: Repo, use: Repo) -> None:
         *writing,
         "pkgupdate.package.package_merge",
     }
+
+
+def test_the_driver_loads_no_package_checks(tmp_path: Path) -> None:
+    for name, a, b in ("Oxx", "Ayx", "Bxz"):
+        (tmp_path / name).write_text(config_map("c", a=a, b=b))
+    files = [str(tmp_path / name) for name in "OAB"]
+    assert modules("merge-driver", *files, "c.yaml", own=195) == {
+        "yaml",
+        "pkgupdate.document.write.edits",
+        "pkgupdate.package.package_merge",
+    }
+
+
+@pytest.mark.parametrize(("comment", "line_merges"), [("# old", 0), ("# new", 1)])
+def test_comments_are_merged_by_line_only_if_one_changed(monkeypatch, comment, line_merges):
+    calls = []
+    monkeypatch.setattr(
+        "pkgupdate.package.assemble.layout.with_comments_by_lines", lambda *a: calls.append(a)
+    )
+    text = "a: {}\nb: 0\n{}\nc: 0\nd: {}\n".format
+    merged = merge_yaml(text(1, "# old", 1), text(2, comment, 1), text(1, "# old", 2))
+    assert merged.text == text(2, comment, 2)
+    assert len(calls) == line_merges
