@@ -77,5 +77,5 @@ def warning_refusal(warnings: Iterable[MergeWarning]) -> PkgUpdateError | None:
         "warnings",
         f"{len(fatal)} warning{'s' * (len(fatal) > 1)}; nothing was written",
         why=printable(", ".join(dict.fromkeys(f"{w.check} in {w.file}" for w in fatal))),
-        hint="fix the cause, ignore the check in pkgupdate.yaml, or pass --no-fail-on-warning",
+        hint="fix the cause, ignore the check in the policy, or pass --no-fail-on-warning",
     )

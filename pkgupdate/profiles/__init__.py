@@ -19,7 +19,9 @@ def load(subject: str) -> Mapping[str, Sequence[Row]]:
     """Return the tables of `subject.toml`."""
     import tomllib  # commands that merge nothing need no profile
 
-    return tomllib.loads(Path(__file__).with_name(f"{subject}.toml").read_text("utf-8"))
+    file = str(Path(__file__).with_name(f"{subject}.toml"))
+    # The loader also reads from a zipapp, and is cheaper to use than importlib.resources.
+    return tomllib.loads(__loader__.get_data(file).decode())  # type: ignore[name-defined]
 
 
 def rows(subject: str, table: str) -> Sequence[Row]:

@@ -322,7 +322,7 @@ def test_a_file_in_the_place_of_a_package_that_was_fetched_here_is_refused(
     with pytest.raises(PkgUpdateError) as caught:
         update(root, "v2")
     assert caught.value.code == "paths-clash"
-    assert "has queue, and queue/" in caught.value.why
+    assert "has queue, and local has queue/" in caught.value.why
     assert snapshot(root) == before
 
 

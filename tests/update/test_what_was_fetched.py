@@ -122,7 +122,12 @@ def test_a_subpackage_without_a_lock_is_named(root: Path, up: Repo) -> None:
 
 
 OLD = "kpt fn eval"
-VERSIONS = {"kpt.dev/v1alpha1": OLD, "kpt.dev/v1alpha2": OLD, "kpt.dev/v2": "newer", "v1": "newer"}
+VERSIONS = {
+    "kpt.dev/v1alpha1": OLD,
+    "kpt.dev/v1alpha2": OLD,
+    "kpt.dev/v2": "upgrade",
+    "v1": "upgrade",
+}
 
 
 @pytest.mark.parametrize("version", VERSIONS)

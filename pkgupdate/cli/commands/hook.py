@@ -46,7 +46,7 @@ def run(
         console.note(f"{hook.value}: {advice_on(outcome.findings)}")
         raise typer.Exit(1)
     if error := warning_refusal(outcome.warnings):
-        error.hint = "fix the cause, ignore the check in pkgupdate.yaml, or commit with --no-verify"
+        error.hint = "fix the cause, ignore the check in the policy, or commit with --no-verify"
         raise error
     if (outcome.updated or outcome.fixed) and hook is not Hook.PRE_COMMIT:
         # Git has already written the tree, so its commit would omit the newly staged files.
