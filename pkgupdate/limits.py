@@ -13,6 +13,9 @@ from pkgupdate.errors import Location, PkgUpdateError
 LOCAL_SECONDS: Final = 600.0
 """Timeout for local Git commands that report no progress."""
 
+MIN_PARALLEL_CHARACTERS = 200_000
+"""Fork workers from this many characters to parse. On two cores, 70,000 break even."""
+
 
 @dataclass(slots=True)
 class Limits:

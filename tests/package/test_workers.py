@@ -60,7 +60,7 @@ def copies(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[int]]:
 def shared(number: int = 2) -> Iterator[None]:
     """Merge in that many processes, however small the package."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(units, "_WORTH_SHARING", 0)
+        patch.setattr(units, "MIN_PARALLEL_CHARACTERS", 0)
         patch.setattr(workers, "processes", lambda: number)
         yield
 

@@ -84,7 +84,7 @@ def test_an_update_with_copies_is_the_same_update(
         taken.append(len(done))
         return done
 
-    monkeypatch.setattr(units, "_WORTH_SHARING", 0)
+    monkeypatch.setattr(units, "MIN_PARALLEL_CHARACTERS", 0)
     monkeypatch.setattr(workers, "processes", lambda: 2)
     monkeypatch.setattr(workers, "shared_out", counted)
     plan: Plan = update_package(package, UpdateOptions(ref="v2"))

@@ -9,6 +9,7 @@ from itertools import combinations
 from typing import Any, Final
 
 from pkgupdate import profiles
+from pkgupdate.limits import MIN_PARALLEL_CHARACTERS
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.paths import Path
@@ -16,9 +17,6 @@ from pkgupdate.profiles import Row
 from pkgupdate.references.fields import get, holds, paths_of, select, values
 from pkgupdate.references.index import Manifest, labels_at
 from pkgupdate.schema.quantity import quantity
-
-_WORTH_SHARING: Final = 200_000
-"""Fork workers from this many characters to parse."""
 
 
 def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
@@ -30,7 +28,7 @@ def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
         return list(dict.fromkeys(_violations(ctx.blended[index][0], rows)))
 
     done = {}
-    if sum(len(new.text) for new, _ in ctx.blended) >= _WORTH_SHARING:
+    if sum(len(new.text) for new, _ in ctx.blended) >= MIN_PARALLEL_CHARACTERS:
         from pkgupdate.package.workers import processes, shared_out
 
         done = shared_out(violations, range(len(ctx.blended)), processes())

@@ -5,14 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
+from pkgupdate.limits import MIN_PARALLEL_CHARACTERS
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.package.combine.resources import Merged, UnitMerger
 from pkgupdate.package.load.crds import PackageSchemas
 from pkgupdate.package.load.file_types import NotMergeable, Reason
 from pkgupdate.package.match.resources import Unit
-
-_WORTH_SHARING = 200_000
-"""Fork workers from this many characters to parse. On two cores, 70,000 break even."""
 
 
 class _Outcome(NamedTuple):
@@ -30,7 +28,7 @@ def merge_units(units: Sequence[Unit], merger: UnitMerger, schemas: PackageSchem
 
     costly = [index for index, unit in enumerate(units) if merger.has_to_parse(unit)]
     outcomes: dict[int, _Outcome] = {}
-    if sum(_size(units[index]) for index in costly) >= _WORTH_SHARING:
+    if sum(_size(units[index]) for index in costly) >= MIN_PARALLEL_CHARACTERS:
         from pkgupdate.package.workers import processes, shared_out
 
         if (number := processes()) > 1:
