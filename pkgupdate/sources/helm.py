@@ -12,14 +12,17 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, Final
 
+from pkgupdate.document.stream import Part
 from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.limits import check_size
+from pkgupdate.package.load.identity import identity_of_part
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.printable import printable
 from pkgupdate.sources.addresses import SourceAddress, parse_oci
 from pkgupdate.sources.content import DEFAULT_NAME
+from pkgupdate.sources.helm_hooks import is_never_deployed
 from pkgupdate.sources.oci import OciSource
 from pkgupdate.sources.programs import run_program
 from pkgupdate.sources.source import (
@@ -120,13 +123,20 @@ class HelmSource:
                 Path(folder, f"values-{number}.yaml").write_bytes(content)
                 words.append(f"--values={folder}/values-{number}.yaml")
             words += ("--include-crds", "--skip-tests", "--", options["releaseName"], str(archive))
-            first, second = (split_render(self._helm("template", *words)) for _ in range(2))
+            (first, omitted), (second, _) = (
+                split_render(self._helm("template", *words)) for _ in range(2)
+            )
             digest = digest_of(archive.read_bytes())
         if not first:
             raise bad_content(self.source, "renders no resources")
         notes = []
         if hooks := [path for path, state in first.items() if _HOOK.search(state.content)]:
             notes.append(f"Helm hooks become ordinary resources: {printable(', '.join(hooks))}")
+        if omitted:
+            notes.append(
+                "left out hooks that Helm runs only on delete or rollback: "
+                + printable(", ".join(omitted))
+            )
         if self.options.get("helmVersion") not in (None, options["helmVersion"]):
             notes.append(
                 "the base was rendered by another major version of helm; blank lines may differ"
@@ -161,9 +171,13 @@ class HelmSource:
         return run_program("helm", *words, timeout=self.timeout)
 
 
-def split_render(output: bytes) -> Files:
-    """Write each template's documents to one file: `charts/db/templates/a.yaml` to `db/a.yaml`."""
+def split_render(output: bytes) -> tuple[Files, list[str]]:
+    """Write each template's documents to one file: `charts/db/templates/a.yaml` to `db/a.yaml`.
+
+    Also return the names of the omitted hooks. `kubectl apply` would start an uninstall Job.
+    """
     documents: dict[str, list[str]] = defaultdict(list)
+    omitted = []
     path = DEFAULT_NAME
     for text in _DOCUMENT.split(output.decode(errors="surrogateescape")):
         if source := _SOURCE.match(text):
@@ -171,13 +185,16 @@ def split_render(output: bytes) -> Files:
                 p for p in source[1].strip().split("/") if p not in ("charts", "templates")
             )
             path += "" if path.endswith((".yaml", ".yml")) else ".yaml"
-        if _CONTENT.search(text):
+        if is_never_deployed(text):
+            omitted.append(str(identity_of_part(Part(text, path, 1))))
+        elif _CONTENT.search(text):
             documents[path].append(text)
     check_upstream_paths(frozenset(documents))
-    return {
+    files = {
         path: FileState.whole(FileKind.FILE, "---\n".join(texts).encode(errors="surrogateescape"))
         for path, texts in documents.items()
     }
+    return files, omitted
 
 
 def _repositories() -> dict[str, str]:

@@ -1,0 +1,33 @@
+"""Which hooks of a rendered chart become manifests."""
+
+import pytest
+
+from pkgupdate.sources.helm import split_render
+
+JOB = """\
+---
+# Source: app/templates/job.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: hook
+  annotations:
+    "helm.sh/hook": {events}
+"""
+
+
+@pytest.mark.parametrize("events", ["pre-delete", "post-delete", "Pre-Rollback, post-rollback"])
+def test_delete_and_rollback_hooks_are_omitted_and_named(events):
+    assert split_render(JOB.format(events=events).encode()) == ({}, ["batch/Job/hook"])
+
+
+@pytest.mark.parametrize("events", ["pre-install", "post-upgrade,pre-delete"])
+def test_install_and_upgrade_hooks_are_written(events):
+    files, omitted = split_render(JOB.format(events=events).encode())
+    assert (list(files), omitted) == (["job.yaml"], [])
+
+
+def test_hook_annotation_inside_a_string_is_not_a_hook():
+    text = "kind: ConfigMap\nmetadata:\n  name: a\ndata:\n  a: |\n    helm.sh/hook: pre-delete\n"
+    files, omitted = split_render(text.encode())
+    assert (len(files), omitted) == (1, [])
