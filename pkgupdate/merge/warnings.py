@@ -6,12 +6,30 @@ from collections.abc import Iterable
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.merge.check_registry import CHECKS
 from pkgupdate.merge.policy import Policy, WarningRule
 from pkgupdate.paths import Path, format_path
 from pkgupdate.printable import printable, redact
 
-HINTS: Final = {check.id: check.hint for check in CHECKS}
+HINTS: Final = {
+    "immutable-field": "Delete and recreate the resource, or protect the field.",
+    "destructive-removal": "Back up or migrate the data before pruning, or protect the resource.",
+    "invalid-combination": "Change or remove one of the fields.",
+    "dangling-reference": "Change the reference, or keep its target.",
+    "stale-namespace": "Change the namespace, or add set-namespace to the pipeline.",
+    "stale-override": "Adapt the override to the new version.",
+    "deleted-returns": "Delete it again if you do not want it.",
+    "broken-file": "Fix the file before you deploy it.",
+    "permissions": "Review the merged rules and subjects.",
+    "heuristic-match": (
+        "Check that they are the same thing. `--matching exact` makes this collide."
+    ),
+    "possible-rename": "If they are the same, move the edits over and keep only one.",
+    "stale-copy": "Repeat the changes in the copy if it needs them.",
+    "unmirrored-image": "Mirror the image and change the reference.",
+    "unlisted-file": "List it in a kustomization, or delete it.",
+    "version-downgrade": "Keep the local value, or use --prefer-newer.",
+    "render-pending": "Run `pkgupdate render` and review the result.",
+}
 """The name of every check, with its default remedy. Reports list warnings in this order."""
 
 

@@ -56,7 +56,7 @@ class CheckContext:
     local_successors: finds the local paths of the original's files.
     is_ignored: whether `.krmignore` covers a path.
     is_complete: false if the merge only made decisions, so that `results` lacks some edits.
-    reported: the function and the file of each earlier finding.
+    reported: the detector and the file of each earlier finding.
     """
 
     sources: Sources
@@ -71,7 +71,7 @@ class CheckContext:
     local_successors: Callable[[], Successors]
     is_ignored: Callable[[str], bool]
     is_complete: bool = True
-    reported: set[tuple[str, str]] = field(default_factory=set)
+    reported: set[tuple[Detector, str]] = field(default_factory=set)
 
     def __post_init__(self) -> None:
         abridge, documents = cache(abridged), cache(split)  # versions share most of their files
@@ -153,6 +153,9 @@ class CheckContext:
             - Counter(pattern.findall(self.result.text(path)))
             for path in paths
         )
+
+
+Detector = Callable[[CheckContext], Iterable[Finding]]
 
 
 def _version_finder(index: ReferenceIndex) -> Callable[[Manifest], list[Manifest]]:

@@ -7,6 +7,7 @@ from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
+from pkgupdate.package.checks.dangling import ports_and_selectors
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.paths import Path
 from pkgupdate.references.fields import get, select
@@ -48,7 +49,7 @@ def removed_resources(ctx: CheckContext) -> Iterator[Finding]:
     generated = ctx.before.generated - ctx.result.only(ctx.changed).generated
     names = {old.name for old in ctx.resources.removed} | {name for _, name in generated}
     for owner, ref in _referrers(ctx, names):
-        if ref.key or (ref.port and ("dangling.ports_and_selectors", owner.file) in ctx.reported):
+        if ref.key or (ref.port and (ports_and_selectors, owner.file) in ctx.reported):
             continue
         if _exists(ref, ctx.before) and not _exists(ref, ctx.result):
             yield Finding(

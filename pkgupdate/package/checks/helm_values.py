@@ -102,7 +102,7 @@ def _override_files(ctx: CheckContext, chart: str) -> Iterator[tuple[str, _Keys]
         posixpath.dirname(p) for p in ctx.upstream.paths if posixpath.basename(p) == _DEFAULTS
     }
     for file in ctx.customized:
-        if "values" not in file or ("helm_values.moved_values", file) in ctx.reported:
+        if "values" not in file or (moved_values, file) in ctx.reported:
             continue
         owner = max((c for c in charts if below(file, c)), key=len, default=None)
         if path_in(posixpath.dirname(file), "charts") == posixpath.dirname(chart):

@@ -105,7 +105,7 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
     The merge cannot know whether the mirror has the image, so it leaves upstream's name in place.
     """
     referenced = cache(_referenced)  # most files are the same in several versions
-    paths = {path for path in ctx.changed if ("images.stale_overrides", path) not in ctx.reported}
+    paths = {path for path in ctx.changed if (stale_overrides, path) not in ctx.reported}
     files = defaultdict(list)
     for path in sorted(paths):
         for image in referenced(path, ctx.result.text(path)) - referenced(

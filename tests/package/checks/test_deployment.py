@@ -9,9 +9,9 @@ import yaml
 
 from pkgupdate import Policy, merge_package, merge_yaml
 from pkgupdate.document.document import Document
-from pkgupdate.merge.check_registry import CHECKS
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import HINTS
+from pkgupdate.package.checks.registry import CHECKS
 from pkgupdate.package.package_merge import check_result
 from pkgupdate.settings.policy_file import parse_policy
 from tests.cluster.test_against_api_server import EDITS, dump, edited
@@ -40,7 +40,8 @@ def warned(original, upstream, local=None, policy=None):
 
 
 def test_every_check_has_a_hint():
-    assert all(HINTS[check.id] and check.probes for check in CHECKS)
+    assert list(CHECKS) == list(HINTS)
+    assert all(HINTS[check] and CHECKS[check] for check in CHECKS)
 
 
 @pytest.mark.parametrize(

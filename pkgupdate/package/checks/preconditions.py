@@ -1,0 +1,125 @@
+"""Cheap tests that decide whether a check needs to run."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from pkgupdate.kptfile import is_kptfile
+from pkgupdate.merge.decisions import Kind
+from pkgupdate.package.checks.context import CheckContext, kustomizations
+
+Precondition = Callable[[CheckContext], bool]
+
+
+def changes(*words: str) -> Precondition:
+    """Require a changed file that contains one of the words, before or after the update."""
+    return lambda ctx: any(
+        word in side.text(path)
+        for path in ctx.changed
+        for side in (ctx.local, ctx.result)
+        for word in words
+    )
+
+
+def customizes(word: str) -> Precondition:
+    """Require local edits, and a resource to which the update adds the word."""
+    return lambda ctx: (
+        any(
+            new.text.count(word) > (old.text.count(word) if old else 0)
+            for old, new in ctx.resources.written
+        )
+        and bool(ctx.customized)
+    )
+
+
+def edits(*kinds: str) -> Precondition:
+    """Require an edited resource of one of the kinds."""
+    return lambda ctx: any(new.kind in kinds for _, new in ctx.resources.edited)
+
+
+def kustomizes(word: str) -> Precondition:
+    """Require a local kustomization that contains the word."""
+    return lambda ctx: any(word in ctx.local.text(path) for path in kustomizations(ctx.local).paths)
+
+
+def changes_files(ctx: CheckContext) -> bool:
+    """Require a changed text file."""
+    return bool(ctx.changed)
+
+
+def combines_files(ctx: CheckContext) -> bool:
+    """Require a changed file that also differs from upstream's version."""
+    return bool(ctx.combined)
+
+
+def restructures(ctx: CheckContext) -> bool:
+    """Require a change to more than metadata, images and replicas."""
+    return bool(ctx.restructured)
+
+
+def blends(ctx: CheckContext) -> bool:
+    """Require a resource that differs from both sides."""
+    return bool(ctx.blended)
+
+
+def edits_resources(ctx: CheckContext) -> bool:
+    """Require an edited resource."""
+    return bool(ctx.resources.edited)
+
+
+def removes_resources(ctx: CheckContext) -> bool:
+    """Require a removed resource."""
+    return bool(ctx.resources.removed)
+
+
+def removes_resources_or_generators(ctx: CheckContext) -> bool:
+    """Require a removed resource, or a changed file with a kustomize generator."""
+    return removes_resources(ctx) or changes("Generator:")(ctx)
+
+
+def touches_values(ctx: CheckContext) -> bool:
+    """Require a change to non-KRM YAML or to a template that reads Helm values."""
+    has_non_krm = any(not m.kind for m in ctx.local.only(ctx.results).manifests)
+    return has_non_krm or changes(".Values")(ctx)
+
+
+def changes_kustomization(ctx: CheckContext) -> bool:
+    """Require a changed kustomization."""
+    return bool(kustomizations(ctx.local.only(ctx.changed)).paths)
+
+
+def merges_resources(ctx: CheckContext) -> bool:
+    """Require a resource that differs in all three versions."""
+    return any(len({r.core for r in merged.unit if r}) == 3 for merged in ctx.merged)
+
+
+def has_collisions(ctx: CheckContext) -> bool:
+    """Require a collision."""
+    return any(decision.kind is Kind.COLLISION for decision in ctx.decisions)
+
+
+def has_guesses(ctx: CheckContext) -> bool:
+    """Require a decision that rests on a heuristic match."""
+    return any(part.matched_by for d in ctx.decisions for part in (d, *d.parts))
+
+
+def has_unmatched_resources(ctx: CheckContext) -> bool:
+    """Require an original resource that one side no longer has."""
+    return any(merged.unit.original and not all(merged.unit) for merged in ctx.merged)
+
+
+def may_break_pipeline(ctx: CheckContext) -> bool:
+    """Require a `configPath`, and a file of either side that the result lacks."""
+    kptfiles = filter(is_kptfile, ctx.result.paths)
+    lacks_files = not ctx.local.paths | ctx.upstream.paths <= ctx.result.paths
+    return lacks_files and any("configPath" in ctx.result.text(path) for path in kptfiles)
+
+
+def has_local_files(ctx: CheckContext) -> bool:
+    """Require a local file that the original or upstream lacks."""
+    return not ctx.local.paths <= ctx.original.paths & ctx.upstream.paths
+
+
+def has_config_refs(ctx: CheckContext) -> bool:
+    """Require a Kptfile with a `configRef`."""
+    return any("configRef" in ctx.result.text(p) for p in filter(is_kptfile, ctx.result.paths))

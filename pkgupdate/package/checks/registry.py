@@ -1,0 +1,117 @@
+"""The functions that detect each warning. `merge/warnings.py` has the names and remedies."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Final, NamedTuple
+
+from pkgupdate.merge.decisions import Rule, Subject
+from pkgupdate.package.checks import (
+    combinations,
+    dangling,
+    dangling_items,
+    dangling_names,
+    files,
+    functions,
+    guesses,
+    helm_values,
+    images,
+    kustomize_output,
+    lifecycle,
+    namespaces,
+    patches,
+    permissions,
+    possible_renames,
+    syntax,
+    versions,
+)
+from pkgupdate.package.checks import preconditions as when
+from pkgupdate.package.checks.context import Detector
+from pkgupdate.package.checks.preconditions import Precondition
+
+
+class Note(NamedTuple):
+    """The `kept` decision under which reports also list a finding, for compatibility.
+
+    feature: the field of `Refinements` that enables it.
+    leads: it precedes the other decisions about the same resource.
+    """
+
+    feature: str
+    rule: Rule
+    subject: Subject = Subject.VALUE
+    leads: bool = False
+
+
+class Probe(NamedTuple):
+    """A detector, and a cheap precondition that avoids parsing when it can find nothing."""
+
+    detect: Detector
+    when: Precondition
+    note: Note | None = None
+
+
+_ACCESS = Note("follows_contents", Rule.EXCLUSIVE)
+_RENAME = Note("follows_contents", Rule.AMBIGUOUS, Subject.RESOURCE, leads=True)
+_COPY = Note("follows_files", Rule.AMBIGUOUS, Subject.RESOURCE)
+_IMAGE = Note("splits_images", Rule.IMAGE_PARTS)
+_DANGLING = Note("follows_contents", Rule.DELETE_EDIT)
+_UNLISTED = Note("follows_files", Rule.DELETE_EDIT, Subject.FILE)
+_SETTERS = Note("fills_setters", Rule.DERIVED, Subject.RESOURCE)
+_NAMESPACE = Note("fills_setters", Rule.DERIVED)
+
+CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
+    "immutable-field": [
+        Probe(lifecycle.immutable_fields, when.edits_resources),
+        Probe(kustomize_output.selector_labels, when.changes("commonLabels", "includeSelectors")),
+    ],
+    "destructive-removal": [
+        Probe(lifecycle.destructive_removals, when.removes_resources_or_generators),
+        Probe(lifecycle.dropped_versions, when.edits("CustomResourceDefinition")),
+        Probe(kustomize_output.unlisted_resources, when.changes_kustomization),
+    ],
+    "invalid-combination": [Probe(combinations.invalid_combinations, when.blends)],
+    "dangling-reference": [
+        Probe(dangling.ports_and_selectors, when.changes("spec"), _DANGLING),
+        Probe(dangling_items.items, when.combines_files, _DANGLING),
+        Probe(dangling_items.containers, when.changes("container", "Container"), _DANGLING),
+        Probe(dangling_names.removed_resources, when.removes_resources_or_generators),
+        Probe(dangling_names.removed_keys, when.edits("ConfigMap", "Secret")),
+        Probe(dangling_names.new_references, when.restructures),
+        Probe(dangling_names.variables, when.blends),
+        Probe(functions.invalid_pipelines, when.may_break_pipeline),
+        Probe(functions.removed_configs, when.has_config_refs),
+    ],
+    "stale-namespace": [Probe(namespaces.vacated_namespaces, when.customizes("namespace"))],
+    "stale-override": [
+        Probe(images.stale_overrides, when.changes("image"), _IMAGE),
+        Probe(images.unused_overrides, when.kustomizes("images")),
+        Probe(patches.shifted_indexes, when.kustomizes("target")),
+        Probe(patches.removed_targets, when.removes_resources),
+        Probe(helm_values.moved_values, when.touches_values),
+        Probe(helm_values.unused_values, when.touches_values),
+        Probe(patches.replica_counts, when.removes_resources),
+    ],
+    "deleted-returns": [
+        Probe(possible_renames.returning_files, when.has_unmatched_resources, _RENAME),
+        Probe(possible_renames.returning_resources, when.has_unmatched_resources),
+    ],
+    "broken-file": [
+        Probe(syntax.duplicate_keys, when.changes_files),
+        Probe(syntax.unbalanced_templates, when.changes("{{")),
+    ],
+    "permissions": [Probe(permissions.changed_permissions, when.merges_resources, _ACCESS)],
+    "heuristic-match": [Probe(guesses.heuristic_matches, when.has_guesses)],
+    "possible-rename": [
+        Probe(possible_renames.renamed_on_both_sides, when.has_unmatched_resources, _RENAME),
+        Probe(possible_renames.possible_successors, when.has_unmatched_resources),
+    ],
+    "stale-copy": [Probe(files.stale_copies, when.has_local_files, _COPY)],
+    "unmirrored-image": [Probe(images.unmirrored_images, when.changes_files, _IMAGE)],
+    "unlisted-file": [Probe(files.unlisted_files, when.has_local_files, _UNLISTED)],
+    "version-downgrade": [Probe(versions.downgrades, when.has_collisions)],
+    "render-pending": [
+        Probe(functions.pending_setters, when.changes_files, _SETTERS),
+        Probe(functions.pending_namespace, when.changes("name"), _NAMESPACE),
+    ],
+}
