@@ -10,7 +10,7 @@ import pytest
 
 PROGRAM = Path(__file__).parents[1] / "pkgupdate"
 LAYERS = (
-    ("errors", "lines", "locks", "preload", "regex"),
+    ("errors", "lines", "locks", "preload", "regex", "repository"),
     ("limits", "paths", "printable", "user_folders"),
     ("upstream", "schema", "profiles"),
     ("document",),

@@ -62,7 +62,7 @@ class OnConflictChoice(StrEnum):
     ASK = "ask"
 
 
-class Matching(StrEnum):
+class MatchingMode(StrEnum):
     """Whether changes may follow a heuristic match."""
 
     HEURISTIC = "heuristic"
@@ -145,7 +145,7 @@ def policy_options(
         _flag("--pipeline-fallback", "How to merge Kptfile functions that cannot be matched."),
     ] = None,
     matching: Annotated[
-        Matching | None,
+        MatchingMode | None,
         _flag("--matching", "With exact, changes collide instead of following a guessed match."),
     ] = None,
     kpt_compat: Annotated[

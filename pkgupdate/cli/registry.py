@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 
-class Entry(NamedTuple):
+class CommandEntry(NamedTuple):
     """A command. target: ``module:function``. options: its groups from `options.py`.
 
     A two-word name is a subcommand of a group or of another command.
@@ -24,100 +24,128 @@ _COMMANDS = "pkgupdate.cli.commands."
 
 _UPDATE = ("policy", "update", "render", "function", "upstream", "source", "network")
 
-COMMANDS: dict[str, Entry] = {
-    "get": Entry(
+COMMANDS: dict[str, CommandEntry] = {
+    "get": CommandEntry(
         _COMMANDS + "get:get",
         "Fetch a package from its upstream into a new folder.",
         ("upstream", "source", "network"),
     ),
-    "adopt": Entry(
+    "adopt": CommandEntry(
         _COMMANDS + "adopt:adopt", "Track manifests that you copied by hand.", ("source", "network")
     ),
-    "update": Entry(
+    "update": CommandEntry(
         _COMMANDS + "update:update", "Merge upstream's changes into a package.", (*_UPDATE, "walk")
     ),
-    "merge": Entry(
+    "merge": CommandEntry(
         _COMMANDS + "merge:merge", "Merge three files or folders, without Git.", ("policy",)
     ),
-    "plan": Entry(_COMMANDS + "plan:plan", "Compute an update and store it for review.", _UPDATE),
-    "plan show": Entry(_COMMANDS + "plan:show", "Show what a stored plan would do."),
-    "review": Entry(
+    "plan": CommandEntry(
+        _COMMANDS + "plan:plan", "Compute an update and store it for review.", _UPDATE
+    ),
+    "plan show": CommandEntry(_COMMANDS + "plan:show", "Show what a stored plan would do."),
+    "review": CommandEntry(
         _COMMANDS + "review:review",
         "Review an update in a browser.",
         ("policy", "update", "upstream", "source"),
     ),
-    "apply": Entry(_COMMANDS + "apply:apply", "Apply a stored plan."),
-    "recover": Entry(_COMMANDS + "recover:recover", "Finish or roll back an interrupted update."),
-    "undo": Entry(_COMMANDS + "recover:undo", "Revert the last update of a package."),
-    "choose": Entry(
+    "apply": CommandEntry(_COMMANDS + "apply:apply", "Apply a stored plan."),
+    "recover": CommandEntry(
+        _COMMANDS + "recover:recover", "Finish or roll back an interrupted update."
+    ),
+    "undo": CommandEntry(_COMMANDS + "recover:undo", "Revert the last update of a package."),
+    "choose": CommandEntry(
         _COMMANDS + "choose:choose", "Revisit the collisions of the last update.", ("policy",)
     ),
-    "render": Entry(
+    "render": CommandEntry(
         _COMMANDS + "render:render", "Run the functions of a package's pipeline.", ("function",)
     ),
-    "eval": Entry(_COMMANDS + "eval:eval_function", "Run one function, and record it for forks."),
-    "bisect": Entry(
+    "eval": CommandEntry(
+        _COMMANDS + "eval:eval_function", "Run one function, and record it for forks."
+    ),
+    "bisect": CommandEntry(
         _COMMANDS + "bisect:bisect",
         "Find the upstream commit that breaks a package.",
         ("upstream", "network"),
     ),
-    "replay": Entry(
+    "replay": CommandEntry(
         _COMMANDS + "replay:replay", "Cherry-pick local commits onto a package.", ("policy",)
     ),
-    "diff": Entry(
+    "diff": CommandEntry(
         _COMMANDS + "diff:diff",
         "Show local changes, upstream changes or both.",
         ("source", "network"),
     ),
-    "status": Entry(
+    "status": CommandEntry(
         _COMMANDS + "status:status",
         "Show each package's version and local changes.",
         ("network",),
     ),
-    "outdated": Entry(
+    "outdated": CommandEntry(
         _COMMANDS + "status:outdated", "List packages behind upstream.", ("network",)
     ),
-    "log": Entry(_COMMANDS + "log:log", "List upstream's commits since the fetch.", ("network",)),
-    "blame": Entry(
+    "log": CommandEntry(
+        _COMMANDS + "log:log", "List upstream's commits since the fetch.", ("network",)
+    ),
+    "blame": CommandEntry(
         _COMMANDS + "blame:blame", "Show who set each value, and since when.", ("network",)
     ),
-    "fleet discover": Entry(
+    "fleet discover": CommandEntry(
         _COMMANDS + "fleet:discover", "Find packages in many repositories.", ("network",)
     ),
-    "fleet status": Entry(
+    "fleet status": CommandEntry(
         _COMMANDS + "fleet:status", "Show how many forks are at which version.", ("network",)
     ),
-    "fleet plan": Entry(_COMMANDS + "fleet:plan", "Preview the update of each fork.", ("network",)),
-    "fleet update": Entry(
+    "fleet plan": CommandEntry(
+        _COMMANDS + "fleet:plan", "Preview the update of each fork.", ("network",)
+    ),
+    "fleet update": CommandEntry(
         _COMMANDS + "fleet:update", "Push update branches and open pull requests.", ("network",)
     ),
-    "fleet report": Entry(
+    "fleet report": CommandEntry(
         _COMMANDS + "fleet:report", "Write an HTML and a Markdown report.", ("network",)
     ),
-    "tree": Entry(_COMMANDS + "tree:tree", "List the resources of a package by file."),
-    "init": Entry(_COMMANDS + "init:init", "Create a package in a folder."),
-    "protect": Entry(_COMMANDS + "protect:protect", "Always keep the local value of a field."),
-    "unprotect": Entry(_COMMANDS + "protect:unprotect", "Remove a protection."),
-    "patch create": Entry(_COMMANDS + "patch:create", "Create a patch from two versions."),
-    "patch apply": Entry(_COMMANDS + "patch:apply", "Apply patches to a file or a package."),
-    "match": Entry(_COMMANDS + "match:match", "Compare a package with live objects."),
-    "config show": Entry(_COMMANDS + "config:show", "Show each setting and where it comes from."),
-    "cache info": Entry(_COMMANDS + "cache:info", "List fetched repositories and their sizes."),
-    "cache prune": Entry(_COMMANDS + "cache:prune", "Remove repositories unused for 60 days."),
-    "cache clear": Entry(_COMMANDS + "cache:clear", "Remove all cached repositories."),
-    "config validate": Entry(_COMMANDS + "config:validate", "Check policy files."),
-    "config schema": Entry(_COMMANDS + "config:schema", "Print the JSON Schema of a kind."),
-    "fn": Entry(_COMMANDS + "fn:fn", "Run as a KRM function on a ResourceList."),
-    "check": Entry(_COMMANDS + "check:check", "Check for conflict markers and broken packages."),
-    "resolve": Entry(_COMMANDS + "resolve:resolve", "Resolve Git conflicts interactively."),
-    "git enable": Entry(_COMMANDS + "git:enable", "Let Git merge packages with pkgupdate."),
-    "git disable": Entry(_COMMANDS + "git:disable", "Remove the merge driver and hooks."),
-    "git mergetool": Entry(_COMMANDS + "review:mergetool", "Resolve conflicts in a browser."),
-    "git status": Entry(_COMMANDS + "git:status", "Show whether the driver and hooks are active."),
-    "explain": Entry(_COMMANDS + "help:explain", "Explain a term, error, warning or merge rule."),
-    "help": Entry(_COMMANDS + "help:show_help", "Show what a command does."),
-    "merge-driver": Entry(_COMMANDS + "git:merge_driver", "Merge one file; Git calls this."),
-    "hook run": Entry(_COMMANDS + "hook:run", "Check a merge; the installed hooks call this."),
+    "tree": CommandEntry(_COMMANDS + "tree:tree", "List the resources of a package by file."),
+    "init": CommandEntry(_COMMANDS + "init:init", "Create a package in a folder."),
+    "protect": CommandEntry(
+        _COMMANDS + "protect:protect", "Always keep the local value of a field."
+    ),
+    "unprotect": CommandEntry(_COMMANDS + "protect:unprotect", "Remove a protection."),
+    "patch create": CommandEntry(_COMMANDS + "patch:create", "Create a patch from two versions."),
+    "patch apply": CommandEntry(_COMMANDS + "patch:apply", "Apply patches to a file or a package."),
+    "match": CommandEntry(_COMMANDS + "match:match", "Compare a package with live objects."),
+    "config show": CommandEntry(
+        _COMMANDS + "config:show", "Show each setting and where it comes from."
+    ),
+    "cache info": CommandEntry(
+        _COMMANDS + "cache:info", "List fetched repositories and their sizes."
+    ),
+    "cache prune": CommandEntry(
+        _COMMANDS + "cache:prune", "Remove repositories unused for 60 days."
+    ),
+    "cache clear": CommandEntry(_COMMANDS + "cache:clear", "Remove all cached repositories."),
+    "config validate": CommandEntry(_COMMANDS + "config:validate", "Check policy files."),
+    "config schema": CommandEntry(_COMMANDS + "config:schema", "Print the JSON Schema of a kind."),
+    "fn": CommandEntry(_COMMANDS + "fn:fn", "Run as a KRM function on a ResourceList."),
+    "check": CommandEntry(
+        _COMMANDS + "check:check", "Check for conflict markers and broken packages."
+    ),
+    "resolve": CommandEntry(_COMMANDS + "resolve:resolve", "Resolve Git conflicts interactively."),
+    "git enable": CommandEntry(_COMMANDS + "git:enable", "Let Git merge packages with pkgupdate."),
+    "git disable": CommandEntry(_COMMANDS + "git:disable", "Remove the merge driver and hooks."),
+    "git mergetool": CommandEntry(
+        _COMMANDS + "review:mergetool", "Resolve conflicts in a browser."
+    ),
+    "git status": CommandEntry(
+        _COMMANDS + "git:status", "Show whether the driver and hooks are active."
+    ),
+    "explain": CommandEntry(
+        _COMMANDS + "help:explain", "Explain a term, error, warning or merge rule."
+    ),
+    "help": CommandEntry(_COMMANDS + "help:show_help", "Show what a command does."),
+    "merge-driver": CommandEntry(_COMMANDS + "git:merge_driver", "Merge one file; Git calls this."),
+    "hook run": CommandEntry(
+        _COMMANDS + "hook:run", "Check a merge; the installed hooks call this."
+    ),
 }
 
 GROUPS: dict[str, str] = {

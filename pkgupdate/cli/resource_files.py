@@ -8,8 +8,8 @@ from pathlib import Path
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import DocumentError, Location, UsageError
 from pkgupdate.limits import read_limited
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.patch.json_values import Map
 from pkgupdate.patch.kubernetes_data import resources_of

@@ -10,7 +10,7 @@ from functools import cached_property
 from pkgupdate.document.entry_comments import Comments, all_comments, entry_comments
 from pkgupdate.document.geometry import Geometry
 from pkgupdate.document.nodes import Collection, Mapping, Node, Scalar, Sequence, key_data, walk
-from pkgupdate.document.parse import Tree, parse_tree
+from pkgupdate.document.parse import ParseTree, parse_tree
 from pkgupdate.document.style import Style, detect
 from pkgupdate.document.values import NULL, Typed, Value
 from pkgupdate.errors import DocumentError, Location
@@ -40,7 +40,7 @@ class Document:
         first_break = self.text.find("\n")
         self.newline = "\r\n" if first_break > 0 and self.text[first_break - 1] == "\r" else "\n"
         try:
-            self.tree: Tree = parse_tree(self.text)
+            self.tree: ParseTree = parse_tree(self.text)
         except DocumentError as e:
             line = e.where.line + first_line - 1 if e.where.line else 0
             raise DocumentError(

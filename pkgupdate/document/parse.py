@@ -33,7 +33,7 @@ _SCALAR, _MAP, _SEQ, _MAP_END, _SEQ_END, _ALIAS = range(6)  # as in `EVENTS`
 
 
 @dataclass(slots=True, eq=False)
-class Tree:
+class ParseTree:
     """The result of parsing one text.
 
     roots: the root node of every document that has one.
@@ -59,7 +59,7 @@ def too_long(length: int, file: str = "") -> DocumentError:
     )
 
 
-def parse_tree(text: str) -> Tree:
+def parse_tree(text: str) -> ParseTree:
     """Parse `text` (no byte order mark).
 
     Raises DocumentError: `yaml-syntax` (with line), `yaml-alias` (unknown or recursive alias),
@@ -86,9 +86,9 @@ class _Builder:
         self.opened: list[int] = []
         self.left = LIMITS.max_values
         self.expanded = 0
-        self.tree = Tree()
+        self.tree = ParseTree()
 
-    def build(self) -> Tree:
+    def build(self) -> ParseTree:
         from pkgupdate.document.yaml_events import SOURCE  # lazy, and usually preloaded
 
         source, codes, error = SOURCE
@@ -103,7 +103,7 @@ class _Builder:
         except error as e:
             raise _syntax_error(e, self.text) from e
 
-    def _loop(self, get: Callable[[], Any], codes: dict[type, int]) -> Tree:
+    def _loop(self, get: Callable[[], Any], codes: dict[type, int]) -> ParseTree:
         anchors, tree, code_of = self.anchors, self.tree, codes.get
         # The open collection (None at the top), its data so far, a key awaiting its value, and the
         # value budget when it was opened. Enclosing collections are on the stack.

@@ -19,7 +19,7 @@ EVENTS: Final = (
 )
 
 
-class Source(NamedTuple):
+class EventParser(NamedTuple):
     """A YAML parser.
 
     read: takes a text and returns a function that returns the next event, or None at the end.
@@ -32,15 +32,15 @@ class Source(NamedTuple):
     error: type[Exception]
 
 
-def libyaml() -> Source:
+def libyaml() -> EventParser:
     """Return PyYAML's C parser. Raises ImportError if it is not available."""
     from yaml import YAMLError, events
     from yaml._yaml import CParser
 
-    return Source(lambda text: CParser(text).get_event, _codes(events), YAMLError)
+    return EventParser(lambda text: CParser(text).get_event, _codes(events), YAMLError)
 
 
-def pure() -> Source:
+def pure() -> EventParser:
     """Return the parser of ruamel.yaml."""
     from ruamel.yaml import YAML, events
     from ruamel.yaml.error import YAMLError
@@ -49,7 +49,7 @@ def pure() -> Source:
         iterator = iter(YAML(typ="safe", pure=True).parse(text))
         return lambda: next(iterator, None)
 
-    return Source(read, _codes(events), YAMLError)
+    return EventParser(read, _codes(events), YAMLError)
 
 
 def _codes(events: Any) -> dict[type, int]:

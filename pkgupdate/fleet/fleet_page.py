@@ -7,18 +7,18 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.fleet.overview import package_label, rows_of, summary
-from pkgupdate.fleet.standing import standing_rows
+from pkgupdate.fleet.status import standing_rows
 from pkgupdate.report.display import some
 from pkgupdate.report.markdown import escape, escape_html, table
 
 if TYPE_CHECKING:
     from pkgupdate.errors import PkgUpdateError
-    from pkgupdate.fleet.outcome import Outcome
-    from pkgupdate.fleet.standing import Standing
+    from pkgupdate.fleet.outcome import PackageOutcome
+    from pkgupdate.fleet.status import Standing
     from pkgupdate.review.page import PackagePage
 
 
-class Block(NamedTuple):
+class SharedBlock(NamedTuple):
     """Text that applies to several packages. `page` shows the documents of one of them."""
 
     names: str
@@ -32,13 +32,13 @@ class FleetPage(NamedTuple):
     summary: str
     standing: Sequence[Sequence[str]]
     outcomes: Sequence[Sequence[str]]
-    errors: Sequence[Block]
-    details: Sequence[Block]
+    errors: Sequence[SharedBlock]
+    details: Sequence[SharedBlock]
 
 
 def fleet_page(
     standing: Standing,
-    outcomes: Sequence[Outcome],
+    outcomes: Sequence[PackageOutcome],
     failed: Iterable[tuple[str, PkgUpdateError | None]],
     short: Mapping[str, str],
     pages: Mapping[str, PackagePage],
@@ -55,8 +55,12 @@ def fleet_page(
         summary(outcomes),
         standing_rows(standing),
         rows_of(outcomes, short, verbose=True),
-        [Block(_names(names), text) for text, names in errors.items()],
-        [Block(_names(names), text, pages.get(text)) for text, names in by_details.items() if text],
+        [SharedBlock(_names(names), text) for text, names in errors.items()],
+        [
+            SharedBlock(_names(names), text, pages.get(text))
+            for text, names in by_details.items()
+            if text
+        ],
     )
 
 

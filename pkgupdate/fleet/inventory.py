@@ -144,7 +144,7 @@ def _gh_edit_command(create: Sequence[str]) -> tuple[str, ...]:
     return edit if kept.keys() & {"--body", "-b"} else ()
 
 
-class Group(NamedTuple):
+class PackageGroup(NamedTuple):
     """Packages that share update settings.
 
     target: a ref or version constraint; empty for the newest version.
@@ -164,7 +164,7 @@ class Fleet:
     """An inventory. Packages that no group selects are not updated."""
 
     members: Sequence[Member]
-    groups: Sequence[Group] = (Group(),)
+    groups: Sequence[PackageGroup] = (PackageGroup(),)
 
 
 def read_fleet(path: Path) -> Fleet:
@@ -182,10 +182,10 @@ def read_fleet(path: Path) -> Fleet:
             why=error if isinstance(error, OSError) else error.why,
             hint="create it with `pkgupdate fleet discover URL…`, or give its path with --fleet",
         ) from error
-    return _Reader(path, Document(text, name=str(path))).fleet()
+    return _InventoryReader(path, Document(text, name=str(path))).fleet()
 
 
-class _Reader(FieldReader):
+class _InventoryReader(FieldReader):
     """Reads one inventory."""
 
     def fleet(self) -> Fleet:
@@ -219,14 +219,14 @@ class _Reader(FieldReader):
                 normal_directory(glob)
         return Member(url, branch, packages)
 
-    def _group(self, node: nodes.Node) -> Group:
+    def _group(self, node: nodes.Node) -> PackageGroup:
         known = ("name", "select", "target", "policy", "waves", "handIn")
         found = self.nodes_of(node, known)
         target = self._text(found, "target").removeprefix("@")
         with self.located(found.get("target", node)):
             check_ref(target)
         waves = self.items(found["waves"]) if "waves" in found else ()
-        return Group(
+        return PackageGroup(
             self._text(found, "name") or "all",
             self._select(found),
             target,

@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 
 if TYPE_CHECKING:
     from pkgupdate.fleet.inventory import HandIn, Member
-    from pkgupdate.fleet.outcome import Outcome
-    from pkgupdate.fleet.requests import Purpose, Request
+    from pkgupdate.fleet.outcome import PackageOutcome
+    from pkgupdate.fleet.requests import Request, RequestPurpose
     from pkgupdate.fleet.survey import Fork
     from pkgupdate.report.report import Report
-    from pkgupdate.upstream.downstream import Draft
-    from pkgupdate.upstream.refs import Resolved
+    from pkgupdate.upstream.downstream import CommitDraft
+    from pkgupdate.upstream.refs import ResolvedRef
 
 Needs: TypeAlias = Mapping[str, Sequence[tuple[str, str]]]
 """The commits and directories that a run reads, by upstream."""
@@ -45,11 +45,11 @@ class Order(NamedTuple):
 
     number: int
     fork: Fork
-    target: Resolved
+    target: ResolvedRef
     plan: str
     policy: str
     hand_in: HandIn
-    purpose: Purpose
+    purpose: RequestPurpose
     branch: str
     change: str
     present: Request | None = None
@@ -100,6 +100,6 @@ class Prepared:
     """A merged update. `drafts` are its commits, oldest first."""
 
     order: Order
-    outcome: Outcome
+    outcome: PackageOutcome
     report: Report
-    drafts: Sequence[Draft] = ()
+    drafts: Sequence[CommitDraft] = ()

@@ -18,13 +18,13 @@ if TYPE_CHECKING:
     from pkgupdate.fleet.inventory import Member
     from pkgupdate.fleet.survey import Fork
     from pkgupdate.review.page import PackagePage
-    from pkgupdate.upstream.refs import Resolved
+    from pkgupdate.upstream.refs import ResolvedRef
 
 _COUNT_KEYS = NAMES | {Kind.APPLIED: "arrived"}
 """The keys of `counts` in a FleetReport, which must stay stable."""
 
 
-class State(StrEnum):
+class UpdateState(StrEnum):
     """The state of a package's update. The values are part of the JSON report."""
 
     FAILED = "failed"
@@ -42,7 +42,7 @@ class State(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class PackageOutcome:
     """The result for one package.
 
     repository, upstream: addresses without credentials.
@@ -57,7 +57,7 @@ class Outcome:
 
     repository: str
     directory: str
-    state: State
+    state: UpdateState
     upstream: str = ""
     from_ref: str = ""
     to_ref: str = ""
@@ -73,7 +73,7 @@ class Outcome:
     error: PkgUpdateError | None = None
 
 
-def new_outcome(member: Member, fork: Fork, target: Resolved | None) -> Outcome:
+def new_outcome(member: Member, fork: Fork, target: ResolvedRef | None) -> PackageOutcome:
     """Return a package's initial outcome, which is `FAILED`.
 
     If the ref stays the same, as for a branch, commits serve as the versions.
@@ -84,34 +84,34 @@ def new_outcome(member: Member, fork: Fork, target: Resolved | None) -> Outcome:
     if lock and target and old == new and not target.commit.startswith(lock.commit):
         old, new = lock.commit, target.commit
     upstream = address_of(follows._replace(ref="")) if follows else ""
-    return Outcome(member.name, fork.directory, State.FAILED, upstream, old, new)
+    return PackageOutcome(member.name, fork.directory, UpdateState.FAILED, upstream, old, new)
 
 
-def place_of(outcome: Outcome) -> tuple[str, str, str]:
+def place_of(outcome: PackageOutcome) -> tuple[str, str, str]:
     """Return the sort key of an outcome."""
     return outcome.repository, outcome.base, outcome.directory
 
 
-def exit_code(outcomes: Iterable[Outcome]) -> int:
+def exit_code(outcomes: Iterable[PackageOutcome]) -> int:
     """Return the highest exit code of any error, else 1 if a package needs attention, else 0."""
     return max(
         (
             o.error.exit_code
-            if o.error and o.state is not State.REFUSED
-            else int(o.state is State.REFUSED or bool(o.taken_over))
+            if o.error and o.state is not UpdateState.REFUSED
+            else int(o.state is UpdateState.REFUSED or bool(o.taken_over))
             for o in outcomes
         ),
         default=0,
     )
 
 
-def total(outcomes: Iterable[Outcome]) -> Counter[State]:
+def total(outcomes: Iterable[PackageOutcome]) -> Counter[UpdateState]:
     """Count the packages in each state, the most urgent first."""
     numbers = Counter(outcome.state for outcome in outcomes)
-    return Counter({state: numbers[state] for state in State if numbers[state]})
+    return Counter({state: numbers[state] for state in UpdateState if numbers[state]})
 
 
-def outcome_data(outcome: Outcome) -> dict[str, Any]:
+def outcome_data(outcome: PackageOutcome) -> dict[str, Any]:
     """Return an outcome as JSON data, without secrets."""
     return {
         "repository": outcome.repository,

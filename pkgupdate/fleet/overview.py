@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Final, TypeAlias
 
-from pkgupdate.fleet.outcome import Outcome, State, total
+from pkgupdate.fleet.outcome import PackageOutcome, UpdateState, total
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
@@ -30,7 +30,7 @@ _ROW: Final = regex(r"\n  (?! )")
 """Starts the changes of a resource in a report."""
 _Known: TypeAlias = "dict[tuple[str, ...], tuple[str, set[str]]]"
 """Maps a set of changed resources to the first package with that set, and its report rows."""
-_ORDER: Final = {state: number for number, state in enumerate(State)}
+_ORDER: Final = {state: number for number, state in enumerate(UpdateState)}
 
 
 def short_names(addresses: Iterable[str]) -> dict[str, str]:
@@ -49,7 +49,7 @@ def place(repository: str, directory: str, short: Mapping[str, str], branch: str
     return printable(f"{short.get(repository, repository)}{suffix}:{directory or '.'}")
 
 
-def package_label(outcome: Outcome, short: Mapping[str, str]) -> str:
+def package_label(outcome: PackageOutcome, short: Mapping[str, str]) -> str:
     """Format the location of an outcome's package."""
     branch = "" if outcome.is_default else outcome.base
     return place(outcome.repository, outcome.directory, short, branch)
@@ -84,10 +84,10 @@ def version_text(ref: str) -> str:
 
 
 def rows_of(
-    outcomes: Iterable[Outcome], short: Mapping[str, str], *, verbose: bool = False
+    outcomes: Iterable[PackageOutcome], short: Mapping[str, str], *, verbose: bool = False
 ) -> list[tuple[str, ...]]:
     """Return a header row, and one row for each group of identical outcomes."""
-    groups: dict[tuple[object, ...], list[Outcome]] = defaultdict(list)
+    groups: dict[tuple[object, ...], list[PackageOutcome]] = defaultdict(list)
     outcomes = list(outcomes)
     upstreams = short_names(o.upstream for o in outcomes if o.upstream)
     for outcome in outcomes:
@@ -114,7 +114,11 @@ def rows_of(
 
 
 def render_outcomes(
-    outcomes: Sequence[Outcome], short: Mapping[str, str], width: int | None, *, verbose: bool
+    outcomes: Sequence[PackageOutcome],
+    short: Mapping[str, str],
+    width: int | None,
+    *,
+    verbose: bool,
 ) -> str:
     """Render the details, the table and the summary. `width` is None without a terminal."""
     groups: dict[str, list[str]] = defaultdict(list)
@@ -155,7 +159,7 @@ def _without_known(rendered: str, name: str, known: _Known) -> str:
     return "\n\n".join(blocks)
 
 
-def summary(outcomes: Sequence[Outcome]) -> str:
+def summary(outcomes: Sequence[PackageOutcome]) -> str:
     """Return a line such as `20 packages: 3 failed, 17 in review.`"""
     parts = ", ".join(f"{number} {state}" for state, number in total(outcomes).items())
     return f"{count(len(outcomes), 'package')}{': ' if parts else ''}{parts}."

@@ -20,7 +20,7 @@ from itertools import count
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.load.sources import ancestors, path_in
+from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.regex import regex
 from pkgupdate.upstream.address import normal_directory
 
@@ -49,7 +49,7 @@ _SEAL_LENGTH = 20
 _INVALID_IN_REF = regex(r"[^\w.+/-]+|\.{2,}|/(?=/)|(?<=/)\.|\.(?=/)|\.lock(?=/)")
 
 
-class Purpose(NamedTuple):
+class RequestPurpose(NamedTuple):
     """An update's package directory (`.` for the root), target branch and `version_name`."""
 
     package: str = ""
@@ -67,7 +67,7 @@ class Request(NamedTuple):
 
     ref: str
     commit: str
-    purpose: Purpose = Purpose()
+    purpose: RequestPurpose = RequestPurpose()
     plan: str = ""
     change: str = ""
     has_landed: bool = False
@@ -88,7 +88,7 @@ class Request(NamedTuple):
         return not self.is_ours and not self.has_landed
 
 
-def with_trailers(message: str, purpose: Purpose, plan: str) -> str:
+def with_trailers(message: str, purpose: RequestPurpose, plan: str) -> str:
     """Append all trailers except the seal to a message."""
     # Trailers must form one paragraph, including an existing Change-Id.
     text = f"{message.rstrip()}\n"
@@ -149,7 +149,7 @@ def _read(repository: Downstream, ref: str, commit: str, tip: str) -> Request:
         return Request(
             ref,
             commit,
-            Purpose(found["package"], found["base"], found["version"]),
+            RequestPurpose(found["package"], found["base"], found["version"]),
             found["plan"],
             change[1] if change else "",
             has_landed=f"\nparent {tip}\n" not in head,
@@ -164,7 +164,7 @@ def _from_messages(request: Request, messages: Sequence[str]) -> Request:
     text = "\n".join(messages)
     about, change = _PURPOSE_LINES.search(text), _CHANGE.search(text)
     return request._replace(
-        purpose=Purpose(*about.groups()) if about else Purpose(),
+        purpose=RequestPurpose(*about.groups()) if about else RequestPurpose(),
         change=change[1] if change else "",
         has_landed=True,
     )
@@ -195,7 +195,7 @@ def by_package(
         if not purpose.package and request.ref.endswith(end):
             start = max(filter(request.ref.startswith, places), key=len, default="")
             version = request.ref[len(start) :].removesuffix(end)
-            purpose = Purpose(places[start], base, version) if start else purpose
+            purpose = RequestPurpose(places[start], base, version) if start else purpose
         elif (
             is_default
             and purpose.base not in branches
@@ -208,7 +208,7 @@ def by_package(
 
 
 def requests_for(
-    purpose: Purpose, requests: Iterable[Request], name: str, *, for_review: bool
+    purpose: RequestPurpose, requests: Iterable[Request], name: str, *, for_review: bool
 ) -> list[Request]:
     """Return the requests for a purpose: open and sealed first, then taken over, then merged.
 

@@ -17,12 +17,12 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from pkgupdate import __version__
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.orders import Batch, Detail, Needs, Order
-from pkgupdate.fleet.outcome import Outcome, State, new_outcome
+from pkgupdate.fleet.outcome import PackageOutcome, UpdateState, new_outcome
 from pkgupdate.fleet.requests import (
     BRANCHES,
     LANDED,
     PENDING,
-    Purpose,
+    RequestPurpose,
     branch_of,
     branch_prefix,
     change_id,
@@ -35,7 +35,7 @@ from pkgupdate.fleet.survey import open_member
 from pkgupdate.fleet.targets import updated_with_parent
 from pkgupdate.fleet.updating import update_repository
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
 from pkgupdate.report.display import count, some
@@ -47,7 +47,7 @@ from pkgupdate.upstream.remote import same_repo
 
 if TYPE_CHECKING:
     from pkgupdate.fleet.engine import Engine
-    from pkgupdate.fleet.inventory import Group, Member
+    from pkgupdate.fleet.inventory import Member, PackageGroup
     from pkgupdate.fleet.survey import Survey
     from pkgupdate.fleet.targets import Package
     from pkgupdate.planning.repositories import Repositories
@@ -57,7 +57,7 @@ _PLAN_LENGTH: Final = 20
 _MAX_PAGES: Final = 100
 """How many packages a report shows with their documents, at about 50 KB each."""
 _CONCURRENT_RUN: Final = "another run is opening pull requests for the waiting branches"
-_FAILURES: Final = (State.FAILED, State.REFUSED)
+_FAILURES: Final = (UpdateState.FAILED, UpdateState.REFUSED)
 
 
 @dataclass(slots=True)
@@ -77,12 +77,12 @@ class Rollout:
     detail: Detail = Detail.NOTHING
     again: bool = False
     width: int = WIDTH
-    outcomes: dict[int, Outcome] = field(default_factory=dict)
+    outcomes: dict[int, PackageOutcome] = field(default_factory=dict)
     """The outcomes so far, without details, by package index."""
     notes: dict[str, str] = field(default_factory=dict)
     """Why packages of a group have to wait."""
     _orders: dict[int, Order] = field(default_factory=dict)
-    _states: dict[int, State] = field(default_factory=dict)
+    _states: dict[int, UpdateState] = field(default_factory=dict)
     _first_with_details: dict[str, int] = field(default_factory=dict)
     """The first package with these details."""
     _names: dict[tuple[str, str], set[str]] = field(default_factory=dict)
@@ -102,7 +102,7 @@ class Rollout:
             elif package.target is None:
                 continue
             elif package.is_current:
-                outcome = replace(_outcome(package), state=State.CURRENT)
+                outcome = replace(_outcome(package), state=UpdateState.CURRENT)
             else:
                 try:
                     order = self._order(number)
@@ -110,11 +110,11 @@ class Rollout:
                     self.outcomes[number] = replace(_outcome(package), error=error)
                     continue
                 state = _state(order)
-                if state is State.PLANNED and number in with_parent:
-                    self.outcomes[number] = replace(_outcome(package), state=State.WAITING)
+                if state is UpdateState.PLANNED and number in with_parent:
+                    self.outcomes[number] = replace(_outcome(package), state=UpdateState.WAITING)
                     self.notes[""] = "subpackages wait if their parent's update also changes them"
                     continue
-                if state is State.PLANNED or self.again:
+                if state is UpdateState.PLANNED or self.again:
                     self._orders[number], self._states[number] = order, state
                     continue
                 outcome = replace(_outcome(package), state=state, branch=order.branch_name)
@@ -125,7 +125,7 @@ class Rollout:
         """The number of updates to prepare."""
         return len(self._orders)
 
-    def run(self, engine: Engine, *, dry_run: bool) -> Iterator[Outcome]:
+    def run(self, engine: Engine, *, dry_run: bool) -> Iterator[PackageOutcome]:
         """Yield outcomes as updates complete. A dry run includes waves that have to wait."""
         self._is_dry = dry_run
         for wave in sorted({self.packages[number].wave for number in self._orders}):
@@ -146,17 +146,17 @@ class Rollout:
                 error = empty[package.group]
                 branch = self._orders[number].branch_name
                 waiting = replace(
-                    _outcome(package), state=State.WAITING, branch=branch, error=error
+                    _outcome(package), state=UpdateState.WAITING, branch=branch, error=error
                 )
                 self.outcomes[number] = waiting
                 yield waiting
             for number, outcome in self._execute(engine, ready, dry_run=dry_run):
-                if outcome.state is State.WAITING:
+                if outcome.state is UpdateState.WAITING:
                     self.notes.setdefault(PENDING, _CONCURRENT_RUN)
-                if outcome.state is State.PLANNED:
+                if outcome.state is UpdateState.PLANNED:
                     state = self._states[number]
-                    if state is State.PLANNED and blocked[self.packages[number].group]:
-                        state = State.WAITING
+                    if state is UpdateState.PLANNED and blocked[self.packages[number].group]:
+                        state = UpdateState.WAITING
                     outcome = replace(outcome, state=state)
                 self.outcomes[number] = replace(outcome, details="")
                 first = self._first_with_details.get(outcome.details, number)
@@ -181,7 +181,7 @@ class Rollout:
                 found[survey.member].append(RefChange(request.ref, "", request.commit))
         for number, package in enumerate(self.packages):
             outcome = self.outcomes.get(number)
-            states = (State.CURRENT, State.HANDED_IN, State.IN_REVIEW)
+            states = (UpdateState.CURRENT, UpdateState.HANDED_IN, UpdateState.IN_REVIEW)
             if outcome is None or outcome.state not in states:
                 continue
             for request in package.survey.requests.get(package.fork.place, ()):
@@ -204,7 +204,7 @@ class Rollout:
 
     def _execute(
         self, engine: Engine, numbers: Iterable[int], *, dry_run: bool
-    ) -> Iterator[tuple[int, Outcome]]:
+    ) -> Iterator[tuple[int, PackageOutcome]]:
         groups: dict[Member, list[int]] = defaultdict(list)
         for number in numbers:
             groups[self.packages[number].survey.member].append(number)
@@ -248,7 +248,7 @@ class Rollout:
         inner = (str(self.repositories.open(repo).refs()) for repo in fork.inner)
         upstream_id = package.content or target.commit
         basis = (__version__, fork.content, upstream_id, target.ref, group.policy, *inner)
-        purpose = Purpose(fork.place, survey.branch, version_name(target.ref))
+        purpose = RequestPurpose(fork.place, survey.branch, version_name(target.ref))
         start = branch_prefix(fork.directory, fork.name)
         branch = branch_of(start, purpose.version, survey.other_branch)
         submitted = survey.requests.get(fork.place, ())
@@ -297,7 +297,7 @@ class Rollout:
                 needs[follows.repo][lock.commit, normal_directory(lock.directory)] = None
         return {repo: sorted(places) for repo, places in needs.items()}
 
-    def _why_blocked(self, group: Group | None, wave: int) -> str:
+    def _why_blocked(self, group: PackageGroup | None, wave: int) -> str:
         """Return why a wave has to wait; empty if it may start."""
         assert group
         members = [n for n, package in enumerate(self.packages) if package.group == group]
@@ -315,14 +315,14 @@ class Rollout:
                 return f"wave {number} may have packages that cannot be read"
             if earlier.pause is None:
                 continue
-            if any(self.outcomes[n].state is not State.CURRENT for n in left):
+            if any(self.outcomes[n].state is not UpdateState.CURRENT for n in left):
                 return f"wave {number} is not merged yet"
             landed = max((self._landed_at(self.packages[n]) for n in left), default=0)
             if time.time() - landed < earlier.pause:
                 return f"wave {number} was merged too recently"
         return ""
 
-    def _empty_wave(self, group: Group | None, wave: int) -> PkgUpdateError | None:
+    def _empty_wave(self, group: PackageGroup | None, wave: int) -> PkgUpdateError | None:
         """Return an error if an earlier wave selects nothing, leaving the update untested."""
         assert group
         forks = [package.fork for package in self.packages if package.group == group]
@@ -357,16 +357,16 @@ class Rollout:
             return sys.maxsize
 
 
-def _state(order: Order) -> State:
+def _state(order: Order) -> UpdateState:
     """Return an order's state from its existing request."""
     present = order.present
     if present is None:
-        return State.PLANNED
+        return UpdateState.PLANNED
     if present.is_taken_over:
-        return State.TAKEN_OVER
+        return UpdateState.TAKEN_OVER
     if present.plan != order.plan or not order.is_open or order.pending:
-        return State.PLANNED
-    return State.WAITING if order.is_busy else State.IN_REVIEW
+        return UpdateState.PLANNED
+    return UpdateState.WAITING if order.is_busy else UpdateState.IN_REVIEW
 
 
 def _taken_over(package: Package) -> tuple[str, ...]:
@@ -381,12 +381,14 @@ def _taken_over(package: Package) -> tuple[str, ...]:
     )
 
 
-def _outcome(package: Package) -> Outcome:
+def _outcome(package: Package) -> PackageOutcome:
     outcome = new_outcome(package.survey.member, package.fork, package.target)
     return _placed(outcome, package, _taken_over(package))
 
 
-def _placed(outcome: Outcome, package: Package, taken_over: tuple[str, ...]) -> Outcome:
+def _placed(
+    outcome: PackageOutcome, package: Package, taken_over: tuple[str, ...]
+) -> PackageOutcome:
     survey = package.survey
     return replace(outcome, base=survey.branch, is_default=survey.is_default, taken_over=taken_over)
 

@@ -10,7 +10,7 @@ from typing import Final
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.orders import Batch, Order, Prepared
-from pkgupdate.fleet.outcome import Outcome, State
+from pkgupdate.fleet.outcome import PackageOutcome, UpdateState
 from pkgupdate.fleet.request_command import (
     TIMEOUT,
     RequestCommand,
@@ -25,8 +25,8 @@ from pkgupdate.upstream.downstream import (
     IN_THE_WAY,
     NOT_ASKED,
     STALE,
+    CommitDraft,
     Downstream,
-    Draft,
     RefChange,
 )
 
@@ -46,13 +46,13 @@ _CLOSED: Final = " closed"
 """Ends Gerrit's reply for an abandoned change, which is not reopened."""
 
 
-def submit(batch: Batch, repository: Downstream, prepared: list[Prepared]) -> list[Outcome]:
+def submit(batch: Batch, repository: Downstream, prepared: list[Prepared]) -> list[PackageOutcome]:
     """Commit and push the updates, and open their pull requests.
 
     A branch that changed since the survey is left alone. A dry run only detects updates that are
     already submitted.
     """
-    drafts: list[Draft] = []
+    drafts: list[CommitDraft] = []
     ends: dict[int, int] = {}
     for number, update in enumerate(prepared):
         for step, draft in enumerate(update.drafts):
@@ -68,7 +68,7 @@ def submit(batch: Batch, repository: Downstream, prepared: list[Prepared]) -> li
         if _is_unchanged(batch, repository, order, tips[number]):
             tips[number] = order.present.commit
             if not _needs_command(order):
-                outcomes[number] = replace(outcomes[number], state=State.IN_REVIEW)
+                outcomes[number] = replace(outcomes[number], state=UpdateState.IN_REVIEW)
                 del tips[number]
                 continue
         refreshes = _needs_refresh(repository, order)
@@ -85,9 +85,9 @@ def _push(
     batch: Batch,
     repository: Downstream,
     prepared: list[Prepared],
-    outcomes: list[Outcome],
+    outcomes: list[PackageOutcome],
     tips: Mapping[int, str],
-) -> list[Outcome]:
+) -> list[PackageOutcome]:
     """Push the branches with their markers, then open or refresh the pull requests."""
     markers = _make_markers(batch, repository, prepared, tips)
     unopened: dict[int, str] = {}
@@ -99,7 +99,7 @@ def _push(
             refused = repository.push(changes, options)
         except PkgUpdateError as error:
             for number in numbers:
-                outcomes[number] = replace(outcomes[number], state=State.FAILED, error=error)
+                outcomes[number] = replace(outcomes[number], state=UpdateState.FAILED, error=error)
                 markers.pop(number, None)  # the state of the server is unknown
             continue
         for number in numbers:
@@ -109,15 +109,17 @@ def _push(
                 markers[number], unopened[number] = "", reply.removeprefix(NOT_ASKED)
             if why := refused.get(_pending(prepared[number].order)):
                 markers[number] = ""
-                if why == STALE and outcomes[number].state is State.HANDED_IN:  # by another run
-                    outcomes[number] = replace(outcomes[number], state=State.WAITING)
+                if (
+                    why == STALE and outcomes[number].state is UpdateState.HANDED_IN
+                ):  # by another run
+                    outcomes[number] = replace(outcomes[number], state=UpdateState.WAITING)
     _open_requests(batch, repository, prepared, outcomes, tips, markers, unopened)
     return outcomes
 
 
 def _pushed_concurrently(
     batch: Batch, repository: Downstream, prepared: list[Prepared], tips: Mapping[int, str]
-) -> dict[int, State]:
+) -> dict[int, UpdateState]:
     """Return the updates that a concurrent run has pushed; it opens their pull requests.
 
     Runs that start in the same second make identical commits, so a push cannot detect this. Markers
@@ -135,7 +137,7 @@ def _pushed_concurrently(
         if is_new and _marker_message(repository, marker) == _marker_subject(batch, order):
             prepared[number] = replace(prepared[number], order=order._replace(pending=marker))
         elif not order.is_open and refs.get(order.branch) == tips[number]:
-            found[number] = State.WAITING if marker else State.IN_REVIEW
+            found[number] = UpdateState.WAITING if marker else UpdateState.IN_REVIEW
     return found
 
 
@@ -165,7 +167,9 @@ def _released(repository: Downstream, order: Order, tip: str, marker: str) -> Re
         return None if order.refreshes else RefChange(order.branch, "", tip)
     if order.refreshes:
         expired = "pkgupdate <> 1 +0000"
-        (tip,) = repository.make_commits([Draft(tip, expired, expired, f"{_REFRESH}failed\n", ())])
+        (tip,) = repository.make_commits(
+            [CommitDraft(tip, expired, expired, f"{_REFRESH}failed\n", ())]
+        )
     return RefChange(_pending(order), tip, marker)
 
 
@@ -178,14 +182,14 @@ def _make_markers(
         return {}
     author = f"pkgupdate <> {int(time.time()) + TIMEOUT + _COMMAND_SECONDS * len(numbers)} +0000"
     notes = [
-        Draft(tips[n], author, author, _marker_subject(batch, prepared[n].order), ())
+        CommitDraft(tips[n], author, author, _marker_subject(batch, prepared[n].order), ())
         for n in numbers
     ]
     return dict(zip(numbers, repository.make_commits(notes), strict=True))
 
 
 def _make_commits(
-    repository: Downstream, drafts: list[Draft], ends: Mapping[int, int]
+    repository: Downstream, drafts: list[CommitDraft], ends: Mapping[int, int]
 ) -> dict[int, str]:
     """Create the commits and return each update's sealed tip.
 
@@ -262,13 +266,13 @@ def _pending(order: Order) -> str:
 
 def _result(
     batch: Batch, repository: Downstream, prepared: Prepared, refused: Mapping[str, str]
-) -> Outcome:
+) -> PackageOutcome:
     ref = f"refs/for/{batch.base}" if prepared.order.hand_in.for_review else prepared.order.branch
     why = refused.get(ref)
     if why is None or why in _ALREADY_PUSHED or why.startswith(NOT_ASKED):
-        return replace(prepared.outcome, state=State.HANDED_IN)
+        return replace(prepared.outcome, state=UpdateState.HANDED_IN)
     if why.endswith(_CLOSED):
-        return replace(prepared.outcome, state=State.IN_REVIEW)
+        return replace(prepared.outcome, state=UpdateState.IN_REVIEW)
     if why == STALE:
         return _changed_meanwhile(batch, repository, prepared)
     error = PkgUpdateError(
@@ -279,10 +283,10 @@ def _result(
         if why.endswith(IN_THE_WAY)
         else "check the server's branch protection rules and your permissions",
     )
-    return replace(prepared.outcome, state=State.FAILED, error=error)
+    return replace(prepared.outcome, state=UpdateState.FAILED, error=error)
 
 
-def _changed_meanwhile(batch: Batch, repository: Downstream, prepared: Prepared) -> Outcome:
+def _changed_meanwhile(batch: Batch, repository: Downstream, prepared: Prepared) -> PackageOutcome:
     """Return the outcome for a branch that a person or another run pushed first."""
     order = prepared.order
     ref = order.present.ref if order.present else order.branch
@@ -290,16 +294,16 @@ def _changed_meanwhile(batch: Batch, repository: Downstream, prepared: Prepared)
     now = [(name, commit) for name, commit in refs.items() if name == ref]
     repository.ensure_trees(commit for _, commit in now)
     if all(request.is_ours for request in read_requests(repository, now, batch.tip)):
-        return replace(prepared.outcome, state=State.IN_REVIEW)
+        return replace(prepared.outcome, state=UpdateState.IN_REVIEW)
     name = ref.removeprefix("refs/heads/")
-    return replace(prepared.outcome, state=State.TAKEN_OVER, taken_over=(name,))
+    return replace(prepared.outcome, state=UpdateState.TAKEN_OVER, taken_over=(name,))
 
 
 def _open_requests(
     batch: Batch,
     repository: Downstream,
     prepared: Sequence[Prepared],
-    outcomes: list[Outcome],
+    outcomes: list[PackageOutcome],
     tips: Mapping[int, str],
     markers: Mapping[int, str],
     unopened: Mapping[int, str],
@@ -313,7 +317,7 @@ def _open_requests(
     for number, marker in markers.items():
         order, tip = prepared[number].order, tips[number]
         end = RefChange(_pending(order), "", marker) if marker else None
-        if outcomes[number].state is State.HANDED_IN:
+        if outcomes[number].state is UpdateState.HANDED_IN:
             try:
                 if why := unopened.get(number):
                     raise request_failed(batch.member.name, why)
@@ -322,7 +326,7 @@ def _open_requests(
                 answer = command.refresh() if order.refreshes else command.open()
                 outcomes[number] = replace(outcomes[number], answer=answer)
             except PkgUpdateError as error:
-                outcomes[number] = replace(outcomes[number], state=State.FAILED, error=error)
+                outcomes[number] = replace(outcomes[number], state=UpdateState.FAILED, error=error)
                 end = _released(repository, order, tip, marker)
         if end:
             done.append(end)

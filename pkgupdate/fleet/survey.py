@@ -24,7 +24,7 @@ from pkgupdate.fleet.requests import (
 )
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import Kptfile, LockSection, UpstreamSection, read_kptfile
-from pkgupdate.package.load.sources import ancestors, path_in
+from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex

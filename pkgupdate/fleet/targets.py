@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple, TypeVar
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.fleet.inventory import Fleet, Group, matches
+from pkgupdate.fleet.inventory import Fleet, PackageGroup, matches
 from pkgupdate.fleet.survey import Fork, Survey, parent_directories
 from pkgupdate.kptfile.kptfile import source_of
 from pkgupdate.planning.package_walk import retargets_subpackage
@@ -19,7 +19,7 @@ from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import parse_policy
 from pkgupdate.upstream.address import check_ref, normal_directory
 from pkgupdate.upstream.gateway import run_concurrently
-from pkgupdate.upstream.refs import Resolved
+from pkgupdate.upstream.refs import ResolvedRef
 from pkgupdate.upstream.remote import same_repo
 from pkgupdate.upstream.versions import is_constraint
 
@@ -43,9 +43,9 @@ class Package(NamedTuple):
 
     survey: Survey
     fork: Fork
-    group: Group | None = None
+    group: PackageGroup | None = None
     wave: int = 0
-    target: Resolved | None = None
+    target: ResolvedRef | None = None
     error: PkgUpdateError | None = None
     content: str = ""
 
@@ -68,7 +68,7 @@ class Package(NamedTuple):
         )
 
 
-def group_settings(group: Group, flags: Mapping[str, object]) -> Config:
+def group_settings(group: PackageGroup, flags: Mapping[str, object]) -> Config:
     """Return a group's settings, without the policies in its repositories."""
     policies = [parse_policy(group.policy)] if group.policy else []
     return load_config(None, flags, policies=policies)
@@ -93,7 +93,7 @@ def find_packages_of(
     chosen = [_with_group(package, fleet.groups) for package in packages.values()]
     follows = {p.fork.follows.repo: None for p in chosen if p.fork.follows}
     _prefetch_refs(repositories, follows)
-    found: dict[tuple[object, ...], Resolved | PkgUpdateError] = {}
+    found: dict[tuple[object, ...], ResolvedRef | PkgUpdateError] = {}
     targeted = [_with_target(package, repositories, flags, found) for package in chosen]
     return _in_waves(_with_contents(targeted, repositories))
 
@@ -131,7 +131,7 @@ def _prefetch_refs(repositories: Repositories, addresses: Iterable[str]) -> None
     run_concurrently(ask, dict.fromkeys(opened))
 
 
-def _with_group(package: Package, groups: Iterable[Group]) -> Package:
+def _with_group(package: Package, groups: Iterable[PackageGroup]) -> Package:
     fork = package.fork
     package = package._replace(error=fork.error)
     if fork.follows is None:
@@ -147,7 +147,7 @@ def _with_target(
     package: Package,
     repositories: Repositories,
     flags: Mapping[str, object],
-    found: dict[tuple[object, ...], Resolved | PkgUpdateError],
+    found: dict[tuple[object, ...], ResolvedRef | PkgUpdateError],
 ) -> Package:
     """Resolve a package's target, using `found` as a cache."""
     fork, group = package.fork, package.group
@@ -156,7 +156,7 @@ def _with_target(
     key = (fork.follows, fork.lock, group)
     if key not in found:
         try:
-            prereleases = group_settings(group or Group(), flags)["prereleases"]
+            prereleases = group_settings(group or PackageGroup(), flags)["prereleases"]
             found[key] = _target(
                 fork.follows, fork.lock, group.target if group else "", repositories, prereleases
             )
@@ -174,14 +174,14 @@ def _target(
     wanted: str,
     repositories: Repositories,
     prereleases: bool,
-) -> Resolved:
+) -> ResolvedRef:
     assert lock is not None  # checked by the survey
     upstream = repositories.open(follows.repo)
     directory = normal_directory(follows.directory)
     ask, ref = upstream.resolve if wanted else upstream.newest, wanted or check_ref(follows.ref)
     found = ask(ref, directory, fetched=lock, prereleases=prereleases)
     if is_constraint(ref) and found.commit != lock.commit and is_older(upstream, found, lock):
-        return Resolved(lock.commit, lock.ref, found.kind, found.ref)  # a range never downgrades
+        return ResolvedRef(lock.commit, lock.ref, found.kind, found.ref)  # a range never downgrades
     return found
 
 
@@ -201,7 +201,7 @@ def _with_contents(packages: Sequence[Package], repositories: Repositories) -> l
     """Make packages that follow a branch ignore commits that do not touch them."""
     following = [p for p in packages if p.target and p.target.kind == "branch"]
     fetch_histories(following, repositories)
-    found: dict[tuple[object, ...], tuple[Resolved, str]] = {}
+    found: dict[tuple[object, ...], tuple[ResolvedRef, str]] = {}
     placed = list(packages)
     for number, package in enumerate(packages):
         follows, lock, target = package.fork.follows, package.fork.lock, package.target
@@ -215,8 +215,8 @@ def _with_contents(packages: Sequence[Package], repositories: Repositories) -> l
 
 
 def _content(
-    follows: UpstreamSection, lock: LockSection, target: Resolved, repositories: Repositories
-) -> tuple[Resolved, str]:
+    follows: UpstreamSection, lock: LockSection, target: ResolvedRef, repositories: Repositories
+) -> tuple[ResolvedRef, str]:
     """Return the target and its tree ID. The target is the lock if the tree has not changed."""
     directory, content = normal_directory(follows.directory), ""
     with suppress(PkgUpdateError):  # the update reports it
@@ -234,7 +234,7 @@ def _content(
 
 def _in_waves(packages: Sequence[Package]) -> list[Package]:
     """Assign packages to waves. An implicit last wave takes the rest."""
-    members: dict[Group, list[int]] = defaultdict(list)
+    members: dict[PackageGroup, list[int]] = defaultdict(list)
     for number, package in enumerate(packages):
         if package.group and package.fork.follows:
             members[package.group].append(number)
@@ -253,7 +253,7 @@ def _in_waves(packages: Sequence[Package]) -> list[Package]:
     return placed
 
 
-def _is_selected(package: Package, group: Group, wave: int) -> bool:
+def _is_selected(package: Package, group: PackageGroup, wave: int) -> bool:
     follows = package.fork.follows
     return follows is not None and group.waves[wave].select.matches(follows, package.fork.labels)
 

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Final
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.engine import reportable_error, working_on
 from pkgupdate.fleet.orders import Batch, Detail, Order, Prepared
-from pkgupdate.fleet.outcome import Outcome, State, new_outcome
+from pkgupdate.fleet.outcome import PackageOutcome, UpdateState, new_outcome
 from pkgupdate.fleet.overview import text_details
 from pkgupdate.fleet.requests import with_trailers
 from pkgupdate.fleet.submit import submit
@@ -30,7 +30,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.warnings import warning_refusal
-from pkgupdate.package.load.sources import ancestors, path_in
+from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.tree import FileKind
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.plan import Plan, plan_tree
@@ -47,7 +47,7 @@ from pkgupdate.settings.policy_file import (
     parse_policy,
     policy_among,
 )
-from pkgupdate.upstream.downstream import Downstream, Draft, FileEdit
+from pkgupdate.upstream.downstream import CommitDraft, Downstream, FileEdit
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
@@ -61,7 +61,7 @@ if TYPE_CHECKING:
 _MODES: Final = {FileKind.FILE: "100644", FileKind.EXEC: "100755", FileKind.LINK: "120000"}
 
 
-class _Run(threading.local):
+class _WorkerRun(threading.local):
     """A worker's cache of upstreams for the current run."""
 
     def __init__(self) -> None:
@@ -79,7 +79,7 @@ class _Run(threading.local):
         return self.repositories
 
 
-_run = _Run()
+_run = _WorkerRun()
 
 
 def _upstreams(batch: Batch, options: UpdateOptions) -> Repositories:
@@ -97,7 +97,7 @@ def _upstreams(batch: Batch, options: UpdateOptions) -> Repositories:
     return repositories
 
 
-def update_repository(batch: Batch) -> list[Outcome]:
+def update_repository(batch: Batch) -> list[PackageOutcome]:
     """Prepare a repository's updates, and submit them unless this is a dry run."""
     options = UpdateOptions.of(load_config(None, batch.flags))
     try:
@@ -119,7 +119,7 @@ def update_repository(batch: Batch) -> list[Outcome]:
         return [replace(_outcome(batch, order), error=error) for order in batch.orders]
 
 
-def _outcome(batch: Batch, order: Order) -> Outcome:
+def _outcome(batch: Batch, order: Order) -> PackageOutcome:
     outcome = new_outcome(batch.member, order.fork, order.target)
     return replace(outcome, branch=order.branch_name)
 
@@ -143,7 +143,7 @@ def _update(
     report = report._replace(directory=order.fork.directory)
     outcome = replace(
         _outcome(batch, order),
-        state=State.PLANNED,
+        state=UpdateState.PLANNED,
         files=len(plan.changes),
         counts=dict(report.counts),
         details=text_details(report, batch.width) if batch.detail else "",
@@ -151,7 +151,7 @@ def _update(
     if batch.detail is Detail.DOCUMENTS:
         outcome = replace(outcome, page=_page(report, plan, tree, upstreams))
     if refusal := _why_refused(plan, config):
-        return Prepared(order, replace(outcome, state=State.REFUSED, error=refusal), report)
+        return Prepared(order, replace(outcome, state=UpdateState.REFUSED, error=refusal), report)
     if batch.dry_run and not order.is_replacing:
         return Prepared(order, outcome, report)
     return Prepared(order, outcome, report, [_draft(batch, order, plan.changes, report, changelog)])
@@ -215,7 +215,7 @@ def _walk(
     report = walk.report((), ())._replace(directory=order.fork.directory)
     outcome = replace(
         _outcome(batch, order),
-        state=State.PLANNED,
+        state=UpdateState.PLANNED,
         files=len(report.changes),
         counts=dict(report.counts),
     )
@@ -223,9 +223,9 @@ def _walk(
         refusal = warning_refusal(report.warnings) or _refusal(
             [item.decision for item in report.of_kind(Kind.COLLISION)]
         )
-        return Prepared(order, replace(outcome, state=State.REFUSED, error=refusal), report)
+        return Prepared(order, replace(outcome, state=UpdateState.REFUSED, error=refusal), report)
     drafts = [
-        Draft(
+        CommitDraft(
             batch.tip,
             batch.author,
             batch.committer,
@@ -279,11 +279,11 @@ def _draft(
     changes: Sequence[FileChange],
     report: Report,
     changelog: Changelog,
-) -> Draft:
+) -> CommitDraft:
     """Return the commit of an update. Raises WriteCheckError `write-check`."""
     message = _full_message(batch, order, commit_message([report], [changelog]))
     edits = list(_edits(order.fork.directory, changes))
-    return Draft(batch.tip, batch.author, batch.committer, message, edits)
+    return CommitDraft(batch.tip, batch.author, batch.committer, message, edits)
 
 
 def _full_message(batch: Batch, order: Order, message: str) -> str:

@@ -17,7 +17,7 @@ from pkgupdate.document.write.edits import FromData, SetValue
 from pkgupdate.functions import labels, namespace
 from pkgupdate.functions.failures import InvalidConfig, Unsupported, known_fields
 from pkgupdate.functions.replacements import apply_replacements
-from pkgupdate.functions.resources import Item
+from pkgupdate.functions.resources import FileResource
 from pkgupdate.functions.selection import map_at
 from pkgupdate.merge.rules.setter_patterns import MARK, fillable, pattern_of
 from pkgupdate.patch.json_values import Map
@@ -56,7 +56,7 @@ def supported_version(entry: Map, mirrors: Sequence[str]) -> profiles.Row:
     raise Unsupported(f"version {version} is not built in (only {tags})")
 
 
-def run_built_in(version: profiles.Row, items: Sequence[Item], config: Map) -> None:
+def run_built_in(version: profiles.Row, items: Sequence[FileResource], config: Map) -> None:
     """Run a function. Raises InvalidConfig, or Unsupported before it changes any item."""
     kind = str(config.get("kind"))
     expected = "v1" if kind == "ConfigMap" else "fn.kpt.dev/v1alpha1"

@@ -7,10 +7,10 @@ from typing import TypeAlias
 
 from pkgupdate.functions.resources import Resources, in_original_layout, with_files
 from pkgupdate.functions.selection import map_at
-from pkgupdate.functions.steps import Step, read_items
+from pkgupdate.functions.steps import PipelineStep, read_items
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.pipeline import RENDERED
-from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.tree import Tree
 from pkgupdate.patch.json_values import Map
 
@@ -19,7 +19,7 @@ Renderer: TypeAlias = "Callable[[Tree, str], Mapping[str, bytes | None]]"
 
 
 def run_externally(
-    renderer: Renderer, step: Step, resources: Resources, configs: Resources
+    renderer: Renderer, step: PipelineStep, resources: Resources, configs: Resources
 ) -> Resources:
     """Return the resources after the step. `configs` is the package that defines the step."""
     tree = resources.tree()
@@ -47,7 +47,7 @@ def run_externally(
     return result
 
 
-def _restored(old: Map, new: Map, step: Step | None) -> Map:
+def _restored(old: Map, new: Map, step: PipelineStep | None) -> Map:
     """Give a rendered Kptfile its other functions back, and drop the status of the partial run."""
     returned = map_at(new.pop("pipeline", None)).get("mutators") or []
     if "pipeline" in old:

@@ -16,7 +16,7 @@ from pkgupdate.functions.external import Renderer, run_externally
 from pkgupdate.functions.failures import InvalidConfig, Unsupported
 from pkgupdate.functions.resources import Resources
 from pkgupdate.functions.selection import condition_holds, is_selected, scalar_text
-from pkgupdate.functions.steps import Step, steps_of
+from pkgupdate.functions.steps import PipelineStep, steps_of
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, Tree, state_in
 from pkgupdate.regex import regex
@@ -87,7 +87,7 @@ def render(
 
 
 def _run(
-    step: Step,
+    step: PipelineStep,
     resources: Resources,
     configs: Resources,
     external: Renderer | None,
@@ -116,7 +116,7 @@ def _run(
 
 
 def _run_built_in(
-    step: Step, resources: Resources, configs: Resources, mirrors: Sequence[str]
+    step: PipelineStep, resources: Resources, configs: Resources, mirrors: Sequence[str]
 ) -> Resources | None:
     if step.unknown:
         raise Unsupported(step.unknown)

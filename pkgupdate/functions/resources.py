@@ -13,9 +13,9 @@ from pkgupdate.document.values import Typed, key_text
 from pkgupdate.functions.selection import map_at
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.assemble.layout import with_documents
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import identity_of
-from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import identity_of
+from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree
 from pkgupdate.patch.json_values import Map, same
 from pkgupdate.patch.kubernetes_data import kubernetes_data, plain_key, resource_data
@@ -26,7 +26,7 @@ _SCHEMAS: Final = SchemaSet()
 
 
 @dataclass(slots=True)
-class Item:
+class FileResource:
     """A resource and its position in a file."""
 
     path: str
@@ -71,7 +71,7 @@ class Resources:
     def __init__(self, tree: Tree) -> None:
         self._tree = tree
         self._streams: dict[str, Stream] = {}
-        self.items: list[Item] = []
+        self.items: list[FileResource] = []
         ignore = Ignore(tree)
         for path, entry in sorted(tree.entries.items()):
             route = route_of(path)
@@ -82,7 +82,7 @@ class Resources:
                 stream = self._streams[path] = Stream(text, name=path)
                 self.items += (i for i in items_in(stream, path) if identity_of(i.document.data))
 
-    def below(self, directory: str) -> list[Item]:
+    def below(self, directory: str) -> list[FileResource]:
         """Return the resources in a directory, recursively."""
         prefix = f"{directory}/" if directory else ""
         return [item for item in self.items if item.path.startswith(prefix)]
@@ -97,9 +97,9 @@ class Resources:
         return with_files(self._tree, files)
 
 
-def items_in(stream: Stream, path: str) -> list[Item]:
+def items_in(stream: Stream, path: str) -> list[FileResource]:
     """Return the documents of a file that are not empty."""
-    return [Item(path, i, p.document) for i, p in enumerate(stream.parts) if not p.is_empty]
+    return [FileResource(path, i, p.document) for i, p in enumerate(stream.parts) if not p.is_empty]
 
 
 def with_files(tree: Tree, files: Mapping[str, bytes | None]) -> Tree:

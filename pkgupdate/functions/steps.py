@@ -11,15 +11,15 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import to_plain
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.functions.failures import InvalidConfig, Unsupported
-from pkgupdate.functions.resources import Item, Resources, items_in
+from pkgupdate.functions.resources import FileResource, Resources, items_in
 from pkgupdate.functions.selection import map_at, scalar_text
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.functions import functions_of, is_referenced, owner_of
 from pkgupdate.kptfile.pipeline import short_name
 from pkgupdate.kptfile.validation import problems_of
 from pkgupdate.package.load.setters import texts_of
-from pkgupdate.package.load.sources import path_in
-from pkgupdate.package.load.subpackages import kptfile_dirs
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.model.subpackages import kptfile_dirs
 from pkgupdate.package.tree import Tree
 from pkgupdate.patch.json_values import Map
 
@@ -28,7 +28,7 @@ _STRING_MAPS: Final = ("data", "labels", "annotations")
 """Config fields whose values are strings, even if they look like numbers."""
 
 
-class Step(NamedTuple):
+class PipelineStep(NamedTuple):
     """A mutator. `unknown` describes a field of it that only a newer kpt may understand."""
 
     kptfile: str
@@ -61,7 +61,7 @@ class Step(NamedTuple):
             config[name] = texts_of(root.get(name))
         return config
 
-    def config_item(self, resources: Resources) -> Item | None:
+    def config_item(self, resources: Resources) -> FileResource | None:
         """Resolve `configPath` or `configRef`. Raises InvalidConfig."""
         reference, path = self.entry.get("configRef"), self.entry.get("configPath")
         if not reference and not path:
@@ -78,13 +78,13 @@ class Step(NamedTuple):
         return found[0]
 
 
-def read_items(tree: Tree, path: str) -> list[Item]:
+def read_items(tree: Tree, path: str) -> list[FileResource]:
     """Return the documents of a file; none if it is missing."""
     text = lenient_text(tree.read(path)) if path in tree.entries else ""
     return items_in(Stream(text, name=path), path)
 
 
-def steps_of(tree: Tree) -> list[Step]:
+def steps_of(tree: Tree) -> list[PipelineStep]:
     """Return all mutators, subpackages first unless the root package asks for the reverse.
 
     Raises PackageError `function-config` for a pipeline that kpt rejects.
@@ -99,7 +99,7 @@ def steps_of(tree: Tree) -> list[Step]:
     return [step for kptfile in kptfiles for step in _steps_in(kptfile, tree)]
 
 
-def _steps_in(kptfile: Item, tree: Tree) -> Iterator[Step]:
+def _steps_in(kptfile: FileResource, tree: Tree) -> Iterator[PipelineStep]:
     data, directory = kptfile.document.data, dirname(kptfile.path)
     unknown: dict[int, str] = {}
     for problem in problems_of(data, lambda path: path_in(directory, path) in tree.entries):
@@ -117,4 +117,6 @@ def _steps_in(kptfile: Item, tree: Tree) -> Iterator[Step]:
     for position, entry in enumerate(functions_of(data, "mutators")):
         assert isinstance(entry, dict)
         strings = {k: texts_of(entry[k]) for k in ("configMap", "configRef") if k in entry}
-        yield Step(kptfile.path, position, to_plain(entry) | strings, unknown.get(position, ""))
+        yield PipelineStep(
+            kptfile.path, position, to_plain(entry) | strings, unknown.get(position, "")
+        )

@@ -16,9 +16,8 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError, UpstreamError
-from pkgupdate.git.findings import Code, Finding
+from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.markers import MARK, read_conflicts
-from pkgupdate.inspect.packages import readable
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.functions import SECTIONS
 from pkgupdate.kptfile.kptfile import Kptfile, full_directory, git_fields
@@ -27,13 +26,14 @@ from pkgupdate.kptfile.pipeline import short_name
 from pkgupdate.kptfile.validation import problems_of
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import Identity, identity_of_part, identity_when_fetched
-from pkgupdate.package.load.krmignore import Ignore
-from pkgupdate.package.load.sources import FilteredTree, below
-from pkgupdate.package.load.subpackages import kptfile_in
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import Identity, identity_of_part, identity_when_fetched
+from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.sources import FilteredTree, below
+from pkgupdate.package.model.subpackages import kptfile_in
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.packages import readable
 from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import folders_with
 
@@ -42,9 +42,9 @@ _SINGLE_VERSION_CHECKS = ("invalid-combination", "broken-file")
 _TEMPLATE = "{{"
 
 
-def check_package(tree: Tree) -> list[Finding]:
+def check_package(tree: Tree) -> list[PackageProblem]:
     """Return the errors in one version of a package, with paths relative to the tree."""
-    findings: list[Finding] = []
+    findings: list[PackageProblem] = []
     ignore = Ignore(tree)
     resources: list[tuple[str, Part]] = []
     for path in sorted(tree.entries):
@@ -52,7 +52,7 @@ def check_package(tree: Tree) -> list[Finding]:
         if text is None:
             continue
         marked = [c.start + 1 for c in read_conflicts(text)] if MARK in text else []
-        findings += (Finding(Code.MARKERS, path, n, "conflict markers") for n in marked)
+        findings += (PackageProblem(Code.MARKERS, path, n, "conflict markers") for n in marked)
         is_yaml = route_of(path) in (Route.KPTFILE, Route.RESOURCES) and not ignore.covers(path)
         if marked or not is_yaml:
             continue
@@ -69,7 +69,7 @@ def check_package(tree: Tree) -> list[Finding]:
     return findings
 
 
-def check_merge(tree: Tree, base: Tree, parents: Sequence[Tree]) -> list[Finding]:
+def check_merge(tree: Tree, base: Tree, parents: Sequence[Tree]) -> list[PackageProblem]:
     """Return the errors of a merge that none of its parents has.
 
     Lost functions can only be detected with two or more parents.
@@ -86,7 +86,7 @@ def check_merge(tree: Tree, base: Tree, parents: Sequence[Tree]) -> list[Finding
     return findings
 
 
-def placed(findings: Iterable[Finding], directory: str) -> list[Finding]:
+def placed(findings: Iterable[PackageProblem], directory: str) -> list[PackageProblem]:
     """Prefix the findings' paths with the package directory."""
     start = f"{directory}/" if directory else ""
     return [replace(finding, file=start + finding.file) for finding in findings]
@@ -98,7 +98,7 @@ def _text(tree: Tree, path: str) -> str | None:
     return decode(tree.read(path))
 
 
-def _syntax_errors(path: str, text: str) -> Iterator[Finding]:
+def _syntax_errors(path: str, text: str) -> Iterator[PackageProblem]:
     """Report invalid YAML, except in templates."""
     if _TEMPLATE in text and route_of(path) is not Route.KPTFILE:
         return
@@ -107,13 +107,15 @@ def _syntax_errors(path: str, text: str) -> Iterator[Finding]:
             document = part.document
         except DocumentError as error:
             message = f"{error.what}: {error.why}" if error.why else error.what
-            yield Finding(Code.SYNTAX, path, error.where.line, message)
+            yield PackageProblem(Code.SYNTAX, path, error.where.line, message)
             continue
         for key, line in document.duplicate_keys:
-            yield Finding(Code.SYNTAX, path, line, f"the key {key!r} is given twice in one map")
+            yield PackageProblem(
+                Code.SYNTAX, path, line, f"the key {key!r} is given twice in one map"
+            )
 
 
-def _check_identities(resources: Iterable[tuple[str, Part]]) -> Iterator[Finding]:
+def _check_identities(resources: Iterable[tuple[str, Part]]) -> Iterator[PackageProblem]:
     """Report resources that share an identity or a merge comment."""
     named: dict[Identity, tuple[str, int]] = {}
     fetched: dict[Identity, Identity] = {}
@@ -125,7 +127,7 @@ def _check_identities(resources: Iterable[tuple[str, Part]]) -> Iterator[Finding
         if identity in named:
             other, _ = named[identity]
             text = f"{identity} is also in {other}"
-            yield Finding(Code.DUPLICATE_RESOURCE, path, line, text, "keep one of the two")
+            yield PackageProblem(Code.DUPLICATE_RESOURCE, path, line, text, "keep one of the two")
             continue
         named[identity] = (path, line)
         known_as = identity_when_fetched(part, identity)
@@ -133,11 +135,11 @@ def _check_identities(resources: Iterable[tuple[str, Part]]) -> Iterator[Finding
         if known_as in fetched:
             text = f"{identity} and {fetched[known_as]} both go by {known_as} in merge comments"
             hint = "an update can track only one of them: correct `# kpt-merge:`"
-            yield Finding(Code.MERGE_COMMENT, path, line, text, hint)
+            yield PackageProblem(Code.MERGE_COMMENT, path, line, text, hint)
         fetched.setdefault(known_as, identity)
 
 
-def _check_functions(kptfile: Kptfile) -> Iterator[Finding]:
+def _check_functions(kptfile: Kptfile) -> Iterator[PackageProblem]:
     for section in SECTIONS:
         seen: set[str] = set()
         for node in kptfile.functions(section):
@@ -148,20 +150,22 @@ def _check_functions(kptfile: Kptfile) -> Iterator[Finding]:
             where = f"pipeline.{section} {short_name(function)}"
             if isinstance(name, str) and name in seen:
                 text = f"{where}: another function has this name"
-                yield Finding(Code.DUPLICATE_FUNCTION, KPTFILE, line, text)
+                yield PackageProblem(Code.DUPLICATE_FUNCTION, KPTFILE, line, text)
             if isinstance(name, str):
                 seen.add(name)
 
 
-def _check_pipeline(kptfile: Kptfile, tree: Tree) -> Iterator[Finding]:
+def _check_pipeline(kptfile: Kptfile, tree: Tree) -> Iterator[PackageProblem]:
     for problem in problems_of(kptfile.document.data, tree.entries.__contains__):
         nodes = kptfile.functions(problem.section)[problem.position :] if problem.section else ()
         line = kptfile.document.line_of(nodes[0].start) if nodes else 0
         code = Code.CONFIG if problem.kind == "config-clash" else Code.INVALID_PIPELINE
-        yield Finding(code, KPTFILE, line, problem.message, "correct it, or kpt will not render")
+        yield PackageProblem(
+            code, KPTFILE, line, problem.message, "correct it, or kpt will not render"
+        )
 
 
-def _check_base(tree: Tree, kptfile: Kptfile) -> Iterator[Finding]:
+def _check_base(tree: Tree, kptfile: Kptfile) -> Iterator[PackageProblem]:
     """Report a stored base that does not belong to the Kptfile."""
     try:
         if kptfile.stores_base:
@@ -169,10 +173,10 @@ def _check_base(tree: Tree, kptfile: Kptfile) -> Iterator[Finding]:
 
             read_base(tree, kptfile)
     except PkgUpdateError as error:
-        yield Finding(Code.LOCK, BASE_FILE, 0, f"{error.what}: {error.why}", error.hint)
+        yield PackageProblem(Code.LOCK, BASE_FILE, 0, f"{error.what}: {error.why}", error.hint)
 
 
-def _check_lock(kptfile: Kptfile) -> Iterator[Finding]:
+def _check_lock(kptfile: Kptfile) -> Iterator[PackageProblem]:
     follows, fetched = (
         git_fields(kptfile.document.data, "upstream"),
         git_fields(kptfile.document.data, "upstreamLock"),
@@ -183,7 +187,7 @@ def _check_lock(kptfile: Kptfile) -> Iterator[Finding]:
         if key in follows and key in fetched and not _agree(key, follows, fetched):
             text = f"upstream.git.{key} is not what upstreamLock.git.{key} says was fetched"
             hint = "run `pkgupdate update`, or restore both sections from one side"
-            yield Finding(Code.LOCK, KPTFILE, kptfile.line_of("upstreamLock"), text, hint)
+            yield PackageProblem(Code.LOCK, KPTFILE, kptfile.line_of("upstreamLock"), text, hint)
 
 
 def _agree(key: str, follows: dict[Value, Value], fetched: dict[Value, Value]) -> bool:
@@ -205,8 +209,8 @@ def _agree(key: str, follows: dict[Value, Value], fetched: dict[Value, Value]) -
 
 
 def _check_mixed_lock(
-    merged: Kptfile | None, sides: Sequence[Kptfile | None], known: Sequence[Finding]
-) -> Iterator[Finding]:
+    merged: Kptfile | None, sides: Sequence[Kptfile | None], known: Sequence[PackageProblem]
+) -> Iterator[PackageProblem]:
     """Report a lock that has the ref of one side and the commit of the other."""
     locks = [git_fields(side.document.data, "upstreamLock") for side in sides if side is not None]
     lock = git_fields(merged.document.data, "upstreamLock") if merged is not None else {}
@@ -221,12 +225,12 @@ def _check_mixed_lock(
     if is_mixed and unit_of(merged.document) not in units:
         text = "the ref of upstreamLock comes from one side, the commit from the other"
         hint = "take both sections from one side, then run `pkgupdate update`"
-        yield Finding(Code.LOCK, KPTFILE, merged.line_of("upstreamLock"), text, hint)
+        yield PackageProblem(Code.LOCK, KPTFILE, merged.line_of("upstreamLock"), text, hint)
 
 
 def _check_lost(
     merged: Kptfile | None, origin: Kptfile | None, sides: Sequence[Kptfile | None]
-) -> Iterator[Finding]:
+) -> Iterator[PackageProblem]:
     """Report pipeline functions that are missing although neither side removed them."""
     for section in SECTIONS:
         after, before = _names(merged, section), _names(origin, section)
@@ -236,7 +240,7 @@ def _check_lost(
             if name not in after and not was_removed:
                 text = f"pipeline.{section} {name}: the merge lost this function"
                 hint = "neither side removed it; `pkgupdate hook run pre-commit --fix` merges again"
-                yield Finding(Code.LOST_FUNCTION, KPTFILE, 0, text, hint)
+                yield PackageProblem(Code.LOST_FUNCTION, KPTFILE, 0, text, hint)
 
 
 def _names(kptfile: Kptfile | None, section: str) -> list[str]:
@@ -256,9 +260,9 @@ def find_packages(paths: Iterable[Path]) -> list[Path]:
     return list(roots)
 
 
-def check_packages(roots: Iterable[Path], start: Path) -> list[Finding]:
+def check_packages(roots: Iterable[Path], start: Path) -> list[PackageProblem]:
     """Check packages, with paths relative to `start`. Raises PackageError `unreadable`."""
-    found: list[Finding] = []
+    found: list[PackageProblem] = []
     for root in roots:
         with readable(root):
             tree, directory = _own_files(root, start)

@@ -28,8 +28,8 @@ from pkgupdate.settings.config import load_config
 from pkgupdate.settings.policy_file import read_policy_file
 
 if TYPE_CHECKING:
+    from pkgupdate.git.branch_merge import TwoWays
     from pkgupdate.git.markers import MarkerForm
-    from pkgupdate.git.two_ways import TwoWays
     from pkgupdate.merge.text.diff3 import MarkerStyle
 
 CLEAN, CONFLICT = 0, 1
@@ -201,9 +201,9 @@ def merge_contents(
     by_lines: Git's clean line merge, which is returned if it is sound.
     """
     from pkgupdate.document.encoding import decode, decoding_problem, encode, encoding_of
+    from pkgupdate.git.branch_merge import NotStructural, TwoWays, is_disputed, merge_file
     from pkgupdate.git.line_merge import is_sound, resolved_by_lines
     from pkgupdate.git.markers import has_markers, take_side, write_markers
-    from pkgupdate.git.two_ways import NotStructural, TwoWays, is_disputed, merge_file
 
     texts: list[str] = []
     for content in contents:
@@ -265,7 +265,7 @@ def _merge_structurally(
 
 def _warn(path: str, merged: TwoWays, winner: str) -> None:
     """Print the warnings that one file can show. The hooks check the entire package."""
-    from pkgupdate.git.two_ways import FILE_CHECKS
+    from pkgupdate.git.branch_merge import FILE_CHECKS
 
     places = [place for decision in merged.decisions for place in decision.places]
     for assumption in dict.fromkeys(p.matched_by.assumption for p in places if p.matched_by):
@@ -338,7 +338,7 @@ def _time_limit(seconds: float) -> Iterator[None]:
 
 
 def _reason(error: Exception) -> str:
-    from pkgupdate.git.two_ways import NotStructural
+    from pkgupdate.git.branch_merge import NotStructural
 
     if isinstance(error, NotStructural):
         return str(error)

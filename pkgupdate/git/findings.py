@@ -43,7 +43,7 @@ _DESCRIPTIONS: Final = {
 
 
 @dataclass(frozen=True, slots=True)
-class Finding:
+class PackageProblem:
     """An error in a package. file: the display path; line: 1-based, 0 for the whole file."""
 
     code: Code
@@ -58,7 +58,7 @@ class Finding:
         return self.code, self.file, self.message
 
 
-class _Entry(NamedTuple):
+class _OutputEntry(NamedTuple):
     """A finding or a warning, ready for output."""
 
     level: str
@@ -69,14 +69,16 @@ class _Entry(NamedTuple):
     hint: str
 
 
-def _entries(findings: Sequence[Finding], warnings: Sequence[MergeWarning]) -> Iterator[_Entry]:
+def _entries(
+    findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning]
+) -> Iterator[_OutputEntry]:
     for f in findings:
-        yield _Entry("error", f.code.value, f.file, f.line, f.message, f.hint)
+        yield _OutputEntry("error", f.code.value, f.file, f.line, f.message, f.hint)
     for w in warnings:
-        yield _Entry("error" if w.is_fatal else "warning", w.check, w.file, 0, w.text, w.hint)
+        yield _OutputEntry("error" if w.is_fatal else "warning", w.check, w.file, 0, w.text, w.hint)
 
 
-def as_text(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()) -> str:
+def as_text(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
     """Format findings as compiler-style lines."""
     lines = []
     for finding in _entries(findings, warnings):
@@ -88,7 +90,7 @@ def as_text(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()) 
     return "".join(line + "\n" for line in lines)
 
 
-def as_json(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()) -> str:
+def as_json(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
     """Format findings as a CheckReport (docs/json.md)."""
     from pkgupdate.report.as_json import API_VERSION
     from pkgupdate.report.warnings import warning_data
@@ -98,7 +100,7 @@ def as_json(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()) 
     return json.dumps(report | lists, indent=2) + "\n"
 
 
-def as_github(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()) -> str:
+def as_github(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
     """Format findings as GitHub workflow commands, which annotate a diff."""
     lines = []
     for finding in _entries(findings, warnings):
@@ -112,7 +114,7 @@ def as_github(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()
     return "".join(lines)
 
 
-def as_sarif(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ()) -> str:
+def as_sarif(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
     """Format findings as SARIF 2.1.0, for code scanning."""
     rules = [{"id": code.value, "shortDescription": {"text": _DESCRIPTIONS[code]}} for code in Code]
     checks = dict.fromkeys(warning.check for warning in warnings)
@@ -144,7 +146,7 @@ def as_sarif(findings: Sequence[Finding], warnings: Sequence[MergeWarning] = ())
     return json.dumps(log, indent=2) + "\n"
 
 
-def _fingerprint(finding: _Entry, seen: Counter[tuple[str, str, str]]) -> str:
+def _fingerprint(finding: _OutputEntry, seen: Counter[tuple[str, str, str]]) -> str:
     """Return an id that survives a change of line number. Rewording the message changes it."""
     key = finding.code, finding.file, finding.message
     seen[key] += 1

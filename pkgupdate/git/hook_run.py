@@ -8,23 +8,23 @@ from pathlib import Path
 
 from pkgupdate.errors import Location, PkgUpdateError
 from pkgupdate.git.checks import check_merge, merge_warnings, placed
-from pkgupdate.git.findings import Code, Finding
+from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.merge_state import MergeState, read_merge_state
 from pkgupdate.git.process import Git, top_level
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning, warning_refusal
-from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.settings.config import Config, load_config
 
 
 @dataclass(slots=True)
-class Outcome:
+class HookOutcome:
     """A hook's result. fixed: packages merged again; updated: packages updated from upstream."""
 
-    findings: list[Finding] = field(default_factory=list)
+    findings: list[PackageProblem] = field(default_factory=list)
     fixed: list[str] = field(default_factory=list)
     updated: list[str] = field(default_factory=list)
     warnings: list[MergeWarning] = field(default_factory=list)
@@ -32,7 +32,7 @@ class Outcome:
 
 def run_hook(
     *, fix: bool = False, may_update: bool = True, directory: Path | None = None
-) -> Outcome:
+) -> HookOutcome:
     """Check the packages of the merge in progress, if there is one.
 
     fix: merge half-merged packages again from the merge base, and stage the result. Unmerged paths
@@ -45,10 +45,12 @@ def run_hook(
     git = Git(root)
     state = read_merge_state(git)
     if state is None:
-        return Outcome()
+        return HookOutcome()
     if unmerged := git.need("diff", "--name-only", "--diff-filter=U", "-z").names:
-        return Outcome([Finding(Code.MARKERS, path, 0, "not merged yet") for path in unmerged])
-    outcome = Outcome()
+        return HookOutcome(
+            [PackageProblem(Code.MARKERS, path, 0, "not merged yet") for path in unmerged]
+        )
+    outcome = HookOutcome()
     for package, inner in state.packages().items():
         findings = _check(state, package, inner)
         if findings and fix:
@@ -74,7 +76,7 @@ def run_hook(
     return outcome
 
 
-def _check(state: MergeState, package: str, inner: set[str]) -> list[Finding]:
+def _check(state: MergeState, package: str, inner: set[str]) -> list[PackageProblem]:
     merged, base, ours, *theirs = (
         tree.below(package, without=inner)
         for tree in (state.index, state.base, state.ours, *state.theirs)
@@ -110,7 +112,7 @@ def _fix(git: Git, root: Path, state: MergeState, package: str, inner: set[str])
     stage(git, root, package, remerge(sides, MarkerForm(settings.style), policy=policy))
 
 
-def _update_on_merge(git: Git, root: Path, state: MergeState, outcome: Outcome) -> None:
+def _update_on_merge(git: Git, root: Path, state: MergeState, outcome: HookOutcome) -> None:
     """Update and stage the packages that are configured to update on this branch.
 
     They are selected by the globs in `branch.NAME.pkgupdate` and, if `pkgupdate.updateOnMerge` is
@@ -129,7 +131,7 @@ def _update_on_merge(git: Git, root: Path, state: MergeState, outcome: Outcome) 
             _update(git, root, package, config, outcome)
 
 
-def _update(git: Git, root: Path, package: str, config: Config, outcome: Outcome) -> None:
+def _update(git: Git, root: Path, package: str, config: Config, outcome: HookOutcome) -> None:
     """Update and stage a package. Undecided collisions raise."""
     from pkgupdate.planning.plan import plan_update
     from pkgupdate.planning.update import run_update

@@ -15,7 +15,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue, Value, key_text
 from pkgupdate.errors import DocumentError
-from pkgupdate.git.two_ways import TwoWays
+from pkgupdate.git.branch_merge import TwoWays
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.match import cli_flags
@@ -25,7 +25,7 @@ from pkgupdate.merge.match.lists import profile_key
 from pkgupdate.merge.rules.unions import unions_of
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import freeze
-from pkgupdate.package.load.identity import identity_of
+from pkgupdate.package.model.identity import identity_of
 from pkgupdate.schema import Schema, SchemaSet
 
 _EMBEDDED = (Rule.JSON, Rule.YAML, Rule.KEYS)

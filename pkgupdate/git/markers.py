@@ -30,31 +30,31 @@ class MarkerForm:
 
 
 @dataclass(frozen=True, slots=True)
-class Block:
+class DiffBlock:
     """One pair of line ranges in which ours and theirs differ (half-open, 0-based)."""
 
     ours: tuple[int, int]
     theirs: tuple[int, int]
 
 
-def differences(ours: Sequence[str], theirs: Sequence[str]) -> list[Block]:
+def differences(ours: Sequence[str], theirs: Sequence[str]) -> list[DiffBlock]:
     """Return the ranges in which two lists of lines differ, in order."""
     blocks = []
     i = j = 0
     for a, b in [*align(ours, theirs), (len(ours), len(theirs))]:
         if a > i or b > j:
-            blocks.append(Block((i, a), (j, b)))
+            blocks.append(DiffBlock((i, a), (j, b)))
         i, j = a + 1, b + 1
     return blocks
 
 
-def join(blocks: Sequence[Block], span: tuple[int, int]) -> list[Block]:
+def join(blocks: Sequence[DiffBlock], span: tuple[int, int]) -> list[DiffBlock]:
     """Combine the blocks that touch a range of our lines."""
     inside = [b for b in blocks if b.ours[0] <= span[1] and b.ours[1] >= span[0]]
     if len(inside) < 2:
         return list(blocks)
     first, last = inside[0], inside[-1]
-    whole = Block((first.ours[0], last.ours[1]), (first.theirs[0], last.theirs[1]))
+    whole = DiffBlock((first.ours[0], last.ours[1]), (first.theirs[0], last.theirs[1]))
     at = blocks.index(first)
     return [*blocks[:at], whole, *blocks[at + len(inside) :]]
 
@@ -91,7 +91,7 @@ def write_markers(
     return "".join(out), len(blocks)
 
 
-def _base_lines(base: list[str], anchors: Sequence[Pairs], block: Block) -> list[str]:
+def _base_lines(base: list[str], anchors: Sequence[Pairs], block: DiffBlock) -> list[str]:
     """Return the base lines between the matched lines that surround a block."""
     start, end = 0, len(base)
     for pairs, (first, last) in zip(anchors, (block.ours, block.theirs), strict=True):
@@ -177,7 +177,7 @@ def base_of_blocks(text: str, base: str) -> list[str]:
     lines = lines_of(base)
     (ours, first), (theirs, second) = (side_lines(text, side) for side in ("ours", "theirs"))
     anchors = [align(ours, lines), align(theirs, lines)]
-    blocks = map(Block, first, second)
+    blocks = map(DiffBlock, first, second)
     return ["".join(_base_lines(lines, anchors, block)) for block in blocks]
 
 

@@ -49,8 +49,8 @@ from pkgupdate.merge.judge import Case, judge
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import contested
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import identity_of_part
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.paths import Keyed, Segment
 from pkgupdate.secrets import Mask
 

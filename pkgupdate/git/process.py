@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import Final
 
 from pkgupdate.errors import PackageError
-from pkgupdate.journal.state import find_repository
 from pkgupdate.limits import LOCAL_SECONDS
+from pkgupdate.repository import find_repository
 
 _REPOSITORY_VARIABLES = (
     "GIT_ALTERNATE_OBJECT_DIRECTORIES",

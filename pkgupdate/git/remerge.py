@@ -8,16 +8,16 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from pkgupdate.document.encoding import decode, encode, encoding_of
+from pkgupdate.git.branch_merge import NO_POLICY, NotStructural, merge_twice
 from pkgupdate.git.driver import merge_contents
 from pkgupdate.git.markers import MarkerForm, write_markers
 from pkgupdate.git.process import Git
-from pkgupdate.git.two_ways import NO_POLICY, NotStructural, merge_twice
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.locks import replacing
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.load.sources import FilteredTree
+from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, Tree
 from pkgupdate.package.write_check import check_write

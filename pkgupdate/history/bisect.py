@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.errors import PackageError, PkgUpdateError, UsageError
-from pkgupdate.history.upstream_steps import Pace, Route, route
+from pkgupdate.history.upstream_steps import Pace, UpstreamRoute, route
 from pkgupdate.kptfile.kptfile import kptfile_of
 from pkgupdate.package.tree import DiskTree, write_tree
 from pkgupdate.planning.plan import plan_update
@@ -31,7 +31,7 @@ _MAX_EXIT_CODE: Final = 127
 """As in `git bisect run`, a higher exit code aborts the search."""
 
 
-class Verdict(StrEnum):
+class BisectVerdict(StrEnum):
     """The test result for one version."""
 
     GOOD = "good"
@@ -45,7 +45,7 @@ class Trial(NamedTuple):
     number: int
     ref: str
     commit: Commit | None
-    verdict: Verdict
+    verdict: BisectVerdict
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +61,7 @@ class _Search:
     """A binary search over a route."""
 
     root: Path
-    history: Route
+    history: UpstreamRoute
     options: UpdateOptions
     repositories: Repositories
     command: Sequence[str]
@@ -71,7 +71,7 @@ class _Search:
     def run(self, good: str, bad: str) -> Bisection:
         """Bisect until one step remains, or only skipped ones."""
         count = len(self.history.steps)
-        for number, ref, wanted in ((0, good, Verdict.GOOD), (count, bad, Verdict.BAD)):
+        for number, ref, wanted in ((0, good, BisectVerdict.GOOD), (count, bad, BisectVerdict.BAD)):
             if (found := self._try(number, ref)) is not wanted:
                 raise PackageError(
                     "bisect-ends",
@@ -86,13 +86,13 @@ class _Search:
             number = untried[len(untried) // 2]
             candidates.discard(number)
             verdict = self._try(number)
-            if verdict is Verdict.GOOD:
+            if verdict is BisectVerdict.GOOD:
                 low = number
-            elif verdict is Verdict.BAD:
+            elif verdict is BisectVerdict.BAD:
                 high = number
         return Bisection(self.trials, [step.commit for step in self.history.steps[low:high]])
 
-    def _try(self, number: int, ref: str = "") -> Verdict:
+    def _try(self, number: int, ref: str = "") -> BisectVerdict:
         step = self.history.steps[number - 1] if number else None
         options = self.options._replace(ref=step.commit.commit if step else ref)
         plan = plan_update(self.root, options, self.repositories)
@@ -100,7 +100,7 @@ class _Search:
             copy = Path(folder) / self.root.resolve().name
             write_tree(changed_tree(DiskTree(self.root), plan.changes), copy)
             code = _run(self.command, copy)
-        verdict = {0: Verdict.GOOD, _SKIP: Verdict.SKIPPED}.get(code, Verdict.BAD)
+        verdict = {0: BisectVerdict.GOOD, _SKIP: BisectVerdict.SKIPPED}.get(code, BisectVerdict.BAD)
         name = ref or (step.ref if step else "")
         trial = Trial(number, name, step.commit if step else None, verdict)
         self.trials.append(trial)

@@ -33,7 +33,7 @@ from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.policy_rules import KEEP_LOCAL
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import PackageMerge
-from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY

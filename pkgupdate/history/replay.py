@@ -16,21 +16,21 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.errors import PackageError
 from pkgupdate.git.merge_state import GitTree, commit_tree
 from pkgupdate.git.process import Git, top_level
-from pkgupdate.journal.state import place_in_repository
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, UpstreamSection, address_of, kptfile_of, source_of
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import identity_of_part
-from pkgupdate.package.load.sources import ancestors
-from pkgupdate.package.load.subpackages import kptfile_dirs, kptfile_in
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.sources import ancestors
+from pkgupdate.package.model.subpackages import kptfile_dirs, kptfile_in
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_clean, check_package
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.printable import printable
+from pkgupdate.repository import place_in_repository
 
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision

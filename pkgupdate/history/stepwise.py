@@ -27,9 +27,8 @@ from pkgupdate.git.commit import (
 from pkgupdate.git.merge_state import commit_tree
 from pkgupdate.git.process import PATHS_FROM_STDIN, Git, top_level
 from pkgupdate.history.function_replay import StepReplay, prepare_replay
-from pkgupdate.history.upstream_steps import Route, UpstreamStep
+from pkgupdate.history.upstream_steps import UpstreamRoute, UpstreamStep
 from pkgupdate.journal.journal import begin_walk, last_changes, undo
-from pkgupdate.journal.state import place_in_repository
 from pkgupdate.journal.stopped_walk import StoppedWalk, keep_walk, stopped_walk
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import kptfile_of, read_kptfile
@@ -38,7 +37,7 @@ from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, Tree
 from pkgupdate.planning.plan import Plan, plan_tree, plan_update
@@ -47,6 +46,7 @@ from pkgupdate.planning.update import UpdateResult, write
 from pkgupdate.printable import printable
 from pkgupdate.report.message import path_text
 from pkgupdate.report.report import ReplayLine, Report, StepLine, over_steps, report_plan
+from pkgupdate.repository import place_in_repository
 
 if TYPE_CHECKING:
     from pkgupdate.planning.repositories import Repositories
@@ -80,7 +80,7 @@ class Walk:
     """
 
     root: Path
-    route: Route
+    route: UpstreamRoute
     options: UpdateOptions
     repositories: Repositories
     decide: Callable[[Callable[[Policy], Plan]], UpdateResult]

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from pkgupdate.planning.repositories import Repositories
     from pkgupdate.planning.update_options import UpdateOptions
     from pkgupdate.upstream.commits import Commit
-    from pkgupdate.upstream.refs import Fetched, Resolved
+    from pkgupdate.upstream.refs import Fetched, ResolvedRef
     from pkgupdate.upstream.repository import Upstream
 
 
@@ -54,15 +54,15 @@ class UpstreamStep(NamedTuple):
     replay_obstacle: str = ""
 
 
-class Route(NamedTuple):
+class UpstreamRoute(NamedTuple):
     """The steps from the commit `start` to the target, oldest first. There is at least one."""
 
     start: str
-    target: Resolved
+    target: ResolvedRef
     steps: Sequence[UpstreamStep]
     directory: str = "/"
 
-    def after(self, commit: str) -> Route:
+    def after(self, commit: str) -> UpstreamRoute:
         """Return the remaining route for a package locked at this commit."""
         ids = [step.commit.commit for step in self.steps[:-1]]
         done = ids.index(commit) + 1 if commit in ids else 0
@@ -87,7 +87,7 @@ def route(
     pace: Pace,
     repositories: Repositories,
     options: UpdateOptions,
-) -> Route:
+) -> UpstreamRoute:
     """Find the steps between two upstream refs, and fetch them together.
 
     `start` defaults to the lock and `target` to the Kptfile's ref. Raises PackageError
@@ -147,11 +147,11 @@ def route(
             for step in steps
         ]
     upstream.ensure([*ids, resolved.commit], directory)
-    found = Route(fetched.commit, resolved, steps, directory)
+    found = UpstreamRoute(fetched.commit, resolved, steps, directory)
     return found._replace(steps=list(_with_replay_obstacles(upstream, found)))
 
 
-def _with_replay_obstacles(upstream: Upstream, found: Route) -> Iterator[UpstreamStep]:
+def _with_replay_obstacles(upstream: Upstream, found: UpstreamRoute) -> Iterator[UpstreamStep]:
     """Mark the steps whose own trailers do not describe the change that they merge."""
 
     def recording(old: str, new: str) -> set[str]:
@@ -222,7 +222,7 @@ def _versions_between(
     refs: Refs,
     directory: str,
     fetched: Fetched,
-    target: Resolved,
+    target: ResolvedRef,
     options: UpdateOptions,
 ) -> Iterator[str]:
     """Yield the version tags after the lock, up to the target.

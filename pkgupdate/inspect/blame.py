@@ -12,11 +12,11 @@ from typing import Any, Final, NamedTuple
 from pkgupdate.document.values import to_plain
 from pkgupdate.errors import PackageError
 from pkgupdate.inspect.blame_files import Committed, commit_lines, history_notes, short_id
-from pkgupdate.inspect.packages import LocalPackage, open_package, readable
-from pkgupdate.merge.origin import Origin, Source
+from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy import Target
 from pkgupdate.paths import covers, format_path
 from pkgupdate.planning.origins import PackageOrigins, open_origins
+from pkgupdate.planning.packages import LocalPackage, open_package, readable
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
 from pkgupdate.provenance.lookup import Line
@@ -162,7 +162,7 @@ def _data(value: Blamed) -> dict[str, Any]:
         "source": origin.source.value,
         "commit": commit_data(origin),
         "upstream": {"ref": origin.ref, "commit": origin.upstream_commit}
-        if origin.source is Source.UPSTREAM
+        if origin.source is ValueSource.UPSTREAM
         else None,
         "upstreamCommit": commit_data(upstream) if upstream else None,
     } | ({"function": value.function} if value.function else {})

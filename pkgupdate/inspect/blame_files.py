@@ -8,9 +8,9 @@ from functools import partial
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from pkgupdate.inspect.packages import LocalPackage, open_package, readable
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.origins import locked_trees
+from pkgupdate.planning.packages import LocalPackage, open_package, readable
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import tracked_files

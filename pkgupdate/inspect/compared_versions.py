@@ -9,22 +9,22 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Literal, TypeAlias
 
-from pkgupdate.inspect.packages import (
+from pkgupdate.kptfile.kptfile import Kptfile
+from pkgupdate.package.tree import EMPTY_TREE, Tree
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.packages import (
     LocalPackage,
     fetched_files,
     open_package,
     own_files,
     readable,
 )
-from pkgupdate.kptfile.kptfile import Kptfile
-from pkgupdate.package.tree import EMPTY_TREE, Tree
-from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import local_view
 from pkgupdate.upstream.address import check_ref, normal_directory
-from pkgupdate.upstream.refs import Resolved
+from pkgupdate.upstream.refs import ResolvedRef
 
 Side: TypeAlias = Literal["original", "upstream", "local"]
 
@@ -54,7 +54,7 @@ class DiffType(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Versions:
+class ComparedVersions:
     """A package in the versions that a comparison needs; usable while its repositories are open.
 
     ref, commit: the locked version. target: the upstream version to compare with, if any.
@@ -64,7 +64,7 @@ class Versions:
     package: LocalPackage
     ref: str
     commit: str
-    target: Resolved | None
+    target: ResolvedRef | None
     trees: dict[Side, Tree]
     left_out: list[str] = field(default_factory=list)
 
@@ -76,7 +76,7 @@ def open_versions(
     kind: DiffType,
     options: UpdateOptions,
     repositories: Repositories,
-) -> Iterator[Versions]:
+) -> Iterator[ComparedVersions]:
     """Open the versions of the package at `root`. `ref` defaults to the Kptfile's.
 
     Raises PackageError (`kptfile-missing`, `upstream-missing`, `lock-missing`, `unreadable`, …) and
@@ -100,12 +100,14 @@ def open_versions(
         upstream_tree = trees.get("upstream", EMPTY_TREE)
         local = local_view(local, package.kptfile, trees["original"], upstream_tree)
         local = checkout.compared(local, trees["original"], upstream_tree)
-        yield Versions(package, lock.ref, lock.commit, target, {**trees, "local": local}, left_out)
+        yield ComparedVersions(
+            package, lock.ref, lock.commit, target, {**trees, "local": local}, left_out
+        )
 
 
 def _from_git(
     kptfile: Kptfile, kind: DiffType, options: UpdateOptions, repositories: Repositories
-) -> tuple[dict[Side, Tree], Resolved | None]:
+) -> tuple[dict[Side, Tree], ResolvedRef | None]:
     follows, lock, ref = kptfile.require_upstream(), kptfile.require_lock(), options.ref
     directory = normal_directory(lock.directory)
     locked = repositories.open(lock.repo)
@@ -131,12 +133,12 @@ def _from_source(
     kind: DiffType,
     options: UpdateOptions,
     repositories: Repositories,
-) -> tuple[dict[Side, Tree], Resolved | None]:
+) -> tuple[dict[Side, Tree], ResolvedRef | None]:
     from pkgupdate.planning.snapshots import take_snapshot
     from pkgupdate.sources.base_file import base_tree
 
     if kind is DiffType.LOCAL:
         return {"original": base_tree(local, kptfile)}, None
     snapshot = take_snapshot(local, kptfile, options.ref, options, repositories)
-    target = Resolved(snapshot.new.id, snapshot.new.version, "tag")
+    target = ResolvedRef(snapshot.new.id, snapshot.new.version, "tag")
     return {"original": snapshot.original, "upstream": snapshot.upstream}, target

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from pkgupdate.errors import PackageError, UsageError
-from pkgupdate.inspect.compared_versions import DiffType, Side, Versions
+from pkgupdate.inspect.compared_versions import ComparedVersions, DiffType, Side
 from pkgupdate.inspect.text_trees import text_trees
 from pkgupdate.package.tree import write_tree
 
@@ -26,7 +26,7 @@ _ORDER: Mapping[DiffType, tuple[Side, ...]] = {
 """The directories that the tool gets, in kpt's order."""
 
 
-def run_diff_tool(versions: Versions, kind: DiffType, tool: str, options: str) -> bool:
+def run_diff_tool(versions: ComparedVersions, kind: DiffType, tool: str, options: str) -> bool:
     """Run the tool on temporary copies, and return whether it reports a difference.
 
     Symlinks are preserved. Raises UsageError `diff-tool-missing` or `usage`, and PackageError
@@ -67,7 +67,7 @@ def _status(command: list[str]) -> int:
         raise PackageError("diff-tool-failed", f"cannot run {command[0]}", why=e) from e
 
 
-def _directory_name(side: Side, versions: Versions) -> str:
+def _directory_name(side: Side, versions: ComparedVersions) -> str:
     ref = versions.target.ref if side == "upstream" and versions.target else versions.ref
     name = {"original": "remote", "upstream": "target", "local": "local"}[side]
     return f"{name}-{ref.replace('/', '-')[:100]}"

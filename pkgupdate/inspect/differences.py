@@ -24,7 +24,7 @@ from pkgupdate.planning.origins import set_by, try_provenance
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.report.brief import CHANGED, as_texts, text_changes
-from pkgupdate.report.collided import Compared, value_lines
+from pkgupdate.report.collided import ComparedValues, value_lines
 from pkgupdate.report.display import WIDTH, Style, around, count, plain, without_common_lines
 from pkgupdate.report.markdown import code, escape, table
 from pkgupdate.report.message import (
@@ -38,7 +38,7 @@ from pkgupdate.report.message import (
 from pkgupdate.report.report import redact_decision
 
 if TYPE_CHECKING:
-    from pkgupdate.inspect.compared_versions import DiffType, Side, Versions
+    from pkgupdate.inspect.compared_versions import ComparedVersions, DiffType, Side
     from pkgupdate.provenance.lookup import Provenance
 
 KIND: Final = "PackageDiff"
@@ -111,7 +111,9 @@ Found = Mapping["tuple[Side, Side]", Sequence[Difference]]
 """The differences of each pair of versions that was compared."""
 
 
-def render_text(versions: Versions, kind: DiffType, found: Found, *, style: Style = plain) -> str:
+def render_text(
+    versions: ComparedVersions, kind: DiffType, found: Found, *, style: Style = plain
+) -> str:
     """Format one line per difference, grouped by file and resource."""
     lines = [style(title_of(versions, kind), "title"), ""]
     if len(found) == 1:
@@ -124,7 +126,9 @@ def render_text(versions: Versions, kind: DiffType, found: Found, *, style: Styl
     return "\n".join(lines) + "\n"
 
 
-def render_stat(versions: Versions, kind: DiffType, found: Found, *, style: Style = plain) -> str:
+def render_stat(
+    versions: ComparedVersions, kind: DiffType, found: Found, *, style: Style = plain
+) -> str:
     """Count the differences in each file, like `git diff --stat`."""
     lines = [style(title_of(versions, kind), "title"), ""]
     for (_, side), differences in found.items():
@@ -145,7 +149,7 @@ def render_stat(versions: Versions, kind: DiffType, found: Found, *, style: Styl
     return "\n".join(lines) + "\n"
 
 
-def render_markdown(versions: Versions, kind: DiffType, found: Found) -> str:
+def render_markdown(versions: ComparedVersions, kind: DiffType, found: Found) -> str:
     """Format the changes made on both sides, then one table per comparison."""
     blocks = [[f"## {escape(title_of(versions, kind))}"], [_summary(found)]]
     if len(found) > 1:
@@ -170,7 +174,7 @@ def _cells(difference: Difference) -> tuple[str, str, str]:
     return escape(_SIGNS[difference.change]), code(place(difference.place)), description
 
 
-def render_json(versions: Versions, kind: DiffType, found: Found) -> str:
+def render_json(versions: ComparedVersions, kind: DiffType, found: Found) -> str:
     """Format the differences as JSON."""
     follows = versions.package.kptfile.require_upstream()
     target = versions.target
@@ -268,7 +272,7 @@ def _three_way(found: Found, style: Style) -> Iterator[str]:
         shown, before, after = _redacted(ours)
         values = without_common_lines([before, _redacted(theirs[ours.key])[2], after])
         sides = dict(zip(("original", "upstream", "local"), values, strict=True))
-        for name, lines in value_lines(shown, Compared("", sides)).items():
+        for name, lines in value_lines(shown, ComparedValues("", sides)).items():
             for line in lines:
                 yield f"    {name:<8}  {line}"
                 name = ""
@@ -276,7 +280,7 @@ def _three_way(found: Found, style: Style) -> Iterator[str]:
         yield ""
 
 
-def title_of(versions: Versions, kind: DiffType) -> str:
+def title_of(versions: ComparedVersions, kind: DiffType) -> str:
     """Describe which versions are compared."""
     name, target = printable(versions.package.name), versions.target
     fetched = f"{versions.ref or 'commit'} ({versions.commit[:_COMMIT]})"
@@ -291,7 +295,7 @@ def title_of(versions: Versions, kind: DiffType) -> str:
     )
 
 
-def _left_out(directory: str, versions: Versions) -> str:
+def _left_out(directory: str, versions: ComparedVersions) -> str:
     root = versions.package.root
     return printable(
         f"not compared: {directory} follows its own upstream (pkgupdate diff {root / directory})"

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from pkgupdate.inspect.packages import LocalPackage, open_package
+from pkgupdate.planning.packages import LocalPackage, open_package
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import clean, printable, redact
@@ -18,7 +18,7 @@ from pkgupdate.report.markdown import escape
 from pkgupdate.secrets import hidden
 from pkgupdate.upstream.address import check_ref, normal_directory
 from pkgupdate.upstream.commits import Commit
-from pkgupdate.upstream.refs import Resolved
+from pkgupdate.upstream.refs import ResolvedRef
 
 KIND: Final = "PackageLog"
 _COMMIT = 7
@@ -32,7 +32,7 @@ class PackageLog:
     """
 
     package: LocalPackage
-    target: Resolved
+    target: ResolvedRef
     commits: list[Commit]
     is_backward: bool
 

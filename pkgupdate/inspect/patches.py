@@ -14,13 +14,13 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import without_fields
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import Identity
-from pkgupdate.package.load.krmignore import Ignore
 from pkgupdate.package.load.normalize import without_fetch_marks
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match.resources import match
 from pkgupdate.package.match.surroundings import NoFinder
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import Identity
+from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import Tree
 from pkgupdate.patch.directives import DELETE, PATCH, REPLACE
 from pkgupdate.patch.json_patch import pointer_path

@@ -11,12 +11,12 @@ from typing import Any, Final
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError, PackageError
-from pkgupdate.inspect.packages import readable
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import Identity, identity_of, identity_of_part
-from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import Identity, identity_of, identity_of_part
+from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import DiskTree, FileKind
+from pkgupdate.planning.packages import readable
 from pkgupdate.printable import printable
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.report.display import Style, plain

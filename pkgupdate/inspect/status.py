@@ -20,19 +20,19 @@ from pkgupdate.inspect.differences import (
     extent_text,
     with_origins,
 )
-from pkgupdate.inspect.packages import (
-    LocalPackage,
-    fetched_files,
-    open_package,
-    own_files,
-    readable,
-)
 from pkgupdate.journal.state import pending
 from pkgupdate.journal.stopped_walk import StoppedWalk, stopped_walk
 from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection
 from pkgupdate.package.comparison import Difference, differences
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.packages import (
+    LocalPackage,
+    fetched_files,
+    open_package,
+    own_files,
+    readable,
+)
 from pkgupdate.planning.refusals import check_clean
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.trees import CommitTree
@@ -50,7 +50,7 @@ from pkgupdate.upstream.remote import parse_remote
 
 if TYPE_CHECKING:
     from pkgupdate.sources.versions import VersionList
-    from pkgupdate.upstream.refs import Resolved
+    from pkgupdate.upstream.refs import ResolvedRef
 
 KIND: Final = "PackageStatusList"
 _COMMIT = 7
@@ -62,7 +62,7 @@ _STATES = {
 }
 
 
-class State(StrEnum):
+class OperationState(StrEnum):
     """Whether an operation on the package is unfinished."""
 
     SETTLED = "settled"
@@ -87,11 +87,11 @@ class PackageStatus:
 
     root: Path
     package: LocalPackage | None = None
-    newest: Resolved | None = None
+    newest: ResolvedRef | None = None
     is_fixed: bool = False
     commits_behind: int | None = None
     local_changes: list[Difference] | None = None
-    state: State = State.SETTLED
+    state: OperationState = OperationState.SETTLED
     walk: StoppedWalk | None = None
     error: PkgUpdateError | None = None
 
@@ -123,7 +123,7 @@ class PackageStatus:
     @property
     def is_changed(self) -> bool:
         """Whether the package has local changes or an unfinished operation."""
-        return bool(self.local_changes) or self.state is not State.SETTLED
+        return bool(self.local_changes) or self.state is not OperationState.SETTLED
 
 
 def package_statuses(
@@ -272,7 +272,7 @@ def _changes(status: PackageStatus, repositories: Repositories) -> list[Differen
     return differences(original, checkout.compared(local, original, EMPTY_TREE))
 
 
-def _is_unversioned_tag(newest: Resolved) -> bool:
+def _is_unversioned_tag(newest: ResolvedRef) -> bool:
     return newest.kind == "tag" and is_unversioned_tag(newest.ref)
 
 
@@ -294,16 +294,16 @@ def _read(root: Path) -> PackageStatus:
     return status
 
 
-def _state(root: Path) -> State:
+def _state(root: Path) -> OperationState:
     if pending(root):
-        return State.INTERRUPTED
+        return OperationState.INTERRUPTED
     try:
         check_clean(Checkout(root), allow_dirty=True)
     except PackageError as e:
         if e.code == "package-unmerged":
-            return State.UNMERGED
+            return OperationState.UNMERGED
         raise
-    return State.SETTLED
+    return OperationState.SETTLED
 
 
 def _is_dependent_subpackage(status: PackageStatus, others: Iterable[PackageStatus]) -> bool:
@@ -492,7 +492,7 @@ def _walk_data(walk: StoppedWalk | None) -> dict[str, Any] | None:
     }
 
 
-def _newest_data(newest: Resolved | None) -> dict[str, str] | None:
+def _newest_data(newest: ResolvedRef | None) -> dict[str, str] | None:
     if newest is None:
         return None
     return {"ref": newest.ref, "commit": newest.commit, "kind": newest.kind}

@@ -23,9 +23,9 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
 from pkgupdate.kptfile.rewrite import with_fields_of
 from pkgupdate.lines import lines_of, with_line_ends_of
-from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.normalize import FETCH_ANNOTATIONS, is_marked
-from pkgupdate.package.load.subpackages import kptfile_in
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.subpackages import kptfile_in
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree
 
 if TYPE_CHECKING:

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 _FORMAT = 1
 
 
-class Purpose(StrEnum):
+class ChangePurpose(StrEnum):
     """The type of a change, which determines whether its record is kept."""
 
     UPDATE = "update"
@@ -40,7 +40,7 @@ class Purpose(StrEnum):
     """Both this record and that of the reverted update are discarded."""
 
 
-class Entry(NamedTuple):
+class PathChange(NamedTuple):
     """One path before and after a change; None means that the file does not exist.
 
     between: the intermediate states of an amended update.
@@ -58,7 +58,7 @@ class Entry(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Record:
+class ChangeRecord:
     """Everything needed to apply or revert a change to a package.
 
     entries: in the order in which they are applied.
@@ -66,22 +66,24 @@ class Record:
     id: names the temporary files of this change.
     """
 
-    purpose: Purpose
+    purpose: ChangePurpose
     id: str
     directories: dict[str, int]
-    entries: tuple[Entry, ...]
+    entries: tuple[PathChange, ...]
 
     def temporary(self, path: str) -> str:
         """Return the name of the temporary file beside `path`."""
         return f".pkgupdate-{self.id}-{hashlib.sha256(_bytes(path)).hexdigest()[:8]}"
 
-    def inverse(self) -> Iterator[Entry]:
+    def inverse(self) -> Iterator[PathChange]:
         """Yield the entries that revert this change."""
         for entry in self.entries:
-            yield Entry(entry.path, entry.after, entry.before)
+            yield PathChange(entry.path, entry.after, entry.before)
 
 
-def record_changes(folder: Folder, purpose: Purpose, changes: Iterable[FileChange]) -> Record:
+def record_changes(
+    folder: Folder, purpose: ChangePurpose, changes: Iterable[FileChange]
+) -> ChangeRecord:
     """Return the record of `changes` to the package open as `folder`.
 
     Raises ChangedError if a file changed since planning, ApplyError `unsafe-path` for a
@@ -96,20 +98,22 @@ def record_changes(folder: Folder, purpose: Purpose, changes: Iterable[FileChang
         before = _found(change.before)
         if not (found is before is None or (found is not None and found.same_as(before))):
             raise ChangedError(change.path)
-        entries.append(Entry(change.path, found, _found(change.after, found)))
+        entries.append(PathChange(change.path, found, _found(change.after, found)))
     return new_record(folder, purpose, entries)
 
 
-def new_record(folder: Folder, purpose: Purpose, entries: Iterable[Entry]) -> Record:
+def new_record(
+    folder: Folder, purpose: ChangePurpose, entries: Iterable[PathChange]
+) -> ChangeRecord:
     """Return a record of `entries`, in order: deletions, files, then Kptfiles, the root's last."""
     ordered = sorted(entries, key=_order)
     parents = {parent for entry in ordered for parent in parents_of(entry.path)}
     modes = {path: folder.directory_mode(path) for path in sorted(parents)}
     directories = {path: mode for path, mode in modes.items() if mode is not None}
-    return Record(purpose, secrets.token_hex(4), directories, tuple(ordered))
+    return ChangeRecord(purpose, secrets.token_hex(4), directories, tuple(ordered))
 
 
-def joined(earlier: Record, later: Record, *, amends: bool = False) -> Record:
+def joined(earlier: ChangeRecord, later: ChangeRecord, *, amends: bool = False) -> ChangeRecord:
     """Combine two records so that `undo` reverts both.
 
     A file edited between the changes keeps its earlier entry, so `undo` refuses to discard the
@@ -124,7 +128,7 @@ def joined(earlier: Record, later: Record, *, amends: bool = False) -> Record:
         elif is_same(entry.before, known.after):
             passed = (known.after,) if amends and known.after else ()
             between = (*known.between, *passed)
-            entries[entry.path] = Entry(entry.path, known.before, entry.after, between)
+            entries[entry.path] = PathChange(entry.path, known.before, entry.after, between)
     met = {parent for entry in earlier.entries for parent in parents_of(entry.path)}
     others = {path: mode for path, mode in later.directories.items() if path not in met}
     return replace(
@@ -141,7 +145,7 @@ def is_same(one: Found | None, other: Found | None) -> bool:
     return one is other is None or (one is not None and one.same_as(other))
 
 
-def file_change(entry: Entry) -> FileChange:
+def file_change(entry: PathChange) -> FileChange:
     """Convert an entry to a `FileChange`."""
     from pkgupdate.package.changes import FileChange
     from pkgupdate.package.tree import FileState
@@ -158,7 +162,7 @@ def parents_of(path: str) -> list[str]:
     return [str(p) for p in PurePosixPath(path).parents][:-1]
 
 
-def _order(entry: Entry) -> tuple[int, int, str]:
+def _order(entry: PathChange) -> tuple[int, int, str]:
     depth = entry.path.count("/")
     if entry.after is None:
         return 0, -depth, entry.path
@@ -174,7 +178,7 @@ def _found(state: FileState | None, replaced: Found | None = None) -> Found | No
     return Found(state.kind, state.content, mode_for(state.kind, replaced), owner)
 
 
-def encode(record: Record) -> bytes:
+def encode(record: ChangeRecord) -> bytes:
     """Serialize a record."""
     contents: list[bytes] = []
     offset = 0
@@ -212,7 +216,7 @@ def encode(record: Record) -> bytes:
     return json.dumps(head).encode() + b"\n" + b"".join(contents)
 
 
-def decode(data: bytes, *, file: str = "the journal") -> Record:
+def decode(data: bytes, *, file: str = "the journal") -> ChangeRecord:
     """Parse a record. Raises ApplyError `journal-broken`, `format-too-new`."""
     line, _, contents = data.partition(b"\n")
 
@@ -233,7 +237,7 @@ def decode(data: bytes, *, file: str = "the journal") -> Record:
         if head["format"] != _FORMAT:
             raise ValueError(f"format {head['format']} is not known to this version")
         entries = tuple(
-            Entry(
+            PathChange(
                 _checked(e["path"]),
                 side(e["before"]),
                 side(e["after"]),
@@ -241,7 +245,9 @@ def decode(data: bytes, *, file: str = "the journal") -> Record:
             )
             for e in head["entries"]
         )
-        return Record(Purpose(head["purpose"]), head["id"], head["directories"], entries)
+        return ChangeRecord(
+            ChangePurpose(head["purpose"]), head["id"], head["directories"], entries
+        )
     except (ValueError, KeyError, TypeError) as e:
         raise ApplyError(
             "journal-broken",
@@ -258,7 +264,7 @@ def _checked(path: str) -> str:
     return path
 
 
-def temporary_paths(record: Record) -> Sequence[str]:
+def temporary_paths(record: ChangeRecord) -> Sequence[str]:
     """Return the possible paths of this change's temporary files."""
     return [
         f"{directory}/{record.temporary(e.path)}" if directory else record.temporary(e.path)

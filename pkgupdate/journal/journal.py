@@ -27,9 +27,9 @@ from pkgupdate.document.encoding import lenient_text
 from pkgupdate.errors import ApplyError, Location, PkgUpdateError
 from pkgupdate.journal import system_calls
 from pkgupdate.journal.change_record import (
-    Entry,
-    Purpose,
-    Record,
+    ChangePurpose,
+    ChangeRecord,
+    PathChange,
     decode,
     encode,
     file_change,
@@ -91,7 +91,9 @@ def apply_changes(
         check_not_pending(root)
         walks = is_step or (amends and _load(state / _WALK) is not None)
         try:
-            record = record_changes(folder, Purpose.STEP if walks else Purpose.UPDATE, changes)
+            record = record_changes(
+                folder, ChangePurpose.STEP if walks else ChangePurpose.UPDATE, changes
+            )
         except ChangedError as e:
             raise _changed(str(e)) from e
         targets = {parent for e in record.entries if e.after for parent in parents_of(e.path)}
@@ -105,7 +107,7 @@ def apply_changes(
 def begin_walk(root: Path) -> None:
     """Return the start recording a new walk. Raises ApplyError `package-locked`."""
     with locked(root) as state:
-        _write_record(state, Record(Purpose.STEP, "", {}, ()), _WALK)
+        _write_record(state, ChangeRecord(ChangePurpose.STEP, "", {}, ()), _WALK)
 
 
 def last_changes(root: Path, *, whole_walk: bool = False) -> list[FileChange]:
@@ -132,7 +134,7 @@ def last_contents(root: Path, *, whole_walk: bool = False) -> dict[str, tuple[by
     }
 
 
-def _last(root: Path, *, whole_walk: bool) -> Record:
+def _last(root: Path, *, whole_walk: bool) -> ChangeRecord:
     with locked(root) as state:
         record = _load(state / (_WALK if whole_walk else _UNDO))
     if record is None:
@@ -191,7 +193,7 @@ def undo(root: Path, *, whole_walk: bool = False, edited_too: bool = False) -> l
                 f"git stash push --include-untracked -- {quote(str(root))}",
             )
         inverse = new_record(
-            folder, Purpose.UNDO, (Entry(e.path, found, e.before) for e, found in left)
+            folder, ChangePurpose.UNDO, (PathChange(e.path, found, e.before) for e, found in left)
         )
         _apply_record(folder, state, inverse, record.directories)
         return sorted(e.path for e in inverse.entries)
@@ -213,7 +215,7 @@ def protected_since(root: Path, *, whole_walk: bool = False) -> tuple[Target, ..
     return tuple(target for entry in entries for target in _protected_by(entry, root))
 
 
-def _protected_by(entry: Entry, root: Path) -> tuple[Target, ...]:
+def _protected_by(entry: PathChange, root: Path) -> tuple[Target, ...]:
     if entry.path not in POLICY_FILES or not entry.after:
         return ()
     from pkgupdate.settings.policy_edit import added_protections
@@ -225,8 +227,8 @@ def _protected_by(entry: Entry, root: Path) -> tuple[Target, ...]:
 
 
 def _left_to_revert(
-    folder: Folder, record: Record, *, everything: bool = False
-) -> list[tuple[Entry, Found | None]]:
+    folder: Folder, record: ChangeRecord, *, everything: bool = False
+) -> list[tuple[PathChange, Found | None]]:
     """Return the entries that still need reverting, each with the current file.
 
     everything: include policy files to which protections were added.
@@ -239,16 +241,18 @@ def _left_to_revert(
     return [(entry, found) for entry, found in present if not is_same(found, entry.before)]
 
 
-def _edited(left: Iterable[tuple[Entry, Found | None]]) -> list[str]:
+def _edited(left: Iterable[tuple[PathChange, Found | None]]) -> list[str]:
     return [entry.path for entry, found in left if not is_same(found, entry.after)]
 
 
-def _apply_record(folder: Folder, state: Path, record: Record, directories: dict[str, int]) -> None:
+def _apply_record(
+    folder: Folder, state: Path, record: ChangeRecord, directories: dict[str, int]
+) -> None:
     """Apply a record, rolling back on failure.
 
     directories: directories to keep or recreate, with their modes; others are removed once empty.
     """
-    done: list[Entry] = []
+    done: list[PathChange] = []
     at = ""
     try:
         _begin(state, record)
@@ -285,11 +289,11 @@ def _apply_record(folder: Folder, state: Path, record: Record, directories: dict
         raise
 
 
-def _begin(state: Path, record: Record) -> None:
+def _begin(state: Path, record: ChangeRecord) -> None:
     _write_record(state, record, PENDING)
 
 
-def _write_record(state: Path, record: Record, name: str) -> None:
+def _write_record(state: Path, record: ChangeRecord, name: str) -> None:
     """Write a record atomically."""
     with open_directory(state) as fd:
         with suppress(FileNotFoundError):
@@ -304,26 +308,28 @@ def _write_record(state: Path, record: Record, name: str) -> None:
         system_calls.fsync(fd)
 
 
-def _finish(state: Path, record: Record) -> None:
+def _finish(state: Path, record: ChangeRecord) -> None:
     """Mark the change as finished; the rename (or unlink) of `pending` is the commit point."""
     walked = _load(state / _WALK)
     # An equal id means that an interrupted process already recorded this step.
-    if walked and record.purpose is not Purpose.UPDATE and walked.id != record.id:
+    if walked and record.purpose is not ChangePurpose.UPDATE and walked.id != record.id:
         _write_record(state, replace(joined(walked, record), id=record.id), _WALK)
     with open_directory(state) as fd:
-        if record.purpose is Purpose.UNDO:
+        if record.purpose is ChangePurpose.UNDO:
             with suppress(FileNotFoundError):
                 system_calls.unlink(_UNDO, fd)
             system_calls.unlink(PENDING, fd)
         else:
             system_calls.rename(PENDING, _UNDO, fd)
-        if walked and record.purpose is Purpose.UPDATE:
+        if walked and record.purpose is ChangePurpose.UPDATE:
             system_calls.unlink(_WALK, fd)
         with suppress(OSError):  # if a crash loses the rename, `recover` repeats it
             system_calls.fsync(fd)
 
 
-def _stage(folder: Folder, record: Record, entry: Entry, directories: dict[str, int]) -> str:
+def _stage(
+    folder: Folder, record: ChangeRecord, entry: PathChange, directories: dict[str, int]
+) -> str:
     """Write an entry's new content to a temporary file and return the entry's path."""
     if entry.after is not None:
         for parent in reversed(parents_of(entry.path)):
@@ -333,7 +339,9 @@ def _stage(folder: Folder, record: Record, entry: Entry, directories: dict[str, 
     return entry.path
 
 
-def _replace(folder: Folder, record: Record, entry: Entry, directories: dict[str, int]) -> None:
+def _replace(
+    folder: Folder, record: ChangeRecord, entry: PathChange, directories: dict[str, int]
+) -> None:
     """Bring one path from `before` to `after`, which is staged."""
     if entry.after is not None:
         folder.commit(entry.path, record.temporary(entry.path), expected=entry.before)
@@ -344,7 +352,9 @@ def _replace(folder: Folder, record: Record, entry: Entry, directories: dict[str
             folder.prune(parent)
 
 
-def _roll_back(folder: Folder, state: Path, record: Record, entries: Iterable[Entry]) -> None:
+def _roll_back(
+    folder: Folder, state: Path, record: ChangeRecord, entries: Iterable[PathChange]
+) -> None:
     """Restore `entries` in reverse order and discard the record."""
     for temporary in temporary_paths(record):
         folder.discard(temporary)
@@ -355,7 +365,7 @@ def _roll_back(folder: Folder, state: Path, record: Record, entries: Iterable[En
         if not _is_ours(found, entry):
             edited.append(entry.path)
         elif not is_same(found, entry.before):
-            back = Entry(entry.path, found, entry.before)
+            back = PathChange(entry.path, found, entry.before)
             _stage(folder, record, back, record.directories)
             _replace(folder, record, back, record.directories)
     if edited:
@@ -373,7 +383,7 @@ def _roll_back(folder: Folder, state: Path, record: Record, entries: Iterable[En
         system_calls.fsync(fd)
 
 
-def _complete(folder: Folder, state: Path, record: Record) -> None:
+def _complete(folder: Folder, state: Path, record: ChangeRecord) -> None:
     """Finish a change whose content is all in place."""
     for temporary in temporary_paths(record):
         folder.discard(temporary)
@@ -390,12 +400,12 @@ def _prune(folder: Folder, paths: Iterable[str], keep: Container[str]) -> None:
             folder.prune(parent)
 
 
-def _is_ours(found: Found | None, entry: Entry) -> bool:
+def _is_ours(found: Found | None, entry: PathChange) -> bool:
     """Return whether the file is absent or in its recorded before or after state."""
     return found is None or found.same_as(entry.before) or found.same_as(entry.after)
 
 
-def _load(path: Path) -> Record | None:
+def _load(path: Path) -> ChangeRecord | None:
     try:
         with open_file(path) as file:
             return decode(file.read(), file=str(path))

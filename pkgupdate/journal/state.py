@@ -17,6 +17,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.errors import ApplyError, PkgUpdateError
 from pkgupdate.locks import locked_file, open_file
+from pkgupdate.repository import find_repository
 from pkgupdate.user_folders import user_folder
 
 STATE_DIR_VARIABLE: Final = "PKGUPDATE_STATE_DIR"
@@ -67,23 +68,6 @@ def user_state_directory() -> Path:
     if base := os.environ.get(STATE_DIR_VARIABLE):
         return Path(base)
     return user_folder("state")
-
-
-def find_repository(root: Path) -> tuple[Path, Path] | None:
-    """Return the working tree around `root` and its Git directory; None outside of any."""
-    root = root.resolve()
-    for top in (root, *root.parents):
-        git_directory = _git_directory(top)
-        if git_directory is not None:
-            return top, git_directory
-    return None
-
-
-def place_in_repository(root: Path) -> str:
-    """Return `root` relative to its repository; empty at the top level or outside a repository."""
-    found = find_repository(root)
-    below = root.resolve().relative_to(found[0]).as_posix() if found else "."
-    return "" if below == "." else below
 
 
 def make_state_directory(root: Path) -> Path:
@@ -212,17 +196,6 @@ def _holder(lock: Path) -> Holder | None:
 def _write_holder(lock: Path, text: str) -> None:
     with suppress(OSError):  # a full disk must not prevent an undo
         lock.write_text(text)
-
-
-def _git_directory(top: Path) -> Path | None:
-    """Return the Git directory if `top` is the root of a working tree."""
-    link = top / ".git"
-    if link.is_file():
-        text = link.read_text(errors="replace")
-        if not text.startswith("gitdir:"):
-            return None
-        link = top / text.removeprefix("gitdir:").strip()
-    return link.resolve() if (link / "HEAD").is_file() else None
 
 
 def _digest(text: str) -> str:

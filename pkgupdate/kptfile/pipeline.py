@@ -31,7 +31,7 @@ from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
 from pkgupdate.merge.judge import Allowed, Case, Restriction, Verdict, judge
 from pkgupdate.merge.match.item_names import KeyOf, by_name, keys_of
 from pkgupdate.merge.match.lists import RowPass, join_renamed, join_rows, match_by_key
-from pkgupdate.merge.match.rows import Matching, items_of
+from pkgupdate.merge.match.rows import ListMatching, items_of
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import Record
@@ -40,7 +40,7 @@ from pkgupdate.merge.rules.values import content_of
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import SlotSides, data_of, edits_for, freeze
 from pkgupdate.merge.three_way import decide
-from pkgupdate.merge.walk import Walk
+from pkgupdate.merge.walk import DocumentMerge
 from pkgupdate.paths import Foreign, Keyed, Path, Segment
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import ListRule, Schema
@@ -107,7 +107,7 @@ def merge_kptfiles(
     own = OWN_FIELDS if is_root else _local_status(data)
     if is_fork:
         own = (*own, ("inventory",))
-    walk = Walk(
+    walk = DocumentMerge(
         sides,
         place,
         policy,
@@ -213,7 +213,9 @@ def short_name(function: Value) -> str:
     return text if kind == "name" else text.rpartition("/")[2]
 
 
-def _merge_functions(key_of: KeyOf | None, walk: Walk, sides: SlotSides, path: Path) -> None:
+def _merge_functions(
+    key_of: KeyOf | None, walk: DocumentMerge, sides: SlotSides, path: Path
+) -> None:
     items = sides.map(items_of)
     matching = match_by_key(items, key_of) if key_of is not None else None
     if matching is not None and key_of is by_name and walk.policy.refinements.follows_contents:
@@ -274,7 +276,7 @@ def _disputed(
 
 
 def _replace_list(
-    walk: Walk,
+    walk: DocumentMerge,
     sides: SlotSides,
     path: Path,
     disputed: Mapping[Segment, Sides[MaybeValue]],
@@ -364,7 +366,7 @@ def _name_functions(record: Record, first: int, path: Path, names: dict[Segment,
             record.decisions[i] = decision._replace(function=names[segment[0]])
 
 
-def _names(matching: Matching, items: Sides[list[Value]]) -> dict[Segment, str]:
+def _names(matching: ListMatching, items: Sides[list[Value]]) -> dict[Segment, str]:
     names = {}
     for segment, row in zip(matching.segments, matching.rows, strict=True):
         present = [side[i] for side, i in zip(items, row, strict=True) if i is not None]

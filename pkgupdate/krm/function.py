@@ -33,8 +33,8 @@ from pkgupdate.krm.results import (
 from pkgupdate.krm.write_back import write_back
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.load.identity import Identity, identity_of_part
-from pkgupdate.package.load.sources import below
+from pkgupdate.package.model.identity import Identity, identity_of_part
+from pkgupdate.package.model.sources import below
 from pkgupdate.package.tree import Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.report.report import Report, make_report, report_plan, summary
@@ -51,7 +51,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(slots=True)
-class Outcome:
+class FunctionOutput:
     """The output ResourceList as text, and its results."""
 
     text: str
@@ -63,7 +63,7 @@ class Outcome:
         return any(found["severity"] == ERROR for found in self.results)
 
 
-def run_function(data: bytes) -> Outcome:
+def run_function(data: bytes) -> FunctionOutput:
     """Process a ResourceList. On an error result, the items are returned unchanged."""
     source = ResourceList()
     try:
@@ -73,14 +73,14 @@ def run_function(data: bytes) -> Outcome:
                 "not-a-resource-list", "the input is not UTF-8 text", where=Location(NAME)
             )
         source = read_resource_list(text)
-        items, results = _Run(source).run()
+        items, results = _FunctionRun(source).run()
     except PkgUpdateError as e:
         items, results = None, [error_result(e)]
     except OSError as e:
         items, results = None, [error_result(_refused(e))]
     if items is None or any(found["severity"] == ERROR for found in results):
         items = [item.listed for item in source.items]
-    return Outcome(write_resource_list(source, items, results), results)
+    return FunctionOutput(write_resource_list(source, items, results), results)
 
 
 @dataclass(slots=True)
@@ -92,7 +92,7 @@ class _Merged:
     left_out: list[str]
 
 
-class _Run:
+class _FunctionRun:
     """The state of one invocation."""
 
     def __init__(self, source: ResourceList) -> None:
@@ -213,7 +213,7 @@ class _Run:
         """Yield the errors that `check` finds in each package."""
         from pkgupdate.git.checks import check_package, placed
         from pkgupdate.git.findings import Code
-        from pkgupdate.package.load.subpackages import package_dirs, without
+        from pkgupdate.package.model.subpackages import package_dirs, without
         from pkgupdate.planning.trees import Workspace
 
         inner = list(package_dirs(self._local))

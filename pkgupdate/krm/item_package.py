@@ -27,10 +27,10 @@ from pkgupdate.krm.annotations import (
     without_tracking,
 )
 from pkgupdate.krm.kustomize_layout import path_for
-from pkgupdate.krm.resource_list import Item
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import Identity, identity_of
-from pkgupdate.package.load.sources import below, path_in
+from pkgupdate.krm.resource_list import ListItem
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import Identity, identity_of
+from pkgupdate.package.model.sources import below, path_in
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, blob_id
 from pkgupdate.package.upstream_paths import check_upstream_paths
 
@@ -55,7 +55,7 @@ class ItemPackage:
 
     def __init__(
         self,
-        items: Sequence[Item],
+        items: Sequence[ListItem],
         chosen: Sequence[int] | None = None,
         *,
         is_required: bool = True,
@@ -173,7 +173,7 @@ def _package_directories(annotated: Iterable[Mapping[str, str]]) -> dict[str, st
     return {"" if path == "." else path: name for path, name in found.items()}
 
 
-def _is_kptfile(item: Item) -> bool:
+def _is_kptfile(item: ListItem) -> bool:
     return isinstance(item.data, dict) and item.data.get("kind") == "Kptfile"
 
 

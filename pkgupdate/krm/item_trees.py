@@ -25,10 +25,10 @@ from pkgupdate.krm.kpt_layout import (
 from pkgupdate.krm.kustomize_layout import flattened, is_build_input
 from pkgupdate.krm.resource_list import plain_documents
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import Identity, identity_of, identity_of_part
-from pkgupdate.package.load.krmignore import Ignore
-from pkgupdate.package.load.sources import FilteredTree
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import Identity, identity_of, identity_of_part
+from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
 
 _NAMELESS_GROUP = "kustomize.config.k8s.io"

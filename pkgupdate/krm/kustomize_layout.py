@@ -16,8 +16,8 @@ from pkgupdate.document.values import Value
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.krm.resource_list import data_text
-from pkgupdate.package.load.file_types import is_kustomization
-from pkgupdate.package.load.identity import identity_of
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.identity import identity_of
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.settings.policy_file import POLICY_FILE
 

@@ -33,7 +33,7 @@ _CONTEXT_DEPENDENT = regex(r"[*\t\r]")
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Item:
+class ListItem:
     """An item of the list.
 
     text: the item as a standalone YAML document.
@@ -50,7 +50,7 @@ class ResourceList:
     """A parsed list. `others` holds the text of the remaining fields, which pass through."""
 
     api_version: str = API_VERSION
-    items: list[Item] = field(default_factory=list)
+    items: list[ListItem] = field(default_factory=list)
     function_config: Value | None = None
     others: dict[str, str] = field(default_factory=dict)
 
@@ -131,7 +131,7 @@ def _plain(part: Part) -> str:
     return text if reads_as(text, data) else data_text(data)
 
 
-def _items(document: Document, node: Node) -> Iterator[Item]:
+def _items(document: Document, node: Node) -> Iterator[ListItem]:
     if not isinstance(node, Sequence):
         if isinstance(node.data, Typed) and node.data.value is None:
             return
@@ -143,7 +143,7 @@ def _items(document: Document, node: Node) -> Iterator[Item]:
             raise _not_a_list(f"item {index} is not a map", document.line_of(value.start))
         if not text or not (listed or reads_as(text, value.data)):
             text = data_text(value.data)  # for example, an alias to another item
-        yield Item(text, value.data, listed or as_list_item(text))
+        yield ListItem(text, value.data, listed or as_list_item(text))
 
 
 def _flow_texts(document: Document, items: Sequence) -> Iterator[tuple[str, str]]:

@@ -20,7 +20,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.krm.function_config import NAME as CONFIG_NAME
 from pkgupdate.krm.resource_list import NAME
 from pkgupdate.merge.decisions import Decision, Kind
-from pkgupdate.package.load.identity import Identity
+from pkgupdate.package.model.identity import Identity
 from pkgupdate.printable import redact
 from pkgupdate.report.message import path_text
 from pkgupdate.report.report import Item, Report, package_line, summary

@@ -17,14 +17,14 @@ from pkgupdate.krm.annotations import with_tracking
 from pkgupdate.krm.item_package import ItemPackage
 from pkgupdate.krm.kpt_layout import Restored
 from pkgupdate.krm.resource_list import (
-    Item,
+    ListItem,
     as_list_item,
     data_text,
     plain_documents,
     reads_as,
 )
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.load.identity import identity_of_part
+from pkgupdate.package.model.identity import identity_of_part
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +38,7 @@ class _Output:
 
 
 def write_back(
-    items: list[Item],
+    items: list[ListItem],
     package: ItemPackage,
     changes: Iterable[FileChange],
     restored: Mapping[int, Restored],

@@ -6,7 +6,7 @@ from enum import StrEnum
 from typing import NamedTuple
 
 
-class Source(StrEnum):
+class ValueSource(StrEnum):
     """Where a value comes from."""
 
     UPSTREAM = "upstream"
@@ -28,7 +28,7 @@ class Origin(NamedTuple):
     is_oldest: the history of a shallow clone ends here, so the value may be older.
     """
 
-    source: Source
+    source: ValueSource
     commit: str = ""
     author: str = ""
     email: str = ""

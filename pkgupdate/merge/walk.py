@@ -33,7 +33,7 @@ from pkgupdate.merge.match.guesses import Guesses
 from pkgupdate.merge.match.item_names import KeyOf, keys_of, policy_names_of
 from pkgupdate.merge.match.maps import Fields
 from pkgupdate.merge.match.order import insertion_points, orders
-from pkgupdate.merge.match.rows import Matching, Row, items_of, positions, slots_of
+from pkgupdate.merge.match.rows import ListMatching, Row, items_of, positions, slots_of
 from pkgupdate.merge.match.split_join import Regrouped
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import EditFilter, Record
@@ -67,7 +67,7 @@ from pkgupdate.schema.stated import IN_COMMENT
 if TYPE_CHECKING:
     from pkgupdate.document.document import Document
 
-ListMerge = Callable[["Walk", SlotSides, Path], None]
+ListMerge = Callable[["DocumentMerge", SlotSides, Path], None]
 """A custom merge for one list. The original may be missing."""
 
 _RESOURCE = Schema(is_known=False, is_resource=True)
@@ -94,10 +94,10 @@ def merge_documents(
 
     Raises DocumentError (`duplicate-key`) if both sides changed a map that repeats a key.
     """
-    return Walk(sides, place, policy, schemas=schemas, setters=setters).run(schema)
+    return DocumentMerge(sides, place, policy, schemas=schemas, setters=setters).run(schema)
 
 
-class Walk:
+class DocumentMerge:
     """The merge of one document.
 
     ignored: paths that are not merged.
@@ -309,7 +309,7 @@ class Walk:
         sides: SlotSides,
         path: Path,
         schema: Schema,
-        matching: Matching,
+        matching: ListMatching,
         name_of: KeyOf | None = None,
     ) -> None:
         """Merge matched items and their order. `name_of` overrides item names for policies."""
@@ -354,7 +354,9 @@ class Walk:
             edits = (Reorder(collection_in(local), order),) if moved else ()
             self.record.add(verdict, edits, result=matching.names(merged))
 
-    def _item_slots(self, sides: SlotSides, path: Path, matching: Matching, row: Row) -> SlotSides:
+    def _item_slots(
+        self, sides: SlotSides, path: Path, matching: ListMatching, row: Row
+    ) -> SlotSides:
         """Return the versions of an item, adjusting the original of one that depends on others."""
         slots = slots_of(sides, row)
         for flag in matching.respelled:
@@ -367,7 +369,7 @@ class Walk:
             self._context.contested[path] = "the other side may have moved it to this item"
         return regrouped
 
-    def _note_matching(self, sides: SlotSides, path: Path, matching: Matching) -> None:
+    def _note_matching(self, sides: SlotSides, path: Path, matching: ListMatching) -> None:
         """Record what matching found out, for the report and for the value rules."""
         if matching.has_repeats:
             note = "merge keys repeat in this list, so its items were merged by position"
@@ -379,7 +381,7 @@ class Walk:
             self._context.contested[*path, segment] = "the other side changed its value"
 
     def _merge_order(
-        self, matching: Matching, places: Sides[list[int]], path: Path
+        self, matching: ListMatching, places: Sides[list[int]], path: Path
     ) -> tuple[Sequence[int], Verdict | None]:
         """Return the local rows in their final order, and a verdict if a side reordered them."""
         if not self._refinements.orders_items:

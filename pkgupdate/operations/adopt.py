@@ -17,9 +17,7 @@ from pkgupdate.adoption.scoring import Scorer, copied_files
 from pkgupdate.adoption.search import BaseSearch, Revision, revision_at, revisions_of
 from pkgupdate.errors import PackageError, UpstreamError, UsageError
 from pkgupdate.git.process import Git
-from pkgupdate.inspect.packages import fetched_files, own_files, readable
 from pkgupdate.journal.journal import apply_changes
-from pkgupdate.journal.state import find_repository
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import (
     NEW_KPTFILE,
@@ -31,11 +29,12 @@ from pkgupdate.kptfile.kptfile import (
 from pkgupdate.kptfile.rewrite import set_name
 from pkgupdate.package.changes import FileChange, Stats
 from pkgupdate.package.comparison import Difference, differences
-from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.resource_index import resources_of
-from pkgupdate.package.load.sources import Source
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.package.tree import FileKind, FileState, Tree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.packages import fetched_files, own_files, readable
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY
@@ -44,6 +43,7 @@ from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import local_view, with_git_upstream
 from pkgupdate.printable import printable
 from pkgupdate.report.brief import kind_and_name
+from pkgupdate.repository import find_repository
 from pkgupdate.settings.policy_file import POLICY_FILES, UNDEPLOYED_POLICY, policy_among
 from pkgupdate.sources.addresses import SourceAddress, parse_source
 from pkgupdate.upstream.address import (
@@ -53,7 +53,7 @@ from pkgupdate.upstream.address import (
     parse_address,
     with_full_ref,
 )
-from pkgupdate.upstream.refs import Resolved, package_versions
+from pkgupdate.upstream.refs import ResolvedRef, package_versions
 from pkgupdate.upstream.repository import Upstream
 
 MIN_EXPLAINED: Final = 0.85
@@ -340,14 +340,14 @@ def _kinds(adoption: Adoption, change: str) -> Counter[str]:
 
 def _matched_resources(copy: _Copy, adoption: Adoption) -> int:
     """Count the local resources that have a counterpart in the base."""
-    files = Source(copy.tree, Stats())
+    files = PackageVersion(copy.tree, Stats())
     names = (name for name in adoption.files or copy.contents if route_of(name) is not Route.PLAIN)
     total = sum(bool(each.identity) for name in names for each in resources_of(files, name))
     return max(0, total - _kinds(adoption, "added").total())
 
 
 def _describe(
-    upstream: Upstream, path: str, best: Iterable[tuple[Revision, float]], named: Resolved | None
+    upstream: Upstream, path: str, best: Iterable[tuple[Revision, float]], named: ResolvedRef | None
 ) -> Iterator[Candidate]:
     """Name each revision by the first release that has its content, if there is one."""
     refs = upstream.refs()

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import PkgUpdateError, UsageError
-from pkgupdate.operations.target import Target, Targets
+from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.planning.plan import Plan, plan_update
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
@@ -20,8 +20,8 @@ if TYPE_CHECKING:
 def each_of(
     ui: Frontend,
     targets: Targets,
-    work: Callable[[Target, Repositories | None, Plan | None], PackageReport],
-    settings: Callable[[Target], UpdateOptions | None],
+    work: Callable[[PackageTarget, Repositories | None, Plan | None], PackageReport],
+    settings: Callable[[PackageTarget], UpdateOptions | None],
 ) -> list[PackageReport]:
     """Call `work` on each package. Among several, an error is recorded instead of raised.
 
@@ -55,15 +55,17 @@ def each_of(
 
 
 def _plan_in_parallel(
-    ui: Frontend, targets: Sequence[Target], settings: Callable[[Target], UpdateOptions | None]
-) -> dict[Target, Plan]:
+    ui: Frontend,
+    targets: Sequence[PackageTarget],
+    settings: Callable[[PackageTarget], UpdateOptions | None],
+) -> dict[PackageTarget, Plan]:
     """Plan packages from the cache in workers, unless they are nested or Git is traced."""
     from pkgupdate.package.workers import OnlyInParent, processes, shared_out
 
     def refuse(_note: str) -> None:
         raise OnlyInParent
 
-    def plan(target: Target) -> Plan:
+    def plan(target: PackageTarget) -> Plan:
         options = settings(target)
         if options is None or options.render:  # functions may have side effects
             raise OnlyInParent
@@ -81,6 +83,6 @@ def _plan_in_parallel(
     return shared_out(plan, targets, number, is_apart=True)
 
 
-def _merging(target: Target, targets: Sequence[Target]) -> str:
+def _merging(target: PackageTarget, targets: Sequence[PackageTarget]) -> str:
     """Return the progress message for one package."""
     return f"merging {target.root} ({targets.index(target) + 1} of {len(targets)})"

@@ -10,13 +10,14 @@ from pkgupdate.functions.kpt_render import RenderSettings
 from pkgupdate.git.commit import check_commit, commit_updates
 from pkgupdate.git.host_markup import has_skip_marker, inert_prose
 from pkgupdate.journal.journal import apply_changes
-from pkgupdate.journal.state import check_not_pending, locked, place_in_repository
+from pkgupdate.journal.state import check_not_pending, locked
 from pkgupdate.operations.next_steps import next_steps
-from pkgupdate.package.load.sources import FilteredTree
+from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_clean
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.report import Report, make_report
+from pkgupdate.repository import place_in_repository
 
 
 def evaluate(

@@ -13,7 +13,6 @@ from pkgupdate.document.config_files import format_of
 from pkgupdate.document.config_files.parse import parse_config
 from pkgupdate.document.values import NULL, Value, key_text
 from pkgupdate.errors import DocumentError, UsageError
-from pkgupdate.inspect.packages import packages_in, readable
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.pipeline import FUNCTION_LISTS, choose_key
 from pkgupdate.kptfile.pipeline import short_name as function_name
@@ -33,14 +32,15 @@ from pkgupdate.merge.policy import short_name as in_short
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.crds import PackageSchemas
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.krmignore import Ignore
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import resources_of
-from pkgupdate.package.load.sources import Source
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.package.tree import DiskTree, FileKind, Tree
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.paths import Wildcard, format_path, matches, parse_pattern, positions_in
+from pkgupdate.planning.packages import packages_in, readable
 from pkgupdate.printable import printable
 from pkgupdate.report.brief import kind_and_name, resource_of, short_name, short_place
 from pkgupdate.report.message import in_pipeline
@@ -53,7 +53,7 @@ _COMMON_ROOT_FIELDS: Final = frozenset({"metadata", "spec", "data", "stringData"
 _NEAR: Final = "; did you mean"
 
 
-class _Entry(NamedTuple):
+class _NamedEntry(NamedTuple):
     """A file, or a resource in a file."""
 
     file: str
@@ -99,16 +99,16 @@ class NamedPlaces:
         with readable(package):
             own = None if tree else read_policy_file(package)
             tree = tree or DiskTree(package)
-            files, ignore = Source(tree, Stats()), Ignore(tree)
+            files, ignore = PackageVersion(tree, Stats()), Ignore(tree)
             entries = own.schema if own else ()
             self._schemas = PackageSchemas(Sides(files, files, files), (), ignore, entries)
             self._text = files.text
-            self._entries = [_Entry(path) for path in sorted(files.paths)]
+            self._entries = [_NamedEntry(path) for path in sorted(files.paths)]
             for path, *_ in self._entries.copy():
                 is_link = tree.entries[path].kind is FileKind.LINK
                 if not (is_link or route_of(path) is Route.PLAIN or ignore.covers(path)):
                     self._entries += (
-                        _Entry(path, str(resource.identity or ""), resource)
+                        _NamedEntry(path, str(resource.identity or ""), resource)
                         for resource in resources_of(files, path)
                         if not resource.part.is_empty
                     )
@@ -246,16 +246,16 @@ class NamedPlaces:
                         return f"{_NEAR} {name} {printable(near[0])}?"
         return ""
 
-    def _resources(self) -> Iterator[tuple[_Entry, set[str], FieldPath]]:
+    def _resources(self) -> Iterator[tuple[_NamedEntry, set[str], FieldPath]]:
         """Yield each file and resource with its report names and its path within a `List`."""
         for entry in self._entries:
             yield entry, entry.shown_as, ()
             for place in self._places(entry) if entry.name.endswith("List") else ():
                 _, name, path = resource_of(place.about)
                 if path == ("kind",) and name != entry.name:  # once per resource
-                    yield entry, _Entry(entry.file, name).shown_as, place.about.path[:2]
+                    yield entry, _NamedEntry(entry.file, name).shown_as, place.about.path[:2]
 
-    def _places(self, entry: _Entry) -> Iterator[_Place]:
+    def _places(self, entry: _NamedEntry) -> Iterator[_Place]:
         """Yield every value of a resource, root first. Invalid YAML yields nothing."""
         file, _, resource = entry
         with suppress(DocumentError):
@@ -359,7 +359,7 @@ def _names_of(target: Target) -> set[str]:
         return set()
     about = note_decision(Case(Place("", target.resource), path), Rule.LOCAL_ONLY, "")
     place = short_place(about) if path else ""
-    return {f"{name} {place}".rstrip() for name in _Entry("", target.resource).shown_as}
+    return {f"{name} {place}".rstrip() for name in _NamedEntry("", target.resource).shown_as}
 
 
 def _parse_targets(words: Sequence[str]) -> list[Target]:

@@ -7,13 +7,13 @@ import shlex
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from pkgupdate.journal.state import find_repository
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.policies import makes_policy
 from pkgupdate.report.report import PackageReport, short_ref
+from pkgupdate.repository import find_repository
 from pkgupdate.settings.policy_file import schema_place
 
 FEW = 4

@@ -15,7 +15,7 @@ from pkgupdate.merge.decisions import Choices, DecisionKey
 from pkgupdate.operations.batch import each_of
 from pkgupdate.operations.frontend import Frontend
 from pkgupdate.operations.plan_file import plan_data, store_plans
-from pkgupdate.operations.target import Target, Targets, command_for
+from pkgupdate.operations.target import PackageTarget, Targets, command_for
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.plan import Plan, is_single_resource_merge, normalized_plan, plan_update
@@ -38,7 +38,9 @@ def plan_packages(
     """Store the plans; return the reports and next steps. edit: lets the user revise decisions."""
     stored: list[dict[str, Any]] = []
 
-    def work(target: Target, opened: Repositories | None, ready: Plan | None) -> PackageReport:
+    def work(
+        target: PackageTarget, opened: Repositories | None, ready: Plan | None
+    ) -> PackageReport:
         root, ref = target
         config = ui.config(root)
         options = partial(ui.options, config, ref)

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from pkgupdate.document.encoding import decode_utf8
 from pkgupdate.errors import DocumentError, Location, PackageError, UsageError, newer_format
-from pkgupdate.journal.state import make_state_directory, place_in_repository
+from pkgupdate.journal.state import make_state_directory
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.operations.target import default_plan_path, package_around
 from pkgupdate.package.changes import FileChange
@@ -26,6 +26,7 @@ from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.write_file import write_file
 from pkgupdate.report.as_json import API_VERSION, report_data
 from pkgupdate.report.stored import odd_values, read_report
+from pkgupdate.repository import place_in_repository
 
 if TYPE_CHECKING:
     from pkgupdate.report.report import Report

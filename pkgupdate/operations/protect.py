@@ -10,13 +10,13 @@ from shlex import join, quote
 from pkgupdate.document.encoding import encode_for, lenient_text
 from pkgupdate.errors import Location, PackageError, PkgUpdateError, PolicyError, UsageError
 from pkgupdate.git.process import Git
-from pkgupdate.inspect.packages import packages_in
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.policy import Target
 from pkgupdate.operations.named_places import NamedPlaces
 from pkgupdate.operations.next_steps import git_from_here
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.checkout import IGNORED, Checkout
+from pkgupdate.planning.packages import packages_in
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.write_file import store_schema, write_file
 from pkgupdate.review.answers import list_around

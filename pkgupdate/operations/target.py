@@ -12,7 +12,7 @@ from pkgupdate.errors import PackageError, UsageError
 from pkgupdate.kptfile import KPTFILE
 
 
-class Target(NamedTuple):
+class PackageTarget(NamedTuple):
     """A package and the requested ref, if any."""
 
     root: Path
@@ -22,7 +22,7 @@ class Target(NamedTuple):
 class Targets(NamedTuple):
     """The packages of a command. are_many: report them as a list, even if there is only one."""
 
-    packages: tuple[Target, ...]
+    packages: tuple[PackageTarget, ...]
     are_many: bool
 
 
@@ -38,7 +38,7 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
         if len(words) > 1 or any(not word.startswith("@") for word in words):
             raise _all_alone()
         words = (f"{_top()}{''.join(words)}",)
-    found: dict[Path, tuple[Target, str]] = {}
+    found: dict[Path, tuple[PackageTarget, str]] = {}
     are_many = everywhere or len(words) > 1
     for word in words or ("",):
         root, ref = split_target(word)
@@ -57,7 +57,7 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
                     )
                 raise
         for package in inside or [root]:
-            known, by = found.setdefault(package.resolve(), (Target(package, ref), word))
+            known, by = found.setdefault(package.resolve(), (PackageTarget(package, ref), word))
             if known.ref != ref:
                 raise UsageError(
                     "usage",
@@ -122,7 +122,7 @@ def split_at(text: str) -> tuple[str, str | None]:
 
 def _top() -> Path:
     """Return the relative path of the repository root."""
-    from pkgupdate.journal.state import find_repository
+    from pkgupdate.repository import find_repository
 
     found = find_repository(Path())
     return Path(os.path.relpath(found[0])) if found else Path()
@@ -149,6 +149,6 @@ def command_for(path: Path) -> str:
 
 
 def _packages_in(folder: Path) -> list[Path]:
-    from pkgupdate.inspect.packages import packages_in
+    from pkgupdate.planning.packages import packages_in
 
     return packages_in(folder)

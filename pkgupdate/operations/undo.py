@@ -9,12 +9,12 @@ from shlex import join, quote
 from pkgupdate.errors import ApplyError
 from pkgupdate.git.commit import undo_update
 from pkgupdate.git.process import Git
-from pkgupdate.inspect.packages import packages_in
 from pkgupdate.journal.journal import last_changes, protected_since
 from pkgupdate.journal.stopped_walk import keep_walk, stopped_walk
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.operations.next_steps import git_from_here
 from pkgupdate.operations.protect import Note, note_commit
+from pkgupdate.planning.packages import packages_in
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.settings.policy_file import POLICY_FILES
 

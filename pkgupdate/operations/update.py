@@ -10,12 +10,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import PkgUpdateError, UsageError
-from pkgupdate.journal.state import find_repository
 from pkgupdate.journal.stopped_walk import keep_walk
 from pkgupdate.merge.decisions import Choices, Rule
 from pkgupdate.operations.batch import each_of
 from pkgupdate.operations.next_steps import keeping_functions, next_steps
-from pkgupdate.operations.target import Target, Targets
+from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.paths import covers
 from pkgupdate.planning.plan import Plan, plan_update
 from pkgupdate.planning.refusals import check_package
@@ -23,6 +22,7 @@ from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import UpdateResult, run_update
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.report.report import PackageReport, report_plan
+from pkgupdate.repository import find_repository
 from pkgupdate.settings.config import Config
 from pkgupdate.settings.policy_file import read_policy_file
 
@@ -70,7 +70,7 @@ class PackageUpdates:
         return steps
 
     def _single_step_options(
-        self, target: Target, config: Config | None = None
+        self, target: PackageTarget, config: Config | None = None
     ) -> UpdateOptions | None:
         """Return the planner options, or None if the package is walked."""
         config = config or self.ui.config(target.root)
@@ -79,7 +79,7 @@ class PackageUpdates:
         return None if walks or self.resume else options
 
     def _update(
-        self, target: Target, opened: Repositories | None, ready: Plan | None
+        self, target: PackageTarget, opened: Repositories | None, ready: Plan | None
     ) -> PackageReport:
         ui, (root, ref) = self.ui, target
         config = ui.config(root)

@@ -29,17 +29,17 @@ from pkgupdate.merge.decisions import Choices, Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import warning_refusal
 from pkgupdate.operations.frontend import Frontend
-from pkgupdate.operations.target import Target, Targets
+from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.plan import Plan, exclusive
 from pkgupdate.planning.refusals import check_clean, check_package, refused_for
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.update import UpdateResult, decide
+from pkgupdate.planning.update import UpdateResult, plan_and_ask
 from pkgupdate.printable import printable
 from pkgupdate.report.display import count
 from pkgupdate.report.report import PackageReport
 from pkgupdate.settings.config import Config
-from pkgupdate.upstream.refs import Resolved
+from pkgupdate.upstream.refs import ResolvedRef
 
 
 def with_stopped_walks(targets: Targets) -> Targets:
@@ -89,7 +89,9 @@ class _Settings(NamedTuple):
     later: Config
 
 
-def _starting_point(ui: Frontend, target: Target, *, resume: bool) -> tuple[_Settings, StoppedWalk]:
+def _starting_point(
+    ui: Frontend, target: PackageTarget, *, resume: bool
+) -> tuple[_Settings, StoppedWalk]:
     """Start a walk, or resume one with its flags; `--on-conflict` then decides only one step."""
     root, ref = target
     if not resume:
@@ -109,7 +111,7 @@ def _starting_point(ui: Frontend, target: Target, *, resume: bool) -> tuple[_Set
 
 def walk_package(
     ui: Frontend,
-    target: Target,
+    target: PackageTarget,
     repositories: Repositories | None,
     most: int | None,
     *,
@@ -154,7 +156,9 @@ def walk_package(
         kptfile = kptfile_of(root)
         # With merged branches, the lock alone does not determine the remaining steps.
         since = (state.since if pace is Pace.ALL else "") or state.base or None
-        options = options._replace(resolved=Resolved(*state.resolved) if state.resolved else None)
+        options = options._replace(
+            resolved=ResolvedRef(*state.resolved) if state.resolved else None
+        )
         history = route(kptfile, since, state.target, pace, opened, options)
         options = options._replace(resolved=history.target)
         if state.since:
@@ -226,9 +230,9 @@ def _decider(
             return plan(config.policy(choices))
 
         if config["on_conflict"] == "ask" and not ui.is_interactive:
-            return decide(root, config, merge, on_collisions=refused_for)
+            return plan_and_ask(root, config, merge, on_collisions=refused_for)
         try:
-            return decide(root, config, merge, partial(ui.ask, config, root))
+            return plan_and_ask(root, config, merge, partial(ui.ask, config, root))
         except PkgUpdateError as error:
             if error.code != "stopped":
                 raise

@@ -16,9 +16,9 @@ from pkgupdate.merge.judge import Case, judge
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide
-from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.links import as_made
 from pkgupdate.package.load.normalize import IDENTIFIER, as_kpt_writes, unmarked
+from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import Tree
 

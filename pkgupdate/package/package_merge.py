@@ -16,12 +16,12 @@ from pkgupdate.package.changes import FileChange, PackageMerge
 from pkgupdate.package.checks.context import CheckContext
 from pkgupdate.package.checks.stage import run_checks
 from pkgupdate.package.combine.stage import Draft, combine
-from pkgupdate.package.load.file_types import NotMergeable
 from pkgupdate.package.load.stage import Loaded, MergeOptions, load
-from pkgupdate.package.load.subpackages import without
 from pkgupdate.package.match.directories import Successors
 from pkgupdate.package.match.stage import align_directories, align_subpackages, match
 from pkgupdate.package.match.subpackages import as_moves
+from pkgupdate.package.model.file_types import NotMergeable
+from pkgupdate.package.model.subpackages import without
 from pkgupdate.package.tree import FileState, Tree, state_in
 from pkgupdate.package.upstream_paths import check_upstream_paths
 

@@ -7,9 +7,9 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 
 from pkgupdate.errors import PatchError
-from pkgupdate.package.load.identity import Identity
+from pkgupdate.package.model.identity import Identity
 from pkgupdate.patch.equivalence import ignore_server_changes
-from pkgupdate.patch.field_changes import Change, unstated
+from pkgupdate.patch.field_changes import FieldChange, unstated
 from pkgupdate.patch.ignore_options import Option, ignore_claim_templates, ignore_status
 from pkgupdate.patch.json_values import Map
 from pkgupdate.patch.kubernetes_data import ByIdentity, resource_identity
@@ -42,7 +42,7 @@ class Match:
 
     identity: Identity
     state: State
-    changes: tuple[Change, ...] = ()
+    changes: tuple[FieldChange, ...] = ()
     patch: Map | None = field(default=None, repr=False)
     secrets: Places = field(default_factory=dict, repr=False)
 

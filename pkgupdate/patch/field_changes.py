@@ -13,7 +13,7 @@ from pkgupdate.schema import Schema
 
 
 @dataclass(frozen=True, slots=True)
-class Change:
+class FieldChange:
     """One differing field; an absent value is MISSING. order: only the item order differs."""
 
     path: Path
@@ -22,7 +22,7 @@ class Change:
     order: bool = False
 
 
-def changes(before: Data, after: Data, schema: Schema, path: Path = ()) -> Iterator[Change]:
+def changes(before: Data, after: Data, schema: Schema, path: Path = ()) -> Iterator[FieldChange]:
     """Yield the deepest paths at which the objects differ.
 
     List items are matched by merge key, or by position in lists of equal length. Other lists are
@@ -36,10 +36,10 @@ def changes(before: Data, after: Data, schema: Schema, path: Path = ()) -> Itera
     elif isinstance(before, list) and isinstance(after, list):
         yield from _list_changes(before, after, schema, path)
     elif not same(before, after):
-        yield Change(path, before, after)
+        yield FieldChange(path, before, after)
 
 
-def unstated(desired: Data, live: Data, schema: Schema, path: Path = ()) -> Iterator[Change]:
+def unstated(desired: Data, live: Data, schema: Schema, path: Path = ()) -> Iterator[FieldChange]:
     """Yield the desired values that `live` lacks, ignoring live-only fields.
 
     This finds changes that a strategic merge patch cannot express, such as one of two ports that
@@ -47,7 +47,7 @@ def unstated(desired: Data, live: Data, schema: Schema, path: Path = ()) -> Iter
     """
     if isinstance(desired, dict) and isinstance(live, dict):
         if schema.type_name in NEVER_FILLED and live.keys() - desired.keys():
-            yield Change(path, live, desired)
+            yield FieldChange(path, live, desired)
             return
         for key, value in desired.items():
             yield from unstated(value, live.get(key, MISSING), schema.field(key), (*path, key))
@@ -57,16 +57,16 @@ def unstated(desired: Data, live: Data, schema: Schema, path: Path = ()) -> Iter
             for key, item in wanted.items():
                 yield from unstated(item, found.get(key, MISSING), schema.items(), (*path, key))
         elif "merge" in schema.patch_strategies and not schema.patch_merge_key:
-            yield from (Change(path, live, desired) for item in desired if item not in live)
+            yield from (FieldChange(path, live, desired) for item in desired if item not in live)
         elif not same(desired, live):
-            yield Change(path, live, desired)
+            yield FieldChange(path, live, desired)
     elif not same(desired, live):
-        yield Change(path, live, desired)
+        yield FieldChange(path, live, desired)
 
 
 def _list_changes(
     before: list[Data], after: list[Data], schema: Schema, path: Path
-) -> Iterator[Change]:
+) -> Iterator[FieldChange]:
     old, new = _by_key(before, schema), _by_key(after, schema)
     if old is not None and new is not None:
         for key in dict.fromkeys((*old, *new)):
@@ -74,12 +74,12 @@ def _list_changes(
                 old.get(key, MISSING), new.get(key, MISSING), schema.items(), (*path, key)
             )
         if [key for key in old if key in new] != [key for key in new if key in old]:
-            yield Change(path, before, after, order=True)
+            yield FieldChange(path, before, after, order=True)
     elif len(before) == len(after) and {type(item) for item in (*before, *after)} == {dict}:
         for i, item in enumerate(before):
             yield from changes(item, after[i], schema.items(), (*path, i))
     elif not same(before, after):
-        yield Change(path, before, after)
+        yield FieldChange(path, before, after)
 
 
 def _by_key(items: list[Data], schema: Schema) -> dict[Keyed, Data] | None:

@@ -7,8 +7,8 @@ from typing import Any, Final, Generic, TypeVar
 
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Typed, Value, from_plain, to_plain, written_number
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import Identity, identity_of
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import Identity, identity_of
 from pkgupdate.patch.json_values import Map
 
 Item = TypeVar("Item")

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from pkgupdate.document.values import MISSING
 from pkgupdate.patch import json_merge, strategic
-from pkgupdate.patch.field_changes import Change, changes
+from pkgupdate.patch.field_changes import FieldChange, changes
 from pkgupdate.patch.ignore_options import Operands, Option
 from pkgupdate.patch.json_values import Data, Map
 from pkgupdate.patch.last_applied import Annotator
@@ -43,7 +43,7 @@ class PatchResult:
         """Whether the live object is already in the desired state."""
         return not self.patch
 
-    def changes(self) -> Iterator[Change]:
+    def changes(self) -> Iterator[FieldChange]:
         """Yield the fields that the patch changes."""
         return changes(self.current, self.result, self.schema)
 

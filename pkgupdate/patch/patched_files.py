@@ -11,8 +11,8 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.write.joined_check import check_text, documents_after
 from pkgupdate.errors import Location, PatchError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import Identity, identity_of
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import Identity, identity_of
 from pkgupdate.package.upstream_paths import path_problem
 from pkgupdate.patch import json_merge, json_patch, strategic
 from pkgupdate.patch.directives import DELETE, PATCH, REPLACE

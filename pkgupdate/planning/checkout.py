@@ -17,12 +17,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import Location, PackageError, PkgUpdateError
-from pkgupdate.journal.state import find_repository
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.load.file_types import Content, content_of
-from pkgupdate.package.load.sources import ancestors, path_in
+from pkgupdate.package.model.file_types import Content, content_of
+from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.tree import (
     BLOB_ID_LENGTH,
     DiskTree,
@@ -36,6 +35,7 @@ from pkgupdate.package.tree import (
     blob_id,
 )
 from pkgupdate.package.write_check import check_write
+from pkgupdate.repository import find_repository
 
 if TYPE_CHECKING:
     from pkgupdate.upstream.gateway import Gateway

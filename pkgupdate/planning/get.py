@@ -20,12 +20,12 @@ from pkgupdate.kptfile.kptfile import NEW_KPTFILE, LockSection, UpstreamSection,
 from pkgupdate.kptfile.rewrite import set_name
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.load.file_types import is_lfs_pointer
 from pkgupdate.package.load.links import keep_links_inside
+from pkgupdate.package.model.file_types import is_lfs_pointer
 from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.package_walk import PackageWalk
+from pkgupdate.planning.package_walk import NestedPackages
 from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.planner import PackagePlan, Planner, written_ref
 from pkgupdate.planning.repositories import Repositories
@@ -275,7 +275,7 @@ def _plan(
         planner.notes.append(
             f"{root.parent.name} is also a package, so {root.name} is now its subpackage"
         )
-    walk = PackageWalk(planner, strategy=options.strategy, recurse=options.recurse)
+    walk = NestedPackages(planner, strategy=options.strategy, recurse=options.recurse)
     if options.recurse:
         walk.complete()
     return Plan(root, [fetched, *walk.plans], workspace.changes(), planner.notes)

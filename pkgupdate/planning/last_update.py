@@ -28,7 +28,7 @@ from pkgupdate.merge.text.diff import lines_now
 from pkgupdate.package.assemble.manual_values import write_manual_values, written_at
 from pkgupdate.package.changes import FileChange, Stats
 from pkgupdate.package.load.resource_index import resources_of
-from pkgupdate.package.load.sources import Source, path_in
+from pkgupdate.package.model.sources import PackageVersion, path_in
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, MemoryTree, Tree
 from pkgupdate.planning.origins import set_by
@@ -107,11 +107,11 @@ class LastUpdate:
         return any(_whole_at(files, place) == decision.upstream for files in self._written)
 
     @cached_property
-    def _written(self) -> list[Source]:
+    def _written(self) -> list[PackageVersion]:
         """The files written by the update and by each later change of answers, in order."""
         contents = last_contents(self._root)
         return [
-            Source(
+            PackageVersion(
                 MemoryTree({p: held[n] for p, held in contents.items() if n < len(held)}), Stats()
             )
             for n in range(1, max(map(len, contents.values()), default=0))
@@ -155,7 +155,7 @@ class LastUpdate:
     def standing(self) -> Choices:
         """The answers implied by the current files, where they differ from the default result."""
         found: dict[DecisionKey, Choice] = {}
-        files = Source(self._now, Stats())
+        files = PackageVersion(self._now, Stats())
         for decision in (q for d in self.plan({}).collisions for q in d.questions):
             if decision.is_whole:
                 value = _whole_at(files, decision)
@@ -204,7 +204,7 @@ class LastUpdate:
                 found[before.key] = "upstream" if now.result == now.upstream else "local"
         return found
 
-    def _lines_at(self, files: Source, decision: Decision) -> MaybeValue | None:
+    def _lines_at(self, files: PackageVersion, decision: Decision) -> MaybeValue | None:
         """Return the current text of colliding lines; None if they cannot be located."""
         before, now = (
             _enclosing_text(source, decision) for source in (self._with_local_wins, files)
@@ -217,11 +217,11 @@ class LastUpdate:
         return MISSING if lines == "" else lines
 
     @cached_property
-    def _with_local_wins(self) -> Source:
+    def _with_local_wins(self) -> PackageVersion:
         """The result with local winning, which the decisions' line numbers refer to."""
         policy = Policy(on_conflict=OnConflict.LOCAL)
         plan = plan_tree(self.before, self._options._replace(policy=policy))
-        return Source(changed_tree(self.before, plan.changes), Stats())
+        return PackageVersion(changed_tree(self.before, plan.changes), Stats())
 
     def _with(self, choices: Choices) -> UpdateOptions:
         policy = replace(self._options.policy, choices=choices)
@@ -237,7 +237,7 @@ class LastUpdate:
         )
         sides = Sides(without, with_them, self._now)
         merge = merge_trees(sides, policy=Policy(on_conflict=OnConflict.UPSTREAM))
-        now, results = Source(self._now, Stats()), {c.path: c.after for c in merge.changes}
+        now, results = PackageVersion(self._now, Stats()), {c.path: c.after for c in merge.changes}
         write_manual_values(results, now, plan.decisions, answers)
         changes = (FileChange(path, now.state(path), after) for path, after in results.items())
         return [change for change in changes if change.before != change.after]
@@ -260,14 +260,14 @@ def _with_current_result(decision: Decision, directory: str, standing: Choices) 
     return decision._replace(parts=tuple(p._replace(result=result) for p, result in parts))
 
 
-def _enclosing_text(files: Source, decision: Decision) -> MaybeValue | None:
+def _enclosing_text(files: PackageVersion, decision: Decision) -> MaybeValue | None:
     """Return the string or file that contains a decision's lines."""
     if decision.text:
         return _value_at(files, decision._replace(path=decision.text, text=None))
     return files.text(decision.new_path or decision.file)
 
 
-def _key_at(files: Source, decision: Decision) -> MaybeValue | None:
+def _key_at(files: PackageVersion, decision: Decision) -> MaybeValue | None:
     """Return the current value of a key in a config file; None if the file cannot be read."""
     text = _enclosing_text(files, decision)
     file = parse_config(text, decision.config_format) if isinstance(text, str) else None
@@ -275,7 +275,7 @@ def _key_at(files: Source, decision: Decision) -> MaybeValue | None:
     return file.values.get(key, MISSING) if file else None
 
 
-def _whole_at(files: Source, decision: Decision) -> MaybeValue | None:
+def _whole_at(files: PackageVersion, decision: Decision) -> MaybeValue | None:
     """Return the current side of a deleted file, resource or package; None for other cases."""
     if MISSING not in (decision.local, decision.upstream):
         return None
@@ -291,7 +291,7 @@ def _whole_at(files: Source, decision: Decision) -> MaybeValue | None:
     return next(side for side in sides if isinstance(side, Missing) != is_present)
 
 
-def _value_at(files: Source, decision: Decision) -> MaybeValue | None:
+def _value_at(files: PackageVersion, decision: Decision) -> MaybeValue | None:
     """Return the value at a decision's location; None if it is absent."""
     with suppress(DocumentError):
         for document in resources_of(files, decision.new_path or decision.file):

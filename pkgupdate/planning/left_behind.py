@@ -9,9 +9,9 @@ from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.load.krmignore import Ignore
-from pkgupdate.package.load.sources import path_in
-from pkgupdate.package.load.subpackages import kptfile_in
+from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.model.subpackages import kptfile_in
 from pkgupdate.package.tree import FileState, Tree, state_in
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.upstream.address import normal_directory

@@ -13,8 +13,8 @@ from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.merge.decisions import Decision, Place, Subject
 from pkgupdate.merge.origin import Origin
-from pkgupdate.package.load.sources import path_in
-from pkgupdate.package.load.subpackages import kptfile_in
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.model.subpackages import kptfile_in
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree, Tree
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.planning.checkout import Checkout

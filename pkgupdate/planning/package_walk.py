@@ -26,8 +26,8 @@ from pkgupdate.kptfile.kptfile import (
     source_of,
 )
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.load.sources import ancestors, path_in
-from pkgupdate.package.load.subpackages import kptfile_dirs, package_dirs
+from pkgupdate.package.model.sources import ancestors, path_in
+from pkgupdate.package.model.subpackages import kptfile_dirs, package_dirs
 from pkgupdate.package.tree import Tree
 from pkgupdate.planning.planner import PackagePlan, Planner
 from pkgupdate.printable import printable
@@ -75,7 +75,7 @@ def retargets_subpackage(
     return original is not None and original != upstream and _has_original_source(original, sub)
 
 
-class PackageWalk:
+class NestedPackages:
     """Plans a package and its independent subpackages."""
 
     def __init__(self, planner: Planner, *, strategy: str | None, recurse: bool) -> None:

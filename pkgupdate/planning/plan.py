@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.journal.state import check_not_pending, locked, pending
 from pkgupdate.merge.warnings import MergeWarning, warning_refusal
-from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.paths import positions_in
 from pkgupdate.planning.checkout import Checkout
@@ -184,7 +184,7 @@ def plan_tree(
     tree: has a Kptfile at its root. narrow: see `Planner`.
     Raises the package and upstream errors of `plan_update`, and OSError for unreadable files.
     """
-    from pkgupdate.planning.package_walk import PackageWalk
+    from pkgupdate.planning.package_walk import NestedPackages
     from pkgupdate.planning.planner import Planner
     from pkgupdate.planning.policies import with_inner_protections
     from pkgupdate.planning.repositories import Repositories
@@ -193,7 +193,7 @@ def plan_tree(
     workspace = Workspace(tree)
     with Repositories.shared(repositories, options) as opened:
         planner = Planner(workspace, opened, options, narrow)
-        walk = PackageWalk(planner, strategy=options.strategy, recurse=options.recurse)
+        walk = NestedPackages(planner, strategy=options.strategy, recurse=options.recurse)
         walk.update(options.ref)
         plan = Plan(Path(), walk.plans, [], planner.notes)
         if options.render:

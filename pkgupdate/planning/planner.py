@@ -14,8 +14,8 @@ from pkgupdate.kptfile.rewrite import set_tracking, set_upstream
 from pkgupdate.merge.decisions import Rule, Subject, Then
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.links import keep_links_inside
-from pkgupdate.package.load.sources import ancestors, path_in
-from pkgupdate.package.load.subpackages import without
+from pkgupdate.package.model.sources import ancestors, path_in
+from pkgupdate.package.model.subpackages import without
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.policies import policy_in
 from pkgupdate.planning.repositories import Repositories, public_repo
@@ -39,7 +39,7 @@ if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
     from pkgupdate.merge.rules.setters import Setters
     from pkgupdate.merge.warnings import MergeWarning
-    from pkgupdate.upstream.refs import Resolved
+    from pkgupdate.upstream.refs import ResolvedRef
     from pkgupdate.upstream.repository import Upstream
 
 _SHORTEST_COMMIT = 7
@@ -325,7 +325,7 @@ class Planner:
         upstream: Upstream,
         upstream_directory: str,
         lock: LockSection | None,
-        resolved: Resolved,
+        resolved: ResolvedRef,
     ) -> Sides[Tree]:
         original: CommitTree | None = None
         wanted = [resolved.commit]
@@ -373,7 +373,7 @@ class Planner:
         return upstream
 
     def _lock(
-        self, directory: str, kptfile: Kptfile, follows: UpstreamSection, resolved: Resolved
+        self, directory: str, kptfile: Kptfile, follows: UpstreamSection, resolved: ResolvedRef
     ) -> None:
         lock = LockSection(
             public_repo(follows.repo), follows.directory, resolved.ref, resolved.commit
@@ -387,7 +387,7 @@ class Planner:
         wanted: str,
         directory: str,
         lock: LockSection,
-        resolved: Resolved,
+        resolved: ResolvedRef,
     ) -> str | None:
         if resolved.kind != "tag" or resolved.passed_over:
             return ""
@@ -407,7 +407,7 @@ class Planner:
         upstream: Upstream,
         follows: UpstreamSection,
         lock: LockSection | None,
-        resolved: Resolved,
+        resolved: ResolvedRef,
     ) -> None:
         """Add a note if the locked tag has moved. The locked commit remains the merge base."""
         if lock is None or resolved.kind == "commit" or not same_repo(lock.repo, follows.repo):
@@ -428,7 +428,7 @@ def _has_only_branch(upstream: Upstream, follows: UpstreamSection) -> bool:
     return follows.ref in refs.branches and not package_versions(refs, follows.directory, "")
 
 
-def is_older(upstream: Upstream, resolved: Resolved, lock: LockSection) -> bool:
+def is_older(upstream: Upstream, resolved: ResolvedRef, lock: LockSection) -> bool:
     """Return whether the update is a downgrade, by version or else by commit history.
 
     A lower version that contains all of the locked version's changes is only a renumbering.
@@ -441,7 +441,7 @@ def is_older(upstream: Upstream, resolved: Resolved, lock: LockSection) -> bool:
     return upstream.is_older(resolved.commit, lock.commit, lock.directory, is_next=is_next)
 
 
-def _is_fetched(follows: UpstreamSection, lock: LockSection, resolved: Resolved) -> bool:
+def _is_fetched(follows: UpstreamSection, lock: LockSection, resolved: ResolvedRef) -> bool:
     """Return whether the target is the locked commit, which kpt may have abbreviated."""
     return (
         len(lock.commit) >= _SHORTEST_COMMIT
@@ -450,7 +450,7 @@ def _is_fetched(follows: UpstreamSection, lock: LockSection, resolved: Resolved)
     )
 
 
-def written_ref(wanted: str, resolved: Resolved, present: str = "") -> str:
+def written_ref(wanted: str, resolved: ResolvedRef, present: str = "") -> str:
     """Return the new `upstream.git.ref`: the requested ref, or the tag a constraint chose.
 
     present: the current value, which is kept if it names the same ref.

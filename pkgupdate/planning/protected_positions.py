@@ -16,8 +16,8 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.merge.match.item_names import item_keys
 from pkgupdate.merge.policy import Target
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import identity_of_part
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.package.tree import FileState
 from pkgupdate.paths import Pattern, Wildcard, format_path, positions_in
 from pkgupdate.provenance.marks import mark_at

@@ -93,7 +93,7 @@ def check_clean(checkout: Checkout, *, allow_dirty: bool) -> None:
         )
     dirty = sorted(states.keys() - {*POLICY_FILES, SCHEMA})
     if dirty and not allow_dirty:
-        from pkgupdate.package.load.subpackages import kptfile_in
+        from pkgupdate.package.model.subpackages import kptfile_in
         from pkgupdate.planning.views import tracked_files
 
         if (kptfile := kptfile_in(checkout.files)) and (tracked := tracked_files(kptfile)):

@@ -15,7 +15,7 @@ from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.assemble.layout import with_documents
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.load.identity import Identity, identity_of_part
+from pkgupdate.package.model.identity import Identity, identity_of_part
 from pkgupdate.package.tree import FileState, Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.trees import changed_tree

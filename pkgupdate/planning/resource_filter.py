@@ -20,11 +20,11 @@ from pkgupdate.document.values import Value
 from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import DeleteEntry
 from pkgupdate.errors import DocumentError, PolicyError
-from pkgupdate.package.load.file_types import Route, is_kustomization, route_of, why_template
-from pkgupdate.package.load.identity import identity_of
-from pkgupdate.package.load.krmignore import Ignore
 from pkgupdate.package.load.setters import texts_of
-from pkgupdate.package.load.subpackages import kptfile_in, package_dirs, without
+from pkgupdate.package.model.file_types import Route, is_kustomization, route_of, why_template
+from pkgupdate.package.model.identity import identity_of
+from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.subpackages import kptfile_in, package_dirs, without
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
 from pkgupdate.patch.kubernetes_data import is_local_config, kubernetes_data
 from pkgupdate.printable import printable

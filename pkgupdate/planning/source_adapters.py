@@ -8,9 +8,9 @@ from functools import partial
 from pathlib import Path
 
 from pkgupdate.errors import Location, PackageError, UpstreamError, UsageError
-from pkgupdate.journal.state import find_repository
 from pkgupdate.limits import read_limited
 from pkgupdate.planning.update_options import SourceInput, UpdateOptions
+from pkgupdate.repository import find_repository
 from pkgupdate.sources.addresses import SourceAddress
 from pkgupdate.sources.source import Download, Source
 from pkgupdate.sources.versions import VersionList

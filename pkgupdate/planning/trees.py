@@ -12,7 +12,7 @@ from pkgupdate.document.encoding import encode_like
 from pkgupdate.errors import UpstreamError
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import (
     BLOB_ID_LENGTH,
     Entries,

@@ -1,7 +1,7 @@
 """The update sequence: lock, plan, ask, refuse, apply, commit.
 
 The command line, the Python API, the review page and the hooks call `run_update`. A walk holds the
-lock across its steps, so it calls `decide` and `write` for each step.
+lock across its steps, so it calls `plan_and_ask` and `write` for each step.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ def run_update(
 ) -> UpdateResult:
     """Update one package atomically. A refusal or a failed commit is returned, not raised."""
     with nullcontext(list[str]()) if dry_run else exclusive(root) as notes:
-        result = decide(root, config, merge, ask, on_collisions)
+        result = plan_and_ask(root, config, merge, ask, on_collisions)
         result.plan.notes[:0] = notes
         if dry_run or result.error:
             return result
@@ -61,7 +61,7 @@ def run_update(
     return result
 
 
-def decide(
+def plan_and_ask(
     root: Path,
     config: Config,
     merge: Merge,

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from pkgupdate.schema.entries import SchemaEntry
     from pkgupdate.settings.config import Config
     from pkgupdate.sources.source import Download
-    from pkgupdate.upstream.refs import Resolved
+    from pkgupdate.upstream.refs import ResolvedRef
 
 
 class SourceInput:
@@ -95,7 +95,7 @@ class UpdateOptions(NamedTuple):
     progress: Callable[[str], None] | None = None
     note: Callable[[str], None] | None = None
     root: Path | None = None
-    resolved: Resolved | None = None
+    resolved: ResolvedRef | None = None
     source: SourceInput | None = None
     recorded: Tree | None = None
     replay_images: tuple[str, ...] = ()

@@ -8,9 +8,9 @@ from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILE, Kptfile, LockSection, UpstreamSection, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking, set_upstream
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.sources import FilteredTree
-from pkgupdate.package.load.subpackages import kptfile_in
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.sources import FilteredTree
+from pkgupdate.package.model.subpackages import kptfile_in
 from pkgupdate.package.tree import EMPTY_TREE, MemoryTree, Overlay, Tree, state_in
 from pkgupdate.package.upstream_paths import check_upstream_paths
 

@@ -20,12 +20,18 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome, contested
 from pkgupdate.package.changes import FileChange, PackageMerge, Stats
 from pkgupdate.package.comparison import differences
-from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.links import outside_links, submodule_note
 from pkgupdate.package.load.normalize import is_file_unchanged
 from pkgupdate.package.load.resource_index import resources_of
-from pkgupdate.package.load.sources import FilteredTree, Source, ancestors, files_of, path_in
-from pkgupdate.package.load.subpackages import kptfile_in, package_dirs, without
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.sources import (
+    FilteredTree,
+    PackageVersion,
+    ancestors,
+    files_of,
+    path_in,
+)
+from pkgupdate.package.model.subpackages import kptfile_in, package_dirs, without
 from pkgupdate.package.package_merge import check_result
 from pkgupdate.package.tree import FileKind, FileState, Tree, fingerprint, state_in
 from pkgupdate.planning.refusals import listed
@@ -115,7 +121,7 @@ def _restricted(local: Tree, paths: Iterable[str], policy: Policy) -> Iterator[s
     """Yield the files that `protect` or `scope` restricts."""
     if not (policy.protected or policy.scope):
         return
-    source = Source(local, Stats())
+    source = PackageVersion(local, Stats())
     for path in paths:
         is_resources = path in local.entries and route_of(path) is not Route.PLAIN
         resources = resources_of(source, path) if is_resources else ()
@@ -126,7 +132,7 @@ def _restricted(local: Tree, paths: Iterable[str], policy: Policy) -> Iterator[s
 
 def _replace_parts(sides: Sides[Tree], paths: Set[str], settings: MergeSettings) -> PackageMerge:
     """Replace the unrestricted parts of files by merging with local as the base."""
-    sources = sides.map(lambda tree: Source(tree, Stats()))
+    sources = sides.map(lambda tree: PackageVersion(tree, Stats()))
     as_fetched = Sides(sides.local, sides.upstream, sides.local)
     merge = resource_merge(
         as_fetched.map(lambda tree: FilteredTree(tree, paths.__contains__)), settings
@@ -160,7 +166,7 @@ def _replace(sides: Sides[Tree], paths: Iterable[str]) -> PackageMerge:
     writes: list[FileChange] = []
     decisions: list[Decision] = []
     stats = Stats()
-    sources = sides.map(lambda tree: Source(tree, stats))
+    sources = sides.map(lambda tree: PackageVersion(tree, stats))
     for path in sorted(paths):
         entry = sides.upstream.entries.get(path)
         if entry is not None and entry.kind is FileKind.SUBMODULE:

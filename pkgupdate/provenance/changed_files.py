@@ -15,12 +15,12 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Stream
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.load.document_text import core_text
-from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.provenance.history_cache import HistoryCache
 from pkgupdate.provenance.steps import (
     Blob,
-    Step,
+    CommitStep,
     last_commit,
     open_history,
     steps_of,
@@ -93,7 +93,7 @@ def _read(data: Any) -> ChangedFiles:
     )
 
 
-def _compared(steps: Sequence[Step], read: Read, fetched: Fetched) -> ChangedFiles:
+def _compared(steps: Sequence[CommitStep], read: Read, fetched: Fetched) -> ChangedFiles:
     files: dict[str, Blob] = {}
     changes: dict[str, list[tuple[str, bool]]] = defaultdict(list)
     known = read_locks(steps, read)

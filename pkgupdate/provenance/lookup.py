@@ -12,12 +12,12 @@ from pkgupdate.functions.invocation import function_names
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.kptfile.pipeline import choose_key
-from pkgupdate.merge.origin import Origin, Source
+from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.provenance.marks import leaves, mark_at, newest, part_of
-from pkgupdate.provenance.steps import Step, open_history, steps_about, steps_of
+from pkgupdate.provenance.steps import CommitStep, open_history, steps_about, steps_of
 from pkgupdate.provenance.trace import Tracer, schema_of
 from pkgupdate.provenance.trace_state import Trace, cache_trace, newest_trace
 from pkgupdate.provenance.updates import Fetched
@@ -39,7 +39,7 @@ class Line(NamedTuple):
 class Provenance:
     """The traced origins of one package."""
 
-    def __init__(self, tracer: Tracer, steps: Sequence[Step] = ()) -> None:
+    def __init__(self, tracer: Tracer, steps: Sequence[CommitStep] = ()) -> None:
         self._bodies = {step.commit.commit: step.commit.body for step in steps}
         self._tracer = tracer
         self._trace = tracer.trace
@@ -86,7 +86,7 @@ class Provenance:
 
     def function(self, origin: Origin) -> str:
         """Return the recorded functions that wrote a derived value; empty if there are none."""
-        body = self._bodies.get(origin.commit, "") if origin.source is Source.DERIVED else ""
+        body = self._bodies.get(origin.commit, "") if origin.source is ValueSource.DERIVED else ""
         return function_names(body)
 
     def load(self) -> None:

@@ -27,7 +27,7 @@ Marks: TypeAlias = "int | dict[str, Marks] | list[Marks]"
 _REFINEMENTS: Final = Refinements()
 
 
-class Versions(NamedTuple):
+class ValueVersions(NamedTuple):
     """A value before and after a commit, and its upstream versions if the commit is an update."""
 
     before: Slot | Missing
@@ -36,12 +36,12 @@ class Versions(NamedTuple):
     new_upstream: Slot | Missing = MISSING
 
 
-OriginOf: TypeAlias = Callable[[Versions], int]
+OriginOf: TypeAlias = Callable[[ValueVersions], int]
 """Returns the origin index of a value that a commit set or deleted."""
 
 
 def updated_marks(
-    versions: Versions, marks: Marks, schema: Schema, origin: OriginOf, *, has_one_origin: bool
+    versions: ValueVersions, marks: Marks, schema: Schema, origin: OriginOf, *, has_one_origin: bool
 ) -> Marks:
     """Update a value's marks for a commit. has_one_origin: all of its changes share an origin."""
     before, after = versions[:2]
@@ -59,14 +59,14 @@ def updated_marks(
 
 
 def _fields(
-    versions: Versions, marks: Marks, schema: Schema, origin: OriginOf, *, has_one_origin: bool
+    versions: ValueVersions, marks: Marks, schema: Schema, origin: OriginOf, *, has_one_origin: bool
 ) -> Marks:
     sides = [_by_name(slot) for slot in versions]
     before, after = sides[:2]
     known = marks if isinstance(marks, dict) else {}
     found = {name: mark for name, mark in known.items() if name not in before}
     for name in {**before, **after}:
-        parts = Versions(*(side.get(name, MISSING) for side in sides))
+        parts = ValueVersions(*(side.get(name, MISSING) for side in sides))
         if name in after:
             mark = part_of(marks, name) if name in before else 0
             found[name] = updated_marks(
@@ -78,7 +78,7 @@ def _fields(
 
 
 def _items(
-    versions: Versions,
+    versions: ValueVersions,
     marks: Marks,
     schema: Schema,
     origin: OriginOf,
@@ -89,7 +89,7 @@ def _items(
     found: list[Marks] = []
     for index in range(len(collection_in(_slot(versions.after)).entries)):
         indexes = [(pairs or {}).get(index) for pairs in matches]
-        parts = Versions(
+        parts = ValueVersions(
             *(
                 MISSING if at is None else child(_slot(slot), at)
                 for slot, at in zip(versions, indexes, strict=True)
@@ -104,7 +104,7 @@ def _items(
     now = {before: after for after, before in (matches[0] or {}).items()}
     names = {slot.position: name for name, slot in sides[1].items()}
     for name in sides[0].keys() - sides[1].keys():
-        deletion = ~origin(Versions(*(side.get(name, MISSING) for side in sides)))
+        deletion = ~origin(ValueVersions(*(side.get(name, MISSING) for side in sides)))
         new_name = names.get(now.get(sides[0][name].position, -1))
         deleted[name] = {new_name: deletion} if new_name else deletion
     found.append({name: mark for name, mark in deleted.items() if name not in sides[1]})

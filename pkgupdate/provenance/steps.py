@@ -9,11 +9,11 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import PackageError
-from pkgupdate.journal.state import find_repository
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import blob_id
 from pkgupdate.printable import clean
+from pkgupdate.repository import find_repository
 from pkgupdate.upstream.cache import CacheDamaged
 from pkgupdate.upstream.commits import FORMAT, Commit, commit_of
 from pkgupdate.upstream.gateway import Gateway, GitFailure
@@ -37,7 +37,7 @@ class Blob(NamedTuple):
     is_file: bool = True
 
 
-class Step(NamedTuple):
+class CommitStep(NamedTuple):
     """One commit's changes to a package.
 
     files: the new blob of each changed path, or None if deleted.
@@ -49,11 +49,11 @@ class Step(NamedTuple):
     is_oldest: bool = False
 
 
-def uncommitted_step(files: Mapping[str, bytes | None]) -> tuple[Step, dict[str, bytes]]:
+def uncommitted_step(files: Mapping[str, bytes | None]) -> tuple[CommitStep, dict[str, bytes]]:
     """Represent the working tree's changes as a commit without an ID, and return their blobs."""
     blobs = {path: None if c is None else Blob(blob_id(c)) for path, c in files.items()}
     contents = {blob.oid: files[path] or b"" for path, blob in blobs.items() if blob}
-    return Step(Commit("", "", "", "", "", ""), blobs), contents
+    return CommitStep(Commit("", "", "", "", "", ""), blobs), contents
 
 
 @contextmanager
@@ -94,10 +94,10 @@ def last_commit(gateway: Gateway, directory: str) -> str:
         return ""
 
 
-def steps_of(gateway: Gateway, directory: str, start: str = "HEAD") -> list[Step]:
+def steps_of(gateway: Gateway, directory: str, start: str = "HEAD") -> list[CommitStep]:
     """Return the history of a package directory, following renames. Raises GitFailure."""
     oldest = _shallow_boundary(gateway.git_dir)
-    found: list[Step] = []
+    found: list[CommitStep] = []
     at: str | None = directory
     while at is not None:
         directory, at = at, None
@@ -109,7 +109,7 @@ def steps_of(gateway: Gateway, directory: str, start: str = "HEAD") -> list[Step
             raise
         for commit, files, adds_kptfile in part:
             is_oldest = commit.commit in oldest
-            found.append(Step(commit, files, is_oldest))
+            found.append(CommitStep(commit, files, is_oldest))
             if adds_kptfile and not is_oldest:
                 at = _renamed_from(gateway, commit.commit, directory)
             if at is not None:
@@ -119,14 +119,14 @@ def steps_of(gateway: Gateway, directory: str, start: str = "HEAD") -> list[Step
     return found[::-1]
 
 
-def steps_about(steps: Sequence[Step], files: Collection[str]) -> list[Step]:
+def steps_about(steps: Sequence[CommitStep], files: Collection[str]) -> list[CommitStep]:
     """Narrow a history to the changes that affect these files.
 
     Heuristic: resources may have moved from other files of the same commit, so those are included
     if the commit is small or deletes files.
     """
     wanted = set(files)
-    found: list[Step] = []
+    found: list[CommitStep] = []
     for step in reversed(steps):
         if wanted.isdisjoint(step.files):
             continue

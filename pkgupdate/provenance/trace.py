@@ -17,22 +17,22 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.functions.invocation import function_names
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import LockSection
-from pkgupdate.merge.origin import Origin, Source
+from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.setter_patterns import MARK
 from pkgupdate.merge.rules.setters import Setters, is_substituted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, data_of, root_slot
 from pkgupdate.package.changes import Stats
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import Identity
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import resources_of
 from pkgupdate.package.load.setters import PackageSetters
-from pkgupdate.package.load.sources import Source as Files
-from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.match.resources import match
 from pkgupdate.package.match.surroundings import NoFinder
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import Identity
+from pkgupdate.package.model.sources import PackageVersion as Files
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import (
     EMPTY_TREE,
     Entries,
@@ -47,8 +47,8 @@ from pkgupdate.provenance.line_changes import (
     changed_values,
     with_changes,
 )
-from pkgupdate.provenance.marks import Marks, Versions, part_of, updated_marks
-from pkgupdate.provenance.steps import Blob, Step, uncommitted_step
+from pkgupdate.provenance.marks import Marks, ValueVersions, part_of, updated_marks
+from pkgupdate.provenance.steps import Blob, CommitStep, uncommitted_step
 from pkgupdate.provenance.trace_state import Trace, TracedFile
 from pkgupdate.provenance.updates import Fetched, Read, advance_locks, owner_of, read_locks
 from pkgupdate.regex import regex
@@ -69,7 +69,7 @@ class Tracer:
         self._uncommitted: dict[str, bytes] = {}
         self._lines: dict[str, tuple[str, list[str]]] = {}
 
-    def follow(self, steps: Sequence[Step]) -> None:
+    def follow(self, steps: Sequence[CommitStep]) -> None:
         """Apply these commits, oldest first."""
         locks = read_locks(steps, self.contents)
         wanted = dict.fromkeys(filter(None, (*self.trace.locks.values(), *locks.values())))
@@ -144,7 +144,7 @@ class Tracer:
 
     def _updates(
         self,
-        step: Step,
+        step: CommitStep,
         locks: Mapping[str, LockSection | None],
         trees: Mapping[LockSection, Tree],
     ) -> Iterable[_Update]:
@@ -189,7 +189,7 @@ class _CommitTracer:
         tracer: Tracer,
         files: Mapping[str, Blob | None],
         updates: Sequence[_Update],
-        origin: Callable[[Source, LockSection | None], Origin],
+        origin: Callable[[ValueSource, LockSection | None], Origin],
     ) -> None:
         self._tracer = tracer
         self._files = tracer.trace.files
@@ -198,7 +198,7 @@ class _CommitTracer:
         self._new = {path: TracedFile(blob) for path, blob in files.items() if blob}
         self._updates = {update.directory: update for update in updates}
         self._origin = origin
-        self._numbers: dict[tuple[Source, str], int] = {}
+        self._numbers: dict[tuple[ValueSource, str], int] = {}
         self._settled: set[str] = set()
 
     def run(self) -> None:
@@ -219,7 +219,7 @@ class _CommitTracer:
                 continue
             update = self._update_of(path)
             if update and self._is_new_from_upstream(path, file, update):
-                file.marks = self._origin_index(Source.UPSTREAM, update)
+                file.marks = self._origin_index(ValueSource.UPSTREAM, update)
                 self._settled.add(path)
             elif _has_documents(path, file):
                 split.append(path)
@@ -265,10 +265,10 @@ class _CommitTracer:
         if not changed or any(MARK in line for line in changed.values()):
             return False
         update = self._update_of(path)
-        source = self._source_of(path, after, changed, update) if update else Source.LOCAL
+        source = self._source_of(path, after, changed, update) if update else ValueSource.LOCAL
         if source is None:
             return False
-        origin = self._origin_index(source, update if source is Source.UPSTREAM else None)
+        origin = self._origin_index(source, update if source is ValueSource.UPSTREAM else None)
         new.marks = old.marks
         new.later = [*old.later, LineChange(old.blob.oid, list(changed), origin)]
         del self._old[path]
@@ -276,16 +276,16 @@ class _CommitTracer:
 
     def _source_of(
         self, path: str, lines: list[str], changed: Mapping[int, str], update: _Update
-    ) -> Source | None:
+    ) -> ValueSource | None:
         """Return the common source of the changed lines; None if mixed or unknown."""
         place = update.place(path)
         before, after = (tree.entries.get(place) for tree in (update.before, update.after))
         if before is None or after is None:
             return None
         if before.oid == after.oid:
-            return Source.LOCAL
+            return ValueSource.LOCAL
         if (before.oid, after.oid) == (self._old[path].blob.oid, self._new[path].blob.oid):
-            return Source.UPSTREAM
+            return ValueSource.UPSTREAM
         known = self._tracer.upstream_lines(update.before, update.directory, place)
         theirs = self._tracer.upstream_lines(update.after, update.directory, place)
         news = changed_values(known, theirs)
@@ -295,7 +295,7 @@ class _CommitTracer:
         arrived = [line in news and line not in others for line in changed]
         if any(arrived) != all(arrived):
             return None
-        return Source.UPSTREAM if arrived[0] else Source.LOCAL
+        return ValueSource.UPSTREAM if arrived[0] else ValueSource.LOCAL
 
     def _update_of(self, path: str) -> _Update | None:
         """Return this commit's update of the package that owns a file, if any."""
@@ -319,15 +319,15 @@ class _CommitTracer:
             place = update.place(path)
             old, new = (tree.entries.get(place) for tree in (update.before, update.after))
             if new and new.oid == file.blob.oid and new != old:
-                return self._origin_index(Source.UPSTREAM, update)
-        return self._origin_index(Source.LOCAL)
+                return self._origin_index(ValueSource.UPSTREAM, update)
+        return self._origin_index(ValueSource.LOCAL)
 
     def _deletion_origin(self, path: str) -> int:
         """Return the origin index of a resource's deletion."""
         update = self._update_of(path)
         if update and update.place(path) in update.before.entries.keys() - update.after.entries:
-            return self._origin_index(Source.UPSTREAM, update)
-        return self._origin_index(Source.LOCAL)
+            return self._origin_index(ValueSource.UPSTREAM, update)
+        return self._origin_index(ValueSource.LOCAL)
 
     def _upstream_changes(self, documents: Sequence[Resource]) -> dict[int, _UpstreamChange]:
         """Match documents to those that upstream changed, keyed by `id`."""
@@ -392,46 +392,46 @@ class _CommitTracer:
             return marks
         is_theirs = theirs is not None and theirs.after.core == after.core
         if theirs and is_theirs and before is None and theirs.before is None:
-            return self._origin_index(Source.UPSTREAM, theirs.update)
+            return self._origin_index(ValueSource.UPSTREAM, theirs.update)
         if theirs and is_theirs and before and theirs.before and theirs.before.core == before.core:
             return _marks_with_origin(
-                before, marks, after, self._origin_index(Source.UPSTREAM, theirs.update)
+                before, marks, after, self._origin_index(ValueSource.UPSTREAM, theirs.update)
             )
         has_setters = MARK in after.part.text
         has_one_origin = theirs is None and not has_setters
         if has_one_origin:
-            number = self._origin_index(Source.LOCAL)
+            number = self._origin_index(ValueSource.LOCAL)
             return _marks_with_origin(before, marks, after, number) if before else number
         pairs = (before, after, theirs.before if theirs else None, theirs.after if theirs else None)
         try:
             roots = [root_slot(each.part.document) if each else MISSING for each in pairs]
         except DocumentError:
-            return self._origin_index(Source.UPSTREAM if is_theirs else Source.LOCAL)
+            return self._origin_index(ValueSource.UPSTREAM if is_theirs else ValueSource.LOCAL)
         if not isinstance(roots[1], Slot):
-            return self._origin_index(Source.LOCAL)
+            return self._origin_index(ValueSource.LOCAL)
         runs: Sequence[Setters] = ()
         if has_setters:
             runs = PackageSetters(self._sources, Policy(), is_root=True).around(after.path)
         origin = partial(self._origin_of, theirs.update if theirs else None, runs)
         found = updated_marks(
-            Versions(*roots), marks, schema_of(after), origin, has_one_origin=False
+            ValueVersions(*roots), marks, schema_of(after), origin, has_one_origin=False
         )
         if is_kptfile(after.path) and isinstance(found, dict) and self._update_of(after.path):
-            found["upstreamLock"] = self._origin_index(Source.DERIVED)
+            found["upstreamLock"] = self._origin_index(ValueSource.DERIVED)
         return found
 
     def _origin_of(
-        self, update: _Update | None, runs: Sequence[Setters], versions: Versions
+        self, update: _Update | None, runs: Sequence[Setters], versions: ValueVersions
     ) -> int:
         """Return the origin index of a value that the commit set or deleted."""
         value, old, new = (data_of(slot) for slot in versions[1:])
         if update and value == new != old:
-            return self._origin_index(Source.UPSTREAM, update)
+            return self._origin_index(ValueSource.UPSTREAM, update)
         if isinstance(versions.after, Slot) and is_substituted(
             versions.before, versions.after, runs
         ):
-            return self._origin_index(Source.DERIVED)
-        return self._origin_index(Source.LOCAL)
+            return self._origin_index(ValueSource.DERIVED)
+        return self._origin_index(ValueSource.LOCAL)
 
     @cached_property
     def _sources(self) -> Sides[Files]:
@@ -439,7 +439,7 @@ class _CommitTracer:
         nothing = Files(EMPTY_TREE, Stats())
         return Sides(nothing, nothing, Files(_Snapshot(self._tracer), Stats()))
 
-    def _origin_index(self, source: Source, update: _Update | None = None) -> int:
+    def _origin_index(self, source: ValueSource, update: _Update | None = None) -> int:
         key = source, update.directory if update else ""
         if key not in self._numbers:
             origins = self._tracer.trace.origins
@@ -480,7 +480,7 @@ def schema_of(document: Resource) -> Schema:
 def _marks_with_origin(before: Resource, marks: Marks, after: Resource, number: int) -> Marks:
     """Update the marks of a document whose changes share one origin."""
     try:
-        versions = Versions(root_slot(before.part.document), root_slot(after.part.document))
+        versions = ValueVersions(root_slot(before.part.document), root_slot(after.part.document))
     except DocumentError:
         return number
     if isinstance(versions.after, Missing):
@@ -508,14 +508,14 @@ def _match_documents(
                 yield one, other
 
 
-def _origin(step: Step, source: Source, lock: LockSection | None) -> Origin:
+def _origin(step: CommitStep, source: ValueSource, lock: LockSection | None) -> Origin:
     commit = step.commit
-    if not commit.commit and source is not Source.UPSTREAM:
-        return Origin(Source.UNCOMMITTED)
-    if source is Source.LOCAL and (
+    if not commit.commit and source is not ValueSource.UPSTREAM:
+        return Origin(ValueSource.UNCOMMITTED)
+    if source is ValueSource.LOCAL and (
         _RENDERED.search(f"{commit.subject}\n{commit.body}") or function_names(commit.body)
     ):
-        source = Source.DERIVED
+        source = ValueSource.DERIVED
     fetched = (lock.ref, lock.commit) if lock else ("", "")
     return Origin(source, *commit[:5], *fetched, step.is_oldest)
 

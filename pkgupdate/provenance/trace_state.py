@@ -9,9 +9,9 @@ from pathlib import Path
 from typing import Any
 
 from pkgupdate.kptfile.kptfile import LockSection
-from pkgupdate.merge.origin import Origin, Source
-from pkgupdate.package.load.identity import Identity
+from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.model.identity import Identity
 from pkgupdate.provenance.history_cache import HistoryCache
 from pkgupdate.provenance.line_changes import LineChange
 from pkgupdate.provenance.marks import Marks
@@ -92,7 +92,7 @@ def read_trace(data: dict[str, Any]) -> Trace:
             for path, (*blob, marks, later) in data["files"].items()
         },
         {directory: LockSection(*lock) for directory, lock in data["locks"].items()},
-        [Origin(Source(source), *rest) for source, *rest in data["origins"]],
+        [Origin(ValueSource(source), *rest) for source, *rest in data["origins"]],
         {commit: LockSection(*lock) for commit, lock in data["versions"].items()},
         data["gone"],
         names={name: (path, Identity(*them)) for name, (path, them) in data["names"].items()},

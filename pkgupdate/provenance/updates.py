@@ -8,9 +8,9 @@ from typing import NamedTuple, TypeAlias
 from pkgupdate.errors import DocumentError, PackageError
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.kptfile.kptfile import LockSection, read_kptfile
-from pkgupdate.package.load.sources import ancestors
+from pkgupdate.package.model.sources import ancestors
 from pkgupdate.package.tree import Tree
-from pkgupdate.provenance.steps import Step
+from pkgupdate.provenance.steps import CommitStep
 
 Read: TypeAlias = Callable[[Sequence[str]], Iterable[bytes]]
 """Returns the contents of blobs, in order."""
@@ -28,7 +28,7 @@ class LockChange(NamedTuple):
     after: LockSection | None
 
 
-def read_locks(steps: Iterable[Step], read: Read) -> dict[str, LockSection | None]:
+def read_locks(steps: Iterable[CommitStep], read: Read) -> dict[str, LockSection | None]:
     """Read the lock of every Kptfile version in a history, by blob ID."""
     kptfiles = {
         blob.oid: None
@@ -40,7 +40,7 @@ def read_locks(steps: Iterable[Step], read: Read) -> dict[str, LockSection | Non
 
 
 def advance_locks(
-    step: Step, known: Mapping[str, LockSection | None], locks: Locks
+    step: CommitStep, known: Mapping[str, LockSection | None], locks: Locks
 ) -> Iterator[LockChange]:
     """Advance `locks` past a commit, yielding those that changed."""
     for path, blob in step.files.items():

@@ -103,7 +103,7 @@ class Reference(NamedTuple):
     key: str = ""
 
 
-class Target(NamedTuple):
+class PortTarget(NamedTuple):
     """A Service or pod template, with the names and numbers of its ports."""
 
     kind: str
@@ -166,10 +166,10 @@ class ReferenceIndex:
         }
 
     @cached_property
-    def targets(self) -> Sequence[Target]:
+    def targets(self) -> Sequence[PortTarget]:
         """Everything that has ports or can be selected by labels."""
         return [
-            Target(
+            PortTarget(
                 row["is"],
                 manifest,
                 labels_at(found, "metadata.labels"),
@@ -211,7 +211,7 @@ class ReferenceIndex:
         counted = ((m, f"\n{m.text}".count("\nkind:")) for m in self.manifests)
         return [tokens(m.text) for m, kinds in counted if kinds > bool(m.kind)]
 
-    def resolve(self, ref: Reference) -> list[Target]:
+    def resolve(self, ref: Reference) -> list[PortTarget]:
         """Return the targets of a reference, whether or not they have its port."""
         return [
             target

@@ -16,7 +16,7 @@ _EXPRESSION: Final = regex(r"(?<![\w.-])(\w+)(?:\.|\[['\"])([\w-]+)")
 """Matches `needs.build` in `${{ needs.build.result }}`, whatever the delimiters."""
 
 
-class Item(NamedTuple):
+class ReferencedItem(NamedTuple):
     """A list item or map entry that can be referenced."""
 
     kind: str
@@ -34,7 +34,7 @@ def types_with(column: str, field: str) -> Sequence[profiles.Row]:
     return [row for row in item_types() if field in row[column]]
 
 
-def item_references(value: Value, path: Path = ()) -> Iterator[tuple[Path, Item]]:
+def item_references(value: Value, path: Path = ()) -> Iterator[tuple[Path, ReferencedItem]]:
     """Yield each field that may reference an item, with that item."""
     if isinstance(value, dict):
         for key, child in value.items():
@@ -42,7 +42,7 @@ def item_references(value: Value, path: Path = ()) -> Iterator[tuple[Path, Item]
             for row in types_with("referenced_by", key_text(key)):
                 for entry in child if isinstance(child, list) else [child]:
                     names = dict.fromkeys(_referenced_names(entry))
-                    yield from ((at, Item(row["kind"], name)) for name in names)
+                    yield from ((at, ReferencedItem(row["kind"], name)) for name in names)
             yield from item_references(child, at)
     elif isinstance(value, list):
         for position, child in enumerate(value):
@@ -51,18 +51,20 @@ def item_references(value: Value, path: Path = ()) -> Iterator[tuple[Path, Item]
     elif isinstance(value, str):
         for field, name in dict.fromkeys(_EXPRESSION.findall(value)):
             rows = types_with("defined_in", field) or types_with("referenced_by", field)
-            yield from ((path, Item(row["kind"], name)) for row in rows)
+            yield from ((path, ReferencedItem(row["kind"], name)) for row in rows)
 
 
-def defined_items(document: Value) -> Iterator[Item]:
+def defined_items(document: Value) -> Iterator[ReferencedItem]:
     """Yield the items that a document defines."""
     for row in item_types():
         if row.get("top_level") and isinstance(document, dict):
-            yield from (Item(row["kind"], key_text(key)) for key in document)
+            yield from (ReferencedItem(row["kind"], key_text(key)) for key in document)
     for fields in maps_in(document):
         for key, child in fields.items():
             for row in types_with("defined_in", key_text(key)):
-                yield from (Item(row["kind"], name) for name in _defined_names(child, row))
+                yield from (
+                    ReferencedItem(row["kind"], name) for name in _defined_names(child, row)
+                )
 
 
 def maps_in(value: MaybeValue) -> Iterator[dict[Value, Value]]:

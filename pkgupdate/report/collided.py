@@ -52,14 +52,14 @@ Marks: TypeAlias = "Mapping[str, Sequence[tuple[int, int]]]"
 """Highlighted spans, by side."""
 
 
-class Compared(NamedTuple):
+class ComparedValues(NamedTuple):
     """The values of a collision by side, and the winning side."""
 
     winner: str
     values: dict[str, MaybeValue]
 
 
-def compared(item: Item) -> Compared:
+def compared(item: Item) -> ComparedValues:
     """Return the values of a collision, reducing multi-line strings to the colliding lines."""
     decision = item.decision
     sides = {"original": decision.original, "upstream": decision.upstream, "local": decision.local}
@@ -78,7 +78,7 @@ def compared(item: Item) -> Compared:
     if decision.is_about_lines:
         values = without_common_indent(values)
     values = without_common_comment(values)
-    return Compared(winner, dict(zip(sides, values, strict=True)))
+    return ComparedValues(winner, dict(zip(sides, values, strict=True)))
 
 
 def _is_long(value: MaybeValue) -> bool:
@@ -92,7 +92,7 @@ def _as_lines(values: Iterable[MaybeValue]) -> list[MaybeValue]:
 
 
 def value_lines(
-    decision: Decision, collision: Compared, room: int = LONG_VALUES
+    decision: Decision, collision: ComparedValues, room: int = LONG_VALUES
 ) -> dict[str, list[str]]:
     """Return the display lines of each side.
 
@@ -128,7 +128,7 @@ def value_lines(
     return found
 
 
-def tags_alone(decision: Decision, collision: Compared) -> dict[str, list[str]]:
+def tags_alone(decision: Decision, collision: ComparedValues) -> dict[str, list[str]]:
     """Return each side's tag or digest if the images differ in nothing else."""
     images = [value for value in collision.values.values() if isinstance(value, str)]
     if field_name(decision.path) not in VERSIONED or len(images) < len(collision.values):

@@ -13,10 +13,10 @@ from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import only_checks
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import identity_of_part
 from pkgupdate.package.load.normalize import is_new_mark
-from pkgupdate.package.load.sources import below
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.sources import below
 from pkgupdate.package.tree import FileState
 from pkgupdate.regex import regex
 from pkgupdate.report.display import count, line_changes

@@ -9,7 +9,7 @@ from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.regex import regex
-from pkgupdate.report.styled import Span, Text, cell_len
+from pkgupdate.report.styled import StyleSpan, Text, cell_len
 
 if TYPE_CHECKING:
     import re
@@ -100,7 +100,7 @@ def _from_ansi(line: str) -> Text:
     from rich import text
 
     parsed = text.Text.from_ansi(line)
-    return Text(parsed.plain, spans=(Span(*span) for span in parsed.spans))
+    return Text(parsed.plain, spans=(StyleSpan(*span) for span in parsed.spans))
 
 
 def _cuts(text: str, words: re.Pattern[str], room: int, rest: int) -> Iterator[int]:

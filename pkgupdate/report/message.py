@@ -7,7 +7,7 @@ from typing import Final
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Ruling, Subject
-from pkgupdate.merge.origin import Origin, Source
+from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.paths import Path, format_path
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.display import (
@@ -105,7 +105,7 @@ def rule_text(ruling: Ruling) -> str:
 
 def source_text(origin: Origin) -> str:
     """``local``, ``upstream v2``."""
-    is_upstream = origin.source is Source.UPSTREAM
+    is_upstream = origin.source is ValueSource.UPSTREAM
     return printable(f"{origin.source} {origin.ref}".strip() if is_upstream else origin.source)
 
 

@@ -9,12 +9,12 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
-from pkgupdate.journal.state import place_in_repository
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.sides import Sides
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.display import WHOLE, count, one_line
 from pkgupdate.report.message import DOCUMENT, FIELDS_REMOVED, message, winner_of
+from pkgupdate.repository import place_in_repository
 from pkgupdate.secrets import HIDDEN
 from pkgupdate.upstream.refs import is_commit_id
 

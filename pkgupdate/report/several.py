@@ -83,7 +83,7 @@ def heading(folders: Sequence[str], *, is_rest: bool = False) -> str:
     return f"==> {printable(', '.join(folders))}{_REST * is_rest} <=="
 
 
-class Part(NamedTuple):
+class ReportPart(NamedTuple):
     """The changes of some packages or, with `is_rest`, those beyond the shared changes."""
 
     folders: tuple[str, ...]
@@ -91,7 +91,7 @@ class Part(NamedTuple):
     is_rest: bool = False
 
 
-def parts_of(packages: Sequence[PackageReport], *, are_apart: bool = False) -> list[Part]:
+def parts_of(packages: Sequence[PackageReport], *, are_apart: bool = False) -> list[ReportPart]:
     """Split the reports into shared and individual parts, unless `are_apart`."""
     forks: dict[object, list[PackageReport]] = {}
     for number, package in enumerate(packages):
@@ -102,7 +102,7 @@ def parts_of(packages: Sequence[PackageReport], *, are_apart: bool = False) -> l
     return [part for members in forks.values() for part in _parts_of_forks(members)]
 
 
-def _parts_of_forks(members: Sequence[PackageReport]) -> Iterator[Part]:
+def _parts_of_forks(members: Sequence[PackageReport]) -> Iterator[ReportPart]:
     """Yield the changes common to all forks, then the rest of each, if that is shorter.
 
     Decisions about one path stay together. The authors of local edits may differ.
@@ -115,7 +115,7 @@ def _parts_of_forks(members: Sequence[PackageReport]) -> Iterator[Part]:
         if all(_are_equal(items, other.get(place, [])) for other in indexed[1:])
     }
     if 2 * sum(map(len, common.values())) < max(map(len, indexed), default=1):
-        yield from (Part((member.folder,), member.report) for member in members)
+        yield from (ReportPart((member.folder,), member.report) for member in members)
         return
     shared = [
         item if all(item in other[place] for other in indexed) else _anonymous(item)
@@ -136,11 +136,11 @@ def _parts_of_forks(members: Sequence[PackageReport]) -> Iterator[Part]:
         )
 
     folders = tuple(member.folder for member in members)
-    yield Part(folders, part(reports[0], shared, is_rest=False))
+    yield ReportPart(folders, part(reports[0], shared, is_rest=False))
     for folder, report in zip(folders, reports, strict=True):
         rest = [item for item in report.items if _place(item) not in common]
         if rest or not warned.issuperset(report.warnings):
-            yield Part((folder,), part(report, rest, is_rest=True), is_rest=True)
+            yield ReportPart((folder,), part(report, rest, is_rest=True), is_rest=True)
 
 
 def _by_place(report: Report) -> dict[DecisionPlace, list[Item]]:
@@ -176,7 +176,7 @@ def render_markdown(packages: Sequence[PackageReport]) -> str:
         "\n".join(table([cell.lower() for cell in _HEAD], rows)),
         "\n".join(f"> **Note:** {escape(note)}" for note in _notes(packages)),
     ]
-    by_text: dict[str, list[Part]] = {}
+    by_text: dict[str, list[ReportPart]] = {}
     for part in parts_of(packages):
         if part.report and (rendered := markdown_details(part.report)):
             by_text.setdefault(rendered, []).append(part)

@@ -10,7 +10,7 @@ from pkgupdate.document.values import MISSING, MaybeValue, Missing, from_plain, 
 from pkgupdate.document.write.render import flow_text
 from pkgupdate.merge.decisions import Kind, MatchedBy, Place, Rule, Ruling, Subject, Then
 from pkgupdate.merge.judge import Case, note_decision
-from pkgupdate.merge.origin import Origin, Source
+from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.sides import Sides
 from pkgupdate.paths import Path, Wildcard, parse_pattern
 from pkgupdate.report.as_json import SIDES
@@ -94,7 +94,7 @@ def _read_origin(data: Mapping[str, Any] | None) -> Origin | None:
         return None
     commit = data["commit"] or {}
     return Origin(
-        Source(data["source"]),
+        ValueSource(data["source"]),
         commit.get("commit", ""),
         commit.get("author", ""),
         commit.get("email", ""),

@@ -17,7 +17,7 @@ def cell_len(text: str) -> int:
     return cells.cell_len(text)
 
 
-class Span(NamedTuple):
+class StyleSpan(NamedTuple):
     """A Rich style for a range of characters."""
 
     start: int
@@ -28,7 +28,7 @@ class Span(NamedTuple):
 class Text:
     """A string with a base style and spans."""
 
-    def __init__(self, plain: str = "", style: str = "", spans: Iterable[Span] = ()) -> None:
+    def __init__(self, plain: str = "", style: str = "", spans: Iterable[StyleSpan] = ()) -> None:
         self.plain, self.style, self.spans = plain, style, list(spans)
 
     @classmethod
@@ -44,14 +44,14 @@ class Text:
         part, at = Text(part, style) if isinstance(part, str) else part, len(self.plain)
         self.plain += part.plain
         self.stylize(part.style, at, len(self.plain))
-        self.spans += (Span(at + s.start, at + s.end, s.style) for s in part.spans)
+        self.spans += (StyleSpan(at + s.start, at + s.end, s.style) for s in part.spans)
         return self
 
     def stylize(self, style: Any, start: int, end: int) -> None:
         """Apply a style to the part of a range that lies within the text."""
         start, end = max(start, 0), min(end, len(self.plain))
         if style and start < end:
-            self.spans.append(Span(start, end, style))
+            self.spans.append(StyleSpan(start, end, style))
 
     def line(self, start: int, end: int) -> Text:
         """Return a range of the text, without trailing whitespace."""

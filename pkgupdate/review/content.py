@@ -20,7 +20,7 @@ from pkgupdate.review.coloring import colored
 from pkgupdate.review.line_table import TableRow, line_table
 from pkgupdate.review.package_texts import MOST_LINES, RESULT, PackageTexts
 from pkgupdate.review.places import rows_of
-from pkgupdate.review.sections import Section
+from pkgupdate.review.sections import ReviewSection
 
 _COLUMNS: Final = ("original", "local", "upstream", RESULT)
 _OBVIOUS_RULES: Final = (Rule.UPSTREAM_ONLY, Rule.LOCAL_ONLY, Rule.SAME_CHANGE)
@@ -36,7 +36,7 @@ _MAX_CHANGED: Final = 300
 """The most changed lines shown initially in one document."""
 
 
-class Note(NamedTuple):
+class LineNote(NamedTuple):
     """A decision shown beside its lines.
 
     who: the commit that set the local value.
@@ -97,12 +97,12 @@ class Cell(NamedTuple):
         return [number for number, name in enumerate(_COLUMNS, 1) if name in self.sides]
 
 
-class Row(NamedTuple):
+class LineRow(NamedTuple):
     """One line, with a cell for each distinct text. `number` is its line in the result."""
 
     number: int | None
     cells: tuple[Cell, ...]
-    notes: tuple[Note, ...] = ()
+    notes: tuple[LineNote, ...] = ()
     is_changed: bool = False
 
 
@@ -113,7 +113,7 @@ class Stretch(NamedTuple):
     title: str = ""
 
 
-class Content:
+class SectionContent:
     """The displayed content of a section.
 
     notes: decisions that belong to no particular line.
@@ -121,7 +121,7 @@ class Content:
     stretches: the document's row ranges; the rows are built on demand.
     """
 
-    def __init__(self, section: Section, texts: PackageTexts) -> None:
+    def __init__(self, section: ReviewSection, texts: PackageTexts) -> None:
         paths = [path for path in (section.file, section.new_path) if path]
         versions = texts.of(section.resource, paths)
         notes = [(_in_resource(item.decision), _note(item)) for item in section.items]
@@ -141,13 +141,13 @@ class Content:
             ("local" in self._lines) != (RESULT in self._lines)
         )
         self._is_changed = [is_whole_new or self._differs(row) for row in self._table]
-        self._beside: dict[int, list[Note]] = {}
+        self._beside: dict[int, list[LineNote]] = {}
         self._rules: dict[int, list[str]] = {}
         about_all = self._attach_notes(notes)
         self.notes = tuple(sorted(about_all, key=lambda note: not note.collides))
         self.stretches = tuple(self._stretches())
 
-    def rows(self, numbers: range) -> Iterator[Row]:
+    def rows(self, numbers: range) -> Iterator[LineRow]:
         """Build the given rows."""
         return map(self._row, numbers)
 
@@ -161,7 +161,7 @@ class Content:
         texts = {self._lines[name][index] for name, index in row.items()}
         return len(row) < len(self._lines) or len(texts) > 1
 
-    def _attach_notes(self, notes: Sequence[tuple[Decision, Note]]) -> Iterator[Note]:
+    def _attach_notes(self, notes: Sequence[tuple[Decision, LineNote]]) -> Iterator[LineNote]:
         """Attach notes to their rows, and yield the notes that have none.
 
         A collision goes below its last line, any other decision at its first changed line.
@@ -220,7 +220,7 @@ class Content:
         some = "" if changed == len(rows) else f", {changed} of them changed"
         return count(len(rows), "more line") + some
 
-    def _row(self, number: int) -> Row:
+    def _row(self, number: int) -> LineRow:
         row = self._table[number]
         notes = self._beside.get(number, ())
         texts = {name: self._lines[name][index] for name, index in row.items()}
@@ -243,7 +243,7 @@ class Content:
             reasons = [*(rules if is_last else ()), *(people if is_local else ())]
             cells[index] = cell._replace(why=" · ".join(reasons))
         line = row[RESULT] + 1 if RESULT in row else None
-        return Row(line, tuple(cells), tuple(notes), self._is_changed[number])
+        return LineRow(line, tuple(cells), tuple(notes), self._is_changed[number])
 
 
 def _in_resource(decision: Decision) -> Decision:
@@ -255,10 +255,10 @@ def _in_resource(decision: Decision) -> Decision:
     return decision._replace(resource=resource, path=path, text=text)
 
 
-def _note(item: Item) -> Note:
+def _note(item: Item) -> LineNote:
     decision = item.decision
     rule = "" if decision.rule in _OBVIOUS_RULES else decision.rule.value
-    return Note(
+    return LineNote(
         decision.key,
         short_place(decision) if decision.path else "",
         outcome(decision, item.winner),

@@ -21,7 +21,7 @@ from pkgupdate.merge.policy import Target
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.assemble.manual_values import written_at
-from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
 from pkgupdate.report.report import Item, ItemCache
 from pkgupdate.review.answers import (
@@ -35,9 +35,9 @@ from pkgupdate.review.answers import (
     read_value,
     to_protect,
 )
-from pkgupdate.review.content import Content
+from pkgupdate.review.content import SectionContent
 from pkgupdate.review.package_texts import PackageTexts, with_results
-from pkgupdate.review.sections import Section, sections_of
+from pkgupdate.review.sections import ReviewSection, sections_of
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
@@ -60,7 +60,7 @@ class _Answers(NamedTuple):
     protected: tuple[Target, ...] = ()
 
 
-class Outcome(Protocol):
+class ReviewOutcome(Protocol):
     """The result of a merge."""
 
     @property
@@ -95,8 +95,8 @@ class Review:
         self,
         local: Tree,
         versions: Mapping[str, Tree],
-        merge: Callable[[Choices], Outcome],
-        merge_alone: Callable[[Sides[Tree], Choices], Outcome] | None = None,
+        merge: Callable[[Choices], ReviewOutcome],
+        merge_alone: Callable[[Sides[Tree], Choices], ReviewOutcome] | None = None,
         *,
         choices: Choices | None = None,
         protected: Iterable[Target] = (),
@@ -120,13 +120,13 @@ class Review:
         self._decisions: dict[str, list[Decision]] = {}
         self._items = ItemCache(shows_secrets=shows_secrets)
         self._changes: dict[str, FileChange] = {}
-        self._sections: dict[tuple[str, str], Section] = {}
-        self._contents: dict[int, Content] = {}  # of the section that was looked at last
+        self._sections: dict[tuple[str, str], ReviewSection] = {}
+        self._contents: dict[int, SectionContent] = {}  # of the section that was looked at last
         self.touched: set[int] = set()
         first = merge(self.choices)
         self._show(first)
 
-    def extend(self, outcome: Outcome, versions: Mapping[str, Tree]) -> None:
+    def extend(self, outcome: ReviewOutcome, versions: Mapping[str, Tree]) -> None:
         """Replace the partial merge with the full one, and reapply the answers given meanwhile."""
         given, earlier = self._answers, self._earlier
         self._versions, self._is_part, self._is_alone = versions, False, {}
@@ -137,7 +137,7 @@ class Review:
         self._earlier = earlier
 
     @property
-    def sections(self) -> list[Section]:
+    def sections(self) -> list[ReviewSection]:
         """The affected resources and files, in a stable order."""
         return list(self._sections.values())
 
@@ -166,7 +166,7 @@ class Review:
         """The targets that the user chose to protect."""
         return self._answers.protected
 
-    def open_in(self, section: Section) -> int:
+    def open_in(self, section: ReviewSection) -> int:
         """Count the unanswered collisions in a section."""
         keys = {i.decision.key for i in section.items if i.decision.kind is Kind.COLLISION}
         return len(keys - self._answers.choices.keys())
@@ -211,17 +211,17 @@ class Review:
             if d.kind is Kind.COLLISION and are_alike(d, decision) and d.key not in known
         ]
 
-    def content(self, section: Section) -> Content:
+    def content(self, section: ReviewSection) -> SectionContent:
         """Return the document of a section as it is with the answers."""
         if section.number not in self._contents:
-            self._contents = {section.number: Content(section, self._texts)}
+            self._contents = {section.number: SectionContent(section, self._texts)}
         return self._contents[section.number]
 
-    def has_file(self, section: Section) -> bool:
+    def has_file(self, section: ReviewSection) -> bool:
         """Return whether the section's file exists as text after the merge."""
         return self._texts.will_be_text(section.new_path or section.file)
 
-    def file(self, section: Section) -> str | None:
+    def file(self, section: ReviewSection) -> str | None:
         """Return the file of a section as it will be written; None if it will not be there as
         text.
         """
@@ -274,12 +274,12 @@ class Review:
         del self._earlier[-2:]
         return next(iter(answered), None)
 
-    def section_of(self, decision: Decision) -> Section | None:
+    def section_of(self, decision: Decision) -> ReviewSection | None:
         """Return the section that contains a decision."""
         items = ((section, item) for section in self.sections for item in section.items)
         return next((section for section, i in items if i.decision.key == decision.key), None)
 
-    def check(self, outcome: Outcome) -> None:
+    def check(self, outcome: ReviewOutcome) -> None:
         """Verify that the outcome equals what was shown; otherwise display it and raise.
 
         Raises PkgUpdateError `plan-outdated`.
@@ -334,7 +334,7 @@ class Review:
             )
         return self._is_alone[files]
 
-    def _merged_alone(self, files: frozenset[str]) -> Outcome:
+    def _merged_alone(self, files: frozenset[str]) -> ReviewOutcome:
         assert self._merge_alone
         original, upstream, local = (
             _Narrow(self._local, self._versions.get(name, self._local), files)
@@ -342,7 +342,7 @@ class Review:
         )
         return self._merge_alone(Sides(original, upstream, local), self._answers.choices)
 
-    def _show(self, outcome: Outcome, files: Iterable[str] | None = None) -> None:
+    def _show(self, outcome: ReviewOutcome, files: Iterable[str] | None = None) -> None:
         """Replace the displayed result for `files`, or for all files if None."""
         decisions, changes = outcome.decisions, outcome.changes
         if files is None:

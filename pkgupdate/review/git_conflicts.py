@@ -12,7 +12,7 @@ from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, Fr
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree
 
 

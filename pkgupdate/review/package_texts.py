@@ -19,8 +19,8 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
 from pkgupdate.kptfile.rewrite import with_fields_of
 from pkgupdate.merge.match.item_names import by_identity
-from pkgupdate.package.load.identity import identity_of_part
-from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import MemoryTree, Tree
 from pkgupdate.planning.trees import CommitTree, Workspace, expect_changes
 from pkgupdate.secrets import Mask

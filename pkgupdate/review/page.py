@@ -20,11 +20,11 @@ from pkgupdate.errors import UsageError
 if TYPE_CHECKING:
     from jinja2 import Environment
 
-    from pkgupdate.inspect.compared_versions import DiffType, Versions
+    from pkgupdate.inspect.compared_versions import ComparedVersions, DiffType
     from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.report.report import PackageReport
-    from pkgupdate.review.content import Content
-    from pkgupdate.review.sections import Section
+    from pkgupdate.review.content import SectionContent
+    from pkgupdate.review.sections import ReviewSection
 
 _HERE: Final = Path(__file__).parent
 _COMMIT: Final = 7
@@ -41,7 +41,7 @@ class PackagePage(NamedTuple):
     title: str
     summary: str
     notes: tuple[str, ...]
-    sections: list[tuple[Section, Content]]
+    sections: list[tuple[ReviewSection, SectionContent]]
     warnings: Sequence[MergeWarning] = ()
 
 
@@ -83,7 +83,7 @@ def report_page(package: PackageReport) -> PackagePage:
     """Build the page for a package's report."""
     from pkgupdate.package.tree import EMPTY_TREE, DiskTree
     from pkgupdate.report.report import package_line, step_text, summary
-    from pkgupdate.review.content import Content
+    from pkgupdate.review.content import SectionContent
     from pkgupdate.review.package_texts import PackageTexts, with_results
     from pkgupdate.review.sections import sections_of
 
@@ -98,16 +98,16 @@ def report_page(package: PackageReport) -> PackagePage:
         package_line(report.packages[0], report.dry_run) if report.packages else "Merge",
         summary(report),
         (*steps, *report.notes),
-        [(s, Content(s, texts)) for s in sections_of(report.items, report.changes)],
+        [(s, SectionContent(s, texts)) for s in sections_of(report.items, report.changes)],
         report.warnings,
     )
 
 
-def difference_page(versions: Versions, kind: DiffType) -> PackagePage:
+def difference_page(versions: ComparedVersions, kind: DiffType) -> PackagePage:
     """Build the page for a diff between versions of a package."""
     from pkgupdate.inspect.differences import extent, extent_text, title_of
     from pkgupdate.package.comparison import differences
-    from pkgupdate.review.content import Content
+    from pkgupdate.review.content import SectionContent
     from pkgupdate.review.package_texts import RESULT, PackageTexts
     from pkgupdate.review.sections import sections_of_differences
 
@@ -120,7 +120,7 @@ def difference_page(versions: Versions, kind: DiffType) -> PackagePage:
         title_of(versions, kind),
         extent_text(extent(found)).capitalize() + ".",
         (),
-        [(section, Content(section, texts)) for section in sections_of_differences(found)],
+        [(section, SectionContent(section, texts)) for section in sections_of_differences(found)],
     )
 
 

@@ -11,7 +11,7 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.comparison import Difference
-from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.printable import printable
 from pkgupdate.report.brief import Names, resource_of
 from pkgupdate.report.report import NAMES, Item, action
@@ -20,7 +20,7 @@ URGENT: Final = (Kind.COLLISION, Kind.WITHHELD, Kind.APPLIED, Kind.KEPT, Kind.AG
 
 
 @dataclass(frozen=True, slots=True)
-class Section:
+class ReviewSection:
     """An affected resource or file.
 
     number: its id on the page.
@@ -41,11 +41,11 @@ class Section:
         return route_of(self.file) is not Route.PLAIN
 
 
-def sections_of(items: Iterable[Item], changes: Iterable[FileChange]) -> list[Section]:
+def sections_of(items: Iterable[Item], changes: Iterable[FileChange]) -> list[ReviewSection]:
     """Return the sections, most urgent first, then changed files without decisions."""
     items = list(items)
     names = Names(items)
-    found: list[Section] = []
+    found: list[ReviewSection] = []
 
     def place(item: Item) -> tuple[str, str]:
         decision = item.decision
@@ -58,18 +58,18 @@ def sections_of(items: Iterable[Item], changes: Iterable[FileChange]) -> list[Se
         new_path = next((i.decision.new_path for i in members if i.decision.new_path), "")
         name = names.of(members[0].decision)
         state = NAMES[urgent]
-        found.append(Section(len(found), name, file, new_path, resource, state, members))
+        found.append(ReviewSection(len(found), name, file, new_path, resource, state, members))
     urgency = [NAMES[kind] for kind in URGENT]
     found.sort(key=lambda section: urgency.index(section.state))
     covered = {path for section in found for path in (section.file, section.new_path)}
     for change in changes:
         if change.path not in covered:
             name = printable(change.path)
-            found.append(Section(len(found), name, change.path, "", "", action(change)))
+            found.append(ReviewSection(len(found), name, change.path, "", "", action(change)))
     return found
 
 
-def sections_of_differences(differences: Sequence[Difference]) -> list[Section]:
+def sections_of_differences(differences: Sequence[Difference]) -> list[ReviewSection]:
     """Return a section for each resource or file that differs."""
     names = Names([Item.of(difference.place) for difference in differences])
     changes: dict[tuple[str, str], dict[str, Decision]] = {}
@@ -80,6 +80,8 @@ def sections_of_differences(differences: Sequence[Difference]) -> list[Section]:
         resource = "" if is_kptfile(file) else place.resource
         changes.setdefault((file, resource), {}).setdefault(change, place)
     return [
-        Section(number, names.of(next(iter(found.values()))), file, "", resource, next(iter(found)))
+        ReviewSection(
+            number, names.of(next(iter(found.values()))), file, "", resource, next(iter(found))
+        )
         for number, ((file, resource), found) in enumerate(sorted(changes.items()))
     ]

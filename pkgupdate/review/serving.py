@@ -36,7 +36,7 @@ from pkgupdate.review.answers import can_be_written, read_value
 from pkgupdate.review.content import id_of
 from pkgupdate.review.deciding import Answer, MergePending, Review
 from pkgupdate.review.page import asset, templates
-from pkgupdate.review.sections import Section
+from pkgupdate.review.sections import ReviewSection
 from pkgupdate.secrets import HIDDEN
 
 LOOPBACK: Final = "127.0.0.1"
@@ -349,7 +349,7 @@ class ReviewServer:
             raise MergePending
         self._done = write()
 
-    def _section(self, number: str) -> Section | None:
+    def _section(self, number: str) -> ReviewSection | None:
         sections = self._review.sections
         is_known = number.isdecimal() and len(number) < 9 and int(number) < len(sections)
         return sections[int(number)] if is_known else next(iter(sections), None)
@@ -360,7 +360,9 @@ class ReviewServer:
         key = next((key for key in found if id_of(key) == wanted), None)
         return self._review.decision(key) if key else None
 
-    def _rendered(self, request: Request, section: Section | None, undone: str = "") -> Response:
+    def _rendered(
+        self, request: Request, section: ReviewSection | None, undone: str = ""
+    ) -> Response:
         """Render the page, or only its changed fragments. `undone` is an undone decision's id."""
         name = "parts_only.html" if request.headers.get("x-parts") else "review.html"
         template = templates().get_template(name)
@@ -382,7 +384,7 @@ class ReviewServer:
         )
         return HTMLResponse(text)
 
-    def _document(self, section: Section | None) -> dict[str, Any]:
+    def _document(self, section: ReviewSection | None) -> dict[str, Any]:
         """Return the template context for a section."""
         return {
             "current": section,

@@ -15,7 +15,7 @@ from typing import Any, Final
 from pkgupdate.document.values import Missing, to_plain
 from pkgupdate.errors import Location, PolicyError
 from pkgupdate.merge.decisions import Then
-from pkgupdate.merge.origin import Origin, Source
+from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy_rules import Asked, ConditionFailed, PolicyRule
 from pkgupdate.paths import format_path
 from pkgupdate.printable import printable
@@ -55,7 +55,7 @@ _SAFE_ERROR: Final = regex(
     r"""(?:Key not found in map|No matching overloads found) ?:(?: "[\w./-]*"| [\w().,]+)"""
 )
 """Evaluation errors that are safe to show because they contain no field values."""
-_NO_ORIGIN: Final = Origin(Source.UNCOMMITTED)._replace(time="1970-01-01T00:00:00+00:00")
+_NO_ORIGIN: Final = Origin(ValueSource.UNCOMMITTED)._replace(time="1970-01-01T00:00:00+00:00")
 
 
 def rule_of(text: str, then: Then, name: str, where: Location | None = None) -> PolicyRule:

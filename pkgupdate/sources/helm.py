@@ -16,7 +16,7 @@ from pkgupdate.document.stream import Part
 from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.limits import check_size
-from pkgupdate.package.load.identity import identity_of_part
+from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.printable import printable

@@ -9,7 +9,7 @@ from typing import Any, NoReturn
 from pkgupdate.errors import UpstreamError
 from pkgupdate.package.tree import blob_id
 from pkgupdate.printable import printable
-from pkgupdate.upstream.refs import Fetched, Refs, Resolved, package_versions
+from pkgupdate.upstream.refs import Fetched, Refs, ResolvedRef, package_versions
 from pkgupdate.upstream.repository import Upstream
 from pkgupdate.upstream.versions import (
     LATEST,
@@ -40,12 +40,12 @@ class VersionList(Upstream):
 
     def resolve(
         self, ref: str, directory: str, *, fetched: Fetched | None = None, prereleases: bool = False
-    ) -> Resolved:
+    ) -> ResolvedRef:
         """Resolve a constraint. Any other name is taken literally, without asking the source."""
         current = fetched.ref if fetched else ""
         if ref != current and is_constraint(ref):
             ref = self._highest(ref, current, prereleases)
-        return Resolved(
+        return ResolvedRef(
             fetched.commit if fetched and ref == current else blob_id(ref.encode()), ref, "tag"
         )
 
@@ -74,12 +74,12 @@ class VersionList(Upstream):
 
     def newest(
         self, ref: str, directory: str, *, fetched: Fetched, prereleases: bool = False
-    ) -> Resolved:
+    ) -> ResolvedRef:
         """Return the latest version, or the locked one if versions cannot be compared."""
         if parse_version(ref) and self.refs().tags:
             with suppress(UpstreamError):
                 return self.resolve(LATEST, directory, fetched=fetched, prereleases=prereleases)
-        return Resolved(fetched.commit, fetched.ref, "tag")
+        return ResolvedRef(fetched.commit, fetched.ref, "tag")
 
     def versions_between(self, old: str, new: str) -> int | None:
         """Count the releases after `old` up to `new`; None if that is unknown."""

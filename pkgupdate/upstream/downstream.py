@@ -62,7 +62,7 @@ class FileEdit(NamedTuple):
     content: bytes | None
 
 
-class Draft(NamedTuple):
+class CommitDraft(NamedTuple):
     """A commit to create. parent: an id, or `:N` for the N-th draft of the same call.
 
     author, committer: `NAME <ADDRESS> SECONDS ZONE`.
@@ -198,7 +198,7 @@ class Downstream(Upstream):
             for edit in edits
         ]
 
-    def make_commits(self, drafts: Sequence[Draft]) -> list[str]:
+    def make_commits(self, drafts: Sequence[CommitDraft]) -> list[str]:
         """Write commits into the cache with one Git process, and return their ids."""
         stream = b"feature done\n" + b"".join(
             _as_stream(draft, number) for number, draft in enumerate(drafts, 1)
@@ -293,7 +293,7 @@ def _has_crlf(edit: FileEdit) -> bool:
     return b"\r\n" in text and b"\0" not in text and edit.mode != "120000"
 
 
-def _as_stream(draft: Draft, number: int) -> bytes:
+def _as_stream(draft: CommitDraft, number: int) -> bytes:
     """Serialize a commit for `git fast-import`."""
     message = draft.message.encode("utf-8", "surrogateescape")
     head = (

@@ -76,7 +76,7 @@ class Output(NamedTuple):
     stderr: str
 
 
-class _Context(NamedTuple):
+class _ProcessContext(NamedTuple):
     """A process's working directory and extra settings, which have the lowest precedence.
 
     named: the URLs with their own settings (`url.*.insteadOf`, `http.URL.extraHeader`).
@@ -201,14 +201,14 @@ class Gateway:
         self._timeout = timeout
         self._log = log
         self._interactive = _is_interactive()
-        self._context: _Context | None = None
+        self._context: _ProcessContext | None = None
 
     def run(
         self, *args: str, config: Mapping[str, str] | None = None, stdin: bytes = b""
     ) -> Output:
         """Run `git ARGS` to completion. Raises GitFailure on a non-zero status or a timeout."""
         return self._finish(
-            args, config or {}, stdin, _Context(self._work_tree or self.git_dir, ())
+            args, config or {}, stdin, _ProcessContext(self._work_tree or self.git_dir, ())
         )
 
     def ask(
@@ -232,7 +232,7 @@ class Gateway:
         args: Sequence[str],
         config: Mapping[str, str],
         stdin: bytes,
-        context: _Context,
+        context: _ProcessContext,
         *,
         is_remote: bool = False,
     ) -> Output:
@@ -292,10 +292,10 @@ class Gateway:
         Raises UpstreamError `git-missing`.
         """
         self._log_command(args)
-        return self._spawn(args, {}, _Context(self._work_tree or self.git_dir, ()))
+        return self._spawn(args, {}, _ProcessContext(self._work_tree or self.git_dir, ()))
 
     def _spawn(
-        self, args: Sequence[str], config: Mapping[str, str], context: _Context
+        self, args: Sequence[str], config: Mapping[str, str], context: _ProcessContext
     ) -> subprocess.Popen[bytes]:
         """Start a local command directly, which is faster than loading GitPython."""
         self.started.append(args[0])
@@ -316,7 +316,7 @@ class Gateway:
             raise _git_missing() from error
 
     def _spawn_for_server(
-        self, args: Sequence[str], config: Mapping[str, str], context: _Context
+        self, args: Sequence[str], config: Mapping[str, str], context: _ProcessContext
     ) -> subprocess.Popen[bytes]:
         self.started.append(args[0])
         git, not_found = _gitpython()
@@ -408,12 +408,12 @@ class Gateway:
         """Return whether Git has a setting for exactly this URL."""
         return address in self._remote_context().named
 
-    def _remote_context(self) -> _Context:
+    def _remote_context(self) -> _ProcessContext:
         if self._context is None:
             self._context = self._find_context()
         return self._context
 
-    def _find_context(self) -> _Context:
+    def _find_context(self) -> _ProcessContext:
         """Determine the directory and extra settings for remote commands.
 
         The settings come from the current repository's config and from conditional includes.
@@ -437,7 +437,7 @@ class Gateway:
         )
         named = {value for _, key, value in settings if key.endswith("insteadof")}
         named |= {key[5:].rpartition(".")[0] for _, key, _ in settings if key.startswith("http.")}
-        return _Context(self._top() if needs_top else self.git_dir, added, named)
+        return _ProcessContext(self._top() if needs_top else self.git_dir, added, named)
 
     def _environment(self, config: Sequence[tuple[str, str]]) -> tuple[dict[str, str], list[str]]:
         """Return the variables to set and the inherited ones to drop."""

@@ -131,7 +131,7 @@ class Fetched(Protocol):
     def commit(self) -> str: ...  # noqa: D102
 
 
-class Resolved(NamedTuple):
+class ResolvedRef(NamedTuple):
     """A ref resolved to a commit.
 
     commit: the full commit id; annotated tags are peeled.
@@ -146,14 +146,14 @@ class Resolved(NamedTuple):
     passed_over: str = ""
 
 
-def resolve_name(ref: str, directory: str, refs: Refs) -> Resolved | None:
+def resolve_name(ref: str, directory: str, refs: Refs) -> ResolvedRef | None:
     """Find a branch or tag among `refs`; None if there is none of that name."""
     for name in full_names(ref, directory):
         tag, branch = name.removeprefix(TAGS), name.removeprefix(BRANCHES)
         if tag != name and tag in refs.tags:
-            return Resolved(refs.tags[tag], ref if ref == name else tag, "tag")
+            return ResolvedRef(refs.tags[tag], ref if ref == name else tag, "tag")
         if branch != name and branch in refs.branches:
-            return Resolved(refs.branches[branch], ref, "branch")
+            return ResolvedRef(refs.branches[branch], ref, "branch")
     return None
 
 
@@ -183,7 +183,7 @@ def resolve_constraint(
     *,
     fetched: Fetched | None = None,
     prereleases: bool = False,
-) -> Resolved:
+) -> ResolvedRef:
     """Choose the highest matching version; the newest commit breaks ties.
 
     `latest` never downgrades, and includes prereleases if the locked version is a prerelease.
@@ -206,7 +206,7 @@ def resolve_constraint(
         )
     highest = {refs.tags[v.tag]: v for v in matching if compare(v, matching[-1]) == 0}
     best = highest[newest(highest)] if len(highest) > 1 else matching[-1]
-    found = Resolved(refs.tags[best.tag], best.tag, "tag")
+    found = ResolvedRef(refs.tags[best.tag], best.tag, "tag")
     order = _order(now, best) if now else 0
     if text != LATEST or not fetched or best.tag == tag or order < 0:
         return found
@@ -214,7 +214,7 @@ def resolve_constraint(
         return found
     kept = resolve_name(fetched.ref, directory, refs)
     kind = kept.kind if kept else "commit"
-    return Resolved(fetched.commit, fetched.ref, kind, best.tag)
+    return ResolvedRef(fetched.commit, fetched.ref, kind, best.tag)
 
 
 def package_versions(refs: Refs, directory: str, tag: str) -> list[Version]:
@@ -261,7 +261,7 @@ def is_unversioned_tag(tag: str) -> bool:
     return parse_version(tag) is None
 
 
-def version_order(resolved: Resolved, fetched: Fetched) -> int:
+def version_order(resolved: ResolvedRef, fetched: Fetched) -> int:
     """Compare the resolved version with the locked one; 0 if equal or not comparable."""
     one, other = (
         None if is_short_id(ref) else parse_version(ref.removeprefix("refs/tags/"))

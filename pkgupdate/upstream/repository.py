@@ -22,7 +22,7 @@ from pkgupdate.upstream.refs import (
     TAGS,
     Fetched,
     Refs,
-    Resolved,
+    ResolvedRef,
     full_names,
     is_commit_id,
     is_moving,
@@ -70,7 +70,7 @@ class Upstream(CachedRepository):
         *,
         fetched: Fetched | None = None,
         prereleases: bool = False,
-    ) -> Resolved:
+    ) -> ResolvedRef:
         """Return the commit that `ref` means for the package in `directory`.
 
         An empty ref is the default branch. fetched: the package's lock, for constraints.
@@ -80,9 +80,9 @@ class Upstream(CachedRepository):
         if not ref:
             return self._default_branch()
         if is_commit_id(ref):
-            return Resolved(ref, ref, "commit")
+            return ResolvedRef(ref, ref, "commit")
         if is_other_ref(ref) and (commit := self._commit_of(ref)):
-            return Resolved(commit, ref, "branch")
+            return ResolvedRef(commit, ref, "branch")
         refs = self.refs() if not (self._offline and is_short_id(ref)) else NO_REFS
         if found := resolve_name(ref, directory, refs):
             return found
@@ -91,7 +91,7 @@ class Upstream(CachedRepository):
                 ref, directory, refs, self.newest_commit, fetched=fetched, prereleases=prereleases
             )
         if is_short_id(ref):
-            return Resolved(self._full_id(ref), ref, "commit")
+            return ResolvedRef(self._full_id(ref), ref, "commit")
         raise refs.unknown(ref, self.repo)
 
     def fetch_ref(
@@ -102,7 +102,7 @@ class Upstream(CachedRepository):
         fetched: Fetched | None = None,
         base: str = "",
         prereleases: bool = False,
-    ) -> Resolved:
+    ) -> ResolvedRef:
         """Resolve a ref whose commit is needed next.
 
         A named branch or tag is resolved and fetched in one round trip, together with the merge
@@ -142,7 +142,7 @@ class Upstream(CachedRepository):
 
     def newest(
         self, ref: str, directory: str, *, fetched: Fetched, prereleases: bool = False
-    ) -> Resolved:
+    ) -> ResolvedRef:
         """Return where a package that follows `ref` could be updated to.
 
         | ref                                 | result                                            |
@@ -405,7 +405,7 @@ class Upstream(CachedRepository):
         _, found = parse_all_refs(self._online(lambda: self._fetcher.all_refs([ref, peeled])))
         return found.get(peeled) or found.get(ref, "")
 
-    def _default_branch(self) -> Resolved:
+    def _default_branch(self) -> ResolvedRef:
         listing = self._online(self._fetcher.head)
         head = parse_head(listing)
         if head is None:
@@ -415,7 +415,7 @@ class Upstream(CachedRepository):
                 hint="give a branch, tag or commit as @REF",
             )
         branch, commit = head
-        return Resolved(commit, branch or commit, "branch" if branch else "commit")
+        return ResolvedRef(commit, branch or commit, "branch" if branch else "commit")
 
     def _full_id(self, commit: str) -> str:
         """Expand an abbreviated commit id, from the cache if possible."""

@@ -16,7 +16,7 @@ from terminal import at_a_terminal
 from pkgupdate.document.values import MISSING, Typed
 from pkgupdate.errors import PolicyError
 from pkgupdate.merge.decisions import Place, Then
-from pkgupdate.merge.origin import Origin, Source
+from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy_rules import Asked, ConditionFailed
 from pkgupdate.merge.sides import Sides
 from pkgupdate.settings import conditions
@@ -31,7 +31,12 @@ ASKED = Asked(
     Sides(Typed("int", 1), Typed("int", 2), MISSING),
     "edit-delete",
     Origin(
-        Source.LOCAL, "c1", "Ann", "ann@sre.example.org", "2026-03-01T12:00:00+00:00", "Scale to 0"
+        ValueSource.LOCAL,
+        "c1",
+        "Ann",
+        "ann@sre.example.org",
+        "2026-03-01T12:00:00+00:00",
+        "Scale to 0",
     ),
 )
 

@@ -10,7 +10,7 @@ from small_fleet import BASE, Fleet, checked
 from synthetic_fleet import inventory
 
 from pkgupdate.fleet.engine import Engine
-from pkgupdate.fleet.outcome import Outcome
+from pkgupdate.fleet.outcome import PackageOutcome
 from pkgupdate.fleet.rollout import Rollout
 from pkgupdate.upstream.downstream import Downstream, RefChange
 
@@ -108,7 +108,7 @@ def test_two_runs_that_begin_in_one_second_open_one_request(
     fleet.add_to_inventory("groups:\n- handIn:\n    command: sh -c 'echo asked >>asked'\n")
     roll_out = Rollout.run
 
-    def meanwhile(rollout: Rollout, engine: Engine, *, dry_run: bool) -> Iterator[Outcome]:
+    def meanwhile(rollout: Rollout, engine: Engine, *, dry_run: bool) -> Iterator[PackageOutcome]:
         monkeypatch.setattr(Rollout, "run", roll_out)
         assert "2 packages: 2 handed in.\n" in run("update").out
         yield from roll_out(rollout, engine, dry_run=dry_run)

@@ -16,7 +16,7 @@ from pkgupdate.cli.commands import fleet as command
 from pkgupdate.document.stream import Stream
 from pkgupdate.fleet import rollout
 from pkgupdate.fleet.engine import Engine
-from pkgupdate.fleet.outcome import Outcome
+from pkgupdate.fleet.outcome import PackageOutcome
 from pkgupdate.fleet.rollout import Rollout
 
 SHOP, OTHER = "apps/shop-v1.1.0", "apps/shop-1-v1.1.0"
@@ -128,7 +128,7 @@ def test_the_server_says_who_was_faster(
     """Between the look at the repositories and the push, another run, and then a person."""
     roll_out = Rollout.run
 
-    def meanwhile(rollout: Rollout, engine: Engine, *, dry_run: bool) -> Iterator[Outcome]:
+    def meanwhile(rollout: Rollout, engine: Engine, *, dry_run: bool) -> Iterator[PackageOutcome]:
         monkeypatch.setattr(Rollout, "run", roll_out)
         monkeypatch.setenv("GIT_COMMITTER_DATE", "1767225600 +0000")
         assert "6 handed in" in run("update").out

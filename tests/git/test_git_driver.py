@@ -217,7 +217,7 @@ def test_a_fault_of_our_own(
         raise RuntimeError("a secret")
 
     monkeypatch.chdir(repository.path)
-    monkeypatch.setattr("pkgupdate.git.two_ways.merge_file", fail)
+    monkeypatch.setattr("pkgupdate.git.branch_merge.merge_file", fail)
     words = files(repository.path, BASE, OURS, THEIRS)
     assert main([*words, "x.yaml"]) == 1
     assert "=======" in Path(words[1]).read_text()

@@ -8,7 +8,7 @@ import pytest
 from git_repository import Repository
 
 from pkgupdate.document.document import Document
-from pkgupdate.git.two_ways import known_ancestor, merge_file
+from pkgupdate.git.branch_merge import known_ancestor, merge_file
 from pkgupdate.kptfile.lock import (
     later_side,
     line_spans,

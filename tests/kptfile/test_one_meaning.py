@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
+from pkgupdate.git.branch_merge import merge_file
 from pkgupdate.git.checks import check_package
-from pkgupdate.git.two_ways import merge_file
 from pkgupdate.inspect.text_trees import text_trees
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.comparison import differences
-from pkgupdate.package.load.subpackages import package_dirs, package_name
+from pkgupdate.package.model.subpackages import package_dirs, package_name
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.planning.whole_files import local_changes
 

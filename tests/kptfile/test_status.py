@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pkgupdate import merge_package
-from pkgupdate.git.two_ways import merge_file
+from pkgupdate.git.branch_merge import merge_file
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.comparison import differences

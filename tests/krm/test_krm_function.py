@@ -20,7 +20,7 @@ from krm_package import (
     with_config,
 )
 
-from pkgupdate.krm.function import Outcome, run_function
+from pkgupdate.krm.function import FunctionOutput, run_function
 from pkgupdate.krm.function_config import reference
 
 HEAD = "apiVersion: config.kubernetes.io/v1\nkind: ResourceList\n"
@@ -52,7 +52,7 @@ def listed(root: Path) -> str:
     return HEAD + "items:\n" + "".join(items)
 
 
-def call(text: str) -> tuple[Outcome, dict[str, Any]]:
+def call(text: str) -> tuple[FunctionOutput, dict[str, Any]]:
     outcome = run_function(text.encode())
     return outcome, yaml.safe_load(outcome.text)
 

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from pkgupdate import merge_yaml
 from pkgupdate.merge.decisions import Ruling, Then
-from pkgupdate.merge.origin import Origin, Source
+from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.merge.policy_rules import KEEP_LOCAL, Asked, ConditionFailed, PolicyRule
 from pkgupdate.paths import covers, format_path, parse_pattern
@@ -92,7 +92,7 @@ def test_a_condition_without_an_answer_lets_the_merge_fail() -> None:
 def test_the_input_of_a_condition() -> None:
     found: list[Asked] = []
     ask = PolicyRule("r", lambda asked: bool(found.append(asked)), Then.SKIP)
-    ann = Origin(Source.LOCAL, author="Ann")
+    ann = Origin(ValueSource.LOCAL, author="Ann")
     merge("a: 1\n", "a: 2\n", "a: 3\n", rules=(ask,), origin_of=lambda place, path: ann)
     (asked,) = found
     assert (format_path(asked.path), asked.rule, asked.origin) == ("a", "edit-edit", ann)

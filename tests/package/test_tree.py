@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.errors import PackageError
-from pkgupdate.package.load.krmignore import Ignore
+from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import DiskTree, FileEntry, FileKind, MemoryTree, blob_id
 from pkgupdate.package.upstream_paths import check_upstream_paths
 

@@ -7,7 +7,7 @@ import pytest
 from pkgupdate.document.document import Document
 from pkgupdate.provenance.line_changes import AmbiguousLines, changed_values, with_changes
 from pkgupdate.provenance.lookup import Provenance
-from pkgupdate.provenance.steps import Blob, Step
+from pkgupdate.provenance.steps import Blob, CommitStep
 from pkgupdate.provenance.trace import Tracer
 from pkgupdate.provenance.trace_state import Trace
 from pkgupdate.schema import SchemaSet
@@ -75,7 +75,7 @@ def test_fast_path_agrees_with_parsing() -> None:
 
     def traced(count: int) -> dict[str, str]:
         steps = [
-            Step(Commit(oid, "Ann", "", "", "", ""), {"web.yaml": Blob(oid)})
+            CommitStep(Commit(oid, "Ann", "", "", "", ""), {"web.yaml": Blob(oid)})
             for oid in list(blobs)[:count]
         ]
         tracer = Tracer(Trace(), lambda oids: [blobs[oid] for oid in oids], lambda _: {})

@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 from pkgupdate.kptfile.kptfile import LockSection
 from pkgupdate.package.tree import MemoryTree, Tree, blob_id
 from pkgupdate.provenance.lookup import Provenance
-from pkgupdate.provenance.steps import Blob, Step
+from pkgupdate.provenance.steps import Blob, CommitStep
 from pkgupdate.provenance.trace import Tracer
 from pkgupdate.provenance.trace_state import Trace, read_trace, trace_data
 from pkgupdate.upstream.commits import Commit
@@ -51,7 +51,7 @@ class History:
     def __init__(self) -> None:
         self.fresh = map("v{}".format, count())
         self.blobs: dict[str, bytes] = {}
-        self.steps: list[Step] = []
+        self.steps: list[CommitStep] = []
         self.versions: dict[LockSection, Tree] = {}
         self.committed: dict[str, bytes] = {}
         first = ("upstream", "0")
@@ -114,7 +114,7 @@ class History:
         paths = {p for p in files.keys() | self.committed if files.get(p) != self.committed.get(p)}
         changed = {p: Blob(blob_id(files[p])) if p in files else None for p in sorted(paths)}
         who = Commit(str(number), "Ann", "", "", "", "")
-        self.steps.append(Step(who, changed))
+        self.steps.append(CommitStep(who, changed))
         self.committed = files
 
     def edit(self, which: int, what: int) -> None:

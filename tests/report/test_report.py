@@ -13,7 +13,7 @@ from pkgupdate import merge_package
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING, MaybeValue, from_plain, to_plain
 from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
-from pkgupdate.merge.origin import Origin, Source
+from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState
@@ -523,7 +523,7 @@ def test_of_a_long_query_only_what_differs_is_marked() -> None:
         upstream=f"{sides[1]} == 0",
         local=f"{sides[2]} == 0",
         result=f"{sides[1]} == 0",
-        origin=Origin(Source.LOCAL, "abc1234" * 6, subject="Size the shop"),
+        origin=Origin(ValueSource.LOCAL, "abc1234" * 6, subject="Size the shop"),
     )
     lines = [line.plain for line in block(made, Page(70))]
     marked = [line[mark.index("^") : len(mark)] for line, mark in pairwise(lines) if "^" in mark]

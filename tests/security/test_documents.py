@@ -20,7 +20,7 @@ from pkgupdate.limits import LIMITS
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.load.identity import identity_of_part
+from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.package.package_merge import PackageMerge, merge_trees
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.paths import covers, parse_pattern

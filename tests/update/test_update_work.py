@@ -151,7 +151,7 @@ def test_every_written_file_is_synced_once(up: Repo, use: Repo, changed: int) ->
     assert calls.count("fsync") == files + 4
 
 
-def modules(*arguments: str, own: int = 140) -> set[str]:
+def modules(*arguments: str, own: int = 145) -> set[str]:
     """Which heavy modules a run of the program loads; of its `own` ones fewer than that."""
     code = (
         "import sys; from pkgupdate.cli import main\n"
@@ -183,18 +183,18 @@ def test_an_update_loads_only_what_it_needs(up: Repo, use: Repo) -> None:
     assert modules("update", target) == {"yaml", *writing}  # the ref alone is new
     assert modules("update", target, "--allow-dirty") == {"yaml"}
     use.commit({})
-    assert modules("update", f"{package}@v2", own=255) == {
+    assert modules("update", f"{package}@v2", own=275) == {
         "yaml",
         *writing,
         "pkgupdate.package.package_merge",
     }
 
 
-def test_the_driver_loads_no_package_checks(tmp_path: Path) -> None:
+def test_driver_loads_only_what_it_needs(tmp_path: Path) -> None:
     for name, a, b in ("Oxx", "Ayx", "Bxz"):
         (tmp_path / name).write_text(config_map("c", a=a, b=b))
     files = [str(tmp_path / name) for name in "OAB"]
-    assert modules("merge-driver", *files, "c.yaml", own=195) == {
+    assert modules("merge-driver", *files, "c.yaml", own=215) == {
         "yaml",
         "pkgupdate.document.write.edits",
         "pkgupdate.package.package_merge",

@@ -8,7 +8,7 @@ import pytest
 from upstream_repos import Repo
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.upstream.refs import Resolved
+from pkgupdate.upstream.refs import ResolvedRef
 from pkgupdate.upstream.repository import Upstream
 
 
@@ -74,9 +74,9 @@ def test_folders_whose_names_no_tag_can_have(up: Repo, folder: str) -> None:
 def test_commits_short_and_full(tagged: Repo) -> None:
     commit = tagged.git("rev-parse", "main~3")
     with Upstream(tagged.url) as upstream:
-        assert upstream.resolve(commit, "/pkg") == Resolved(commit, commit, "commit")
+        assert upstream.resolve(commit, "/pkg") == ResolvedRef(commit, commit, "commit")
         assert upstream.git.started == []
-        assert upstream.resolve(commit[:8], "/pkg") == Resolved(commit, commit[:8], "commit")
+        assert upstream.resolve(commit[:8], "/pkg") == ResolvedRef(commit, commit[:8], "commit")
         upstream.ensure([commit[:8]], "/pkg")
         assert "sub/n" in upstream.tree(commit[:8], "/pkg")
     with Upstream(tagged.url) as again:
@@ -87,7 +87,7 @@ def test_commits_short_and_full(tagged: Repo) -> None:
 def test_detached_head_without_ref(up: Repo) -> None:
     commit = up.commit({"a": "1"})
     up.git("checkout", "-q", "--detach")
-    assert Upstream(up.url).resolve("", "/") == Resolved(commit, commit, "commit")
+    assert Upstream(up.url).resolve("", "/") == ResolvedRef(commit, commit, "commit")
 
 
 @pytest.mark.parametrize(

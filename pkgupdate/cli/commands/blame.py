@@ -64,8 +64,8 @@ def blame(
         text = console.fitted(render_file_blame(files, style=console.style))
         console.result(text, paged=True)
         return
-    from pkgupdate.inspect.packages import readable
     from pkgupdate.planning.checkout import Checkout
+    from pkgupdate.planning.packages import readable
     from pkgupdate.provenance.history_cache import cached_output
 
     def answer() -> tuple[str, bool]:

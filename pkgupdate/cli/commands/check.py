@@ -12,7 +12,7 @@ from pkgupdate.cli import console
 from pkgupdate.cli.options import note_interruption
 
 
-class Format(StrEnum):
+class CheckFormat(StrEnum):
     """The output format."""
 
     TEXT = "text"
@@ -26,7 +26,9 @@ def check(
         list[Path] | None,
         typer.Argument(help="Folders, or files whose packages are checked.", metavar="PATH"),
     ] = None,
-    form: Annotated[Format, typer.Option("--format", help="The output format.")] = Format.TEXT,
+    form: Annotated[
+        CheckFormat, typer.Option("--format", help="The output format.")
+    ] = CheckFormat.TEXT,
     exit_code: Annotated[
         bool, typer.Option("--exit-code", help="Also exit 1 if no package is found.")
     ] = False,
@@ -41,16 +43,18 @@ def check(
     """
     from pkgupdate.git import findings
     from pkgupdate.git.checks import check_packages, find_packages, package_warnings
-    from pkgupdate.journal.state import find_repository
     from pkgupdate.merge.warnings import warning_refusal
     from pkgupdate.report.display import count
+    from pkgupdate.repository import find_repository
     from pkgupdate.settings.config import load_config
 
     load_config()  # for the limits that the user has set
     for path in paths or [Path()]:
         note_interruption(path)
     roots = find_packages(paths or [Path()])
-    repository = find_repository(Path()) if form in (Format.GITHUB, Format.SARIF) else None
+    repository = (
+        find_repository(Path()) if form in (CheckFormat.GITHUB, CheckFormat.SARIF) else None
+    )
     start = repository[0] if repository else Path()
     found = check_packages(roots, start)
     broken = {finding.file for finding in found}
@@ -61,12 +65,12 @@ def check(
         if w.file not in broken
     ]
     write = {
-        Format.TEXT: findings.as_text,
-        Format.JSON: findings.as_json,
-        Format.GITHUB: findings.as_github,
-        Format.SARIF: findings.as_sarif,
+        CheckFormat.TEXT: findings.as_text,
+        CheckFormat.JSON: findings.as_json,
+        CheckFormat.GITHUB: findings.as_github,
+        CheckFormat.SARIF: findings.as_sarif,
     }[form]
-    show = console.data if form is Format.GITHUB else console.result  # workflow commands
+    show = console.data if form is CheckFormat.GITHUB else console.result  # workflow commands
     show(write(found, warnings))
     if not roots:
         console.note("no package found: there is no Kptfile")

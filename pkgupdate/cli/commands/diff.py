@@ -21,11 +21,11 @@ from pkgupdate.cli.options import (
 )
 from pkgupdate.cli.source_options import source_input
 from pkgupdate.errors import PkgUpdateError, UsageError
-from pkgupdate.operations.target import Target, find_targets
+from pkgupdate.operations.target import PackageTarget, find_targets
 from pkgupdate.printable import printable
 
 if TYPE_CHECKING:
-    from pkgupdate.inspect.compared_versions import DiffType, Versions
+    from pkgupdate.inspect.compared_versions import ComparedVersions, DiffType
     from pkgupdate.inspect.differences import Found
     from pkgupdate.review.page import PackagePage
 
@@ -116,7 +116,7 @@ def diff(
     targets = find_targets(packages or (), everywhere=everywhere)
     wanted, given = form or DiffFormat.TEXT, source_input(context)
 
-    def compare(target: Target, repositories: Repositories) -> Compared:
+    def compare(target: PackageTarget, repositories: Repositories) -> FormattedDiff:
         root, ref = target
         note_interruption(root)
         kind = DiffType(
@@ -132,17 +132,17 @@ def diff(
                 from pkgupdate.review.page import difference_page
 
                 pages.append(difference_page(versions, kind))
-                return Compared("", bool(pages[-1].sections))
+                return FormattedDiff("", bool(pages[-1].sections))
             if keep_local:
                 return _dropped(versions, wanted, stat=stat)
             if not tool:
                 return _rendered(versions, kind, wanted, show_secrets=show_secrets, stat=stat)
             options = diff_tool_opts or os.environ.get(OPTIONS_VARIABLE, "")
             console.clear_progress()
-            return Compared("", run_diff_tool(versions, kind, tool, options))
+            return FormattedDiff("", run_diff_tool(versions, kind, tool, options))
 
     pages: list[PackagePage] = []
-    found: dict[str, Compared | PkgUpdateError] = {}
+    found: dict[str, FormattedDiff | PkgUpdateError] = {}
     with Repositories(reached) as repositories:
         for target in targets.packages:
             try:
@@ -159,11 +159,11 @@ def diff(
         console.result(_in_one_line(list(found.values())))
     elif not tool:
         (first, *_) = found.values()
-        alone = first.text if isinstance(first, Compared) and not targets.are_many else None
+        alone = first.text if isinstance(first, FormattedDiff) and not targets.are_many else None
         console.result(_joined(found, wanted) if alone is None else alone, paged=True)
     failed = {name: one for name, one in found.items() if isinstance(one, PkgUpdateError)}
     print_errors(failed.items())
-    differs = any(one.differs for one in found.values() if isinstance(one, Compared))
+    differs = any(one.differs for one in found.values() if isinstance(one, FormattedDiff))
     codes = [error.exit_code for error in failed.values()]
     return max([*codes, int(exit_code and differs)])
 
@@ -191,7 +191,7 @@ def _check_options(
         raise UsageError("usage", "--keep-local requires --format text, json or markdown")
 
 
-class Compared(NamedTuple):
+class FormattedDiff(NamedTuple):
     """One package's formatted differences. size: their count, if the format has one."""
 
     text: str
@@ -199,15 +199,15 @@ class Compared(NamedTuple):
     size: str = ""
 
 
-def _in_one_line(found: Sequence[Compared | PkgUpdateError]) -> str:
+def _in_one_line(found: Sequence[FormattedDiff | PkgUpdateError]) -> str:
     """Summarize one package's differences, or count the packages that differ."""
-    compared = [one for one in found if isinstance(one, Compared)]
+    compared = [one for one in found if isinstance(one, FormattedDiff)]
     if len(found) == len(compared) == 1:
         return f"{compared[0].size}\n"
     return f"{sum(one.differs for one in compared)} of {len(found)} packages differ\n"
 
 
-def _joined(found: Mapping[str, Compared | PkgUpdateError], form: DiffFormat) -> str:
+def _joined(found: Mapping[str, FormattedDiff | PkgUpdateError], form: DiffFormat) -> str:
     """Combine the output for several packages, adding a table to text and Markdown."""
     from pkgupdate.report.display import columns
     from pkgupdate.report.markdown import code, escape, table
@@ -222,7 +222,7 @@ def _joined(found: Mapping[str, Compared | PkgUpdateError], form: DiffFormat) ->
                 for name, one in found.items()
             ]
         )
-    compared = {name: one for name, one in found.items() if isinstance(one, Compared)}
+    compared = {name: one for name, one in found.items() if isinstance(one, FormattedDiff)}
     if form in (DiffFormat.DIFF, DiffFormat.PATCHES):
         return "".join(one.text for one in compared.values())
     rows = [
@@ -244,7 +244,7 @@ def _joined(found: Mapping[str, Compared | PkgUpdateError], form: DiffFormat) ->
     return "\n".join([*parts, console.style(head, "title"), *lines]) + "\n"
 
 
-def _dropped(versions: Versions, form: DiffFormat, *, stat: bool) -> Compared:
+def _dropped(versions: ComparedVersions, form: DiffFormat, *, stat: bool) -> FormattedDiff:
     """Format the upstream changes that `--keep-local` would drop."""
     from pkgupdate.inspect.compared_versions import DiffType
     from pkgupdate.inspect.differences import dropped
@@ -256,8 +256,8 @@ def _dropped(versions: Versions, form: DiffFormat, *, stat: bool) -> Compared:
 
 
 def _by_path(
-    versions: Versions, kind: DiffType, form: DiffFormat, changes: Found, *, stat: bool
-) -> Compared:
+    versions: ComparedVersions, kind: DiffType, form: DiffFormat, changes: Found, *, stat: bool
+) -> FormattedDiff:
     """Format field-level differences."""
     from pkgupdate.inspect.differences import (
         extent,
@@ -276,12 +276,12 @@ def _by_path(
         render = render_stat if stat else render_text
         text = console.fitted(render(versions, kind, changes, style=console.style))
     size = extent_text(extent(d for found in changes.values() for d in found))
-    return Compared(text, any(changes.values()), size)
+    return FormattedDiff(text, any(changes.values()), size)
 
 
 def _rendered(
-    versions: Versions, kind: DiffType, form: DiffFormat, *, show_secrets: bool, stat: bool
-) -> Compared:
+    versions: ComparedVersions, kind: DiffType, form: DiffFormat, *, show_secrets: bool, stat: bool
+) -> FormattedDiff:
     """Compare the versions and format the result."""
     from pkgupdate.inspect.differences import file_changes
     from pkgupdate.package.comparison import differences
@@ -308,14 +308,14 @@ def _rendered(
         for path in found.others:
             console.note(f"note: {printable(path)} differs too, and holds no resource to patch")
         text = render_patches(found.patches, show_secrets=show_secrets)
-        return Compared(text, bool(found.patches or found.others))
+        return FormattedDiff(text, bool(found.patches or found.others))
     from pkgupdate.inspect.text_trees import text_trees
-    from pkgupdate.journal.state import place_in_repository
     from pkgupdate.report.unified import REFUSED, is_refused, painted, render_diff
+    from pkgupdate.repository import place_in_repository
 
     texts = text_trees(versions.trees)
     place = place_in_repository(versions.package.root)
     text = render_diff(file_changes(texts[before], texts[after]), place)
     if is_refused(text):
         console.note(REFUSED)
-    return Compared(painted(text, console.style), bool(text))
+    return FormattedDiff(painted(text, console.style), bool(text))

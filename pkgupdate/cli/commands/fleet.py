@@ -22,10 +22,10 @@ from pkgupdate.fleet.discover import with_repositories
 from pkgupdate.fleet.engine import Engine, open_engine
 from pkgupdate.fleet.inventory import Member, read_fleet
 from pkgupdate.fleet.orders import Detail
-from pkgupdate.fleet.outcome import Outcome, exit_code, outcome_data, place_of
+from pkgupdate.fleet.outcome import PackageOutcome, exit_code, outcome_data, place_of
 from pkgupdate.fleet.overview import package_label, place, render_outcomes, short_names, summary
 from pkgupdate.fleet.rollout import Deletion, Rollout, delete_branches
-from pkgupdate.fleet.standing import render_standing, standing_data, standing_of, standing_summary
+from pkgupdate.fleet.status import render_standing, standing_data, standing_of, standing_summary
 from pkgupdate.fleet.survey import Survey, survey
 from pkgupdate.fleet.targets import Package, find_packages_of, missing_packages
 from pkgupdate.git.commit import identity
@@ -276,7 +276,7 @@ def _log_file(path: Path | None) -> AbstractContextManager[TextIO | None]:
         raise ApplyError("write-failed", "cannot write the log", where=where, why=error) from error
 
 
-class _Run(NamedTuple):
+class _FleetRun(NamedTuple):
     """The state that all fleet commands share."""
 
     engine: Engine
@@ -304,12 +304,14 @@ class _Run(NamedTuple):
         self.expect(rollout.size, "packages")
         return rollout
 
-    def failures(self, outcomes: Iterable[Outcome]) -> list[tuple[str, PkgUpdateError | None]]:
+    def failures(
+        self, outcomes: Iterable[PackageOutcome]
+    ) -> list[tuple[str, PkgUpdateError | None]]:
         """Pair each package with its error, if any."""
         short = self.short
         return [(package_label(outcome, short), outcome.error) for outcome in outcomes]
 
-    def print_errors(self, outcomes: Sequence[Outcome]) -> int:
+    def print_errors(self, outcomes: Sequence[PackageOutcome]) -> int:
         """Print the errors and return the highest exit code."""
         _print_errors(self.failures(outcomes))
         return exit_code(outcomes)
@@ -318,7 +320,7 @@ class _Run(NamedTuple):
 @contextmanager
 def _opened(
     context: typer.Context, fleet: Path, engine: str, workers: int | None
-) -> Iterator[_Run]:
+) -> Iterator[_FleetRun]:
     """Survey all repositories and resolve each package's target version."""
     inventory, options, flags = read_fleet(fleet), _options(context), flags_of(context)
     reviews = any(group.hand_in.for_review for group in inventory.groups)
@@ -331,10 +333,10 @@ def _opened(
         packages = find_packages_of(inventory, surveys, repositories, flags)
         for line in missing_packages(inventory, surveys, packages):
             console.note(f"note: {printable(line)}")
-        yield _Run(opened, expect, repositories, options, flags, surveys, packages)
+        yield _FleetRun(opened, expect, repositories, options, flags, surveys, packages)
 
 
-def _prune(run: _Run, rollout: Rollout) -> int:
+def _prune(run: _FleetRun, rollout: Rollout) -> int:
     """Delete obsolete branches and return the exit code."""
     unneeded = rollout.unneeded(run.surveys).items()
     deletions = [Deletion(member, changes, run.flags) for member, changes in unneeded]

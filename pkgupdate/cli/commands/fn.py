@@ -11,7 +11,7 @@ import typer
 from pkgupdate.cli import console
 
 
-class Topic(StrEnum):
+class HelpTopic(StrEnum):
     """Help topics."""
 
     DOC = "doc"
@@ -19,7 +19,7 @@ class Topic(StrEnum):
 
 def fn(
     topic: Annotated[
-        Topic | None,
+        HelpTopic | None,
         typer.Argument(metavar="doc", help="`doc` prints the function config reference."),
     ] = None,
 ) -> int:
@@ -28,7 +28,7 @@ def fn(
     Reads a ResourceList on stdin and writes one with the merged items and results to stdout. Exits
     1, with the items unchanged, if a result is an error.
     """
-    if topic is Topic.DOC:
+    if topic is HelpTopic.DOC:
         from pkgupdate.krm.function_config import reference
 
         console.result(reference())

@@ -17,7 +17,7 @@ _Local = Annotated[bool, typer.Option("--local", help="For this repository (the 
 _Global = Annotated[bool, typer.Option("--global", help="For all repositories of this user.")]
 
 
-class Format(StrEnum):
+class SetupFormat(StrEnum):
     """The output format."""
 
     TEXT = "text"
@@ -34,20 +34,22 @@ def enable(
     """Register the merge driver, write the attributes and install the hooks."""
     from pkgupdate.git import setup
 
-    _show(setup.enable(_scope(local, globally), with_hooks=hooks), Format.TEXT)
+    _show(setup.enable(_scope(local, globally), with_hooks=hooks), SetupFormat.TEXT)
 
 
 def disable(local: _Local = False, globally: _Global = False) -> None:
     """Remove the merge driver, its attributes and the hooks."""
     from pkgupdate.git import setup
 
-    _show(setup.disable(_scope(local, globally)), Format.TEXT)
+    _show(setup.disable(_scope(local, globally)), SetupFormat.TEXT)
 
 
 def status(
     local: _Local = False,
     globally: _Global = False,
-    form: Annotated[Format, typer.Option("--format", help="The output format.")] = Format.TEXT,
+    form: Annotated[
+        SetupFormat, typer.Option("--format", help="The output format.")
+    ] = SetupFormat.TEXT,
 ) -> None:
     """Show whether the driver and hooks are active."""
     from pkgupdate.git import setup
@@ -70,8 +72,8 @@ def _scope(local: bool, globally: bool) -> Scope:
     return "global" if globally else "local"
 
 
-def _show(status: Status, form: Format) -> None:
-    if form is Format.JSON:
+def _show(status: Status, form: SetupFormat) -> None:
+    if form is SetupFormat.JSON:
         console.result(json.dumps(_as_json(status), indent=2) + "\n")
         return
     from pkgupdate.git.setup import program_of

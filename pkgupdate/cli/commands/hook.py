@@ -12,7 +12,7 @@ from pkgupdate.cli import console
 from pkgupdate.merge.warnings import warning_refusal
 
 if TYPE_CHECKING:
-    from pkgupdate.git.findings import Finding
+    from pkgupdate.git.findings import PackageProblem
 
 
 class Hook(StrEnum):
@@ -54,7 +54,7 @@ def run(
         raise typer.Exit(1)
 
 
-def advice_on(findings: Sequence[Finding]) -> str:
+def advice_on(findings: Sequence[PackageProblem]) -> str:
     """Suggest how to complete a merge with these findings."""
     from pkgupdate.git.findings import Code
 

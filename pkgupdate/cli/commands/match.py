@@ -15,7 +15,7 @@ from pkgupdate.cli.resource_files import read_text, readable_files, resources_in
 from pkgupdate.document.values import MISSING
 from pkgupdate.patch import drift
 from pkgupdate.patch.drift import Match, State
-from pkgupdate.patch.field_changes import Change
+from pkgupdate.patch.field_changes import FieldChange
 from pkgupdate.patch.ignore_options import ignore_path
 from pkgupdate.patch.json_values import Data
 from pkgupdate.patch.kubernetes_data import is_local_config, resources_of
@@ -119,7 +119,7 @@ def _report(found: list[Match], show_secrets: bool) -> dict[str, Any]:
     }
 
 
-def _change(m: Match, change: Change, show_secrets: bool) -> dict[str, Any]:
+def _change(m: Match, change: FieldChange, show_secrets: bool) -> dict[str, Any]:
     """Describe a change. `absent` distinguishes a missing field from null."""
     sides = {"live": change.before, "desired": change.after}
     return {
@@ -160,7 +160,7 @@ def _markdown(found: list[Match], show_secrets: bool) -> str:
     return "\n".join([head, "", *table(("resource", "state", "what"), rows)]) + "\n"
 
 
-def _line(m: Match, change: Change, show_secrets: bool) -> str:
+def _line(m: Match, change: FieldChange, show_secrets: bool) -> str:
     if change.order:
         return f"{path_text(change.path)}: the items are in a different order"
     sides = []

@@ -108,8 +108,8 @@ def _update_of(behind: Sequence[PackageStatus]) -> str:
 def _statuses(
     context: typer.Context, paths: list[Path] | None, *, everywhere: bool, local: bool = True
 ) -> list[PackageStatus]:
-    from pkgupdate.inspect.packages import find_packages
     from pkgupdate.inspect.status import package_statuses
+    from pkgupdate.planning.packages import find_packages
 
     roots = find_packages(folders(paths or (), everywhere=everywhere))
     settings = update_settings(load(context, None))

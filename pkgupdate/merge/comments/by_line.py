@@ -128,12 +128,12 @@ def _merged_by_lines(
     expected, common = _expected_counts(texts, filled, lost), _common(texts, doubled)
     if missing := {line for line, count in expected.items() if line_counts(filled)[line] < count}:
         filled = fill_gaps(merged, lines, unplaced, frozenset(missing))
-    other = _Lines(merged)
+    other = _CommentedLines(merged)
     resolved = _resolved_like(lines, merged)
     filled = _indented_as(merged, _without_orphans(filled, texts))
     candidates = [filled, merged, resolved] if lines.collisions else [filled, resolved, merged]
     for text in sorted(candidates, key=lambda text: _count_errors(text, expected, doubled)):
-        one = _Lines(text)
+        one = _CommentedLines(text)
         has_same_content = Counter(one.others) == Counter(other.others)
         # A clean line merge may bring upstream's formatting along with its comments.
         if not (has_same_content or (text is resolved and not lines.collisions)):
@@ -389,7 +389,7 @@ def _blank_lines(text: str) -> int:
     return len(_BLANK.findall(text))
 
 
-class _Lines:
+class _CommentedLines:
     """A file's comment lines and other lines.
 
     comments: each with its next line and, in a list, its previous line.

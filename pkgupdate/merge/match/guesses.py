@@ -13,7 +13,7 @@ from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_t
 from pkgupdate.matching.engine import Evidence
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Rule
 from pkgupdate.merge.match.item_names import by_identity, fields_of, profile
-from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, Matching, Row
+from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Row
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.sides import Sides
 from pkgupdate.paths import Foreign, Path
@@ -26,7 +26,7 @@ class Guesses(NamedTuple):
     followed: dict[Path, MatchedBy]
     atomic: set[Path]
 
-    def review_items(self, matching: Matching, items: Items, path: Path) -> Matching:
+    def review_items(self, matching: ListMatching, items: Items, path: Path) -> ListMatching:
         """Record a list's heuristic matches, and split refused ones into removal and addition."""
         rows = dict(zip(matching.segments, matching.rows, strict=True))
         for segment, row in [*rows.items()]:
@@ -89,7 +89,7 @@ class Guesses(NamedTuple):
         return decision
 
 
-def guessed_sides(matching: Matching, items: Items, row: Row) -> dict[int, Evidence]:
+def guessed_sides(matching: ListMatching, items: Items, row: Row) -> dict[int, Evidence]:
     """Return the heuristic matches of a row whose item both sides changed differently.
 
     Single-line scalars are left out: two changes of one always collide.

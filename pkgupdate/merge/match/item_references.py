@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from pkgupdate.document.nodes import Mapping, key_data
 from pkgupdate.document.values import Missing, Value, key_text
 from pkgupdate.merge.slots import Slot
-from pkgupdate.references.items import Item, item_references, types_with
+from pkgupdate.references.items import ReferencedItem, item_references, types_with
 from pkgupdate.references.mentions import uses_name
 
 if TYPE_CHECKING:
@@ -26,13 +26,18 @@ def has_new_reference(name: str, slot: Slot | Missing, original: Slot | Missing)
         return False
     for row in types_with("defined_in", _field_of(slot)):
         if not row.get("host"):
-            return _reference_changes(slot.document, original.document)[Item(row["kind"], name)] > 0
+            return (
+                _reference_changes(slot.document, original.document)[
+                    ReferencedItem(row["kind"], name)
+                ]
+                > 0
+            )
     changes = _scalar_changes(slot.document, original.document)
     return sum(count for text, count in changes.items() if uses_name(text, name)) > 0
 
 
 @lru_cache(maxsize=4)  # called once per renamed item
-def _reference_changes(document: Document, original: Document) -> Counter[Item]:
+def _reference_changes(document: Document, original: Document) -> Counter[ReferencedItem]:
     counts = Counter(item for _, item in item_references(document.data))
     counts.subtract(item for _, item in item_references(original.data))
     return counts

@@ -31,7 +31,7 @@ from pkgupdate.merge.match.item_names import (
     profile,
 )
 from pkgupdate.merge.match.item_references import has_new_reference
-from pkgupdate.merge.match.rows import LOCAL, ORIGINAL, UPSTREAM, Items, Matching, Row, items_of
+from pkgupdate.merge.match.rows import LOCAL, ORIGINAL, UPSTREAM, Items, ListMatching, Row, items_of
 from pkgupdate.merge.match.same_item import (
     is_distinctive,
     keeps_identity,
@@ -185,7 +185,7 @@ _ADDED: Final = ((UPSTREAM, LOCAL),)
 
 def match(
     sides: SlotSides, schema: Schema, refinements: Refinements, in_use: Collection[Keyed] = ()
-) -> Matching | None:
+) -> ListMatching | None:
     """Match the items of a list, or return None if it is atomic.
 
     in_use: names that are still referenced, so that their items must not be renamed.
@@ -215,12 +215,12 @@ def match(
 
 
 def _follow_changed_keys(
-    matching: Matching,
+    matching: ListMatching,
     sides: SlotSides,
     rule: ListRule,
     options: Refinements,
     in_use: Collection[Keyed],
-) -> Matching:
+) -> ListMatching:
     if rule.kind == "set":
         return matching.by_position()
     if not any(None in row for row in matching.rows):
@@ -235,7 +235,7 @@ def _follow_changed_keys(
     return matching
 
 
-def _match_unkeyed(sides: SlotSides, items: Items, refinements: Refinements) -> Matching | None:
+def _match_unkeyed(sides: SlotSides, items: Items, refinements: Refinements) -> ListMatching | None:
     types = {type(item) for side in items for item in side}
     if not is_list(sides.original) and not types <= {dict}:
         return None  # two commands that were written independently do not combine
@@ -256,7 +256,7 @@ def _match_unkeyed(sides: SlotSides, items: Items, refinements: Refinements) -> 
     return matching
 
 
-def _match_by_name(items: Items) -> Matching | None:
+def _match_by_name(items: Items) -> ListMatching | None:
     """Match by `name`, unless both sides added different instances, as of one Helm chart."""
     matching = match_by_key(items, by_name)
     for original, j, k in matching.rows if matching else ():
@@ -267,7 +267,7 @@ def _match_by_name(items: Items) -> Matching | None:
     return matching
 
 
-def match_by_key(items: Items, key_of: KeyOf, basis: Basis = "exact") -> Matching | None:
+def match_by_key(items: Items, key_of: KeyOf, basis: Basis = "exact") -> ListMatching | None:
     """Match items by key, or return None if a key is missing or repeated."""
     found: list[dict[Segment, int]] = []
     for side in items:
@@ -278,23 +278,23 @@ def match_by_key(items: Items, key_of: KeyOf, basis: Basis = "exact") -> Matchin
     segments = list({**local, **upstream, **original})
     rows = [Sides(original.get(s), upstream.get(s), local.get(s)) for s in segments]
     matched = ((s, row[s]) for row in rows if row.count(None) < 2 for s in (UPSTREAM, LOCAL))
-    return Matching(rows, segments, dict.fromkeys(matched, Evidence("item-key", basis)))
+    return ListMatching(rows, segments, dict.fromkeys(matched, Evidence("item-key", basis)))
 
 
-def match_resources(items: Items) -> Matching | None:
+def match_resources(items: Items) -> ListMatching | None:
     """Match resources by identity, following a renamed namespace."""
     matching = match_by_key(items, by_identity)
     return matching and join_rows(matching, items, [NAMESPACE])
 
 
 def join_rows(
-    matching: Matching,
+    matching: ListMatching,
     items: Items,
     passes: Iterable[RowPass],
     versions: Iterable[tuple[int, int]] = _CHANGED,
     keys: Collection[str] = (),
     may_join: Callable[[Row, Value, Value], bool] = lambda row, old, new: True,
-) -> Matching:
+) -> ListMatching:
     """Join the two rows of each item that the passes find under a different key.
 
     Every pass runs on both sides before the next, because both may have made the same rename.
@@ -309,7 +309,9 @@ def join_rows(
     return matching
 
 
-def _joined(matching: Matching, side: int, pairs: list[tuple[Row, Row, Evidence]]) -> Matching:
+def _joined(
+    matching: ListMatching, side: int, pairs: list[tuple[Row, Row, Evidence]]
+) -> ListMatching:
     """Combine old rows with rows that `side` added. Only a local rename changes the segment."""
     segments = dict(zip(matching.rows, matching.segments, strict=True))
     rows, evidence = {s: row for row, s in segments.items()}, dict(matching.evidence)
@@ -324,8 +326,8 @@ def _joined(matching: Matching, side: int, pairs: list[tuple[Row, Row, Evidence]
 
 
 def match_substituted(
-    matching: Matching, merged: Matching | None, blank: Matching | None
-) -> Matching:
+    matching: ListMatching, merged: ListMatching | None, blank: ListMatching | None
+) -> ListMatching:
     """Combine three matchings of a list whose keys depend on setters.
 
     `merged` uses the merged setter values and is the most reliable. `matching` (the values as
@@ -346,12 +348,12 @@ def match_substituted(
 
 
 def join_renamed(
-    matching: Matching,
+    matching: ListMatching,
     items: Items,
     sides: SlotSides,
     keys: Collection[str],
     in_use: Collection[Keyed] = (),
-) -> Matching:
+) -> ListMatching:
     """Follow renamed items by their non-key fields, unless a reference would be left dangling."""
 
     def is_unreferenced(row: Row, old: Value, new: Value) -> bool:

@@ -20,7 +20,7 @@ from pkgupdate.matching.scores import by_alignment
 from pkgupdate.merge.match import cli_flags
 from pkgupdate.merge.match.inferred_keys import InferredKey, infer_key
 from pkgupdate.merge.match.item_names import by_identity, by_name, profile
-from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, Matching, Respelled, Row
+from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Respelled, Row
 from pkgupdate.merge.match.same_item import extends_list, keeps_identity, resembles
 from pkgupdate.merge.match.similarity import are_unrelated, is_file, similarity
 from pkgupdate.merge.match.split_join import find_joined
@@ -325,7 +325,7 @@ ADDITION_PASSES: Final[tuple[Pass[AdditionMatcher, int], ...]] = (
 
 def match_items(
     items: Items, compare: Similarity = similarity, names: Names = _NO_NAMES
-) -> Matching:
+) -> ListMatching:
     """Match unkeyed items. A flag and its value (`-n`, `shop`) count as one item, `-n=shop`."""
     flags = set() if any(names) else cli_flags.flags_with_values(items)
     if not flags:
@@ -343,10 +343,10 @@ def match_items(
             respelled.append(Respelled(rows[-2], rows[-1], Sides(*texts)))
     evidence: dict[tuple[int, int | None], Evidence]
     evidence = {(s, k): found for (s, i), found in joined.evidence.items() for k in words[s][i]}
-    return Matching(rows, [], evidence).by_position()._replace(respelled=tuple(respelled))
+    return ListMatching(rows, [], evidence).by_position()._replace(respelled=tuple(respelled))
 
 
-def _match(items: Items, compare: Similarity, names: Names) -> Matching:
+def _match(items: Items, compare: Similarity, names: Names) -> ListMatching:
     frozen = items.map(lambda side: [*map(freeze, side)])
     upstream, local = (
         SideMatcher(items, frozen, names, side, compare).run(SIDE_PASSES)
@@ -363,7 +363,7 @@ def _match(items: Items, compare: Similarity, names: Names) -> Matching:
     evidence: dict[tuple[int, int | None], Evidence] = {}
     for side, m in ((UPSTREAM, upstream), (LOCAL, local), (UPSTREAM, added)):
         evidence |= {(side, y): m.evidence[x] for x, y in m.pairs.items()}
-    return Matching(rows, [], evidence).by_position()
+    return ListMatching(rows, [], evidence).by_position()
 
 
 def replaces_all(items: Items, rows: list[Row], names: Names = _NO_NAMES) -> bool:

@@ -43,7 +43,7 @@ class Respelled(NamedTuple):
         return slots._replace(original=slots.local if local == original else MISSING)
 
 
-class Matching(NamedTuple):
+class ListMatching(NamedTuple):
     """The rows of a list, and the path segment of each."""
 
     rows: list[Row]
@@ -93,9 +93,9 @@ class Matching(NamedTuple):
                 index = value.local
         return index
 
-    def by_position(self) -> Matching:
+    def by_position(self) -> ListMatching:
         """Address the items by local position, or by a foreign one if local lacks them."""
-        return Matching(self.rows, [*map(_position, self.rows)], self.evidence)
+        return ListMatching(self.rows, [*map(_position, self.rows)], self.evidence)
 
 
 def _position(row: Row) -> Segment:

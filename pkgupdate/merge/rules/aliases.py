@@ -26,7 +26,7 @@ from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.rules.anchors import (
     MERGE_KEY,
     AnchorIndex,
-    Resolved,
+    ResolvedData,
     Route,
     merged_fields,
     without_merge_keys,
@@ -49,7 +49,7 @@ class _Attempt(NamedTuple):
 
     expanded: list[_Expansion]
     decisions: list[Decision]
-    resolved: Resolved
+    resolved: ResolvedData
     collisions: int
 
     def is_equivalent(self, other: _Attempt) -> bool:
@@ -89,7 +89,7 @@ def expand_unsafe_aliases(
         assert local is not None
         decisions = merge(copies) if expanded else found
         collisions = sum(decision.kind is Kind.COLLISION for decision in decisions)
-        resolved = Resolved(apply_to_data(local, _edits(decisions)))
+        resolved = ResolvedData(apply_to_data(local, _edits(decisions)))
         if local is not documents.local:
             copy = OnCopy(local)
             decisions = [d._replace(edits=(copy, *d.edits)) if d.edits else d for d in decisions]
@@ -293,7 +293,7 @@ def _store_merged_values(
 ) -> None:
     """Store the result of the plain merge in each side's index."""
     intent = Intent(document, group_edits(edits))
-    merged = Resolved(intent.data())
+    merged = ResolvedData(intent.data())
     for side in indexes:
         side.merged = merged
         for aliases in side.aliases.values():

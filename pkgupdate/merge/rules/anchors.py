@@ -29,7 +29,7 @@ Route: TypeAlias = "tuple[Value | None, ...]"
 MERGE_KEY: Final = Typed("merge", "<<")
 
 
-class Resolved:
+class ResolvedData:
     """The data of a document with `<<` merge keys resolved."""
 
     def __init__(self, value: Value) -> None:
@@ -68,7 +68,7 @@ class AnchorIndex:
         self.aliases: dict[Route, dict[Route, Alias]] = {}
         self.overrides: dict[int, Value] = {}
         self.paths: dict[Route, Path] = {}
-        self.merged = Resolved(NULL)
+        self.merged = ResolvedData(NULL)
         self.merged_values: dict[int, Value] = {}
         self._places: dict[Route, list[tuple[Collection, int]]] = {}
         self._names: dict[int, Route] = {}

@@ -10,7 +10,7 @@ from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.merge.comments.attachment import EntryId
 from pkgupdate.merge.decisions import Rule, Subject
 from pkgupdate.merge.match.lists import match, match_substituted
-from pkgupdate.merge.match.rows import Matching
+from pkgupdate.merge.match.rows import ListMatching
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.embedded import Combined, MergeData
 from pkgupdate.merge.rules.in_use import mounts_in
@@ -89,7 +89,7 @@ class Node(NamedTuple):
         )
         return frozenset(name for value in retained for name in mounts_in(value))
 
-    def match_items(self) -> Matching | None:
+    def match_items(self) -> ListMatching | None:
         """Match list items, retrying with setters substituted if some remain unmatched."""
         how = self.schema, self.record.policy.refinements, self.retained_mounts()
         matching = match(self.sides, *how)

@@ -19,7 +19,7 @@ from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import Content, DeleteEntry, Edit, FromData, FromEntry, SetValue
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.match.maps import Fields, fields_of
-from pkgupdate.merge.match.rows import Matching, positions, slots_of
+from pkgupdate.merge.match.rows import ListMatching, positions, slots_of
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.rules.setters import edited_by_upstream
@@ -179,7 +179,7 @@ def report_as_open(record: Record, first: int) -> None:
             record.decisions[i] = decision._replace(rule=Rule.FREE_KEYS)
 
 
-def restore_entries(node: Node, matching: Matching | None) -> None:
+def restore_entries(node: Node, matching: ListMatching | None) -> None:
     """Recreate a locally deleted map or list from the entries that upstream added."""
     (record, _, substitution, *_), sides, _, path, _, insertion_point = node
     _, upstream, local = sides
@@ -207,7 +207,7 @@ def restore_entries(node: Node, matching: Matching | None) -> None:
 
 
 def _entries(
-    sides: SlotSides, matching: Matching | None
+    sides: SlotSides, matching: ListMatching | None
 ) -> Iterator[tuple[Segment, Slot | Missing, Slot]]:
     """Yield the path segment, original slot and upstream slot of each upstream entry."""
     found: list[tuple[Segment, SlotSides]]

@@ -8,7 +8,7 @@ from typing import Final, Literal, NamedTuple
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.judge import Allowed
 from pkgupdate.merge.match.maps import repeated_key_error, repeats_key
-from pkgupdate.merge.match.rows import Matching
+from pkgupdate.merge.match.rows import ListMatching
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.rules import maps
 from pkgupdate.merge.rules.context import Node
@@ -28,7 +28,7 @@ class Shape(NamedTuple):
     """
 
     by: Literal["skip", "atomic", "fields", "remnant", "items", "custom", "restore"]
-    matching: Matching | None = None
+    matching: ListMatching | None = None
     collision: Rule = Rule.EDIT_EDIT
     is_open: bool = False
 

@@ -37,7 +37,7 @@ from pkgupdate.references.image_ref import parse_image
 from pkgupdate.schema import Schema
 
 
-class Group(NamedTuple):
+class FieldGroup(NamedTuple):
     """Fields that come from one side. `merge_rules.toml` describes the first four attributes.
 
     winner: the side to take without a collision.
@@ -63,10 +63,10 @@ FUNCTION: Final = "KptFunction"
 
 
 @cache
-def unions_of(type_name: str) -> tuple[Group, ...]:
+def unions_of(type_name: str) -> tuple[FieldGroup, ...]:
     """Return the field groups that the profile declares for a type."""
     return tuple(
-        Group(
+        FieldGroup(
             frozenset(row.get("fields", ())),
             frozenset(row.get("except", ())),
             row.get("default_type"),
@@ -106,29 +106,29 @@ def merge_exclusive(
     return decided
 
 
-def _groups(fields: Fields, schema: Schema) -> tuple[Group, ...]:
+def _groups(fields: Fields, schema: Schema) -> tuple[FieldGroup, ...]:
     if widened := _widened_rbac_lists(fields.data):
-        return (Group(widened, together=True, about="one rule"),)
+        return (FieldGroup(widened, together=True, about="one rule"),)
     runs_scripts = {has_script([*_command_line(data)]) for data in fields.data[1:]}
     command = frozenset(profiles.names("merge_rules", "command_line"))
     # A shell script and the flags of a program cannot be mixed.
-    program = (Group(command, together=True),) if len(runs_scripts) > 1 else ()
+    program = (FieldGroup(command, together=True),) if len(runs_scripts) > 1 else ()
     if schema.type_name == FUNCTION:
         return tuple(_with_tag(group, fields.data) for group in unions_of(FUNCTION))
     if schema.shape == "struct":
         return program + unions_of(schema.type_name)
     return program + tuple(
-        Group(present, together=True, winner=winner, about=about, result=result)
+        FieldGroup(present, together=True, winner=winner, about=about, result=result)
         for names, winner, about, result in image_field_groups(fields.data)
         if (present := names.intersection(fields.keys)) and (len(present) > 1 or winner or about)
     )
 
 
-def _with_tag(group: Group, functions: Sides[dict[Value, Value]]) -> Group:
+def _with_tag(group: FieldGroup, functions: Sides[dict[Value, Value]]) -> FieldGroup:
     """Join `tag` to `image` if a side changed the version in `image`, which `tag` overrides."""
     versions = {image.version for f in functions if (image := parse_image(f.get("image")))}
     if group.has("image") and len(versions) > 1 and any("tag" in f for f in functions):
-        return Group(group.fields | {"tag"}, together=True)
+        return FieldGroup(group.fields | {"tag"}, together=True)
     return group
 
 
@@ -164,7 +164,7 @@ def _allows_more(new: Value | None, *others: Value | None) -> bool:
     return "*" not in known and (not items or any(item not in known for item in items))
 
 
-def _propose(group: Group, parts: Sides[dict[Value, Value]]) -> tuple[Outcome, str] | None:
+def _propose(group: FieldGroup, parts: Sides[dict[Value, Value]]) -> tuple[Outcome, str] | None:
     """Return the outcome and note for a group; None if its fields can be merged one by one."""
     is_typed = group.default_type is not None
     types = parts.map(lambda part: key_text(part.get("type", group.default_type or "")))
@@ -185,7 +185,7 @@ def _propose(group: Group, parts: Sides[dict[Value, Value]]) -> tuple[Outcome, s
     return outcome, f"{note} of {group.about}" if group.about else note
 
 
-def _can_mix(group: Group, parts: Sides[dict[Value, Value]]) -> bool:
+def _can_mix(group: FieldGroup, parts: Sides[dict[Value, Value]]) -> bool:
     """Return whether a merge by field is certain to give one side's version of the group."""
     _, upstream, local = parts
     is_close = upstream.keys() == local.keys() and sum(upstream[k] != local[k] for k in local) < 2
@@ -212,7 +212,9 @@ def _restriction_at(
     return ASKED
 
 
-def _edits(fields: Fields, group: Group, result: MaybeValue, is_custom: bool) -> tuple[Edit, ...]:
+def _edits(
+    fields: Fields, group: FieldGroup, result: MaybeValue, is_custom: bool
+) -> tuple[Edit, ...]:
     """Return the edits that set the group's local fields to `result`."""
     wanted = result if isinstance(result, dict) else {}
     edits: list[Edit] = []

@@ -15,8 +15,8 @@ from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.three_way import contested
 from pkgupdate.package.combine.files import FileMerger
 from pkgupdate.package.combine.stage import Draft
-from pkgupdate.package.load.sources import path_in
 from pkgupdate.package.load.stage import Loaded
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import FileState
 from pkgupdate.references.fields import values
 

@@ -34,10 +34,10 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
 from pkgupdate.package.combine.resources import Merged
 from pkgupdate.package.load.document_text import has_own_margins
-from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.headers import comment_lines, own_comments_on_top
-from pkgupdate.package.load.sources import Sources
 from pkgupdate.package.match.resources import Unit
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.sources import PackageVersions
 from pkgupdate.regex import regex
 
 
@@ -49,7 +49,9 @@ def with_documents(stream: Stream, texts: Mapping[int, str]) -> bytes:
     return text.encode("utf-8")
 
 
-def follow_files(merged: Sequence[Merged], sources: Sources, policy: Policy) -> list[Merged]:
+def follow_files(
+    merged: Sequence[Merged], sources: PackageVersions, policy: Policy
+) -> list[Merged]:
     """Move locally added documents along with a file that upstream renamed.
 
     Heuristic: a file was renamed if it is gone and over half of its documents are in one new file.
@@ -96,7 +98,9 @@ class Joined(NamedTuple):
     decisions: list[Decision]
 
 
-def lay_out(merged: Sequence[Merged], sources: Sources, policy: Policy) -> dict[str, Joined | None]:
+def lay_out(
+    merged: Sequence[Merged], sources: PackageVersions, policy: Policy
+) -> dict[str, Joined | None]:
     """Build every file that gains or loses documents. None marks a deleted file."""
     by_path: dict[str, list[Merged]] = defaultdict(list)
     occupied = {item.path for item in merged if item.text is not None}
@@ -122,7 +126,7 @@ def lay_out(merged: Sequence[Merged], sources: Sources, policy: Policy) -> dict[
     return files
 
 
-def _with_local_header(item: Merged, occupied: set[str], sources: Sources) -> Merged:
+def _with_local_header(item: Merged, occupied: set[str], sources: PackageVersions) -> Merged:
     """Move the local header comments of a dissolved file along with its first document."""
     original, upstream, local = item.unit
     if not (original and upstream and local and item.text) or local.index or local.path in occupied:
@@ -138,7 +142,7 @@ def _with_local_header(item: Merged, occupied: set[str], sources: Sources) -> Me
 
 
 def _with_upstream_layout(
-    path: str, joined: Joined, items: Sequence[Merged], sources: Sources
+    path: str, joined: Joined, items: Sequence[Merged], sources: PackageVersions
 ) -> Joined:
     """Use upstream's bytes if the file was unedited and only layout and order would differ."""
     upstream, header = sources.upstream.body(path), sources.upstream.header(path)
@@ -159,7 +163,7 @@ def _with_upstream_layout(
 
 
 def _with_comments(
-    path: str, joined: Joined, items: Sequence[Merged], sources: Sources, policy: Policy
+    path: str, joined: Joined, items: Sequence[Merged], sources: PackageVersions, policy: Policy
 ) -> Joined:
     """Place comments as a line merge of the file does, where that is unambiguous."""
     texts = sources.map(lambda source: source.text(path) or "")
@@ -208,7 +212,7 @@ def _bare(document: str) -> list[str]:
 
 
 def with_confirmed_comments(
-    merged: Sequence[Merged], files: Mapping[str, Joined | None], sources: Sources
+    merged: Sequence[Merged], files: Mapping[str, Joined | None], sources: PackageVersions
 ) -> list[Merged]:
     """Correct the decisions to describe the comments in the assembled `files`.
 
@@ -234,7 +238,7 @@ def with_confirmed_comments(
 
 
 def _with_header(
-    path: str, joined: Joined, items: list[Merged], sources: Sources, policy: Policy
+    path: str, joined: Joined, items: list[Merged], sources: PackageVersions, policy: Policy
 ) -> Joined:
     """Prepend the merged header to a file."""
     first, places = _header_paths(path, items, sources)
@@ -267,7 +271,9 @@ def _with_header(
     return _below(start + text, joined, record.decisions)
 
 
-def _header_paths(path: str, items: list[Merged], sources: Sources) -> tuple[Unit, list[str]]:
+def _header_paths(
+    path: str, items: list[Merged], sources: PackageVersions
+) -> tuple[Unit, list[str]]:
     """Return a file's first resource, and the file that holds its header in each version."""
     none: Unit = Sides(None, None, None)
     first = next((i.unit for i in items if _is_first(i.unit, path)), none)
@@ -292,7 +298,7 @@ def _render_header(result: Sequence[str], headers: Sides[str], body: str) -> str
     return text.replace("\r\n", "\n").replace("\n", newline_of(texts.local or body))
 
 
-def _has_lost_subject(path: str, items: list[Merged], sources: Sources) -> bool:
+def _has_lost_subject(path: str, items: list[Merged], sources: PackageVersions) -> bool:
     """Return whether the header describes the file's only document, which has left the file.
 
     Heuristic: it does not if it is a licence, also heads other files, or was edited.
@@ -347,7 +353,7 @@ def _gap_below(header: str) -> str:
 
 
 def _changed_file(
-    path: str, stream: Stream, items: list[Merged], sources: Sources
+    path: str, stream: Stream, items: list[Merged], sources: PackageVersions
 ) -> Joined | None:
     replacements: dict[int, str | None] = {}
     decided: dict[int, str | None] = {}
@@ -381,7 +387,7 @@ def _is_left_empty(
     stream: Stream,
     replacements: dict[int, str | None],
     items: list[Merged],
-    sources: Sources,
+    sources: PackageVersions,
 ) -> bool:
     """Return whether a file lost its last document and has no local comments left."""
     if None not in replacements.values():

@@ -25,9 +25,9 @@ from pkgupdate.document.write.render import dedented, reads_as_json
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, FreeValue
 from pkgupdate.merge.slots import Slot
-from pkgupdate.package.load.identity import identity_of
 from pkgupdate.package.load.locate import slot_at
-from pkgupdate.package.load.sources import Source
+from pkgupdate.package.model.identity import identity_of
+from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.package.tree import FileState
 from pkgupdate.package.write_check import check_write
 
@@ -48,7 +48,7 @@ def written_at(text: str, decision: Decision, value: MaybeValue) -> str:
 
 def write_manual_values(
     results: MutableMapping[str, FileState | None],
-    local: Source,
+    local: PackageVersion,
     decisions: Sequence[Decision],
     choices: Mapping[DecisionKey, Choice],
 ) -> list[Decision]:

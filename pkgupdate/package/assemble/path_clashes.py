@@ -14,8 +14,8 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import contested
 from pkgupdate.package.load.resource_index import LocalFinder
-from pkgupdate.package.load.sources import ancestors
 from pkgupdate.package.load.stage import Loaded
+from pkgupdate.package.model.sources import ancestors
 from pkgupdate.package.tree import FileState
 
 

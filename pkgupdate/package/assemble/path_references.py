@@ -28,12 +28,12 @@ from pkgupdate.package.assemble.layout import with_documents
 from pkgupdate.package.combine.apply import apply_decisions
 from pkgupdate.package.combine.kustomizations import RenamedEntries
 from pkgupdate.package.combine.stage import Draft
-from pkgupdate.package.load.file_types import is_kustomization
-from pkgupdate.package.load.identity import identity_of_part
-from pkgupdate.package.load.sources import folders_of, new_path, old_path
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.directories import Successors
 from pkgupdate.package.match.stage import Matched
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.sources import folders_of, new_path, old_path
 from pkgupdate.package.tree import FileState
 from pkgupdate.package.write_check import check_write
 from pkgupdate.references.files import NamedFile, entries_in, relative

@@ -12,18 +12,18 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.combine.files import FileMerger
 from pkgupdate.package.combine.stage import Draft
-from pkgupdate.package.load.file_types import (
+from pkgupdate.package.load.stage import Loaded
+from pkgupdate.package.match.directories import find_left_behind, guess_around
+from pkgupdate.package.match.files import judge_move, refusal
+from pkgupdate.package.match.stage import Matched
+from pkgupdate.package.model.file_types import (
     NotMergeable,
     Reason,
     Route,
     is_kustomization,
     route_of,
 )
-from pkgupdate.package.load.sources import Sources, folders_of, path_in
-from pkgupdate.package.load.stage import Loaded
-from pkgupdate.package.match.directories import find_left_behind, guess_around
-from pkgupdate.package.match.files import judge_move, refusal
-from pkgupdate.package.match.stage import Matched
+from pkgupdate.package.model.sources import PackageVersions, folders_of, path_in
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.write_check import check_write
 
@@ -68,7 +68,7 @@ def _follow_references(loaded: Loaded, matched: Matched, draft: Draft) -> None:
         keep_function_configs(pipelines, loaded, draft)
 
 
-def _pipelines_at_risk(sources: Sources, draft: Draft) -> list[str]:
+def _pipelines_at_risk(sources: PackageVersions, draft: Draft) -> list[str]:
     """Return the Kptfiles that use `configPath` and enclose a file that the result lacks."""
     _, upstream, local = sources
     lost = (p for p in local.paths | upstream.paths if not draft.files.get(p, p in local.paths))
@@ -100,7 +100,7 @@ def _lay_out_resources(loaded: Loaded, draft: Draft) -> None:
         draft.files[path] = FileState(kind, content, file.documents)
 
 
-def _require_json(path: str, content: bytes, sources: Sources) -> None:
+def _require_json(path: str, content: bytes, sources: PackageVersions) -> None:
     """Raise NotMergeable if merging, rather than one of the sides, produced invalid JSON."""
     original, upstream, local = sources.map(lambda source: source.state(path))
     if local:
@@ -159,7 +159,7 @@ def _merge_moved_setters(kptfile: str, loaded: Loaded, draft: Draft) -> None:
         draft.decisions.extend(decisions)
 
 
-def file_changes(sources: Sources, draft: Draft) -> list[FileChange]:
+def file_changes(sources: PackageVersions, draft: Draft) -> list[FileChange]:
     """List the results that differ from the local files, deletions first."""
     changes = []
     moved_from = {d.new_path: d.file for d in draft.decisions if d.new_path}
@@ -171,7 +171,9 @@ def file_changes(sources: Sources, draft: Draft) -> list[FileChange]:
     return sorted(changes, key=lambda change: change.after is not None)
 
 
-def _with_local_encoding(old: str, path: str, state: FileState, sources: Sources) -> FileState:
+def _with_local_encoding(
+    old: str, path: str, state: FileState, sources: PackageVersions
+) -> FileState:
     """Give a merged file the encoding of the local file `old`, unless it is taken whole."""
     original, upstream, local = sources
     before = local.state_before(old)

@@ -15,8 +15,8 @@ from pkgupdate.document.stream import Part, Stream
 from pkgupdate.merge.decisions import Decision, Place
 from pkgupdate.package.checks.excerpts import abridged, essence, excerpt, list_items
 from pkgupdate.package.checks.resources import ResourceChanges, resource_changes
-from pkgupdate.package.load.file_types import is_kustomization
-from pkgupdate.package.load.identity import identity_of_part
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.paths import Path
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import values
@@ -28,8 +28,8 @@ if TYPE_CHECKING:
     from pkgupdate.package.combine.resources import Merged
     from pkgupdate.package.load.resource_index import LocalFinder
     from pkgupdate.package.load.setters import PackageSetters
-    from pkgupdate.package.load.sources import Sources
     from pkgupdate.package.match.directories import Successors
+    from pkgupdate.package.model.sources import PackageVersions
     from pkgupdate.package.tree import FileState
 
 MAX_VERSIONS = 8
@@ -59,7 +59,7 @@ class CheckContext:
     reported: the detector and the file of each earlier finding.
     """
 
-    sources: Sources
+    sources: PackageVersions
     policy: Policy
     results: Mapping[str, FileState | None]
     changes: Sequence[FileChange]

@@ -12,8 +12,8 @@ from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.load.file_types import is_kustomization
-from pkgupdate.references.index import Reference, ReferenceIndex, Target
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.references.index import PortTarget, Reference, ReferenceIndex
 from pkgupdate.regex import regex
 
 # Text filters that spare most updates from parsing anything.
@@ -38,7 +38,7 @@ class _Resolver:
         texts = map(index.text, filter(is_kustomization, index.paths))
         self._added = {label for text in texts for label in _LABEL.findall(text)}
 
-    def targets(self, ref: Reference) -> list[Target]:
+    def targets(self, ref: Reference) -> list[PortTarget]:
         return self.index.resolve(ref._replace(labels=ref.labels - self._added))
 
     def resolves(self, ref: Reference) -> bool:
@@ -91,7 +91,7 @@ def _labels(blocks: Pattern[str], texts: Iterable[str]) -> Counter[tuple[str, st
     return Counter(label for block in found for label in _LABEL.findall(block))
 
 
-def _port_message(ref: Reference, targets: list[Target]) -> str:
+def _port_message(ref: Reference, targets: list[PortTarget]) -> str:
     if not targets:
         return f"references {ref.kind} `{ref.name}`, which this update removes"
     owner, ports = targets[0].owner, sorted({port for target in targets for port in target.ports})
@@ -99,7 +99,7 @@ def _port_message(ref: Reference, targets: list[Target]) -> str:
     return f"{owner.kind} {owner.name} no longer has port {ref.port}{others}"
 
 
-def _selector_message(ref: Reference, old: Target, result: ReferenceIndex) -> str:
+def _selector_message(ref: Reference, old: PortTarget, result: ReferenceIndex) -> str:
     new = [dict(target.labels) for target in result.targets if target.owner.id == old.owner.id]
     labels = [f"{key}: {new[0][key]}" for key, _ in sorted(ref.labels) if new and key in new[0]]
     state = (

@@ -14,7 +14,7 @@ from pkgupdate.package.checks.patches import patches_in
 from pkgupdate.paths import Path
 from pkgupdate.references.fields import get, values
 from pkgupdate.references.index import Manifest, ReferenceIndex
-from pkgupdate.references.items import Item, defined_items, item_references, item_types
+from pkgupdate.references.items import ReferencedItem, defined_items, item_references, item_types
 from pkgupdate.regex import regex
 
 _CONTAINER: Final = "container"
@@ -23,14 +23,14 @@ _NAME: Final = regex(r"name[\"']?: *[\"']?([\w.-]+)")
 
 _Workload: TypeAlias = tuple[str, str]
 """A kind and a name."""
-_Items: TypeAlias = dict[Place, tuple[list[tuple[Path, Item]], set[Item]]]
+_Items: TypeAlias = dict[Place, tuple[list[tuple[Path, ReferencedItem]], set[ReferencedItem]]]
 """The references and the definitions of each document."""
 
 
 def items(ctx: CheckContext) -> Iterator[Finding]:
     """Report a dangling reference within a document if it resolves on every side that has it."""
 
-    def resolutions(side: _Items, place: Place, item: Item) -> set[bool]:
+    def resolutions(side: _Items, place: Place, item: ReferencedItem) -> set[bool]:
         return {
             item in defined
             for other, (references, defined) in side.items()

@@ -9,10 +9,10 @@ from pkgupdate.matching.scores import similarity
 from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.merge.decisions import Kind, Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations
-from pkgupdate.package.load.file_types import Route, is_kustomization, route_of
 from pkgupdate.package.load.resource_index import resources_of
-from pkgupdate.package.load.sources import old_path
 from pkgupdate.package.match.paths import are_variants
+from pkgupdate.package.model.file_types import Route, is_kustomization, route_of
+from pkgupdate.package.model.sources import old_path
 from pkgupdate.references.files import files_named_in
 from pkgupdate.references.index import ReferenceIndex
 

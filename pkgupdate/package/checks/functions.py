@@ -14,7 +14,7 @@ from pkgupdate.merge.rules.setter_patterns import MARK, fillable
 from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split
 from pkgupdate.package.load.setters import FUNCTION, setters_given
-from pkgupdate.package.load.sources import below, folders_of, path_in
+from pkgupdate.package.model.sources import below, folders_of, path_in
 from pkgupdate.references.fields import get, select
 from pkgupdate.references.index import ReferenceIndex
 

@@ -8,7 +8,7 @@ from typing import Any, Final, TypeAlias
 
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding
-from pkgupdate.package.load.sources import below, folders_of, path_in
+from pkgupdate.package.model.sources import below, folders_of, path_in
 from pkgupdate.paths import format_path
 from pkgupdate.references.index import ReferenceIndex
 from pkgupdate.regex import regex

@@ -10,7 +10,7 @@ from typing import Any, Final, NamedTuple, Self
 from pkgupdate.document.values import Missing
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations, place_of
-from pkgupdate.package.load.file_types import Route, is_kustomization, route_of
+from pkgupdate.package.model.file_types import Route, is_kustomization, route_of
 from pkgupdate.paths import Keyed
 from pkgupdate.references.fields import values
 from pkgupdate.references.image_fields import (

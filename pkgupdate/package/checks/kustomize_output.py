@@ -10,8 +10,8 @@ from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations, place_of
 from pkgupdate.package.checks.files import newly_unlisted
 from pkgupdate.package.checks.patches import is_patch
-from pkgupdate.package.load.file_types import is_kustomization
-from pkgupdate.package.load.sources import path_in
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.fields import get, values
 from pkgupdate.references.index import Labels, Manifest, ReferenceIndex, labels_at
 

@@ -8,7 +8,7 @@ from typing import Final
 
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
-from pkgupdate.package.load.sources import folders_of, path_in
+from pkgupdate.package.model.sources import folders_of, path_in
 from pkgupdate.references.index import ReferenceIndex
 from pkgupdate.regex import regex
 

@@ -10,7 +10,7 @@ from typing import Any, Final
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations, split
-from pkgupdate.package.load.sources import ancestors, path_in
+from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.references.fields import get, values
 from pkgupdate.references.index import Manifest, ReferenceIndex
 from pkgupdate.regex import regex

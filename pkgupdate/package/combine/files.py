@@ -16,9 +16,9 @@ from pkgupdate.merge.judge import Allowed, Case, Restriction, Verdict, applied_p
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome, contested, decide
-from pkgupdate.package.load.file_types import Content, Route, content_of, route_of
 from pkgupdate.package.load.normalize import is_file_unchanged, is_marked
-from pkgupdate.package.load.sources import Sources
+from pkgupdate.package.model.file_types import Content, Route, content_of, route_of
+from pkgupdate.package.model.sources import PackageVersions
 from pkgupdate.package.tree import FileEntry, FileKind, FileState, fingerprint
 
 if TYPE_CHECKING:
@@ -36,7 +36,7 @@ class FileMerge(NamedTuple):
 class FileMerger:
     """Merges files under one policy."""
 
-    def __init__(self, sources: Sources, policy: Policy) -> None:
+    def __init__(self, sources: PackageVersions, policy: Policy) -> None:
         self._sources = sources
         self._policy = policy
 

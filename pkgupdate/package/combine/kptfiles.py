@@ -20,12 +20,12 @@ from pkgupdate.merge.three_way import contested, decide
 from pkgupdate.package.combine.files import FileMerge, FileMerger
 from pkgupdate.package.load.normalize import is_file_unchanged
 from pkgupdate.package.load.setters import moved_setters
-from pkgupdate.package.load.sources import Source, Sources
+from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 from pkgupdate.package.tree import FileKind, FileState
 
 
 def merge_kptfile(
-    path: str, sources: Sources, files: FileMerger, policy: Policy, *, is_fork: bool
+    path: str, sources: PackageVersions, files: FileMerger, policy: Policy, *, is_fork: bool
 ) -> FileMerge:
     """Merge the Kptfile at `path`.
 
@@ -57,7 +57,12 @@ def merge_kptfile(
 
 
 def _merge_fields(
-    path: str, local: FileState, sources: Sources, files: FileMerger, policy: Policy, is_fork: bool
+    path: str,
+    local: FileState,
+    sources: PackageVersions,
+    files: FileMerger,
+    policy: Policy,
+    is_fork: bool,
 ) -> FileMerge:
     is_root = is_fork and path == KPTFILE
     try:
@@ -91,7 +96,7 @@ def _merge_fields(
     return FileMerge(path, FileState.whole(kind, content.encode()), [*decisions, *modes])
 
 
-def _with_own_fields(path: str, sources: Sources) -> bytes | None:
+def _with_own_fields(path: str, sources: PackageVersions) -> bytes | None:
     """Return upstream's Kptfile with the fork's own fields; None if either is invalid."""
     try:
         upstream, local = (_document(source, path) for source in sources[1:])
@@ -101,7 +106,7 @@ def _with_own_fields(path: str, sources: Sources) -> bytes | None:
         return None
 
 
-def _document(source: Source, path: str) -> Document | None:
+def _document(source: PackageVersion, path: str) -> Document | None:
     if source.entry(path) is None:
         return None
     text = source.text(path)

@@ -17,12 +17,12 @@ from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import DeleteEntry, Edit, FromData, SetValue
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.load.file_types import is_kustomization
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.load.sources import new_path, old_path
 from pkgupdate.package.match.directories import Successors
 from pkgupdate.package.match.resources import Unit
 from pkgupdate.package.match.stage import Matched
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.sources import new_path, old_path
 from pkgupdate.paths import Path
 from pkgupdate.references.files import entries_in, relative
 
@@ -66,15 +66,15 @@ def with_final_paths(
     kept: files that upstream deleted and the merge keeps.
     folders: locally renamed directories, already applied to the units.
     """
-    files = [_File(*paths, end) for paths, end, _ in matched.moves]
-    files += (_File(path, None, path, path) for path in kept)
+    files = [_FilePaths(*paths, end) for paths, end, _ in matched.moves]
+    files += (_FilePaths(path, None, path, path) for path in kept)
     before: dict[str, set[str | None]] = defaultdict(set)
     later: dict[str, set[str | None]] = defaultdict(set)
     for unit in matched.units:
         original, upstream, local = unit
         if original and local:
             path = upstream.path if upstream else None
-            files.append(_File(original.path, path, local.path, place(unit)))
+            files.append(_FilePaths(original.path, path, local.path, place(unit)))
         elif upstream:
             later[upstream.path].add(upstream.path)
     for file in files:
@@ -90,7 +90,7 @@ def with_final_paths(
     ]
 
 
-class _File(NamedTuple):
+class _FilePaths(NamedTuple):
     """The paths of a file or resource. `end` is the final one; None if it is deleted."""
 
     original: str

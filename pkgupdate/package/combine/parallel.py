@@ -9,8 +9,8 @@ from pkgupdate.limits import MIN_PARALLEL_CHARACTERS
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.package.combine.resources import Merged, UnitMerger
 from pkgupdate.package.load.crds import PackageSchemas
-from pkgupdate.package.load.file_types import NotMergeable, Reason
 from pkgupdate.package.match.resources import Unit
+from pkgupdate.package.model.file_types import NotMergeable, Reason
 
 
 class _Outcome(NamedTuple):

@@ -46,7 +46,7 @@ from pkgupdate.merge.rules.setters import SUBSTITUTED, upstream_setters
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import Outcome, contested, decide
-from pkgupdate.merge.walk import Walk
+from pkgupdate.merge.walk import DocumentMerge
 from pkgupdate.package.combine.apply import apply_decisions
 from pkgupdate.package.combine.resource_changes import (
     case_of,
@@ -58,13 +58,6 @@ from pkgupdate.package.combine.resource_changes import (
     with_names,
 )
 from pkgupdate.package.load.document_text import core_text, cut_metadata, with_local_margins
-from pkgupdate.package.load.file_types import (
-    NotMergeable,
-    Reason,
-    Route,
-    duplicates_are_unchanged,
-    route_of,
-)
 from pkgupdate.package.load.headers import own_comments_on_top
 from pkgupdate.package.load.normalize import (
     fetch_marks,
@@ -81,6 +74,13 @@ from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.files import unfollowed_move_note
 from pkgupdate.package.match.resources import Unit
+from pkgupdate.package.model.file_types import (
+    NotMergeable,
+    Reason,
+    Route,
+    duplicates_are_unchanged,
+    route_of,
+)
 from pkgupdate.package.tree import fingerprint
 from pkgupdate.references.image_fields import count_images
 
@@ -411,7 +411,7 @@ class UnitMerger:
         place, policy = place_of(local, self._policy), self._policy
         if policy.choices:  # a merge looks for them more than once
             policy = replace(policy, choices=self._choices.get(place[:2], {}))
-        walk = Walk(
+        walk = DocumentMerge(
             documents,
             place,
             policy,

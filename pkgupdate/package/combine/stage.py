@@ -10,10 +10,10 @@ from pkgupdate.merge.match.guesses import marked, refused
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import contested
 from pkgupdate.package.combine.files import FileMerge, FileMerger
-from pkgupdate.package.load.file_types import Reason, Route, is_kustomization, route_of
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.files import judge_move, unfollowed_move_note
 from pkgupdate.package.match.stage import Matched
+from pkgupdate.package.model.file_types import Reason, Route, is_kustomization, route_of
 from pkgupdate.package.tree import FileState
 
 if TYPE_CHECKING:

@@ -9,9 +9,9 @@ from functools import cache, cached_property
 from pkgupdate.document.stream import Part
 from pkgupdate.document.values import to_plain
 from pkgupdate.errors import DocumentError
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.krmignore import Ignore
-from pkgupdate.package.load.sources import Source, Sources
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 from pkgupdate.package.tree import FileKind
 from pkgupdate.schema import Schema, SchemaEntry, SchemaSet
 from pkgupdate.schema.schema import Deferred
@@ -24,7 +24,7 @@ class PackageSchemas:
 
     def __init__(
         self,
-        sources: Sources,
+        sources: PackageVersions,
         changed: Iterable[str],
         ignore: Ignore,
         entries: Iterable[SchemaEntry],
@@ -75,7 +75,7 @@ class PackageSchemas:
                             found.setdefault(part.text, part)
         return list(found.values())
 
-    def _has_definitions(self, source: Source, path: str) -> bool:
+    def _has_definitions(self, source: PackageVersion, path: str) -> bool:
         if route_of(path) not in (Route.RESOURCES, Route.JSON) or self._ignore.covers(path):
             return False
         entry = source.entry(path)

@@ -10,9 +10,9 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Then
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.merge.policy_rules import KEEP_LOCAL
-from pkgupdate.package.load.file_types import Reason, duplicates_are_unchanged
 from pkgupdate.package.load.resource_index import resources_of
-from pkgupdate.package.load.sources import Sources
+from pkgupdate.package.model.file_types import Reason, duplicates_are_unchanged
+from pkgupdate.package.model.sources import PackageVersions
 from pkgupdate.regex import regex
 
 _FIELD = regex(r"""(?m)^[\s\ufeff-]*?["']?(kind|name)["']?:[^\S\n]*["']?([^\s"',]+)""")
@@ -34,7 +34,7 @@ def protections_in(path: str, content: bytes, policy: Policy) -> Iterator[str]:
             yield rule.name
 
 
-def why_no_fields(path: str, sources: Sources) -> str:
+def why_no_fields(path: str, sources: PackageVersions) -> str:
     """Return why some version of a file cannot be read field by field; empty if all can."""
     versions = []
     for source in (source for source in sources if path in source.paths):

@@ -11,10 +11,10 @@ from pkgupdate.document.stream import Stream, cut_header, has_marker, without_ma
 from pkgupdate.errors import DocumentError
 from pkgupdate.lines import lines_of
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.load.sources import Sources
+from pkgupdate.package.model.sources import PackageVersions
 
 
-def align_headers(sources: Sources, paths: Iterable[str]) -> None:
+def align_headers(sources: PackageVersions, paths: Iterable[str]) -> None:
     """Align the header boundaries of files that both sides changed."""
     for path in paths:
         if len({source.entry(path) for source in sources} - {None}) < len(sources):
@@ -79,7 +79,7 @@ def _opening(text: str) -> str:
     return line if line.startswith("-") else line.partition(":")[0]
 
 
-def own_comments_on_top(sources: Sources, original: str, local: str) -> Counter[str]:
+def own_comments_on_top(sources: PackageVersions, original: str, local: str) -> Counter[str]:
     """Return the header lines that local added, given the file's original and local paths."""
     before, now = sources.original.header(original), sources.local.header(local)
     return Counter(filter(None, comment_lines(now))) - Counter(comment_lines(before))

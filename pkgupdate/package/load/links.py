@@ -14,7 +14,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
 from pkgupdate.package.changes import FileChange
-from pkgupdate.package.load.sources import FilteredTree, Sources
+from pkgupdate.package.model.sources import FilteredTree, PackageVersions
 from pkgupdate.package.tree import FileKind, Tree
 from pkgupdate.printable import printable
 
@@ -74,7 +74,7 @@ def _without(tree: Tree, paths: Set[str]) -> Tree:
     return FilteredTree(tree, lambda path: path not in paths) if paths else tree
 
 
-def leave_submodules(sources: Sources) -> list[Decision]:
+def leave_submodules(sources: PackageVersions) -> list[Decision]:
     """Hide the submodules of both upstream versions, and report those of the new version."""
     for source in (sources.original, sources.upstream):
         entries = {path: source.entry(path) for path in source.paths}

@@ -32,15 +32,15 @@ from pkgupdate.merge.record import EditFilter
 from pkgupdate.merge.rules.setters import Setters, unsubstituted
 from pkgupdate.merge.slots import Slot, root_slot
 from pkgupdate.package.load.document_text import core_text
-from pkgupdate.package.load.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.paths import Path
 from pkgupdate.regex import regex
 from pkgupdate.secrets import may_hold_secret
 
 if TYPE_CHECKING:
     from pkgupdate.document.stream import Part
-    from pkgupdate.package.load.identity import Identity
-    from pkgupdate.package.load.sources import Sources
+    from pkgupdate.package.model.identity import Identity
+    from pkgupdate.package.model.sources import PackageVersions
 
 IDENTIFIER: Final = "internal.kpt.dev/upstream-identifier"
 """The annotation that only kpt adds, to every resource that it fetches."""
@@ -160,7 +160,7 @@ def note_on_deleted_comments(documents: Iterable[tuple[Part, Part]]) -> str:
 
 def is_file_unchanged(
     path: str,
-    sources: Sources,
+    sources: PackageVersions,
     *,
     with_comments: bool = True,
     ignoring: Sequence[EditFilter] = (),

@@ -14,7 +14,7 @@ from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, MaybeValue, Value, key_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.load.sources import Source, ancestors, path_in
+from pkgupdate.package.model.sources import PackageVersion, ancestors, path_in
 from pkgupdate.references.fields import get
 from pkgupdate.references.image_ref import image_name
 
@@ -23,7 +23,7 @@ Edits: TypeAlias = Set[tuple[str, str, str]]
 ANY: Final = "*"
 
 
-def pipeline_edits(local: Source, path: str) -> Edits:
+def pipeline_edits(local: PackageVersion, path: str) -> Edits:
     """Return the entries that the mutators of the packages around a file write."""
     edits: set[tuple[str, str, str]] = set()
     for directory in (*ancestors(path), ""):
@@ -50,7 +50,7 @@ def _written(function: str, config: Any) -> Iterator[tuple[str, str, str]]:
                 yield from ((parent, key_text(key), key_text(value)) for parent in row["names"])
 
 
-def _data(source: Source, path: str) -> Any:
+def _data(source: PackageVersion, path: str) -> Any:
     with suppress(DocumentError):
         if (stream := source.stream(path)) and stream.parts:
             return stream.parts[0].document.data

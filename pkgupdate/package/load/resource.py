@@ -13,8 +13,8 @@ from pkgupdate.matching.scores import Feature, Features
 from pkgupdate.merge.rules.setter_patterns import MARK, pattern_at
 from pkgupdate.merge.rules.setters import Setters, substitute_incoming
 from pkgupdate.package.load.document_text import core_text
-from pkgupdate.package.load.identity import Identity, identity_of_part, identity_when_fetched
 from pkgupdate.package.load.normalize import without_fetch_marks
+from pkgupdate.package.model.identity import Identity, identity_of_part, identity_when_fetched
 from pkgupdate.package.similarity import FILE, line_features, string_features, value_features
 from pkgupdate.regex import regex
 

@@ -7,27 +7,27 @@ from collections.abc import Iterator, Set
 from functools import cached_property
 
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import Identity
-from pkgupdate.package.load.krmignore import Ignore
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.load.sources import Source, Sources, ancestors, path_in
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import Identity
+from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.sources import PackageVersion, PackageVersions, ancestors, path_in
 from pkgupdate.package.tree import FileKind
 
 
-def resources_of(source: Source, path: str) -> list[Resource]:
+def resources_of(source: PackageVersion, path: str) -> list[Resource]:
     """Return a file's documents, including empty ones; none if it is missing or binary."""
     stream = source.body(path)
     return [Resource(path, i, part) for i, part in enumerate(stream.parts if stream else ())]
 
 
-def unnamed_in(source: Source, path: str) -> set[Identity | None]:
+def unnamed_in(source: PackageVersion, path: str) -> set[Identity | None]:
     """Return the kinds of a file's unnamed resources, and None for non-KRM documents."""
     documents = (r for r in resources_of(source, path) if not r.part.is_empty)
     return {r.identity for r in documents if not r.identity or not r.identity.is_named}
 
 
-def _package_of(source: Source, path: str) -> str:
+def _package_of(source: PackageVersion, path: str) -> str:
     """Return the directory of the innermost package around a file; '' for the root."""
     folders = (f for f in ancestors(path) if path_in(f, KPTFILE) in source.paths)
     return next(folders, "")
@@ -36,7 +36,7 @@ def _package_of(source: Source, path: str) -> str:
 class LocalFinder:
     """Finds locally moved or added resources. Changed files are indexed lazily, by directory."""
 
-    def __init__(self, sources: Sources, ignore: Ignore) -> None:
+    def __init__(self, sources: PackageVersions, ignore: Ignore) -> None:
         self._sources = sources
         self._ignore = ignore
         self._index: dict[str | None, dict[Identity, list[Resource]]] = {}
@@ -101,7 +101,7 @@ class LocalFinder:
         is_for_functions = old.identity is not None and not old.identity.is_of_cluster
         return is_for_functions and _package_of(side, old.path) != _package_of(side, new.path)
 
-    def _added_to(self, source: Source) -> list[Resource]:
+    def _added_to(self, source: PackageVersion) -> list[Resource]:
         original = self._sources.original
         gone: set[Identity | None] = set()
         new: list[Resource] = []

@@ -13,9 +13,9 @@ from contextlib import suppress
 from pkgupdate.document.stream import Part, Stream, cut_header, without_marker
 from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import Identity, identity_of, identity_of_part
-from pkgupdate.package.load.sources import Source, Sources
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import Identity, identity_of, identity_of_part
+from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 from pkgupdate.regex import regex
 
 _ITEMS = regex(
@@ -25,7 +25,7 @@ _ITEMS = regex(
 _COMMENT = regex(r"(?<!\S)#(?! kpt-merge:).*\n")
 
 
-def align_lists(sources: Sources, paths: Iterable[str]) -> None:
+def align_lists(sources: PackageVersions, paths: Iterable[str]) -> None:
     """Give the resources of these files one form in all versions, preferably the local one."""
     original, upstream, local = sources
     for path in paths:
@@ -47,7 +47,7 @@ def align_lists(sources: Sources, paths: Iterable[str]) -> None:
                         source.replace_text(path, text)
 
 
-def _parts(source: Source, path: str) -> list[Part]:
+def _parts(source: PackageVersion, path: str) -> list[Part]:
     stream = source.stream(path)
     return [part for part in stream.parts if not part.is_empty] if stream else []
 
@@ -62,7 +62,7 @@ def _items(part: Part) -> list[Value]:
     return items if isinstance(items, list) and all(map(identity_of, items)) else []
 
 
-def _files_with(sources: Sources, identities: set[Identity | None]) -> set[str]:
+def _files_with(sources: PackageVersions, identities: set[Identity | None]) -> set[str]:
     """Return the files in which some versions, but not all, have one of these as a document."""
     found = set()
     for path in set().union(*(source.paths for source in sources)) if identities else ():
@@ -77,7 +77,7 @@ def _terminated(text: str) -> str:
     return text if text.endswith("\n") else text + "\n"
 
 
-def _wrap(source: Source, path: str, model: Part) -> None:
+def _wrap(source: PackageVersion, path: str, model: Part) -> None:
     """Put a file's documents into a List that is laid out like `model`."""
     parts, frame = _parts(source, path), _terminated(cut_header(model.text)[1])
     if not parts or any(map(_items, parts)) or not (block := _ITEMS.search(frame)):
@@ -96,7 +96,7 @@ def _indent(text: str, width: int) -> str:
     return re.sub(r"(?m)^(?=[^\r\n])", " " * width, text)
 
 
-def _unwrapped(source: Source, path: str) -> str | None:
+def _unwrapped(source: PackageVersion, path: str) -> str | None:
     """Return a file's text with each List replaced by its items, or None if that fails."""
     stream = source.stream(path)
     parts = stream.parts if stream else []

@@ -31,10 +31,16 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import InsertionPoint, Slot, edits_for
 from pkgupdate.merge.three_way import decide
 from pkgupdate.merge.walk import merge_documents
-from pkgupdate.package.load.file_types import Route, route_of
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import resources_of
-from pkgupdate.package.load.sources import Source, Sources, ancestors, folders_of, path_in
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.sources import (
+    PackageVersion,
+    PackageVersions,
+    ancestors,
+    folders_of,
+    path_in,
+)
 from pkgupdate.paths import Path
 from pkgupdate.references.image_ref import image_name
 from pkgupdate.schema import SchemaSet
@@ -85,7 +91,7 @@ class _Location(NamedTuple):
     data: MaybeValue | None
 
 
-def moved_setters(kptfile: str, sources: Sources, policy: Policy) -> Moved | None:
+def moved_setters(kptfile: str, sources: PackageVersions, policy: Policy) -> Moved | None:
     """Detect setters that moved into or out of a Kptfile; None if not, or if unclear."""
     if not policy.refinements.fills_setters or len({s.entry(kptfile) for s in sources}) == 1:
         return None
@@ -100,7 +106,9 @@ def moved_setters(kptfile: str, sources: Sources, policy: Policy) -> Moved | Non
     return _compare_locations(Sides(original, upstream, local), kptfile, sources)
 
 
-def _compare_locations(locations: Sides[_Location], kptfile: str, sources: Sources) -> Moved | None:
+def _compare_locations(
+    locations: Sides[_Location], kptfile: str, sources: PackageVersions
+) -> Moved | None:
     original, upstream, local = locations
     was_inside, is_inside, is_inside_locally = (
         location.place.file == kptfile for location in locations
@@ -117,7 +125,7 @@ def _compare_locations(locations: Sides[_Location], kptfile: str, sources: Sourc
     return Moved(upstream.place, upstream.path, local.place.file, original.function, values)
 
 
-def _locate(source: Source, kptfile: str) -> _Location | None:
+def _locate(source: PackageVersion, kptfile: str) -> _Location | None:
     """Locate one version's setters, if they are unambiguous. Raises DocumentError."""
     function = _function(_data_of(source, kptfile))
     if function is None:
@@ -142,7 +150,7 @@ def _has_reference(function: Mapping[Value, Value]) -> bool:
 
 
 def _configs(
-    source: Source, directory: str, function: Mapping[Value, Value] | None
+    source: PackageVersion, directory: str, function: Mapping[Value, Value] | None
 ) -> list[Resource]:
     """Return the resources that a function references as its config. Raises DocumentError."""
     if function and "configPath" in function:
@@ -227,7 +235,12 @@ class PackageSetters:
     """The setters of every package in a merge, merged in advance as their files will be."""
 
     def __init__(
-        self, sources: Sources, policy: Policy, *, is_root: bool, around: Setters | None = None
+        self,
+        sources: PackageVersions,
+        policy: Policy,
+        *,
+        is_root: bool,
+        around: Setters | None = None,
     ) -> None:
         self._around = around if around and (around.local or around.merged) else None
         self._sources = sources
@@ -241,7 +254,7 @@ class PackageSetters:
         """Map the original setter files of the packages around `paths` to each side's."""
         return self._sources.map(lambda source: self._files_of(source, paths))
 
-    def _files_of(self, source: Source, paths: Iterable[str]) -> Mapping[str, str]:
+    def _files_of(self, source: PackageVersion, paths: Iterable[str]) -> Mapping[str, str]:
         original = self._sources.original
         if source is original or not self._policy.refinements.fills_setters:
             return {}
@@ -388,12 +401,12 @@ def _after(document: Document, decisions: list[Decision]) -> Value:
     return apply_to_data(document, [edit for decision in decisions for edit in decision.edits])
 
 
-def _document(source: Source, path: str) -> Document | None:
+def _document(source: PackageVersion, path: str) -> Document | None:
     resources = resources_of(source, path)
     return resources[0].part.document if resources else None
 
 
-def _data_of(source: Source, path: str) -> MaybeValue:
+def _data_of(source: PackageVersion, path: str) -> MaybeValue:
     """Return the data of a file's first document."""
     document = _document(source, path)
     return document.data if document else MISSING

@@ -12,13 +12,13 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import Stats
-from pkgupdate.package.load.file_types import Reason, Route, route_of, why_template
 from pkgupdate.package.load.headers import align_headers
-from pkgupdate.package.load.krmignore import Ignore
 from pkgupdate.package.load.links import leave_submodules
 from pkgupdate.package.load.resource_index import LocalFinder, resources_of
-from pkgupdate.package.load.sources import Source, Sources
-from pkgupdate.package.load.subpackages import kptfile_dirs
+from pkgupdate.package.model.file_types import Reason, Route, route_of, why_template
+from pkgupdate.package.model.krmignore import Ignore
+from pkgupdate.package.model.sources import PackageVersion, PackageVersions
+from pkgupdate.package.model.subpackages import kptfile_dirs
 from pkgupdate.package.tree import FileKind, Tree
 from pkgupdate.regex import regex
 
@@ -62,8 +62,12 @@ class Loaded:
     def __init__(self, trees: Sides[Tree], policy: Policy, options: MergeOptions) -> None:
         self.trees, self.policy, self.options = trees, policy, options
         self.stats = Stats()
-        original, upstream = (Source(tree, self.stats, options.folders) for tree in trees[:2])
-        self.sources: Sources = Sides(original, upstream, Source(trees.local, self.stats))
+        original, upstream = (
+            PackageVersion(tree, self.stats, options.folders) for tree in trees[:2]
+        )
+        self.sources: PackageVersions = Sides(
+            original, upstream, PackageVersion(trees.local, self.stats)
+        )
         self.ignore = Ignore(trees.upstream, trees.local)
         self.finder = LocalFinder(self.sources, self.ignore)
         self.changed: list[str] = []
@@ -151,7 +155,7 @@ def load(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Loaded:
     return loaded
 
 
-def _changed_paths(sources: Sources, policy: Policy) -> Iterator[str]:
+def _changed_paths(sources: PackageVersions, policy: Policy) -> Iterator[str]:
     """Yield the files that upstream changed, and local edits that a policy rule may revert."""
     original, upstream, local = sources
     for path in original.paths | upstream.paths:

@@ -17,13 +17,19 @@ from pkgupdate.merge.judge import UNRESTRICTED, Allowed, Case, Restriction, judg
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import contested, decide
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import Identity
 from pkgupdate.package.load.normalize import is_file_unchanged, note_on_deleted_comments
 from pkgupdate.package.load.pipeline_edits import Edits, without_edits
 from pkgupdate.package.load.resource_index import resources_of
-from pkgupdate.package.load.sources import Source, Sources, ancestors, below, files_of
-from pkgupdate.package.load.subpackages import kptfile_dirs, kptfile_in
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import Identity
+from pkgupdate.package.model.sources import (
+    PackageVersion,
+    PackageVersions,
+    ancestors,
+    below,
+    files_of,
+)
+from pkgupdate.package.model.subpackages import kptfile_dirs, kptfile_in
 
 _PACKAGE: Final = "package"
 """The value that represents a package in a decision."""
@@ -38,7 +44,7 @@ class _Decided(NamedTuple):
 
 
 def decide_subpackages(
-    sources: Sources, policy: Policy, edits_in: Callable[[str], Edits]
+    sources: PackageVersions, policy: Policy, edits_in: Callable[[str], Edits]
 ) -> tuple[list[str], list[Decision]]:
     """Decide the subpackages that one side deleted, or that both sides added or repinned.
 
@@ -76,7 +82,7 @@ def decide_subpackages(
 def _decide(
     directory: str,
     files: Sides[set[str]],
-    sources: Sources,
+    sources: PackageVersions,
     policy: Policy,
     edits_in: Callable[[str], Edits],
 ) -> _Decided | None:
@@ -95,7 +101,7 @@ def _decide(
 
 
 def _repinned_twice(
-    directory: str, files: Sides[set[str]], sources: Sources, policy: Policy
+    directory: str, files: Sides[set[str]], sources: PackageVersions, policy: Policy
 ) -> _Decided | None:
     """Take ref and contents from one side if both changed the subpackage's own upstream."""
     from pkgupdate.kptfile.pipeline import judge_upstream_ref
@@ -122,7 +128,7 @@ def _repinned_twice(
 def _deleted_upstream(
     directory: str,
     files: Sides[set[str]],
-    sources: Sources,
+    sources: PackageVersions,
     policy: Policy,
     edits_in: Callable[[str], Edits],
 ) -> _Decided | None:
@@ -143,7 +149,7 @@ def _deleted_upstream(
     return _Decided(verdict.decision(note=note), is_deleted=is_deleted)
 
 
-def _documents(paths: Set[str], sources: Sources) -> Iterator[tuple[Part, Part]]:
+def _documents(paths: Set[str], sources: PackageVersions) -> Iterator[tuple[Part, Part]]:
     """Pair the original and local documents of some files by position."""
     for path in sorted(paths):
         before, after = sources.original.stream(path), sources.local.stream(path)
@@ -151,7 +157,7 @@ def _documents(paths: Set[str], sources: Sources) -> Iterator[tuple[Part, Part]]
             yield from zip(before.parts, after.parts, strict=False)
 
 
-def _is_dissolved(package: Set[str], sources: Sources) -> bool:
+def _is_dissolved(package: Set[str], sources: PackageVersions) -> bool:
     """Return whether upstream moved a deleted package's resources into other packages.
 
     Heuristic: a cluster object reappears or, if it has none, a function config reappears once.
@@ -172,7 +178,7 @@ def _is_dissolved(package: Set[str], sources: Sources) -> bool:
     return any(now[key] == 1 for key in keys)
 
 
-def _resource_keys(source: Source, paths: Set[str]) -> Iterator[Hashable]:
+def _resource_keys(source: PackageVersion, paths: Set[str]) -> Iterator[Hashable]:
     """Yield the identities of cluster objects and the texts of function configs."""
     for path in paths:
         if route_of(path) is Route.RESOURCES:
@@ -182,7 +188,7 @@ def _resource_keys(source: Source, paths: Set[str]) -> Iterator[Hashable]:
 
 
 def _deleted_locally(
-    directory: str, files: Sides[set[str]], sources: Sources, policy: Policy
+    directory: str, files: Sides[set[str]], sources: PackageVersions, policy: Policy
 ) -> _Decided:
     original, upstream = sources.original, sources.upstream
     if all(original.entry(p) == upstream.entry(p) for p in files.original | files.upstream):
@@ -196,7 +202,7 @@ def _deleted_locally(
     return _Decided(verdict.decision(), is_merged=comes_back)
 
 
-def _added_twice(directory: str, sources: Sources, policy: Policy) -> _Decided | None:
+def _added_twice(directory: str, sources: PackageVersions, policy: Policy) -> _Decided | None:
     """Collide if both sides added packages with different names or upstreams at one path."""
     kptfiles = [kptfile_in(source, directory) for source in (sources.upstream, sources.local)]
     (upstream, theirs), (local, ours) = map(_identity, kptfiles)
@@ -236,7 +242,7 @@ def _case(directory: str, values: Sides[MaybeValue]) -> Case:
     return Case(Place(directory), subject=Subject.PACKAGE, values=values)
 
 
-def _restriction_at(policy: Policy, files: Set[str], source: Source) -> Restriction | None:
+def _restriction_at(policy: Policy, files: Set[str], source: PackageVersion) -> Restriction | None:
     """Return the first restriction on any part of a package; it blocks the deletion."""
     if not (policy.protected or policy.scope):
         return None

@@ -13,18 +13,18 @@ from pkgupdate.matching.engine import Matcher, Pairs, Pass
 from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.decisions import MatchedBy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.load.file_types import is_kustomization
 from pkgupdate.package.load.resource_index import resources_of, unnamed_in
-from pkgupdate.package.load.sources import (
-    Source,
+from pkgupdate.package.load.stage import Loaded
+from pkgupdate.package.match.files import FileMatcher, Move, guess_of
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.sources import (
+    PackageVersion,
     ancestors,
     files_of,
     folders_of,
     new_path,
     old_path,
 )
-from pkgupdate.package.load.stage import Loaded
-from pkgupdate.package.match.files import FileMatcher, Move, guess_of
 from pkgupdate.regex import regex
 
 _WORD: Final = regex(r"[\w./-]+")
@@ -64,7 +64,7 @@ def find_local_renames(loaded: Loaded) -> tuple[dict[str, str], dict[str, Matche
 class Successors:
     """Tracks where the original's files and directories are in another version."""
 
-    def __init__(self, loaded: Loaded, other: Source, *, guesses: bool = True) -> None:
+    def __init__(self, loaded: Loaded, other: PackageVersion, *, guesses: bool = True) -> None:
         self._sources, self._finder, self._is_plain = loaded.sources, loaded.finder, loaded.is_plain
         self._may_guess, self.other = guesses, other
         self.guesses: dict[str, MatchedBy] = {}
@@ -169,7 +169,7 @@ class Successors:
         yield [new_path(path, self.folders)]
 
 
-def _in_root(original: Source, is_plain: Callable[[str], bool]) -> Set[str]:
+def _in_root(original: PackageVersion, is_plain: Callable[[str], bool]) -> Set[str]:
     """Return the YAML files in the package root."""
     return {p for p in original.paths if "/" not in p and p != KPTFILE and not is_plain(p)}
 

@@ -18,15 +18,15 @@ from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import contested, decide
-from pkgupdate.package.load.sources import (
-    Source,
-    Sources,
-)
 from pkgupdate.package.match.paths import (
     are_variants,
     in_moved_folders,
     in_renamed_folders,
     pairs_by_words,
+)
+from pkgupdate.package.model.sources import (
+    PackageVersion,
+    PackageVersions,
 )
 from pkgupdate.package.similarity import line_features
 from pkgupdate.package.tree import FileKind
@@ -56,16 +56,16 @@ def judge_move(paths: Sides[str], rule: Rule, policy: Policy) -> Verdict:
 
 
 def find_moves(
-    sources: Sources, is_plain: Callable[[str], bool]
+    sources: PackageVersions, is_plain: Callable[[str], bool]
 ) -> tuple[list[Move], list[Decision]]:
     """Find the plain files that upstream moved, or that local moved and upstream changed."""
     original, upstream, local = sources
 
-    def edited(side: Source, paths: Set[str]) -> set[str]:
+    def edited(side: PackageVersion, paths: Set[str]) -> set[str]:
         return {p for p in paths if is_plain(p) and side.entry(p) != original.entry(p)}
 
     def matched(
-        side: Source, old: Set[str], known: Set[str], edits: Set[str] | None = None
+        side: PackageVersion, old: Set[str], known: Set[str], edits: Set[str] | None = None
     ) -> FileMatcher:
         olds = sorted(filter(is_plain, old))
         news = sorted(filter(is_plain, side.paths - original.paths - known)) if olds else []
@@ -112,9 +112,9 @@ class FileMatcher(Matcher[str]):
 
     def __init__(
         self,
-        original: Source,
+        original: PackageVersion,
         old: list[str],
-        other: Source,
+        other: PackageVersion,
         new: list[str],
         edited: Set[str] | None = None,
     ) -> None:

@@ -13,10 +13,10 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.pipeline_edits import ANY
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.stage import Loaded
-from pkgupdate.package.match.resources import Matching, Unit
+from pkgupdate.package.match.resources import ResourceMatching, Unit
 
 
-def review(matching: Matching, loaded: Loaded) -> Iterator[tuple[Unit, MatchedBy | None]]:
+def review(matching: ResourceMatching, loaded: Loaded) -> Iterator[tuple[Unit, MatchedBy | None]]:
     """Yield each unit with the heuristic match that it depends on, if any.
 
     Exact matching splits such a unit into a removal and an addition, if both results can coexist.

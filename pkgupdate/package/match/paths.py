@@ -10,8 +10,8 @@ from itertools import product
 from pkgupdate.matching.engine import Pairs
 from pkgupdate.matching.thresholds import MAJORITY, MIN_ABBREVIATION, MIN_TYPO_LENGTH
 from pkgupdate.merge.match.similarity import WORDS
-from pkgupdate.package.load.file_types import is_kustomization
-from pkgupdate.package.load.sources import Source, below, folders_of
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.sources import PackageVersion, below, folders_of
 from pkgupdate.package.tree import FileEntry
 from pkgupdate.regex import regex
 
@@ -71,7 +71,7 @@ def pairs_by_words(before: Iterable[str], after: Iterable[str]) -> Pairs[str]:
     return ((a, b) for a, b in product(old, new) if old[a] <= new[b] or new[b] <= old[a])
 
 
-def are_variants(path: str, other: str, *versions: Source) -> bool:
+def are_variants(path: str, other: str, *versions: PackageVersion) -> bool:
     """Return whether two paths look like variants, such as `values-prod` and `values-stage`.
 
     `prod/values.yaml` and `stage/values.yaml` are variants too, unless the two `versions` of the
@@ -92,7 +92,9 @@ def are_variants(path: str, other: str, *versions: Source) -> bool:
     return not versions or not _moved_with_directory(path, other, *versions)
 
 
-def _moved_with_directory(path: str, other: str, before: Source, after: Source) -> bool:
+def _moved_with_directory(
+    path: str, other: str, before: PackageVersion, after: PackageVersion
+) -> bool:
     """Return whether at least half of a file's neighbours moved with it, unchanged.
 
     Kustomizations and files with copies elsewhere do not count, because variants share them.
@@ -102,7 +104,7 @@ def _moved_with_directory(path: str, other: str, before: Source, after: Source) 
     if not end or old in folders_of(after.paths) or new in folders_of(before.paths):
         return False
 
-    def own_files(side: Source, folder: str) -> set[tuple[str, FileEntry | None]]:
+    def own_files(side: PackageVersion, folder: str) -> set[tuple[str, FileEntry | None]]:
         counts = Counter(map(side.entry, side.paths))
         inside = (p for p in side.paths if below(p, folder) and p not in (path, other))
         files = ((p.removeprefix(folder), side.entry(p)) for p in inside if not is_kustomization(p))

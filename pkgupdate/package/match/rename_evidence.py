@@ -10,9 +10,9 @@ from typing import TypeAlias
 
 from pkgupdate.matching.scores import Feature
 from pkgupdate.merge.match.same_item import shares_words
-from pkgupdate.package.load.identity import Identity
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match.surroundings import Surroundings
+from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.similarity import common_strings
 from pkgupdate.references.mentions import mentions
 

@@ -14,12 +14,12 @@ from pkgupdate.matching import thresholds
 from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
 from pkgupdate.matching.scores import Features, by_score, distinctive_similarity, similarity
 from pkgupdate.merge.match.item_names import profile
-from pkgupdate.package.load.file_types import is_kustomization
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.load.sources import Source
 from pkgupdate.package.match import paths
 from pkgupdate.package.match.rename_evidence import confirms_rename, name_of
-from pkgupdate.package.match.surroundings import Finder, Surroundings, Version, index, kind_of
+from pkgupdate.package.match.surroundings import Finder, MatchSide, Surroundings, index, kind_of
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.package.similarity import common_strings, has_same_values, line_features
 from pkgupdate.references.files import files_named_in
 
@@ -40,7 +40,7 @@ class ResourceMatcher(Matcher[Resource]):
         old: Sequence[Resource],
         new: Sequence[Resource],
         finder: Finder,
-        sources: Sequence[Source] = (),
+        sources: Sequence[PackageVersion] = (),
         config_paths: Mapping[str, str] = MappingProxyType({}),
         *,
         renames: Renames = "references",
@@ -49,8 +49,8 @@ class ResourceMatcher(Matcher[Resource]):
         super().__init__(old, new)
         self.finder, self.sources, self.config_paths = finder, sources, config_paths
         self.renames, self.is_upstream = renames, is_upstream
-        after = Version(new, finder.all_upstream if is_upstream else finder.all_local)
-        self.around = Surroundings(Version(old, finder.all_original), after)
+        after = MatchSide(new, finder.all_upstream if is_upstream else finder.all_local)
+        self.around = Surroundings(MatchSide(old, finder.all_original), after)
         self.edited: set[Resource] = set()
         """The originals that the other side changed. Matching them needs more evidence."""
         self.repeated: list[tuple[Resource, bool]] = []

@@ -15,7 +15,6 @@ from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.normalize import has_same_data, is_unchanged
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.load.sources import Source, Sources
 from pkgupdate.package.match.resource_passes import (
     ADDITION_PASSES,
     MOVE_PASSES,
@@ -26,6 +25,7 @@ from pkgupdate.package.match.resource_passes import (
     are_similar,
 )
 from pkgupdate.package.match.surroundings import Finder
+from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 
 Unit: TypeAlias = "Sides[Resource | None]"
 """The three versions of one resource."""
@@ -36,7 +36,7 @@ _FOUND: Final[ResourcePass] = Pass("resource-identity", "exact")
 _FOUND_IN_NAMESPACE: Final[ResourcePass] = Pass("resource-namespace", "heuristic")
 
 
-class Matching(NamedTuple):
+class ResourceMatching(NamedTuple):
     """The original resources, then upstream's additions, then the local additions."""
 
     units: list[Unit]
@@ -56,8 +56,8 @@ def match(
     renames: Renames = "references",
     setters: _SettersOf = _no_setters,
     config_paths: Sides[Mapping[str, str]] = _NO_PATHS,
-    sources: Sources | None = None,
-) -> Matching:
+    sources: PackageVersions | None = None,
+) -> ResourceMatching:
     """Group the versions of each resource. See `ResourceMatcher` for most arguments.
 
     setters: returns the setter values that apply to a local file.
@@ -93,7 +93,7 @@ def match(
 
 
 def match_two(
-    old: Sequence[Resource], new: Sequence[Resource], finder: Finder, *sources: Source
+    old: Sequence[Resource], new: Sequence[Resource], finder: Finder, *sources: PackageVersion
 ) -> ResourceMatcher:
     """Match two versions, as strictly as if every resource had edits to carry."""
     matcher = ResourceMatcher(old, new, finder, sources)
@@ -135,7 +135,9 @@ def _search_package(local: ResourceMatcher, old: Resource) -> None:
         local.accept(step, ((old, r) for r in found if r not in local.taken))
 
 
-def _result(upstream: ResourceMatcher, local: ResourceMatcher, added: ResourceMatcher) -> Matching:
+def _result(
+    upstream: ResourceMatcher, local: ResourceMatcher, added: ResourceMatcher
+) -> ResourceMatching:
     units: list[Unit] = [Sides(r, upstream.pairs.get(r), local.pairs.get(r)) for r in local.old]
     units += (Sides(None, r, added.pairs.get(r)) for r in added.old)
     units += (Sides(None, None, r) for r in added.added())
@@ -146,7 +148,7 @@ def _result(upstream: ResourceMatcher, local: ResourceMatcher, added: ResourceMa
             notes.setdefault(
                 (place, rule), note_decision(Case(place, subject=Subject.RESOURCE), rule, text)
             )
-    return Matching(units, list(notes.values()), {})
+    return ResourceMatching(units, list(notes.values()), {})
 
 
 def _doubts(m: ResourceMatcher) -> Iterator[tuple[Resource, Rule, str]]:

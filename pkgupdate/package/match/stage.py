@@ -7,7 +7,6 @@ from typing import NamedTuple
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.load.file_types import Route
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import resources_of, unnamed_in
 from pkgupdate.package.load.stage import Loaded, load
@@ -20,6 +19,7 @@ from pkgupdate.package.match.subpackages import (
     with_new_paths,
 )
 from pkgupdate.package.match.unedited_files import WholeFiles
+from pkgupdate.package.model.file_types import Route
 from pkgupdate.package.tree import Tree
 
 

@@ -23,12 +23,12 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide
 from pkgupdate.package.changes import FileChange, PackageMerge
-from pkgupdate.package.load.file_types import Route, route_of
-from pkgupdate.package.load.identity import identity_of_part
-from pkgupdate.package.load.sources import ancestors, files_of, folders_of, new_path
-from pkgupdate.package.load.subpackages import kptfile_dirs, package_name
 from pkgupdate.package.match.files import guess_of
 from pkgupdate.package.match.paths import suffixes
+from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.package.model.sources import ancestors, files_of, folders_of, new_path
+from pkgupdate.package.model.subpackages import kptfile_dirs, package_name
 from pkgupdate.package.tree import Entries, FileEntry, FileState, Tree, state_in
 
 

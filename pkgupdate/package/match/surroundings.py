@@ -12,9 +12,9 @@ from typing import Protocol, TypeAlias
 from pkgupdate.matching.thresholds import MAX_CANDIDATES
 from pkgupdate.merge.match.item_names import profile
 from pkgupdate.merge.match.same_item import renamed_namespaces
-from pkgupdate.package.load.identity import Identity
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.load.sources import below
+from pkgupdate.package.model.identity import Identity
+from pkgupdate.package.model.sources import below
 from pkgupdate.references.mentions import index_by_token
 
 _Index: TypeAlias = Mapping[Hashable, list[Resource]]
@@ -46,7 +46,7 @@ class NoFinder:
     all_original = all_upstream = all_local = find
 
 
-class Version:
+class MatchSide:
     """One version: the resources being matched, and a function that loads the entire package."""
 
     def __init__(self, changed: Sequence[Resource], load: Callable[[], Iterable[Resource]]) -> None:
@@ -73,7 +73,7 @@ class Version:
 class Surroundings:
     """Answers questions about a candidate pair that need both entire versions."""
 
-    def __init__(self, before: Version, after: Version) -> None:
+    def __init__(self, before: MatchSide, after: MatchSide) -> None:
         self._before, self._after = self._versions = before, after
 
     def namesakes(self, old: Resource, new: Resource) -> list[Resource]:

@@ -6,10 +6,10 @@ from collections.abc import Iterable, Set
 from functools import cached_property
 
 from pkgupdate.merge.rules.setter_patterns import MARK
-from pkgupdate.package.load.file_types import Route, is_kustomization
-from pkgupdate.package.load.identity import Identity
 from pkgupdate.package.load.resource_index import resources_of
 from pkgupdate.package.load.stage import Loaded
+from pkgupdate.package.model.file_types import Route, is_kustomization
+from pkgupdate.package.model.identity import Identity
 
 
 class WholeFiles:

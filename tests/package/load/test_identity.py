@@ -3,7 +3,7 @@ from __future__ import annotations
 import pytest
 
 from pkgupdate.document.stream import Part
-from pkgupdate.package.load.identity import (
+from pkgupdate.package.model.identity import (
     Identity,
     identity_of,
     identity_of_part,

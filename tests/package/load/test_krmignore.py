@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.package.load.krmignore import Rules
+from pkgupdate.package.model.krmignore import Rules
 
 PATHS = [
     "a.yaml", "a.tmpl", "keep.tmpl", "dir/a.yaml", "dir/deep/a.yaml", "dir/deep/b.tmpl", "x/dir/c",

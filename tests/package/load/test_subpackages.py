@@ -6,7 +6,7 @@ import pytest
 
 from pkgupdate.merge.decisions import Kind, Subject
 from pkgupdate.merge.policy import OnConflict, Policy
-from pkgupdate.package.load.subpackages import package_dirs, without
+from pkgupdate.package.model.subpackages import package_dirs, without
 from tests.package.support import Files, collisions, merge, resource, texts, tree
 
 

@@ -51,7 +51,7 @@ _ANY_DEPTH: Final = None
 """The segment `**`."""
 
 
-class Rule(NamedTuple):
+class IgnorePattern(NamedTuple):
     """One pattern: `segments` from the directory of the ignore file down."""
 
     segments: tuple[re.Pattern[str] | None, ...]
@@ -103,7 +103,7 @@ class Rules:
         return False
 
 
-def parse_rule(line: str) -> Rule | None:
+def parse_rule(line: str) -> IgnorePattern | None:
     """Parse one line; return None for a blank line, a comment or an invalid pattern."""
     text = line.rstrip("\r\n")
     while text.endswith(" ") and not text.endswith("\\ "):
@@ -123,7 +123,7 @@ def parse_rule(line: str) -> Rule | None:
         return None
     if not all(parts):
         return None
-    return Rule(segments, excludes, only_directories)
+    return IgnorePattern(segments, excludes, only_directories)
 
 
 def _past_any_depth(

@@ -11,7 +11,7 @@ from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import NEW_KPTFILE, Kptfile, LockSection, kptfile_of, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
-from pkgupdate.package.load.subpackages import package_dirs, without
+from pkgupdate.package.model.subpackages import package_dirs, without
 from pkgupdate.package.tree import MemoryTree, Overlay, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.refusals import check_package

@@ -20,7 +20,7 @@ from pkgupdate.regex import regex
 _CONFIG = regex(r"""(\bconfigPath:[ \t]+["']?)([^\s"'#,}]+)""")
 
 
-class Source:
+class PackageVersion:
     """One version of the package. Each file is read and parsed at most once."""
 
     def __init__(
@@ -193,4 +193,4 @@ class FilteredTree:
         return self._tree.read(path)
 
 
-Sources = Sides[Source]
+PackageVersions = Sides[PackageVersion]

@@ -24,7 +24,7 @@ _MAX_UNTRACKED: Final = 10
 _HEAD: Final = ("UPSTREAM", "VERSION", "FORKS", "BEHIND", "WHO")
 
 
-class Version(NamedTuple):
+class ForkVersion(NamedTuple):
     """The forks that are at one version of an upstream package.
 
     newest: their target.
@@ -41,7 +41,7 @@ class Version(NamedTuple):
 class Standing(NamedTuple):
     """The versions in a fleet. `errors` pairs each error with its package."""
 
-    versions: tuple[Version, ...]
+    versions: tuple[ForkVersion, ...]
     without_upstream: tuple[str, ...]
     errors: tuple[tuple[str, PkgUpdateError], ...]
 
@@ -81,11 +81,11 @@ def _name(package: Package, short: Mapping[str, str]) -> str:
 
 def _version(
     members: Sequence[Package], short: Mapping[str, str], repositories: Repositories
-) -> Version:
+) -> ForkVersion:
     first = members[0]
     follows, lock = first.fork.follows, first.fork.lock
     assert follows
-    return Version(
+    return ForkVersion(
         address_of(follows._replace(ref="")),
         lock.ref or lock.commit if lock else "",
         first.target.ref if first.target else "",

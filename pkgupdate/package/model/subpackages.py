@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from pkgupdate.errors import PackageError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
-from pkgupdate.package.load.sources import FilteredTree, Source, ancestors, path_in
+from pkgupdate.package.model.sources import FilteredTree, PackageVersion, ancestors, path_in
 from pkgupdate.package.tree import Tree
 
 
@@ -20,10 +20,10 @@ def package_dirs(tree: Tree) -> dict[str, bool]:
     return found
 
 
-def kptfile_in(tree: Source | Tree, directory: str = "") -> Kptfile | None:
+def kptfile_in(tree: PackageVersion | Tree, directory: str = "") -> Kptfile | None:
     """Read a directory's Kptfile; return None if it is absent or invalid."""
     path = path_in(directory, KPTFILE)
-    entry = tree.entry(path) if isinstance(tree, Source) else tree.entries.get(path)
+    entry = tree.entry(path) if isinstance(tree, PackageVersion) else tree.entries.get(path)
     if entry is None or not entry.kind.is_file:
         return None
     try:

@@ -1,0 +1,1 @@
+"""The data model of a package, which every stage may import."""

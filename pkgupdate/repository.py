@@ -1,0 +1,33 @@
+"""Find the Git repository around a path, without starting Git."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+
+def find_repository(root: Path) -> tuple[Path, Path] | None:
+    """Return the working tree around `root` and its Git directory; None outside of any."""
+    root = root.resolve()
+    for top in (root, *root.parents):
+        git_directory = _git_directory(top)
+        if git_directory is not None:
+            return top, git_directory
+    return None
+
+
+def place_in_repository(root: Path) -> str:
+    """Return `root` relative to its repository; empty at the top level or outside a repository."""
+    found = find_repository(root)
+    below = root.resolve().relative_to(found[0]).as_posix() if found else "."
+    return "" if below == "." else below
+
+
+def _git_directory(top: Path) -> Path | None:
+    """Return the Git directory if `top` is the root of a working tree."""
+    link = top / ".git"
+    if link.is_file():
+        text = link.read_text(errors="replace")
+        if not text.startswith("gitdir:"):
+            return None
+        link = top / text.removeprefix("gitdir:").strip()
+    return link.resolve() if (link / "HEAD").is_file() else None
