@@ -22,8 +22,7 @@ from pathlib import Path
 from synthetic import Shape, git, make
 from timing import caches
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "tests" / "upstream"))
-from upstream_servers import git_daemon, smart_http
+from tests.support.upstream_servers import git_daemon, smart_http
 
 _ROUND_TRIP = 0.05
 _RUNS = 5

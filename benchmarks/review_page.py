@@ -4,7 +4,7 @@
 
 All are edited on both sides. Told are seconds of wall time, as somebody sees them in Chromium, and
 of the CPU that the command took for them, with its Git processes; and how much styles and scripts
-weigh. It needs Playwright and Chromium; `python tests/cli/browser.py` installs the latter.
+weigh. It needs Playwright and Chromium; `python tests/support/browser.py` installs the latter.
 """
 
 from __future__ import annotations
@@ -21,9 +21,7 @@ from pathlib import Path
 from playwright.sync_api import sync_playwright
 from synthetic import GIT_ENVIRONMENT, Shape, make
 
-sys.path.append(str(Path(__file__).parents[1] / "tests" / "cli"))
-
-from browser import program
+from tests.support.browser import program
 
 
 def cpu_seconds(pid: int) -> float:

@@ -40,7 +40,7 @@ MATCH = (
     "tests/package/match/test_resources.py tests/package/combine/test_resources.py"
     " tests/package/test_cases.py"
 )
-JOURNAL = "tests/update/test_journal.py"
+JOURNAL = "tests/journal/test_journal.py"
 SPLICE = "tests/document/test_edits.py tests/document/test_properties.py tests/merge/test_cases.py"
 SERVERS = "tests/upstream/test_upstream_faults.py tests/upstream/test_upstream_settings.py"
 

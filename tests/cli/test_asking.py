@@ -9,9 +9,6 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from example import git
-from program import Run
-from terminal import at_a_terminal
 
 from pkgupdate.cli import ask, console
 from pkgupdate.cli.ask import Dialog
@@ -26,6 +23,9 @@ from pkgupdate.package.tree import FileKind, FileState, MemoryTree
 from pkgupdate.planning import plan as plan_module
 from pkgupdate.planning.plan import plan_update
 from pkgupdate.planning.update_options import UpdateOptions
+from tests.support.example import git
+from tests.support.program import Run
+from tests.support.terminal import at_a_terminal
 
 CONFIG = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {}\ndata:\n  a: {}\n  b: {}\n"
 FUNCTIONS = (

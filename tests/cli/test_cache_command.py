@@ -6,9 +6,9 @@ import time
 from pathlib import Path
 
 import pytest
-from program import Run
 
 from pkgupdate.upstream.cache import Cache
+from tests.support.program import Run
 
 DAY = 24 * 60 * 60
 

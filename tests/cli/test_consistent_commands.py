@@ -4,11 +4,11 @@ import json
 import shutil
 
 import pytest
-from example import git
-from forks import config_map
 
 from pkgupdate.cli.app import _command
 from pkgupdate.cli.registry import COMMANDS
+from tests.support.example import git
+from tests.support.forks import config_map
 
 
 @pytest.fixture

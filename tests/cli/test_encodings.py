@@ -3,9 +3,9 @@
 from pathlib import Path
 
 import pytest
-from forks import POLICY, config_map
 
 from pkgupdate.fleet.inventory import read_fleet
+from tests.support.forks import POLICY, config_map
 
 
 @pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be"])

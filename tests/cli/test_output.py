@@ -9,10 +9,10 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from program import Run
-from terminal import at_a_terminal
 
 from pkgupdate.cli import console
+from tests.support.program import Run
+from tests.support.terminal import at_a_terminal
 
 UPDATE = ("update", "shop@v2", "--dry-run")
 

@@ -4,7 +4,8 @@ import re
 from pathlib import Path
 
 import pytest
-from terminal import at_a_terminal
+
+from tests.support.terminal import at_a_terminal
 
 MANY = "".join(f"line {i}\n" for i in range(200))
 

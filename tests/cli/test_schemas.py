@@ -7,10 +7,10 @@ from typing import Any
 
 import jsonschema
 import pytest
-from example import git
-from program import Run
 
 from pkgupdate.report.as_json import API_VERSION
+from tests.support.example import git
+from tests.support.program import Run
 
 PAGE = Path(__file__).parents[2] / "docs" / "json.md"
 SCHEMAS = {

@@ -3,8 +3,9 @@
 from pathlib import Path
 
 import pytest
-from example import git
-from forks import config_map
+
+from tests.support.example import git
+from tests.support.forks import config_map
 
 MARKERS = ["[skip ci]", "[CI SKIP]", "[no ci]", "[skip actions]", "[actions skip]", "[skip-ci]"]
 

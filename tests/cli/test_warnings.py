@@ -3,7 +3,6 @@
 import json
 
 import pytest
-from example import git
 
 import pkgupdate
 from pkgupdate.krm.results import report_results
@@ -11,8 +10,9 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.report.report import report_plan
 from pkgupdate.review.deciding import Review
-from tests.cli.forks import POLICY
 from tests.package.support import tree
+from tests.support.example import git
+from tests.support.forks import POLICY
 
 POD = """apiVersion: apps/v1
 kind: Deployment

@@ -6,8 +6,6 @@ from pathlib import Path
 
 import pytest
 import yaml
-from example import git
-from program import Outcome, Run
 
 import pkgupdate
 from pkgupdate.document.stream import Stream
@@ -20,6 +18,8 @@ from pkgupdate.merge.decisions import Choice, DecisionKey
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
 from pkgupdate.planning.trees import changed_tree
+from tests.support.example import git
+from tests.support.program import Outcome, Run
 
 CONFIG = """\
 apiVersion: v1

@@ -12,7 +12,7 @@ from http.client import HTTPSConnection
 
 import pytest
 
-from tests.conda_programs import program
+from tests.support.conda_programs import program
 
 HOST = "127.0.0.1"
 CLUSTER_SCOPED = {"StorageClass", "PriorityClass", "PersistentVolume"}

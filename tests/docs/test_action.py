@@ -13,7 +13,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from console_blocks import ROOT, UPSTREAM, make_sandbox
+
+from tests.docs.console_blocks import ROOT, UPSTREAM, make_sandbox
 
 sys.path.append(str(ROOT / "tools"))
 from update_packages import BODY_LIMIT, ref_within, shorten

@@ -8,8 +8,9 @@ from pathlib import Path
 
 import pytest
 import yaml
-from console_blocks import ROOT, UPSTREAM, make_sandbox
 from jsonata import Jsonata
+
+from tests.docs.console_blocks import ROOT, UPSTREAM, make_sandbox
 
 PAGE = (ROOT / "docs" / "ci.md").read_text()
 

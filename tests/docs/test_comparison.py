@@ -6,7 +6,8 @@ import subprocess
 import sys
 
 import pytest
-from console_blocks import ROOT
+
+from tests.docs.console_blocks import ROOT
 
 
 @pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed")

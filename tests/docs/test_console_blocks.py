@@ -7,7 +7,8 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from console_blocks import ROOT, fits, main, run, steps_of
+
+from tests.docs.console_blocks import ROOT, fits, main, run, steps_of
 
 PAGES = [
     page

@@ -4,12 +4,12 @@ import re
 from itertools import pairwise
 
 import pytest
-from error_codes import PROGRAM, codes_in_program
 
 from pkgupdate.cli import main
 from pkgupdate.cli.commands.help import complete_name
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.warnings import HINTS
+from tests.docs.error_codes import PROGRAM, codes_in_program
 
 PAGE = (PROGRAM.parent / "docs" / "errors.md").read_text()
 GLOSSARY = (PROGRAM.parent / "docs" / "glossary.md").read_text()

@@ -5,9 +5,9 @@ import subprocess
 import sys
 
 import pytest
-from console_blocks import ROOT
 
 from pkgupdate.cli.registry import COMMANDS, SECTIONS
+from tests.docs.console_blocks import ROOT
 
 PAGE = ROOT / "docs" / "pkgupdate.1"
 

@@ -14,13 +14,13 @@ from pathlib import Path
 
 import pytest
 
-sys.path += [str(Path(__file__).parents[2] / "benchmarks"), str(Path(__file__).parents[1] / "cli")]
+sys.path.append(str(Path(__file__).parents[2] / "benchmarks"))
 
-from program import Outcome, Run
-from small_fleet import BASE, Fleet
 from synthetic_fleet import inventory, make_fleet, serving
 
 from pkgupdate.cli import main
+from tests.fleet.small_fleet import BASE, Fleet
+from tests.support.program import Outcome, Run
 
 
 @pytest.fixture(scope="session")

@@ -12,12 +12,12 @@ from pathlib import Path
 from unittest.mock import patch
 
 import pytest
-from program import Run
-from small_fleet import BASE, Fleet
 from synthetic_fleet import inventory
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.engine import open_engine, working_on
+from tests.fleet.small_fleet import BASE, Fleet
+from tests.support.program import Run
 
 pytestmark = pytest.mark.slow
 

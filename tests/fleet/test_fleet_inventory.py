@@ -1,10 +1,10 @@
 """What a fleet has, and where it stands."""
 
 import pytest
-from program import Run
-from small_fleet import BASE, Fleet, checked
 
 from pkgupdate.cli import output
+from tests.fleet.small_fleet import BASE, Fleet, checked
+from tests.support.program import Run
 
 PLAIN = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: plain\n"
 

@@ -6,10 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from program import Run
-from small_fleet import BASE, Fleet
 from synthetic_fleet import inventory
-from terminal import at_a_terminal
 
 from pkgupdate.cli import main
 from pkgupdate.cli.commands import fleet as command
@@ -18,6 +15,9 @@ from pkgupdate.fleet import rollout
 from pkgupdate.fleet.engine import Engine
 from pkgupdate.fleet.outcome import PackageOutcome
 from pkgupdate.fleet.rollout import Rollout
+from tests.fleet.small_fleet import BASE, Fleet
+from tests.support.program import Run
+from tests.support.terminal import at_a_terminal
 
 SHOP, OTHER = "apps/shop-v1.1.0", "apps/shop-1-v1.1.0"
 

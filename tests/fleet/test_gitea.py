@@ -15,8 +15,9 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 import pytest
-from program import Run
-from small_fleet import BASE, Fleet
+
+from tests.fleet.small_fleet import BASE, Fleet
+from tests.support.program import Run
 
 PROGRAM = shutil.which("gitea")
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(PROGRAM is None, reason="there is no gitea")]

@@ -4,13 +4,13 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from small_fleet import BASE
 from synthetic_fleet import inventory
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet import request_command
 from pkgupdate.fleet.inventory import HandIn
 from pkgupdate.fleet.request_command import RequestCommand
+from tests.fleet.small_fleet import BASE
 
 
 @pytest.mark.slow

@@ -8,13 +8,13 @@ from pathlib import Path
 
 import pytest
 import yaml
-from conda_programs import program
 
 from pkgupdate import profiles
 from pkgupdate.errors import PackageError
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.settings.config import load_config
+from tests.support.conda_programs import program
 
 LABEL = {"image": "set-labels:v0.2.0", "configMap": {"a": "b"}}
 BUILT_IN = RenderSettings(built_in_only=True)

@@ -7,9 +7,8 @@ import sys
 from pathlib import Path
 
 import pytest
-from git_repository import Repository
 
-sys.path.append(str(Path(__file__).parents[1] / "cli"))
+from tests.git.git_repository import Repository
 
 ENVIRONMENT = {
     "GIT_CONFIG_GLOBAL": "/dev/null",

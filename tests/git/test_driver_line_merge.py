@@ -3,11 +3,11 @@
 from pathlib import Path
 
 import pytest
-from git_repository import Repository, use_driver
 
 from pkgupdate.git.driver import main
 from pkgupdate.git.hook_run import run_hook
 from pkgupdate.git.markers import take_side
+from tests.git.git_repository import Repository, use_driver
 
 CASES = Path(__file__).parents[2] / "testdata" / "cases" / "rules"
 POLICY = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nmetadata: {name: p}\n"

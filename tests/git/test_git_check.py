@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 import yaml
-from git_repository import Repository
 
 from pkgupdate.errors import PackageError
 from pkgupdate.git.checks import check_packages, find_packages
+from tests.git.git_repository import Repository
 
 ROOT = Path(__file__).parents[2]
 CM = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\n"

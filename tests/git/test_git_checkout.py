@@ -11,7 +11,8 @@ from random import Random
 from shutil import copytree
 
 import pytest
-from git_repository import Repository
+
+from tests.git.git_repository import Repository
 
 
 def status(repository: Repository) -> str:

@@ -8,11 +8,11 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from git_repository import Repository
 
 from pkgupdate.git.commit import step_message
 from pkgupdate.report.report import Report
 from pkgupdate.upstream.commits import commit_of
+from tests.git.git_repository import Repository
 
 CM = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  color: blue\n"
 

@@ -10,10 +10,10 @@ import time
 from pathlib import Path
 
 import pytest
-from git_repository import Repository, use_driver
 
 from pkgupdate.git.driver import Arguments, main, parse_arguments
 from pkgupdate.merge.sides import Sides
+from tests.git.git_repository import Repository, use_driver
 
 BASE = "a: 1\nb: 1\nc: 1\n"
 OURS, THEIRS, BOTH = "a: 2\nb: 1\nc: 1\n", "a: 1\nb: 2\nc: 1\n", "a: 2\nb: 2\nc: 1\n"

@@ -5,12 +5,12 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from git_repository import Repository, use_driver
-from terminal import at_a_terminal
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git import setup
 from pkgupdate.git.hook_run import run_hook
+from tests.git.git_repository import Repository, use_driver
+from tests.support.terminal import at_a_terminal
 
 HEAD = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: shop\n"
 

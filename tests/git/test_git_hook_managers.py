@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from git_repository import Repository
-from hook_managers import Unavailable, programs_of
 
 from pkgupdate.git import setup
+from tests.git.git_repository import Repository
+from tests.git.hook_managers import Unavailable, programs_of
 
 pytestmark = pytest.mark.slow
 

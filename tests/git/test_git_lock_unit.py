@@ -5,7 +5,6 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from git_repository import Repository
 
 from pkgupdate.document.document import Document
 from pkgupdate.git.branch_merge import known_ancestor, merge_file
@@ -16,6 +15,7 @@ from pkgupdate.kptfile.lock import (
     with_unit_of,
 )
 from pkgupdate.merge.sides import Sides
+from tests.git.git_repository import Repository
 
 HEAD = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: shop\n"
 TAIL = "info:\n  description: x\n"

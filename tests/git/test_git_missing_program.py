@@ -7,9 +7,9 @@ import shutil
 from pathlib import Path
 
 import pytest
-from git_repository import Repository
 
 from pkgupdate.git import setup
+from tests.git.git_repository import Repository
 
 BASE = "a: 1\nb: 1\nc: 1\nd: 1\ne: 1\n"
 OURS, THEIRS = "a: 2\nb: 1\nc: 1\nd: 1\ne: 1\n", "a: 1\nb: 2\nc: 1\nd: 1\ne: 1\n"

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import pytest
-from git_repository import Repository
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git import setup
 from pkgupdate.git.hook_run import run_hook
+from tests.git.git_repository import Repository
 
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: shop\n"
 CM = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  a: 1\n"

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import pytest
-from git_repository import Repository, use_driver
-from terminal import at_a_terminal
 
 from pkgupdate.cli.ask import Dialog, ask
 from pkgupdate.errors import PkgUpdateError
@@ -13,6 +11,8 @@ from pkgupdate.git.open_files import open_files, resolve_files
 from pkgupdate.git.process import Git
 from pkgupdate.paths import format_path
 from pkgupdate.review.git_conflicts import GitConflicts
+from tests.git.git_repository import Repository, use_driver
+from tests.support.terminal import at_a_terminal
 
 BASE = "a: 1\nb: 1\nc: 1\n"
 

@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 import yaml
-from git_repository import Repository, use_driver
 
 from pkgupdate.git.markers import take_side
 from pkgupdate.package.tree import blob_id
+from tests.git.git_repository import Repository, use_driver
 
 ROOT = Path(__file__).parents[2] / "testdata" / "git"
 CASES = sorted(path.name for path in ROOT.iterdir() if path.is_dir())

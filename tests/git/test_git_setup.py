@@ -9,11 +9,11 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from git_repository import Repository
 
 from pkgupdate.errors import ApplyError, PackageError
 from pkgupdate.git import setup
 from pkgupdate.git.setup import add_block, has_block, remove_block
+from tests.git.git_repository import Repository
 
 TEXTS = {
     "empty": "",

@@ -6,10 +6,10 @@ import os
 from pathlib import Path
 
 import pytest
-from inspect_repos import APP, Monorepo, kptfile
-from inspect_run import Outcome, Run
 
 from pkgupdate.cli import main
+from tests.inspect.inspect_repos import APP, Monorepo, kptfile
+from tests.inspect.inspect_run import Outcome, Run
 
 
 @pytest.fixture(autouse=True)

@@ -8,8 +8,9 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from inspect_repos import Monorepo
-from inspect_run import Run
+
+from tests.inspect.inspect_repos import Monorepo
+from tests.inspect.inspect_run import Run
 
 REPLICAS = "spec.replicas"
 Told = dict[str, tuple[str, str, str]]

@@ -9,10 +9,10 @@ import sys
 from pathlib import Path
 
 import pytest
-from inspect_repos import APP, Monorepo, kpt, kptfile, needs_kpt
-from inspect_run import Run
 
 from pkgupdate.inspect.text_trees import with_marks_of
+from tests.inspect.inspect_repos import APP, Monorepo, kpt, kptfile, needs_kpt
+from tests.inspect.inspect_run import Run
 
 
 @pytest.fixture

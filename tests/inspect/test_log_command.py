@@ -6,8 +6,9 @@ import json
 from pathlib import Path
 
 import pytest
-from inspect_repos import Monorepo
-from inspect_run import Run
+
+from tests.inspect.inspect_repos import Monorepo
+from tests.inspect.inspect_run import Run
 
 
 @pytest.fixture

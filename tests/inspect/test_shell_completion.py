@@ -9,8 +9,9 @@ import sys
 from pathlib import Path
 
 import pytest
-from inspect_repos import Monorepo, kptfile
-from inspect_run import Run
+
+from tests.inspect.inspect_repos import Monorepo, kptfile
+from tests.inspect.inspect_run import Run
 
 
 @pytest.fixture

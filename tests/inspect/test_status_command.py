@@ -8,8 +8,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from inspect_repos import APP, Monorepo, kptfile
-from inspect_run import Outcome, Run
+
+from tests.inspect.inspect_repos import APP, Monorepo, kptfile
+from tests.inspect.inspect_run import Outcome, Run
 
 
 def packages(outcome: Outcome) -> dict[str, dict[str, Any]]:

@@ -8,8 +8,9 @@ from pathlib import Path
 
 import pytest
 import yaml
-from inspect_repos import Monorepo, kptfile
-from inspect_run import Run
+
+from tests.inspect.inspect_repos import Monorepo, kptfile
+from tests.inspect.inspect_run import Run
 
 
 class Catalogue(Monorepo):

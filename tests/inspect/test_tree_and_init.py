@@ -8,8 +8,9 @@ from pathlib import Path
 
 import pytest
 import yaml
-from inspect_repos import kpt, kptfile, needs_kpt
-from inspect_run import Run
+
+from tests.inspect.inspect_repos import kpt, kptfile, needs_kpt
+from tests.inspect.inspect_run import Run
 
 RESOURCE = "apiVersion: {}\nkind: {}\nmetadata:\n  name: {}\n"
 FILES = {

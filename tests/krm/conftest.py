@@ -3,7 +3,8 @@
 from pathlib import Path
 
 import pytest
-from krm_package import GIT_ENVIRONMENT, Shop
+
+from tests.krm.krm_package import GIT_ENVIRONMENT, Shop
 
 
 @pytest.fixture(autouse=True)

@@ -8,7 +8,10 @@ from typing import Any
 
 import pytest
 import yaml
-from krm_package import (
+
+from pkgupdate.krm.function import FunctionOutput, run_function
+from pkgupdate.krm.function_config import reference
+from tests.krm.krm_package import (
     Shop,
     config_map,
     edit,
@@ -19,9 +22,6 @@ from krm_package import (
     version,
     with_config,
 )
-
-from pkgupdate.krm.function import FunctionOutput, run_function
-from pkgupdate.krm.function_config import reference
 
 HEAD = "apiVersion: config.kubernetes.io/v1\nkind: ResourceList\n"
 

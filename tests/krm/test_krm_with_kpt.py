@@ -8,7 +8,8 @@ from typing import Any
 
 import pytest
 import yaml
-from krm_package import (
+
+from tests.krm.krm_package import (
     FUNCTION,
     Shop,
     config_map,

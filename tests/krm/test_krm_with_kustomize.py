@@ -2,10 +2,11 @@
 
 import subprocess
 
-import conda_programs
 import pytest
 import yaml
-from krm_package import FUNCTION, config_map, program, update_config, values, version
+
+from tests.krm.krm_package import FUNCTION, config_map, program, update_config, values, version
+from tests.support import conda_programs
 
 pytestmark = pytest.mark.slow
 POLICY = """\

@@ -93,7 +93,7 @@ def shown(case: Case) -> str:
 
 
 def save(case: Case, folder: Path) -> None:
-    """Write a case as tests/cli/test_bug_cases.py runs it in testdata/cases/spelling."""
+    """Write a case as tests/cli/test_single_merge_cases.py runs it in testdata/cases/spelling."""
     folder.mkdir(parents=True, exist_ok=True)
     names = ("original", "upstream", "local", "expected")
     for name, text in zip(names, (*case.sides(), case.wanted().text), strict=True):

@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from hostile_repo import RawRepo
-from hostile_run import Outcome, Run
 
 from pkgupdate.cli import main
+from tests.security.hostile_repo import RawRepo
+from tests.security.hostile_run import Outcome, Run
 
 COMMAND = re.compile(r"^\s*::\w[^\n]*::|##\w*\[", re.MULTILINE)
 """What the runners of GitHub, Azure and TeamCity carry out when a program writes it."""

@@ -26,16 +26,20 @@ from pathlib import Path
 from pkgutil import walk_packages
 from random import Random
 
-from hostile_answer import damaged
-from hostile_content import add_commit, add_refs, break_objects, odd_text, odd_tree, package
-from hostile_repo import KPTFILE, Node, RawRepo, config_map
-from hostile_world import ENDS, PEARL, Finding, World, commands_of, damage
-from prepared_cases import prepared_fetch, prepared_plan
-from test_fuzz import fuzz
-
 import pkgupdate
-
-sys.path.append(str(Path(__file__).parents[1] / "upstream"))
+from tests.security.hostile_answer import damaged
+from tests.security.hostile_content import (
+    add_commit,
+    add_refs,
+    break_objects,
+    odd_text,
+    odd_tree,
+    package,
+)
+from tests.security.hostile_repo import KPTFILE, Node, RawRepo, config_map
+from tests.security.hostile_world import ENDS, PEARL, Finding, World, commands_of, damage
+from tests.security.prepared_cases import prepared_fetch, prepared_plan
+from tests.security.test_fuzz import fuzz
 
 ANSWER = Path(__file__).with_name("hostile_answer.py")
 REPORTS = ("text", "json", "markdown", "diff", "mutations")
@@ -140,7 +144,7 @@ def served(rng: Random, world: World) -> Iterator[str]:
 
 def http_server(root: Path, seed: int) -> tuple[int, int]:
     """Serve a folder from a process of its own; gives its port and number."""
-    from upstream_servers import smart_http
+    from tests.support.upstream_servers import smart_http
 
     reader, writer = os.pipe()
     child = os.fork()

@@ -4,12 +4,21 @@ from __future__ import annotations
 
 from random import Random
 
-from hostile_answer import damaged
-from hostile_repo import EXEC, KPTFILE, SUBMODULE, Entry, Node, RawRepo, config_map, link
-from hostile_world import PEARL
-from secret_spellings import secret_files
-from test_fuzz import SEEDS, fuzz
-from test_hostile_trees import REFUSED, TAKEN
+from tests.security.hostile_answer import damaged
+from tests.security.hostile_repo import (
+    EXEC,
+    KPTFILE,
+    SUBMODULE,
+    Entry,
+    Node,
+    RawRepo,
+    config_map,
+    link,
+)
+from tests.security.hostile_world import PEARL
+from tests.security.secret_spellings import secret_files
+from tests.security.test_fuzz import SEEDS, fuzz
+from tests.security.test_hostile_trees import REFUSED, TAKEN
 
 SECRET_FILES = sorted(secret_files(""))
 PIECES = (

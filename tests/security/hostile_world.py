@@ -20,10 +20,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from random import Random
 
-from hostile_answer import damaged
-from hostile_repo import snapshot
-
 from pkgupdate.cli import main
+from tests.security.hostile_answer import damaged
+from tests.security.hostile_repo import snapshot
 
 CPU_SECONDS, SECONDS, MEBIBYTES = 30, 150, 200
 """Limits of one command. Memory counts on top of what it inherits from the test process."""

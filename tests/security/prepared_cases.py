@@ -10,11 +10,6 @@ import os
 from pathlib import Path
 from random import Random
 
-from hostile_answer import damaged
-from hostile_content import add_commit, add_refs, break_objects, odd_text, odd_tree, package
-from hostile_repo import KPTFILE, Node, RawRepo, config_map
-from hostile_world import ENDS, Finding, damage, faults_of
-
 from pkgupdate.cli.exit_codes import render_error
 from pkgupdate.cli.options import Format
 from pkgupdate.cli.output import rendered
@@ -30,6 +25,17 @@ from pkgupdate.upstream.cache import Cache, cache_name
 from pkgupdate.upstream.failures import classify_failure, unknown_failure
 from pkgupdate.upstream.gateway import GitFailure
 from pkgupdate.upstream.remote import parse_remote
+from tests.security.hostile_answer import damaged
+from tests.security.hostile_content import (
+    add_commit,
+    add_refs,
+    break_objects,
+    odd_text,
+    odd_tree,
+    package,
+)
+from tests.security.hostile_repo import KPTFILE, Node, RawRepo, config_map
+from tests.security.hostile_world import ENDS, Finding, damage, faults_of
 
 REPO = "https://example.org/up"
 FORMS = (Format.TEXT, Format.JSON, Format.MARKDOWN, Format.DIFF, Format.MUTATIONS)

@@ -5,8 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from hostile_repo import KPTFILE, RawRepo, config_map, snapshot
-from hostile_run import Run
+
+from tests.security.hostile_repo import KPTFILE, RawRepo, config_map, snapshot
+from tests.security.hostile_run import Run
 
 BAD = "bad-address"
 

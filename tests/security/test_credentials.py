@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
-from hostile_repo import KPTFILE, RawRepo, config_map
-from hostile_run import Run
 
-sys.path.append(str(Path(__file__).parents[1] / "upstream"))
-from upstream_servers import free_port, smart_http
+from tests.security.hostile_repo import KPTFILE, RawRepo, config_map
+from tests.security.hostile_run import Run
+from tests.support.upstream_servers import free_port, smart_http
 
 USER, PASSWORD = "jane-doe", "s3cr%21t-w0rd"
 TEXTS = (USER, PASSWORD, "s3cr!t-w0rd")

@@ -13,11 +13,6 @@ from threading import Thread
 from urllib.parse import urlsplit
 
 import pytest
-import test_terminal
-from hostile_repo import Node, RawRepo
-from hostile_run import Run
-from test_secrets import leaks
-from test_secrets import package as secrets
 
 from pkgupdate.cli.registry import COMMANDS
 from pkgupdate.history import replay, stepwise, upstream_steps
@@ -29,6 +24,11 @@ from pkgupdate.package.tree import Tree
 from pkgupdate.planning.get import get_package
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.upstream.address import parse_address
+from tests.security import test_terminal
+from tests.security.hostile_repo import Node, RawRepo
+from tests.security.hostile_run import Run
+from tests.security.test_secrets import leaks
+from tests.security.test_secrets import package as secrets
 
 FLEET = ("--workers", "1")
 DRY = ("dest@v2", "--dry-run")

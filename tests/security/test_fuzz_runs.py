@@ -5,8 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from fuzz_runs import find
-from hostile_world import Finding, World
+
+from tests.security.fuzz_runs import find
+from tests.security.hostile_world import Finding, World
 
 
 @pytest.mark.parametrize(("kind", "seed"), [("fetch", 26), ("fetch", 27), ("plan", 28)])

@@ -10,7 +10,8 @@ from pathlib import Path
 from time import process_time
 
 import pytest
-from hostile_repo import (
+
+from tests.security.hostile_repo import (
     DIRECTORY,
     EXEC,
     KPTFILE,
@@ -23,7 +24,7 @@ from hostile_repo import (
     link,
     snapshot,
 )
-from hostile_run import Run
+from tests.security.hostile_run import Run
 
 UNSAFE = "unsafe-path"
 

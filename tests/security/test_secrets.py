@@ -11,9 +11,6 @@ from types import SimpleNamespace
 
 import pytest
 import yaml
-from hostile_repo import KPTFILE, RawRepo
-from hostile_run import Run
-from secret_spellings import secret_files
 
 from pkgupdate.cli.ask import Dialog, ask, flip
 from pkgupdate.cli.crashlog import crash_text
@@ -29,6 +26,9 @@ from pkgupdate.printable import harmless
 from pkgupdate.report.report import make_report
 from pkgupdate.report.text import render_text
 from pkgupdate.secrets import Mask, holds_secret
+from tests.security.hostile_repo import KPTFILE, RawRepo
+from tests.security.hostile_run import Run
+from tests.security.secret_spellings import secret_files
 
 PEARLS = {"original": "pearlone", "upstream": "pearltwo", "local": "pearlown"}
 FORMS = ("text", "json", "markdown", "diff", "mutations")

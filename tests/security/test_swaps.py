@@ -11,14 +11,14 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from hostile_repo import KPTFILE, RawRepo, config_map, snapshot
-from hostile_run import Run
-from hostile_world import World
 
 from pkgupdate.errors import ApplyError
 from pkgupdate.package.tree import blob_id
 from pkgupdate.planning.plan import Plan, apply_plan, plan_update
 from pkgupdate.planning.update_options import UpdateOptions
+from tests.security.hostile_repo import KPTFILE, RawRepo, config_map, snapshot
+from tests.security.hostile_run import Run
+from tests.security.hostile_world import World
 
 
 def folder_becomes_link(dest: Path, outside: Path) -> None:
@@ -148,7 +148,7 @@ def test_what_is_remembered_of_a_package_may_be_anything(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A pipe would make the program wait for ever, a device take all memory."""
-    monkeypatch.setattr("hostile_world.SECONDS", 60)
+    monkeypatch.setattr("tests.security.hostile_world.SECONDS", 60)
     world, git = World(tmp_path), ("git", "-C", tmp_path / "work")
     up = RawRepo(world.up)
     for ref in ("v1", "v2"):

@@ -8,9 +8,10 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from hostile_repo import KPTFILE, RawRepo
-from hostile_run import Run
 from markdown_it import MarkdownIt
+
+from tests.security.hostile_repo import KPTFILE, RawRepo
+from tests.security.hostile_run import Run
 
 EVIL = "\x1b[31m\x1b]0;title\x07\x9b2J\u202e\u2066\r\x08"
 QUOTED = json.dumps(EVIL)

@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from hostile_repo import EXEC, FILE, KPTFILE, Entry, RawRepo, link, snapshot
 from hypothesis import HealthCheck, event, given, settings
 from hypothesis import strategies as st
 
@@ -21,6 +20,7 @@ from pkgupdate.planning.get import get_package
 from pkgupdate.planning.plan import Plan, apply_plan, plan_update
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.upstream.address import parse_address
+from tests.security.hostile_repo import EXEC, FILE, KPTFILE, Entry, RawRepo, link, snapshot
 
 NAMES = st.sampled_from(
     ["a", "b.yaml", "c.json", "d", "e\n", "B.yaml", "Kptfile", ".krmignore", "f"]

@@ -6,7 +6,8 @@ import os
 from pathlib import Path
 
 import pytest
-from upstream_repos import Repo
+
+from tests.upstream.upstream_repos import Repo
 
 
 @pytest.fixture(autouse=True)

@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from upstream_repos import Repo
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.address import check_ref, normal_directory, parse_address
 from pkgupdate.upstream.remote import parse_remote, same_repo
+from tests.upstream.upstream_repos import Repo
 
 GOOD = [
     # address, repo, directory, ref

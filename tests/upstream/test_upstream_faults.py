@@ -16,8 +16,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from upstream_repos import Repo
-from upstream_servers import Proxy, free_port, git_daemon, http_status, lying_http, smart_http
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.limits import LIMITS
@@ -25,6 +23,15 @@ from pkgupdate.upstream.cache import Cache, cache_name
 from pkgupdate.upstream.gateway import Gateway, run_concurrently
 from pkgupdate.upstream.remote import parse_remote
 from pkgupdate.upstream.repository import Upstream
+from tests.support.upstream_servers import (
+    Proxy,
+    free_port,
+    git_daemon,
+    http_status,
+    lying_http,
+    smart_http,
+)
+from tests.upstream.upstream_repos import Repo
 
 pytestmark = pytest.mark.slow
 

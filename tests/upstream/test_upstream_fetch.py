@@ -6,13 +6,13 @@ import os
 from pathlib import Path
 
 import pytest
-from upstream_repos import Repo
-from upstream_servers import Proxy, git_daemon, smart_http
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.limits import LIMITS
 from pkgupdate.upstream.fetch import LARGE
 from pkgupdate.upstream.repository import Upstream
+from tests.support.upstream_servers import Proxy, git_daemon, smart_http
+from tests.upstream.upstream_repos import Repo
 
 
 def size_of(folder: Path) -> int:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from upstream_repos import Repo
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.refs import ResolvedRef
 from pkgupdate.upstream.repository import Upstream
+from tests.upstream.upstream_repos import Repo
 
 
 @pytest.fixture

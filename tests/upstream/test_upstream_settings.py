@@ -8,11 +8,11 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from upstream_repos import Repo
-from upstream_servers import smart_http
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.repository import Upstream
+from tests.support.upstream_servers import smart_http
+from tests.upstream.upstream_repos import Repo
 
 LOGIN = "jane:secret"
 HEADER = "AUTHORIZATION: basic " + base64.b64encode(LOGIN.encode()).decode()

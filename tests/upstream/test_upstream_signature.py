@@ -7,10 +7,10 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from upstream_repos import Repo
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.repository import Upstream
+from tests.upstream.upstream_repos import Repo
 
 pytestmark = pytest.mark.skipif(not shutil.which("ssh-keygen"), reason="ssh-keygen is missing")
 

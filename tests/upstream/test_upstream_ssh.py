@@ -8,12 +8,12 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from upstream_repos import Repo
-from upstream_servers import Proxy, ssh_server
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.limits import LIMITS
 from pkgupdate.upstream.repository import Upstream
+from tests.support.upstream_servers import Proxy, ssh_server
+from tests.upstream.upstream_repos import Repo
 
 
 @pytest.fixture

@@ -5,11 +5,11 @@ from __future__ import annotations
 import os
 
 import pytest
-from upstream_repos import Repo
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.limits import LIMITS
 from pkgupdate.upstream.repository import Upstream
+from tests.upstream.upstream_repos import Repo
 
 
 def test_every_kind_of_entry(up: Repo) -> None:

@@ -1,0 +1,72 @@
+"""`replay` with the package's own commits."""
+
+import pytest
+
+from tests.support.example import git
+from tests.support.forks import POLICY, config_map
+
+
+@pytest.fixture
+def overwritten(fork):
+    """Two local edits (HEAD~2 and HEAD~1), then an update that overwrites both."""
+    fork.release({"cm.yaml": config_map(a="old", b="old", c="old")}, "v1")
+    fork.release({"cm.yaml": config_map(a="new", b="new", c="new")}, "v2")
+    fork.get("v1")
+    for key in "ab":
+        fork.edit({"cm.yaml": fork.read("cm.yaml").replace(f"{key}: old", f"{key}: mine")})
+    fork.ok("update", "p@v2", "--commit")
+    return fork
+
+
+@pytest.mark.parametrize(
+    "flags", [(), ("--keep-local",), ("--protect", "ConfigMap/cm"), ("--on-conflict", "fail")]
+)
+def test_replayed_values_win(overwritten, flags):
+    overwritten.ok("replay", "HEAD~2", "--onto", "p", "--exit-code", *flags)
+    assert overwritten.read("cm.yaml").endswith("a: mine\n  b: new\n  c: new\n")
+    overwritten.ok("undo", "p")
+    assert not git(overwritten.local, "status", "--porcelain")
+
+
+def test_policy_rules_do_not_apply_but_filters_do(overwritten):
+    overwritten.edit({"pkgupdate.yaml": POLICY + "rules:\n- {when: 'true', then: withhold}\n"})
+    overwritten.ok("replay", "HEAD~4..HEAD~2", "--onto", "p", "--where", "path == 'data.b'")
+    assert overwritten.read("cm.yaml").endswith("a: new\n  b: mine\n  c: new\n")
+
+
+def test_range_skips_updates(overwritten):
+    kptfile = overwritten.read("Kptfile")
+    assert "skipped" in overwritten.ok("replay", "HEAD~3..HEAD", "--onto", "p")
+    assert overwritten.read("cm.yaml").endswith("a: mine\n  b: mine\n  c: new\n")
+    assert overwritten.read("Kptfile") == kptfile
+
+
+def test_update_alone_is_refused(overwritten):
+    assert "only fetches or updates" in overwritten.run("replay", "HEAD", "--onto", "p").err
+
+
+def test_self_flag_ignores_other_forks(overwritten):
+    overwritten.ok("get", f"{overwritten.address}@v1", "q")
+    overwritten.edit({})
+    overwritten.ok("replay", "HEAD~4..HEAD", "--onto", "p", "--self")
+    assert overwritten.read("cm.yaml").endswith("a: mine\n  b: mine\n  c: new\n")
+
+
+def test_crlf_checkout_keeps_its_line_endings(overwritten):
+    git(overwritten.local, "config", "core.autocrlf", "true")
+    file = overwritten.local / "p/cm.yaml"
+    file.unlink()
+    git(overwritten.local, "checkout", ".")
+    before = file.read_bytes()
+    overwritten.ok("replay", "HEAD~2", "--onto", "p")
+    assert file.read_bytes() == before.replace(b"a: new\r\n", b"a: mine\r\n") != before
+
+
+@pytest.mark.parametrize("file", ["own.yaml", "cm.yaml"])
+def test_an_added_resource_that_changed_its_namespace_is_not_duplicated(overwritten, file):
+    head = overwritten.read(file) + "---\n" if file == "cm.yaml" else ""
+    overwritten.edit({file: head + config_map("own", k="v")})
+    moved = overwritten.read(file).replace("name: own", "name: own\n  namespace: shop")
+    overwritten.edit({file: moved})
+    overwritten.ok("replay", "HEAD~1", "--onto", "p")
+    assert overwritten.read(file) == moved

@@ -1,0 +1,301 @@
+"""Packages go back and forth between kpt and this program."""
+
+from __future__ import annotations
+
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+import yaml
+
+from pkgupdate.cli import main
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.planning.get import get_package
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.upstream.address import parse_address
+from tests.support.upstream_repo import Repo, config_map, git, kptfile, update_package
+
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed"),
+]
+
+DEPLOYMENT = """\
+# the shop's web server
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: web
+spec:
+  replicas: {replicas}
+
+  template:
+    spec:
+      containers:
+        - name: web
+          image: shop:{version}   # pinned
+"""
+
+
+def kpt(place: Path, *args: str) -> str:
+    done = subprocess.run(["kpt", "pkg", *args], cwd=place, capture_output=True, text=True)
+    assert done.returncode == 0, done.stderr
+    return done.stdout + done.stderr
+
+
+@pytest.fixture
+def shop(up: Repo) -> Repo:
+    for version in (1, 2, 3):
+        up.commit(
+            {
+                "shop/Kptfile": kptfile("shop", more=f"info:\n  description: d{version}\n"),
+                "shop/web.yaml": DEPLOYMENT.format(replicas=1, version=version),
+                "shop/cm.yaml": config_map("cm", A=str(version)),
+                f"shop/v{version}.yaml": config_map(f"only{version}", A="1"),
+                "shop/sub/Kptfile": kptfile("sub"),
+                "shop/sub/cm.yaml": config_map("sub", A=str(version)),
+            },
+            f"v{version}",
+        )
+    return up
+
+
+def scale(root: Path, use: Repo) -> None:
+    web = root / "web.yaml"
+    web.write_text(web.read_text().replace("replicas: 1", "replicas: 5"))
+    git(use.path, "add", "-A")
+    git(use.path, "commit", "-q", "-m", "scale")
+
+
+def check(root: Path, version: int) -> None:
+    web = (root / "web.yaml").read_text()
+    assert "replicas: 5" in web and f"image: shop:{version}" in web
+    assert f'A: "{version}"' in (root / "cm.yaml").read_text()
+    assert f'A: "{version}"' in (root / "sub/cm.yaml").read_text()
+    text = (root / "Kptfile").read_text()
+    assert f"description: d{version}" in text and text.count(f"ref: v{version}") == 2
+
+
+def test_fetched_by_kpt_updated_here_and_by_kpt_again(shop: Repo, use: Repo) -> None:
+    kpt(use.path, "get", f"{shop.path}.git/shop@v1", "pkg")
+    root = use.path / "pkg"
+    scale(root, use)
+    assert update_package(root).is_empty
+    plan = update_package(root, UpdateOptions(ref="v2"))
+    assert not plan.collisions
+    check(root, 2)
+    git(use.path, "add", "-A")
+    git(use.path, "commit", "-q", "-m", "update")
+    kpt(use.path, "update", "pkg@v3")
+    check(root, 3)
+    git(use.path, "add", "-A")
+    git(use.path, "commit", "-q", "-m", "update by kpt")
+    assert update_package(root).is_empty
+
+
+def test_fetched_here_updated_by_kpt_and_here_again(shop: Repo, use: Repo) -> None:
+    root = use.path / "pkg"
+    get_package(parse_address(f"{shop.path}.git/shop@v1"), root)
+    scale(root, use)
+    kpt(use.path, "update", "pkg@v2")
+    check(root, 2)
+    git(use.path, "add", "-A")
+    git(use.path, "commit", "-q", "-m", "update by kpt")
+    plan = update_package(root, UpdateOptions(ref="v3"))
+    assert not plan.collisions
+    check(root, 3)
+
+
+def test_kpt_reads_what_is_written_here(shop: Repo, use: Repo) -> None:
+    root = use.path / "pkg"
+    get_package(parse_address(f"{shop.path}.git/shop@v1"), root)
+    scale(root, use)
+    update_package(root, UpdateOptions(ref="v2"))
+    tree = kpt(use.path, "tree", "pkg")
+    assert "Deployment web" in tree and "ConfigMap only2" in tree
+    difference = kpt(use.path, "diff", "pkg@v3")
+    assert "shop:3" in difference
+
+
+def test_same_lock_as_kpt(shop: Repo, use: Repo) -> None:
+    git(shop.path, "tag", "shop/v7", "v2")
+    for ref in ("v1", "v7", "main", git(shop.path, "rev-parse", "v3")):
+        kpt(use.path, "get", f"{shop.path}.git/shop@{ref}", "theirs")
+        root = use.path / "ours"
+        get_package(parse_address(f"{shop.path}.git/shop@{ref}"), root)
+        theirs = (use.path / "theirs/Kptfile").read_text()
+        assert (root / "Kptfile").read_text() == theirs.replace("name: theirs", "name: ours")
+        shutil.rmtree(root)
+        shutil.rmtree(use.path / "theirs")
+
+
+def bucket(name: str, blueprint: str, size: int, more: str = "") -> str:
+    return f"""\
+# one of the shop's buckets
+
+apiVersion: storage.cnrm.cloud.google.com/v1beta1
+kind: StorageBucket
+metadata:
+  name: {name}
+  annotations:
+    cnrm.cloud.google.com/blueprint: cnrm/{blueprint}
+{more}spec:
+  size: {size}
+  class: standard
+  location: eu
+"""
+
+
+def version_of(number: int) -> dict[str, str | bytes | None]:
+    """The package at a version: in each one something else comes, goes, or has another name."""
+    jobs = [
+        f"apiVersion: batch/v1\nkind: Job\nmetadata:\n  generateName: run-\n{namespace}"
+        f"spec:\n  parallelism: {number}\n  completions: 1\n"
+        for namespace in ("  namespace: shop\n", "  namespace: more\n", "")
+    ]
+    note = '  annotations:\n    note: "1"\n' if number < 4 else ""
+    space = f"apiVersion: v1\nkind: Namespace\nmetadata:\n  name: shop\n{note}"
+    name = "logs" if number < 6 else "journal"
+    return {
+        "shop/Kptfile": kptfile(
+            "shop", more=f"pipeline:\n  mutators:\n    - image: fn/labels:v{number}\n"
+        ),
+        "shop/job.yaml": "---\n".join(jobs),
+        "shop/own.yaml": config_map("own", A=str(number), B="1"),
+        "shop/space.yaml": space,
+        "shop/bucket.yaml": bucket("data", f"v{number // 3}", number),
+        "shop/logs.yaml": bucket(name, "logs", 1, f"    size: s{number}\n"),
+        f"shop/only{number}.yaml": config_map(f"only{number}", A="1"),
+    }
+
+
+def without_marks(data: dict) -> dict:
+    annotations = data["metadata"].get("annotations", {})
+    annotations.pop("internal.kpt.dev/upstream-identifier", None)
+    if blueprint := annotations.pop("cnrm.cloud.google.com/blueprint", ""):
+        annotations["blueprint"] = blueprint.removesuffix(",kpt-pkg")
+    if not annotations:
+        data["metadata"].pop("annotations", None)
+    return data
+
+
+@pytest.mark.parametrize("ours", [0, 1])
+def test_package_changes_hands_at_every_update(up: Repo, use: Repo, ours: int) -> None:
+    for number in range(10):
+        gone = {f"shop/only{number - 1}.yaml": None} if number else {}
+        up.commit(version_of(number) | gone, f"v{number}")
+    root = use.path / "pkg"
+    kpt(use.path, "get", f"{up.path}.git/shop@v0", "pkg")
+    edits = {
+        "job.yaml": ("completions: 1", "completions: 7"),
+        "own.yaml": ("name: own", "name: ours\n  namespace: ours"),
+        "Kptfile": ("  mutators:\n", "  mutators:\n    - image: fn/ours:v1\n"),
+    }
+    for name, (old, new) in edits.items():
+        (root / name).write_text((root / name).read_text().replace(old, new))
+    for number in range(1, 10):
+        git(use.path, "add", "-A")
+        git(use.path, "commit", "-q", "-m", f"v{number - 1}")
+        if number % 2 == ours:
+            plan = update_package(root, UpdateOptions(ref=f"v{number}"))
+            assert not plan.collisions
+        else:
+            kpt(use.path, "update", f"pkg@v{number}")
+        for path, text in version_of(number).items():
+            name = path.removeprefix("shop/")
+            if name != "Kptfile" and text:
+                wanted = yaml.safe_load_all(text.replace(*edits.get(name, ("", ""))))
+                local = yaml.safe_load_all((root / name).read_text())
+                assert [*map(without_marks, local)] == [*map(without_marks, wanted)], (number, name)
+        pipeline = yaml.safe_load((root / "Kptfile").read_text())["pipeline"]
+        functions = ["fn/ours:v1", f"fn/labels:v{number}"]
+        assert [each["image"] for each in pipeline["mutators"]] == functions
+        assert sorted(p.name for p in root.iterdir()) == sorted(
+            path.removeprefix("shop/") for path in version_of(number)
+        )
+
+
+def test_files_that_kpt_leaves_behind_are_not_edited(up: Repo, use: Repo) -> None:
+    """Its updates change no file that `.krmignore` names. What was edited in one stays."""
+    names = ("raw", "mine", "more")
+    for number in range(4):
+        raw = {f"shop/{name}.yaml": config_map(name, A=str(number), B="b") for name in names}
+        ignore = {"shop/.krmignore": "".join(f"{name}.yaml\n" for name in names)}
+        up.commit({"shop/Kptfile": kptfile("shop")} | ignore | raw, f"v{number}")
+    kpt(use.path, "get", f"{up.path}.git/shop@v0", "pkg")
+    (use.path / "pkg/mine.yaml").write_text(config_map("mine", A="mine", B="b"))
+    (use.path / "pkg/more.yaml").write_text(config_map("more", A="0", B="mine"))
+    for number in (1, 2):
+        use.commit({})
+        kpt(use.path, "update", f"pkg@v{number}")
+    plan = update_package(use.path / "pkg", UpdateOptions(ref="v3", allow_dirty=True))
+    assert [collision.file for collision in plan.collisions] == ["mine.yaml"]
+    assert (use.path / "pkg/raw.yaml").read_text() == config_map("raw", A="3", B="b")
+    assert (use.path / "pkg/more.yaml").read_text() == config_map("more", A="3", B="mine")
+
+
+@pytest.mark.parametrize("edit", ["", "pipeline: {}\n"])
+def test_kptfile_that_a_fast_forward_by_kpt_left_behind(up: Repo, use: Repo, edit: str) -> None:
+    """It counts as edited only if somebody edited it."""
+    for number in range(3):
+        text = kptfile("shop", more=f"info:\n  description: v{number}\n")
+        files = {"shop/Kptfile": text, "shop/a.yaml": config_map("a", A=str(number))}
+        up.commit(files, f"v{number}")
+    kpt(use.path, "get", f"{up.path}.git/shop@v0", "pkg")
+    use.commit({})
+    kpt(use.path, "update", "pkg@v1", "--strategy", "fast-forward")
+    path = use.path / "pkg/Kptfile"
+    path.write_text(path.read_text() + edit)
+    options = UpdateOptions(ref="v2", allow_dirty=True)
+    if edit:
+        with pytest.raises(PkgUpdateError, match="changed locally"):
+            update_package(path.parent, options)
+    else:
+        update_package(path.parent, options)
+        assert "description: v2" in path.read_text()
+
+
+@pytest.mark.parametrize("option", ["--strategy=fast-forward", "--on-conflict=fail"])
+def test_package_as_kpt_fetched_it_passes_what_refuses_edits(
+    up: Repo, use: Repo, option: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A `ConfigMap` gives way to a list; a file is one that kpt is told to ignore.
+
+    Others have what kpt does not write back.
+    """
+    ignore = {"shop/.krmignore": "raw.yaml\n"}
+    old, new = (
+        version_of(n) | ignore | {"shop/raw.yaml": config_map("raw", A=str(n))} for n in (0, 7)
+    )
+    old["shop/more.yaml"] = config_map("more", A="1")
+    listed = "apiVersion: v1\nkind: ConfigMapList\nitems:\n- metadata: {name: more}\n"
+    new["shop/more.yaml"] = listed
+    for name, lines in {
+        "null": ("", "metadata:", "  annotations:\n"),
+        "empty": ("", "metadata:", "  annotations: {}\n"),
+        "comment": ("", "metadata: # about this", ""),
+        "licence": ("# Licence\n---\n", "metadata:", ""),
+    }.items():
+        top, metadata, annotations = lines
+        plain = config_map(name, A="1")
+        text = plain.replace("metadata:", metadata).replace(
+            "data:\n  A", annotations + "data:\n  A"
+        )
+        old[f"shop/{name}.yaml"] = top + text
+        new[f"shop/{name}.yaml"] = config_map(name, A="2")
+    up.commit(old, "v0")
+    up.commit(dict.fromkeys(old) | new, "v1")
+    kpt(use.path, "get", f"{up.path}.git/shop@v0", "pkg")
+    git(use.path, "add", "-A")
+    git(use.path, "commit", "-q", "-m", "get")
+    monkeypatch.chdir(use.path)
+    assert main(["update", "pkg@v1", option]) == 0
+    files = {path.name: path.read_text() for path in (use.path / "pkg").iterdir()}
+    assert files.keys() == {path.removeprefix("shop/") for path in new}
+    assert files["more.yaml"] == listed
+    for path, text in new.items():
+        if path.endswith(".yaml") and text != listed:
+            local = yaml.safe_load_all(files[path.removeprefix("shop/")])
+            wanted = yaml.safe_load_all(text)
+            assert [*map(without_marks, local)] == [*map(without_marks, wanted)], path

@@ -1,0 +1,112 @@
+"""Every test runs apart from the user's own folders and Git settings."""
+
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from pkgupdate.cli import main
+from tests.support.example import EXAMPLE, git
+from tests.support.forks import Fork
+from tests.support.program import Outcome, Run
+
+
+@pytest.fixture(autouse=True)
+def apart(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """The folder that has what the program remembers."""
+    home = tmp_path_factory.mktemp("home")
+    for name in ("CACHE", "STATE"):
+        monkeypatch.setenv(f"PKGUPDATE_{name}_DIR", str(home / name.lower()))
+    monkeypatch.setenv("PKGUPDATE_CONFIG", str(home / "config.yaml"))
+    monkeypatch.setenv("GIT_CONFIG_GLOBAL", "/dev/null")
+    monkeypatch.setenv("GIT_CONFIG_SYSTEM", str(Path(__file__).parents[1] / "gitconfig"))
+    for role in ("AUTHOR", "COMMITTER"):
+        monkeypatch.setenv(f"GIT_{role}_NAME", "tester")
+        monkeypatch.setenv(f"GIT_{role}_EMAIL", "tester@example.org")
+    for name in ("NO_COLOR", "FORCE_COLOR", "KPT_CACHE_DIR", "VISUAL", "EDITOR"):
+        monkeypatch.delenv(name, raising=False)
+    return home
+
+
+@pytest.fixture
+def run(capsys: pytest.CaptureFixture[str]) -> Run:
+    """Run a command in this process."""
+
+    def call(*arguments: object) -> Outcome:
+        capsys.readouterr()
+        code = main([str(argument) for argument in arguments])
+        out, err = capsys.readouterr()
+        return Outcome(code, out, err)
+
+    return call
+
+
+@pytest.fixture(scope="session")
+def made(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The example's repositories and what the program remembers of them, made by the first test."""
+    return tmp_path_factory.mktemp("made")
+
+
+@pytest.fixture(scope="session")
+def example(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Where each test finds them: a fork names the address of its upstream."""
+    return tmp_path_factory.mktemp("example")
+
+
+@pytest.fixture
+def upstream(made: Path, example: Path) -> str:
+    """The address of the example's upstream, with the tags v1 and v2."""
+    repo = example / "upstream"
+    shutil.rmtree(example)
+    example.mkdir()
+    if not (made / "upstream").exists():
+        git(example, "init", "-q", "-b", "main", str(repo))
+        for version in ("v1", "v2"):
+            subprocess.run(["rm", "-rf", repo / "shop"], check=True)
+            subprocess.run(["cp", "-R", EXAMPLE / version, repo / "shop"], check=True)
+            git(repo, "add", "-A")
+            git(repo, "commit", "-qm", version)
+            git(repo, "tag", version)
+        shutil.copytree(repo, made / "upstream")
+    else:
+        shutil.copytree(made / "upstream", repo)
+    return f"file://{repo}/.git/shop"
+
+
+@pytest.fixture
+def shop(
+    upstream: str,
+    made: Path,
+    example: Path,
+    apart: Path,
+    run: Run,
+    monkeypatch: pytest.MonkeyPatch,
+) -> Path:
+    """The example package, fetched at v1 and with the local edits, committed."""
+    yours = example / "yours"
+    places = {made / "home": apart, made / "yours": yours}
+    if not (made / "yours").exists():
+        git(example, "init", "-q", "-b", "main", str(yours))
+        monkeypatch.chdir(yours)
+        assert run("get", f"{upstream}@v1", "shop").code == 0
+        git(yours, "add", "-A")
+        git(yours, "commit", "-qm", "get")
+        git(yours, "apply", "--directory=shop", str(EXAMPLE / "local-edits.patch"))
+        (yours / "shop" / "hpa.yaml").unlink()
+        git(yours, "add", "-A")
+        git(yours, "commit", "-qm", "ours")
+        for kept, place in places.items():
+            shutil.copytree(place, kept)
+    else:
+        for kept, place in places.items():
+            shutil.copytree(kept, place, dirs_exist_ok=True)
+    monkeypatch.chdir(yours)
+    return yours / "shop"
+
+
+@pytest.fixture
+def fork(tmp_path: Path, run: Run, monkeypatch: pytest.MonkeyPatch) -> Fork:
+    made = Fork(tmp_path, run)
+    monkeypatch.chdir(made.local)
+    return made

@@ -1,0 +1,59 @@
+"""Third-party programs from conda-forge that tests run.
+
+`python tests/support/conda_programs.py` installs them into the user's cache with micromamba.
+Tests never install them: they skip if a program is missing.
+"""
+
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from platformdirs import user_cache_path
+
+from pkgupdate.locks import locked_file
+
+PACKAGES = {
+    "etcd": "etcd=3.4",
+    "helm": "kubernetes-helm=4",
+    "oras": "oras=1",
+    "git": "git=2.56",
+    "kustomize": "kustomize=5.8",
+    "kube-apiserver": "kubernetes-server=1.34",
+}
+"""The conda-forge package of each program."""
+CACHE = user_cache_path("pkgupdate-tests") / "conda"
+
+
+def _prefix(name: str) -> Path:
+    return CACHE / PACKAGES[name].replace("=", "-")
+
+
+def program(name: str) -> str:
+    """Return the path of an installed program, or skip the test."""
+    if not (_prefix(name) / ".complete").exists():
+        pytest.skip(f"{name} is not installed: run `python tests/support/conda_programs.py`")
+    return str(_prefix(name) / "bin" / name)
+
+
+def install() -> None:
+    """Install the programs that are missing."""
+    if not shutil.which("micromamba"):
+        print(f"no micromamba: tests that need {', '.join(PACKAGES)} skip", file=sys.stderr)
+        return
+    CACHE.mkdir(parents=True, exist_ok=True)
+    with locked_file(CACHE / "lock", seconds=600):
+        for name, package in PACKAGES.items():
+            prefix = _prefix(name)
+            if not (prefix / ".complete").exists():
+                shutil.rmtree(prefix, ignore_errors=True)
+                options = ["--quiet", "--yes", "--override-channels", "--channel=conda-forge"]
+                subprocess.run(
+                    ["micromamba", "create", *options, f"--prefix={prefix}", package], check=True
+                )
+                (prefix / ".complete").touch()
+
+
+if __name__ == "__main__":
+    install()
