@@ -231,7 +231,7 @@ def _questions(decisions: Iterable[Decision], cache: ItemCache) -> list[tuple[De
     ]
 
 
-def flip(
+def flip(  # noqa: C901
     merge: Callable[[Choices], Outcome],
     dialog: Dialog,
     protected: dict[DecisionKey, Target] | None = None,

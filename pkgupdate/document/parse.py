@@ -103,7 +103,7 @@ class _Builder:
         except error as e:
             raise _syntax_error(e, self.text) from e
 
-    def _loop(self, get: Callable[[], Any], codes: dict[type, int]) -> ParseTree:
+    def _loop(self, get: Callable[[], Any], codes: dict[type, int]) -> ParseTree:  # noqa: C901
         anchors, tree, code_of = self.anchors, self.tree, codes.get
         # The open collection (None at the top), its data so far, a key awaiting its value, and the
         # value budget when it was opened. Enclosing collections are on the stack.

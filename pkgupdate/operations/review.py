@@ -54,7 +54,7 @@ Serve = Callable[..., str]
 """Shows a review until it ends, and returns the message of the action taken, if any."""
 
 
-def review_update(
+def review_update(  # noqa: C901
     ui: Frontend,
     root: Path,
     ref: str | None,

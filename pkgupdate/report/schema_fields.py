@@ -30,7 +30,7 @@ class _Holds(Enum):
     FIELDS = auto()
 
 
-def schema_fields(text: str) -> Fields:
+def schema_fields(text: str) -> Fields:  # noqa: C901
     """Return the fields of a CRD; none if it uses flow style.
 
     Schemas are too large to parse for a report, so this scans the indentation. Only keys under

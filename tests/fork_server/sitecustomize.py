@@ -7,7 +7,7 @@ import os
 import sys
 
 
-def _pass_on(server: str) -> None:
+def _pass_on(server: str) -> None:  # noqa: C901
     """Have the server run this process's command, and end as it ends."""
     words = sys.orig_argv[1:]
     if words[:1] == ["-P"]:

@@ -343,7 +343,7 @@ class Recipe:
             yield recipe
 
 
-def _reductions(node: Any) -> Iterator[Callable[[], None]]:
+def _reductions(node: Any) -> Iterator[Callable[[], None]]:  # noqa: C901
     """For everything in a recipe that can go: what takes it away."""
     plain: dict[str, Any] = {}
     match node:

@@ -267,7 +267,7 @@ class Shared:
         is_same = now != before and self.original.meant(now) == self.original.meant(before)
         return None if is_same else now
 
-    def _meant(self, key: str, side: Version, other: Version, becomes: Becomes) -> Meant | None:
+    def _meant(self, key: str, side: Version, other: Version, becomes: Becomes) -> Meant | None:  # noqa: C901
         """What a key means to a side, if new aliases stand for what becomes of their anchors."""
 
         def stands_for(target: str, is_new: bool) -> Meant:

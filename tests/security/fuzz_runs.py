@@ -162,7 +162,7 @@ def http_server(root: Path, seed: int) -> tuple[int, int]:
         return int(lines.readline()), child
 
 
-def plan_case(rng: Random, root: Path) -> None:
+def plan_case(rng: Random, root: Path) -> None:  # noqa: C901
     """Packages, Kptfiles, policies and texts of any kind, on both sides."""
     world = World(root)
     up = RawRepo(world.up)

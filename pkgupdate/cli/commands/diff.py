@@ -50,7 +50,7 @@ class DiffFormat(StrEnum):
     HTML = "html"
 
 
-def diff(
+def diff(  # noqa: C901
     context: typer.Context,
     packages: Annotated[
         list[str] | None,

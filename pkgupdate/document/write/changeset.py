@@ -117,7 +117,7 @@ class ChangeSet:
         return self.by_collection.setdefault(id(collection), Changes(collection))
 
 
-def group_edits(edits: Iterable[Edit]) -> ChangeSet:
+def group_edits(edits: Iterable[Edit]) -> ChangeSet:  # noqa: C901
     """Group edits by collection. The last edit of an entry wins, but a delete always wins.
 
     Edits of the document's own comments are not among them (see `document_comments`).

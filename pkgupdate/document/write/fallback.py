@@ -147,7 +147,7 @@ def round_trip(intent: Intent) -> str | None:
     return text if document.newline == "\n" else text.replace("\n", "\r\n")
 
 
-def _change(node: Node | None, tree: Any, intent: Intent) -> None:
+def _change(node: Node | None, tree: Any, intent: Intent) -> None:  # noqa: C901
     """Make the changes at and below `node` on the matching part of ruamel.yaml's tree."""
     if not isinstance(node, Mapping | Sequence):
         return

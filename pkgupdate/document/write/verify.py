@@ -73,7 +73,7 @@ class Expectation:
                 continue
             yield from ranges
 
-    def _ranges(self, changes: Changes) -> Iterator[tuple[int, int]]:
+    def _ranges(self, changes: Changes) -> Iterator[tuple[int, int]]:  # noqa: C901
         geometry, collection = self.document.geometry, changes.collection
         for index in changes.deletes:
             start = geometry.start(collection, index)

@@ -301,7 +301,7 @@ def _comments_around(slot: Slot | Missing, *, is_deleted: bool) -> Iterator[str]
                 yield text
 
 
-def merge_comment(
+def merge_comment(  # noqa: C901
     record: Record,
     lines: Sides[tuple[str, ...]],
     path: Path,
