@@ -65,6 +65,7 @@ nav:
   - Design:
       - Architecture: architecture.md
       - Performance: performance.md
+      - Measurements: measurements.md
       - Fleet size: fleet-size.md
       - Security: security.md
       - Decisions:
