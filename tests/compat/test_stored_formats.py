@@ -15,6 +15,9 @@ from pkgupdate.patch import Annotator
 RELEASES = Path(__file__).parents[2] / "testdata/releases"
 NAMES = sorted(file.stem for file in RELEASES.glob("*.surface"))
 later_formats = pytest.mark.parametrize("top", sorted({*NAMES} - {"e1f1ac9"}), indirect=True)
+with_sources = pytest.mark.parametrize(
+    "top", sorted({*NAMES} - {"e1f1ac9", "b37b15aa"}), indirect=True
+)
 
 
 @pytest.fixture(params=NAMES)
@@ -137,3 +140,18 @@ def test_stored_base(tmp_path):
     manifests.write_text(manifests.read_text().replace("small", "large"))
     sh(tmp_path, f"{sys.executable} -m pkgupdate update p@v2 --from new.yaml --on-conflict fail")
     assert manifests.read_text() == new.replace("small", "large")
+
+
+@with_sources
+def test_generated_package_with_its_policy(top):
+    sh(top / "generated", "pkgupdate check && pkgupdate update app@2 --from ../generated-2.yaml")
+    [manifests] = (top / "generated/app").glob("*.yaml")
+    assert "Invented-Key-2" in manifests.read_text()
+    assert "password = Invented-Passw0rd" in manifests.read_text()
+    assert "color: c1" in manifests.read_text()
+
+
+@with_sources
+def test_adopted_package(top):
+    sh(top / "adopted", "pkgupdate update copy@v2 --on-conflict fail")
+    assert "color: c2" in (top / "adopted/copy/cm.yaml").read_text()
