@@ -54,6 +54,7 @@ nav:
       - Glossary: glossary.md
       - Commands: cli.md
       - Merge rules: merge-rules.md
+      - Pipelines: pipeline.md
       - Matching and heuristics: matching.md
       - Warnings: warnings.md
       - Compatibility with kpt: kpt-compat.md

@@ -92,14 +92,14 @@ def check_kptfile(original: str, upstream: str, local: str) -> None:
     from pkgupdate.document.document import Document
     from pkgupdate.document.write.apply import apply_edits
     from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection, read_kptfile
-    from pkgupdate.kptfile.pipeline import merge_kptfiles
+    from pkgupdate.kptfile.merge import decide_kptfile
     from pkgupdate.kptfile.rewrite import set_upstream
     from pkgupdate.merge.decisions import Place
     from pkgupdate.merge.policy import Policy
     from pkgupdate.merge.sides import Sides
 
     sides = Sides(*(Document(text) for text in (original, upstream, local)))
-    decisions = merge_kptfiles(sides, Place("Kptfile"), Policy(), is_root=True)
+    decisions = decide_kptfile(sides, Place("Kptfile"), Policy(), is_root=True)
     edits = [edit for decision in decisions for edit in decision.edits]
     text = apply_edits(sides.local, edits) if edits else sides.local.text
     follows = UpstreamSection("https://example.org/r", "/d", "v2", "resource-merge")
@@ -209,7 +209,7 @@ def main(arguments: list[str]) -> None:
 
     with atheris.instrument_imports(include=["pkgupdate"]):
         import pkgupdate.document.write.apply
-        import pkgupdate.kptfile.pipeline
+        import pkgupdate.kptfile.merge
         import pkgupdate.merge.walk
         import pkgupdate.package.package_merge  # noqa: F401
     folders = [argument for argument in arguments[2:] if not argument.startswith("-")]

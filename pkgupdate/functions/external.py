@@ -9,7 +9,7 @@ from pkgupdate.functions.resources import Resources, in_original_layout, with_fi
 from pkgupdate.functions.selection import map_at
 from pkgupdate.functions.steps import PipelineStep, read_items
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.pipeline import RENDERED
+from pkgupdate.kptfile.merge import RENDERED
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.tree import Tree
 from pkgupdate.patch.json_values import Map

@@ -14,8 +14,8 @@ from pkgupdate.functions.failures import InvalidConfig, Unsupported
 from pkgupdate.functions.resources import FileResource, Resources, items_in
 from pkgupdate.functions.selection import map_at, scalar_text
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.function_identity import short_name
 from pkgupdate.kptfile.functions import functions_of, is_referenced, owner_of
-from pkgupdate.kptfile.pipeline import short_name
 from pkgupdate.kptfile.validation import problems_of
 from pkgupdate.package.load.setters import texts_of
 from pkgupdate.package.model.sources import path_in

@@ -229,7 +229,7 @@ def _merge_around(
     """Merge both ways, taking the lock from the given side in each."""
     from pkgupdate.document.write.apply import apply_edits
     from pkgupdate.kptfile import lock
-    from pkgupdate.kptfile.pipeline import merge_kptfiles
+    from pkgupdate.kptfile.merge import decide_kptfile
     from pkgupdate.merge.decisions import Place
 
     def merge(policy: Policy) -> tuple[str, list[Decision]]:
@@ -237,7 +237,7 @@ def _merge_around(
         source = documents.upstream if winner == "upstream" else documents.local
         sides = documents.map(lambda d: Document(lock.with_unit_of(d, source), name=d.name))
         original = sides.original if documents.original.root is not None else None
-        decisions = merge_kptfiles(
+        decisions = decide_kptfile(
             Sides(original, sides.upstream, sides.local),
             Place(documents.local.name),
             policy,

@@ -19,10 +19,10 @@ from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError, Upstre
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.markers import MARK, read_conflicts
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.kptfile.function_identity import short_name
 from pkgupdate.kptfile.functions import SECTIONS
 from pkgupdate.kptfile.kptfile import Kptfile, full_directory, git_fields
 from pkgupdate.kptfile.lock import unit_of
-from pkgupdate.kptfile.pipeline import short_name
 from pkgupdate.kptfile.validation import problems_of
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning

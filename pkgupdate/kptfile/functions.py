@@ -7,8 +7,10 @@ from typing import Final
 
 from pkgupdate.document.values import MaybeValue, Value, key_text
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.paths import Path
 
 SECTIONS: Final = ("mutators", "validators")
+FUNCTION_LISTS: Final[tuple[Path, ...]] = tuple(("pipeline", section) for section in SECTIONS)
 CONFIG_FIELDS: Final = ("config", "configMap", "configPath", "configRef")
 """The mutually exclusive sources of a function config. `config` predates kpt.dev/v1."""
 

@@ -7,8 +7,8 @@ from posixpath import normpath
 from typing import Any, Final, Literal, NamedTuple
 
 from pkgupdate.document.values import NULL, MaybeValue, Value, key_text
+from pkgupdate.kptfile.function_identity import short_name
 from pkgupdate.kptfile.functions import CONFIG_FIELDS, SECTIONS, functions_of
-from pkgupdate.kptfile.pipeline import short_name
 from pkgupdate.references.image_ref import parse_image
 
 # A shape is `str` for a scalar, a list of one shape, a map of shapes (`*` is any key), or None for

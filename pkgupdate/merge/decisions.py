@@ -231,6 +231,8 @@ class Decision(NamedTuple):
     check: str = ""
     """The name of a check, if this entry only restates one of its warnings."""
     matched_by: MatchedBy | None = None
+    pipeline_strategy: str = ""
+    """How the functions of the enclosing pipeline list were matched; see docs/pipeline.md."""
 
     @property
     def places(self) -> tuple[Decision, ...]:

@@ -214,6 +214,10 @@ class DocumentMerge:
             self._note_renamed_anchor(sides, path)
         return survives
 
+    def treat_as_atomic(self, path: Path) -> None:
+        """Decide the value at a path as one, so that two different changes collide."""
+        self._guesses.atomic.add(path)
+
     def _merge_as(self, node: Node, shape: Shape) -> bool:
         _, sides, _, path, schema, _ = node
         if shape.by == "atomic":

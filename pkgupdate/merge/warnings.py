@@ -24,6 +24,7 @@ HINTS: Final = {
         "Check that they are the same thing. `--matching exact` makes this collide."
     ),
     "possible-rename": "If they are the same, move the edits over and keep only one.",
+    "possible-duplicate": "Keep both only if they do different jobs, and check their order.",
     "stale-copy": "Repeat the changes in the copy if it needs them.",
     "unmirrored-image": "Mirror the image and change the reference.",
     "unlisted-file": "List it in a kustomization, or delete it.",

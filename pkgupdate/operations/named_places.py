@@ -14,8 +14,9 @@ from pkgupdate.document.config_files.parse import parse_config
 from pkgupdate.document.values import NULL, Value, key_text
 from pkgupdate.errors import DocumentError, UsageError
 from pkgupdate.kptfile import KPTFILE, is_kptfile
-from pkgupdate.kptfile.pipeline import FUNCTION_LISTS, choose_key
-from pkgupdate.kptfile.pipeline import short_name as function_name
+from pkgupdate.kptfile.function_identity import choose_key
+from pkgupdate.kptfile.function_identity import short_name as function_name
+from pkgupdate.kptfile.functions import FUNCTION_LISTS
 from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.match.item_names import (

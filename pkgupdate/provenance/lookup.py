@@ -10,8 +10,8 @@ from pkgupdate.document.values import MaybeValue
 from pkgupdate.errors import DocumentError
 from pkgupdate.functions.invocation import function_names
 from pkgupdate.kptfile import is_kptfile
+from pkgupdate.kptfile.function_identity import choose_key
 from pkgupdate.kptfile.kptfile import LockSection
-from pkgupdate.kptfile.pipeline import choose_key
 from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.resource import Resource

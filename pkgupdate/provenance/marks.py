@@ -12,7 +12,7 @@ from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate.document.nodes import key_data
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
-from pkgupdate.kptfile.pipeline import FUNCTION_LISTS
+from pkgupdate.kptfile.functions import FUNCTION_LISTS
 from pkgupdate.merge.match.item_names import KeyOf, keys_of, segments_of
 from pkgupdate.merge.match.lists import match
 from pkgupdate.merge.policy import Refinements

@@ -83,6 +83,8 @@ def decision_data(item: Item) -> dict[str, Any]:
         }
     if decision.function:
         data["function"] = redact(decision.function)
+    if decision.pipeline_strategy:
+        data["pipelineStrategy"] = decision.pipeline_strategy
     if decision.names:
         data["itemNames"] = [redact(name) for name in decision.names]
     if decision.text is not None:

@@ -71,6 +71,7 @@ def _read_item(data: Mapping[str, Any]) -> Item:
         kind=Kind(data["kind"]),
         new_path=data.get("newPath", ""),
         function=data.get("function", ""),
+        pipeline_strategy=data.get("pipelineStrategy", ""),
         check=data.get("check", ""),
         matched_by=_read_match(data.get("matchedBy")),
         ruling=_read_ruling(data.get("policyRule")),

@@ -3,7 +3,7 @@ from __future__ import annotations
 import pytest
 
 from pkgupdate.document.document import Document
-from pkgupdate.kptfile.pipeline import short_name
+from pkgupdate.kptfile.function_identity import short_name
 from pkgupdate.merge.decisions import Kind, Subject
 from pkgupdate.merge.policy import OnConflict, Target
 from pkgupdate.paths import format_path
@@ -45,12 +45,12 @@ CASES = {
         ["image: 'r:5/f:2', c: 2"],
         1,
     ),
-    "by image only if no function has a name": (
+    "by position if only some functions have a name": (
         ["name: a, image: f:1", "image: g:1"],
         ["name: a, image: f:1", "image: g:1, d: 1"],
         ["name: a, image: f:1", "image: g:1, c: 1"],
-        ["name: a, image: f:1", "image: g:1, d: 1"],
-        1,
+        ["name: a, image: f:1", "image: g:1, c: 1, d: 1"],
+        0,
     ),
     "by command": (
         ["exec: ./a"],
@@ -182,8 +182,10 @@ BACK = "mutators[+1]"
     [
         (["image: f:1", "image: g:1"], [("f", BACK)]),
         (["image: r.io/f:2", "image: g:1"], [("f", BACK), ("f", "mutators[0]")]),
-        (["image: g:1", "image: f:1, c: 1", "image: f:1"], []),
-        (["image: f:1", "image: f:1, c: 3", "image: g:1"], [("f", "mutators[1]")]),
+        (
+            ["image: f:1", "image: f:1, c: 3", "image: g:1", "image: g:1"],
+            [("f", "mutators[1]"), ("g", "mutators[3]")],
+        ),
     ],
 )
 def test_a_restored_function_is_reported(here: list[str], told: list[tuple[str, str]]) -> None:
@@ -192,6 +194,13 @@ def test_a_restored_function_is_reported(here: list[str], told: list[tuple[str, 
     merged = merge_kptfile(original, upstream, functions(*here))
     assert merged.text == upstream
     assert [(d.function, format_path(d.path[1:])) for d in merged.collisions] == told
+
+
+def test_local_order_combines_with_an_upstream_edit() -> None:
+    one, edited, two, other = "image: f:1", "image: f:1, d: 1", "image: f:1, c: 1", "image: g:1"
+    sides = functions(one, two, other), functions(edited, two, other), functions(other, two, one)
+    merged = merge_kptfile(*sides)
+    assert (merged.text, merged.collisions) == (functions(other, two, edited), [])
 
 
 def test_a_locally_deleted_function_can_stay_deleted() -> None:

@@ -102,6 +102,24 @@ def image_field_groups(maps: Sides[dict[Value, Value]]) -> tuple[ImageFields, ..
     return ()
 
 
+def function_image_fields(functions: Sides[dict[Value, Value]]) -> ImageFields:
+    """Merge the name and the version of a pipeline function, whose version may be in `tag`."""
+    original, upstream, local = (parse_image(f.get("image")) for f in functions)
+    if original is None or upstream is None or local is None:
+        return ImageFields()
+    if (name := _merged_name(original.name, upstream.name, local.name)) is None:
+        return ImageFields()
+    versions: Sides[dict[Value, Value]]
+    versions = functions.map(lambda f: {key: f[key] for key in f if key == "tag"})
+    for version, image in zip(versions, (original, upstream, local), strict=True):
+        version["image"] = name + "".join(image.version)
+    outcome = decide(*versions)
+    if outcome is None or outcome.kind is Kind.COLLISION:
+        return ImageFields(result=versions.upstream)
+    result = versions.upstream if outcome.winner == "upstream" else versions.local
+    return ImageFields(winner="upstream", result=result)
+
+
 def _field_groups(
     maps: Sides[dict[Value, Value]], name: str, fallback: list[str], version: list[str]
 ) -> tuple[ImageFields, ...]:

@@ -27,7 +27,7 @@ from pkgupdate.merge.judge import ASKED, Restriction
 from pkgupdate.merge.match.cli_flags import has_script
 from pkgupdate.merge.match.maps import Fields
 from pkgupdate.merge.record import Record
-from pkgupdate.merge.rules.images import image_field_groups
+from pkgupdate.merge.rules.images import function_image_fields, image_field_groups
 from pkgupdate.merge.rules.partial_policy import allowed_part
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, collection_in
@@ -42,7 +42,7 @@ class FieldGroup(NamedTuple):
 
     winner: the side to take without a collision.
     about: what the fields describe. If set, even an upstream-only change collides.
-    result: the value to write in place of the winner's.
+    result: the value to write in place of upstream's.
     """
 
     fields: frozenset[str] = frozenset()
@@ -99,7 +99,7 @@ def merge_exclusive(
         restriction = _restriction_at(record, values, path, schema)
         verdict = record.judge(outcome, record.case(path, values), restriction)
         result, is_custom = verdict.result, isinstance(verdict.winner, FreeValue)
-        if group.result is not None and verdict.winner == group.winner:
+        if group.result is not None and verdict.winner == "upstream":
             result, is_custom = dict(group.result), True
         record.add(verdict, _edits(fields, group, result, is_custom), result=result, note=note)
         decided.update(filter(group.has, fields.keys))
@@ -128,7 +128,8 @@ def _with_tag(group: FieldGroup, functions: Sides[dict[Value, Value]]) -> FieldG
     """Join `tag` to `image` if a side changed the version in `image`, which `tag` overrides."""
     versions = {image.version for f in functions if (image := parse_image(f.get("image")))}
     if group.has("image") and len(versions) > 1 and any("tag" in f for f in functions):
-        return FieldGroup(group.fields | {"tag"}, together=True)
+        _, winner, _, result = function_image_fields(functions)
+        return FieldGroup(group.fields | {"tag"}, together=True, winner=winner, result=result)
     return group
 
 
@@ -224,7 +225,8 @@ def _edits(
             continue
         _, upstream, local = fields.slots(key)
         content: Content = FromData(wanted.get(key, ""))
-        if isinstance(upstream, Slot) and not is_custom:
+        is_upstreams = not is_custom or fields.values(key).upstream == wanted.get(key)
+        if isinstance(upstream, Slot) and is_upstreams:
             content = upstream.content()
         if isinstance(local, Slot) and local.collection is not None:
             place = local.collection, local.position

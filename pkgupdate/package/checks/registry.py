@@ -106,6 +106,7 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe(possible_renames.renamed_on_both_sides, when.has_unmatched_resources, _RENAME),
         Probe(possible_renames.possible_successors, when.has_unmatched_resources),
     ],
+    "possible-duplicate": [],  # the merge itself reports these
     "stale-copy": [Probe(files.stale_copies, when.has_local_files, _COPY)],
     "unmirrored-image": [Probe(images.unmirrored_images, when.changes_files, _IMAGE)],
     "unlisted-file": [Probe(files.unlisted_files, when.has_local_files, _UNLISTED)],

@@ -8,7 +8,7 @@ from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.errors import DocumentError, Location
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
-from pkgupdate.kptfile.pipeline import merge_kptfiles
+from pkgupdate.kptfile.merge import decide_kptfile
 from pkgupdate.kptfile.rewrite import with_fields_of
 from pkgupdate.merge.comments.by_line import with_comments_by_lines
 from pkgupdate.merge.comments.reconcile import confirmed_decisions, line_merge_decisions
@@ -69,7 +69,7 @@ def _merge_fields(
         documents = sources.map(lambda source: _document(source, path))
         moved = moved_setters(path, sources, policy)
         function = moved.function if moved else MISSING
-        decisions = merge_kptfiles(
+        decisions = decide_kptfile(
             documents, Place(path, ""), policy, is_root=is_root, is_fork=is_fork, moved=function
         )
         edits = [edit for decision in decisions for edit in decision.edits]

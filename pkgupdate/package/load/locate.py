@@ -5,7 +5,7 @@ from __future__ import annotations
 from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Entry, Mapping, Node, Sequence, key_data
 from pkgupdate.document.values import Value, key_text
-from pkgupdate.kptfile.pipeline import by_image
+from pkgupdate.kptfile.function_identity import by_image
 from pkgupdate.merge.match.item_names import by_identity, by_value
 from pkgupdate.merge.slots import Slot
 from pkgupdate.paths import Keyed, Path, Segment

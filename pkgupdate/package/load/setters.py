@@ -131,7 +131,7 @@ def _locate(source: PackageVersion, kptfile: str) -> _Location | None:
     if function is None:
         return None
     if not _has_reference(function):
-        from pkgupdate.kptfile.pipeline import by_image
+        from pkgupdate.kptfile.function_identity import by_image
 
         key = by_name(function) or by_image(function)
         assert key
@@ -342,9 +342,9 @@ class PackageSetters:
         """Return the `apply-setters` entry of the merged Kptfile."""
         if documents.local is None:
             return _function(documents.upstream.data if documents.upstream else None)
-        from pkgupdate.kptfile.pipeline import merge_kptfiles
+        from pkgupdate.kptfile.merge import decide_kptfile
 
-        decisions = merge_kptfiles(
+        decisions = decide_kptfile(
             documents,
             Place(path_in(directory, KPTFILE)),
             self._policy,

@@ -104,7 +104,7 @@ def _repinned_twice(
     directory: str, files: Sides[set[str]], sources: PackageVersions, policy: Policy
 ) -> _Decided | None:
     """Take ref and contents from one side if both changed the subpackage's own upstream."""
-    from pkgupdate.kptfile.pipeline import judge_upstream_ref
+    from pkgupdate.kptfile.merge import judge_upstream_ref
 
     kptfiles = sources.map(lambda source: kptfile_in(source, directory))
     data: Sides[MaybeValue] = kptfiles.map(lambda k: k.document.data if k else MISSING)

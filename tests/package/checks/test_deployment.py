@@ -41,7 +41,7 @@ def warned(original, upstream, local=None, policy=None):
 
 def test_every_check_has_a_hint():
     assert list(CHECKS) == list(HINTS)
-    assert all(HINTS[check] and CHECKS[check] for check in CHECKS)
+    assert all(HINTS.values())
 
 
 @pytest.mark.parametrize(

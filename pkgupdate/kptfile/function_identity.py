@@ -1,0 +1,125 @@
+"""Identify a pipeline function across versions: by name, by image, or by what it does."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterable
+from itertools import chain
+from typing import Final
+
+from pkgupdate import profiles
+from pkgupdate.document.values import MISSING, MaybeValue, Value
+from pkgupdate.kptfile.functions import SECTIONS, functions_of, is_variant
+from pkgupdate.matching.thresholds import SIMILAR_ITEM
+from pkgupdate.merge.match.item_names import KeyOf, by_name, keys_of
+from pkgupdate.merge.match.similarity import similarity
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.slots import freeze
+from pkgupdate.paths import Keyed
+from pkgupdate.references.image_ref import image_name
+
+_CONFIG_LOCATION: Final = ("configPath", "configRef")
+_SELECTION: Final = ("selectors", "exclude", "when")
+
+
+def choose_key(kptfiles: Sides[MaybeValue], *, knows_variants: bool = True) -> KeyOf | None:
+    """Return the merge key that fits all functions of the three Kptfiles, if any."""
+    function_lists = [
+        functions_of(kptfile, section) for kptfile in kptfiles for section in SECTIONS
+    ]
+    functions = list(chain.from_iterable(function_lists))
+    if all(by_name(function) for function in functions):
+        return by_name if _is_key(by_name, function_lists) else None
+    has_names = any(by_name(f) and not (knows_variants and is_variant(f)) for f in functions)
+    return by_image if not has_names and _is_key(by_image, function_lists) else None
+
+
+def _is_key(key_of: KeyOf, function_lists: Iterable[list[Value]]) -> bool:
+    """Return whether every function has a key that is unique in its list."""
+    keys = [keys_of(functions, key_of) for functions in function_lists]
+    return all(side is not None and len(set(side)) == len(side) for side in keys)
+
+
+def by_image(function: Value) -> Keyed | None:
+    """Key a function by its unversioned image or its command, but a PackageVariant's by name."""
+    if is_variant(function):
+        return by_name(function)
+    if not isinstance(function, dict):
+        return None
+    image, command = function.get("image"), function.get("exec")
+    if isinstance(image, str) and image:
+        return Keyed((("image", image_name(image)),))
+    return Keyed((("exec", command),)) if isinstance(command, str) and command else None
+
+
+def short_name(function: Value) -> str:
+    """Return a function's name, or else the final path component of its image or command."""
+    if not isinstance(function, dict):
+        return ""
+    key = by_name(function) or by_image(function)
+    if key is None:
+        return ""
+    kind, text = key.pairs[0]
+    if kind == "exec":
+        text = (text.split() or [""])[0]
+    return text if kind == "name" else text.rpartition("/")[2]
+
+
+def program(function: Value) -> str:
+    """Return what a function runs: its command, or its image without registry and version."""
+    if not isinstance(function, dict):
+        return ""
+    return (
+        short_name({"image": function["image"]})
+        if "image" in function
+        else str(function.get("exec", ""))
+    )
+
+
+def fingerprint(function: Value) -> Hashable:
+    """Return all of a function except the registry and version of its image."""
+    if not isinstance(function, dict) or "image" not in function:
+        return freeze(function)
+    return freeze({**function, "tag": "", "image": program(function)})
+
+
+def step(function: Value) -> Hashable:
+    """Return a function's program and the location of its config, which edits rarely change."""
+    return program(function), _fields(function, _CONFIG_LOCATION)
+
+
+def job(function: Value) -> Hashable:
+    """Return the config location and the selection, which distinguish two runs of one program."""
+    config = function.get("configMap", MISSING) if isinstance(function, dict) else MISSING
+    selecting = (row["selecting"] for row in _generic_rows(function))
+    inline = _fields(config, chain.from_iterable(selecting))
+    return _fields(function, (*_CONFIG_LOCATION, *_SELECTION)), inline
+
+
+def is_generic(function: Value) -> bool:
+    """Return whether a function's config alone determines which fields it writes."""
+    return bool(_generic_rows(function))
+
+
+def _generic_rows(function: Value) -> list[profiles.Row]:
+    return [
+        r for r in profiles.rows("pipeline_edits", "generic") if r["image"] == program(function)
+    ]
+
+
+def _fields(value: MaybeValue, names: Iterable[str]) -> Hashable:
+    """Return the named fields of a map. An empty field counts as absent."""
+    fields = value if isinstance(value, dict) else {}
+    return freeze({name: fields[name] for name in names if fields.get(name)})
+
+
+def function_similarity(a: Value, b: Value) -> float:
+    """Score two functions by name, else by image, then by config."""
+    name_a, name_b = by_name(a), by_name(b)
+    if name_a and name_b:
+        return 1.0 if name_a == name_b else 0.0
+    image_a, image_b = by_image(a), by_image(b)
+    if image_a is None or image_b is None:
+        return similarity(a, b)
+    if image_a == image_b:
+        return SIMILAR_ITEM + (1 - SIMILAR_ITEM) * similarity(a, b)
+    return similarity(a, b) if short_name(a) == short_name(b) else 0.0

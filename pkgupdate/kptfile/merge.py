@@ -1,0 +1,155 @@
+"""Merge a Kptfile: its own fields, its status, and the upstream ref of a subpackage.
+
+`pipeline.py` merges the function lists.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Final
+
+from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
+from pkgupdate.kptfile.function_identity import choose_key
+from pkgupdate.kptfile.functions import CONFIG_FIELDS, FUNCTION_LISTS, SECTIONS
+from pkgupdate.kptfile.kptfile import FOLLOWED, OWN_FIELDS, STATUS, git_fields
+from pkgupdate.kptfile.pipeline import FUNCTIONS, merge_function_list
+from pkgupdate.merge.decisions import Decision, Place, Rule
+from pkgupdate.merge.judge import Case, Restriction, Verdict, judge
+from pkgupdate.merge.match.item_names import KeyOf
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.three_way import decide
+from pkgupdate.merge.walk import DocumentMerge
+from pkgupdate.paths import Keyed, Path
+from pkgupdate.schema import ListRule, Schema
+from pkgupdate.schema.schema import Children
+
+if TYPE_CHECKING:
+    from pkgupdate.document.document import Document
+
+_EMPTIED: Final = frozenset({("pipeline",), *FUNCTION_LISTS})
+_PIPELINE: Final = Schema(lambda: Children(dict.fromkeys(SECTIONS, FUNCTIONS)), is_known=False)
+_GATES: Final = Schema(shape="list", list_rule=ListRule("map", ("conditionType",)))
+_INFO: Final = Schema(lambda: Children({"readinessGates": _GATES}), is_known=False)
+_CONDITIONS: Final = Schema(shape="list", list_rule=ListRule("map", ("type",)))
+_STATUS: Final = Schema(lambda: Children({"conditions": _CONDITIONS}), is_known=False)
+_KPTFILE: Final = Schema(
+    lambda: Children({"info": _INFO, "pipeline": _PIPELINE, "status": _STATUS}), is_known=False
+)
+_WITHOUT_TYPES: Final = Schema(lambda: Children({"pipeline": _PIPELINE}), is_known=False)
+RENDERED: Final = "Rendered"
+"""The condition in which kpt records the result of rendering this copy of the package."""
+
+
+def decide_kptfile(
+    sides: Sides[Document | None],
+    place: Place,
+    policy: Policy,
+    *,
+    is_root: bool,
+    is_fork: bool = False,
+    moved: MaybeValue = MISSING,
+) -> list[Decision]:
+    """Return the decisions that merge a Kptfile. Raises DocumentError as `merge_documents` does.
+
+    is_root: this is the package being updated, which keeps its name, `upstream` and `upstreamLock`.
+        A subpackage merges those fields, but keeps both sections if both sides changed its source.
+    is_fork: local is a fork, not a branch, so a subpackage keeps its `inventory` too.
+    moved: the original function whose config upstream moved between the Kptfile and a file. Local
+        edits of that config are merged in its new location.
+    """
+    data = sides.map(lambda document: MISSING if document is None else document.data)
+    key_of = choose_key(data, knows_variants=policy.refinements.pairs_items)
+    has_key = key_of is not None or policy.pipeline_fallback == "align"
+    diverged = None if is_root else judge_upstream_ref(data, place, policy)
+    diverged = diverged if diverged and diverged.winner == "local" else None
+    own = OWN_FIELDS if is_root else _local_status(data)
+    if is_fork:
+        own = (*own, ("inventory",))
+    walk = DocumentMerge(
+        sides,
+        place,
+        policy,
+        list_merges={path: partial(merge_function_list, key_of) for path in FUNCTION_LISTS},
+        ignored=_ignored(own if diverged is None else (*own, *FOLLOWED), data, policy),
+        as_fetched=_config_paths(moved, key_of),
+        emptied=_EMPTIED if has_key and policy.refinements.empties_pipelines else frozenset(),
+    )
+    if diverged is not None:
+        walk.record.add(diverged)
+    return walk.run(_KPTFILE if policy.refinements.matches_condition_types else _WITHOUT_TYPES)
+
+
+def _config_paths(function: MaybeValue, key_of: KeyOf | None) -> frozenset[Path]:
+    """Return the paths at which a function's config can be; none if it has no key."""
+    key = key_of(function) if key_of and not isinstance(function, Missing) else None
+    return frozenset((*path, key, f) for path in FUNCTION_LISTS for f in CONFIG_FIELDS if key)
+
+
+def judge_upstream_ref(
+    data: Sides[MaybeValue], place: Place, policy: Policy, at: Restriction | None = None
+) -> Verdict | None:
+    """Decide a subpackage's `upstream.git` if both sides changed it. Local wins by default."""
+    follows: Sides[MaybeValue] = data.map(lambda side: git_fields(side, "upstream") or MISSING)
+    outcome = decide(*follows)
+    if outcome is None or outcome.rule is not Rule.EDIT_EDIT:
+        return None
+    case = Case(place, ("upstream", "git"), values=follows)
+    return judge(outcome._replace(winner="local"), policy, case, at)
+
+
+def _local_status(kptfiles: Sides[MaybeValue]) -> tuple[Path, ...]:
+    """Return the path of `status` if a tool changed it locally."""
+    original, _, local = kptfiles.map(_status)
+    return () if original == local else (STATUS,)
+
+
+def _status(kptfile: MaybeValue) -> MaybeValue:
+    return kptfile.get("status", MISSING) if isinstance(kptfile, dict) else MISSING
+
+
+def _conditions(kptfile: MaybeValue) -> list[Value]:
+    status = _status(kptfile)
+    conditions = status.get("conditions") if isinstance(status, dict) else None
+    return conditions if isinstance(conditions, list) else []
+
+
+def _ignored(own: tuple[Path, ...], kptfiles: Sides[MaybeValue], policy: Policy) -> frozenset[Path]:
+    """Return the paths to skip: `own`, except for status conditions that upstream added."""
+    path = (*STATUS, "conditions")
+    conditions = kptfiles.map(_conditions)
+    if _states_first_conditions(kptfiles):
+        return frozenset(own) - {STATUS}
+    are_keyed = (
+        policy.refinements.matches_condition_types and conditions.upstream and conditions.local
+    )
+    if STATUS not in own or not are_keyed:
+        return frozenset(own)
+    known = {RENDERED} | _types(conditions.original) | _types(conditions.local)
+    fields = {
+        key_text(key)
+        for status in kptfiles.map(_status)
+        if isinstance(status, dict)
+        for key in status
+    }
+    return frozenset(
+        {field for field in own if field != STATUS}
+        | {(*STATUS, field) for field in fields if field != "conditions"}
+        | {(*path, Keyed((("type", name),))) for name in known}
+    )
+
+
+def _states_first_conditions(kptfiles: Sides[MaybeValue]) -> bool:
+    """Return whether upstream alone has a status, and it holds only conditions of the package."""
+    original, upstream, local = kptfiles.map(_status)
+    return (
+        original is MISSING
+        and local is MISSING
+        and isinstance(upstream, dict)
+        and list(upstream) == ["conditions"]
+        and RENDERED not in _types(_conditions(kptfiles.upstream))
+    )
+
+
+def _types(conditions: list[Value]) -> set[str]:
+    return {key_text(c.get("type", "")) for c in conditions if isinstance(c, dict)}

@@ -1,0 +1,99 @@
+"""Replace a local function list by upstream's, with a collision for every lost local change."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+from typing import Final
+
+from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value
+from pkgupdate.document.write.edits import FromData
+from pkgupdate.kptfile.function_identity import fingerprint, short_name
+from pkgupdate.merge.decisions import Decision, Kind, Rule
+from pkgupdate.merge.judge import Verdict
+from pkgupdate.merge.match.order import orders
+from pkgupdate.merge.match.rows import Items, ListMatching, items_of, positions
+from pkgupdate.merge.record import Record
+from pkgupdate.merge.rules.values import content_of
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.slots import SlotSides, data_of, edits_for, freeze
+from pkgupdate.merge.three_way import decide
+from pkgupdate.paths import Foreign, Path, Segment
+
+_LOST: Final = "this local function is lost; --pipeline-fallback align merges the lists instead"
+_RESTORED: Final = "upstream's list restores this locally deleted function"
+_REORDERED: Final = "the local order is lost; --pipeline-fallback align merges the lists instead"
+
+
+def replace_list(
+    record: Record, sides: SlotSides, path: Path, matching: ListMatching, kept: list[Value]
+) -> None:
+    """Replace the local list by the `kept` local functions, followed by upstream's list."""
+    values, items = sides.map(data_of), sides.map(items_of)
+    outcome = decide(*values)
+    assert outcome is not None
+    outcome = outcome._replace(rule=Rule.PIPELINE_REPLACED, winner="upstream")
+    restriction = record.restriction_at(path, is_leaf=True)
+    verdict = record.judge(outcome, record.case(path, values), restriction)
+    if verdict.rule is not Rule.PIPELINE_REPLACED or verdict.winner == "local":
+        content = content_of(verdict, sides.upstream)
+        is_changed = verdict.result != values.local
+        record.add(verdict, edits_for(content, sides.local, None) if is_changed else ())
+        return
+    disputed = {**_restored(items, matching), **_lost(items, kept)}
+    verdicts = {
+        segment: record.judge(outcome, record.case((*path, segment), functions), restriction)
+        for segment, functions in disputed.items()
+    }
+    result = kept + _chosen(items.upstream, {s: one.result for s, one in verdicts.items()})
+    content = content_of(verdict, sides.upstream) if result == items.upstream else FromData(result)
+    edits = edits_for(content, sides.local, None)
+    if record.policy.refinements.orders_items and _loses_order(matching):
+        record.add(verdict, edits, result=result, note=_REORDERED)
+    else:
+        record.add(verdict._replace(kind=Kind.APPLIED), edits, result=result)
+    for segment, one in verdicts.items():
+        record.decisions.append(_named(one, segment, disputed[segment]))
+
+
+def _named(verdict: Verdict, segment: Segment, versions: Sides[MaybeValue]) -> Decision:
+    """Return the decision about one lost or restored function, with its name."""
+    note = _LOST if isinstance(segment, int) else _RESTORED
+    decision = verdict.decision(note=note if verdict.rule is Rule.PIPELINE_REPLACED else "")
+    function = next(f for f in versions if not isinstance(f, Missing))
+    return decision._replace(function=short_name(function))
+
+
+def _chosen(upstream: list[Value], results: Mapping[Segment, MaybeValue]) -> list[Value]:
+    """Return upstream's functions with the result of each collision applied."""
+    functions: dict[Segment, MaybeValue] = {Foreign("+", i): f for i, f in enumerate(upstream)}
+    return [f for f in {**functions, **results}.values() if not isinstance(f, Missing)]
+
+
+def _lost(items: Items, kept: list[Value]) -> Mapping[Segment, Sides[MaybeValue]]:
+    """Return the functions that local added or edited, and that upstream's list lacks."""
+    original, upstream = (Counter(map(freeze, side)) for side in items[:2])
+    known = (original | upstream) + Counter(map(freeze, kept))
+    found: dict[Segment, Sides[MaybeValue]] = {}
+    for i, function in enumerate(items.local):
+        known[freeze(function)] -= 1
+        if known[freeze(function)] < 0:
+            found[i] = Sides(MISSING, MISSING, function)
+    return found
+
+
+def _restored(items: Items, matching: ListMatching) -> Mapping[Segment, Sides[MaybeValue]]:
+    """Return the functions that local deleted, rather than moved, and that upstream still has."""
+    deleted = Counter(map(fingerprint, items.original)) - Counter(map(fingerprint, items.local))
+    return {
+        Foreign("+", j): Sides(items.original[i], items.upstream[j], MISSING)
+        for i, j, k in matching.rows
+        if i is not None and j is not None and k is None
+        if fingerprint(items.original[i]) in deleted
+    }
+
+
+def _loses_order(matching: ListMatching) -> bool:
+    """Return whether local reordered the shared functions, and upstream's order differs."""
+    original, upstream, local = orders(positions(matching.rows)).common
+    return local not in (original, upstream)
