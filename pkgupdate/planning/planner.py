@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from shlex import join
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
 from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
@@ -77,6 +77,16 @@ class PackagePlan:
     texts: list[dict[str, bytes]] = field(default_factory=list, repr=False, kw_only=True)
 
 
+class _Request(NamedTuple):
+    """A resolved update of a Git package. wanted: the ref as given. lock: the merge base."""
+
+    path: str
+    upstream: Upstream
+    wanted: str
+    lock: LockSection | None
+    resolved: ResolvedRef
+
+
 class Planner:
     """Plans the packages of a workspace in sequence, collecting `notes` for the user."""
 
@@ -118,23 +128,8 @@ class Planner:
             self._options.source.check(kptfile.source_type)
         if kptfile.stores_base:
             return self._update_snapshot(kptfile, ref, strategy or DEFAULT_STRATEGY, left_out)
-        upstream_directory = normal_directory(follows.directory)
-        upstream = self._repositories.open(follows.repo)
-        wanted = check_ref(follows.ref if ref is None else ref)
-        if wanted == LATEST and kptfile.tracking and _has_only_branch(upstream, follows):
-            wanted = follows.ref
-        preload("merge")
-        lock = self._base_lock(kptfile, directory, upstream, upstream_directory)
-        pinned = None if directory else self._options.resolved
-        resolved = pinned or upstream.fetch_ref(
-            wanted,
-            upstream_directory,
-            fetched=lock,
-            base=lock.commit if lock and same_repo(lock.repo, follows.repo) else "",
-            prereleases=self._options.prereleases,
-        )
-        earlier = self._options.in_place_of.get(resolved.commit, resolved.commit)
-        resolved = resolved._replace(commit=earlier)
+        request = self._resolve(directory, kptfile, ref)
+        _, upstream, wanted, lock, resolved = request
         plan = PackagePlan(
             directory,
             kptfile.name,
@@ -147,32 +142,60 @@ class Planner:
             resolved.commit,
         )
         strategy_named(plan.strategy)
+        following = follows._replace(
+            ref=written_ref(wanted, resolved, follows.ref),
+            strategy=plan.strategy if self._options.save_strategy else follows.strategy,
+        )
+        if lock and _is_fetched(follows, lock, resolved):
+            plan.newer = self._newer(upstream, wanted, request.path, lock, resolved)
+            if plan.strategy not in RESETTING:
+                if following != follows or self._has_explicit_original(directory):
+                    self._lock(directory, kptfile, following, resolved)
+                return plan
+        self.merge(plan, self._fetch(directory, request), left_out)
+        self._lock(directory, self.kptfile(directory), following, resolved)
+        return plan
+
+    def _resolve(self, directory: str, kptfile: Kptfile, ref: str | None) -> _Request:
+        """Determine the merge base and the commit to update to."""
+        follows = kptfile.require_upstream()
+        path = normal_directory(follows.directory)
+        upstream = self._repositories.open(follows.repo)
+        wanted = check_ref(follows.ref if ref is None else ref)
+        if wanted == LATEST and kptfile.tracking and _has_only_branch(upstream, follows):
+            wanted = follows.ref
+        preload("merge")
+        lock = self._base_lock(kptfile, directory, upstream, path)
+        pinned = None if directory else self._options.resolved
+        resolved = pinned or upstream.fetch_ref(
+            wanted,
+            path,
+            fetched=lock,
+            base=lock.commit if lock and same_repo(lock.repo, follows.repo) else "",
+            prereleases=self._options.prereleases,
+        )
+        earlier = self._options.in_place_of.get(resolved.commit, resolved.commit)
+        resolved = resolved._replace(commit=earlier)
         self._note_moved_tag(directory, upstream, follows, lock, resolved)
         if resolved.passed_over:
             self.notes.append(
                 f"{printable(resolved.passed_over)} is the highest version, but is older than "
                 f"{printable(resolved.ref)}; give the version explicitly to downgrade"
             )
-        following = follows._replace(
-            ref=written_ref(wanted, resolved, follows.ref),
-            strategy=plan.strategy if self._options.save_strategy else follows.strategy,
-        )
-        is_fetched = lock is not None and _is_fetched(follows, lock, resolved)
-        if lock and is_fetched:
-            plan.newer = self._newer(upstream, wanted, upstream_directory, lock, resolved)
-        if is_fetched and plan.strategy not in RESETTING:
-            if following != follows or self._has_explicit_original(directory):
-                self._lock(directory, kptfile, following, resolved)
-            return plan
+        return _Request(path, upstream, wanted, lock, resolved)
+
+    def _fetch(self, directory: str, request: _Request) -> Sides[Tree]:
+        """Fetch and verify the two upstream versions, and note a downgrade."""
+        path, upstream, _, lock, resolved = request
         if self._options.require_signed:
-            upstream.ensure([resolved.commit], upstream_directory)
+            upstream.ensure([resolved.commit], path)
             upstream.verify_signature(resolved.commit, resolved.ref)
         try:
-            sides = self._sides(directory, upstream, upstream_directory, lock, resolved)
+            sides = self._sides(directory, upstream, path, lock, resolved)
         except UpstreamError as e:
             if e.code != "commit-gone" or not self._options.accept_upstream:
                 raise
-            sides = self._sides(directory, upstream, upstream_directory, None, resolved)
+            sides = self._sides(directory, upstream, path, None, resolved)
         if lock and is_older(upstream, resolved, lock):
             place = f"{printable(directory)}: " if directory else ""
             old, new = (
@@ -182,9 +205,7 @@ class Planner:
             self.notes.append(
                 f"{place}this downgrades from {old} to {new}, which lacks some of its changes"
             )
-        self.merge(plan, sides, left_out)
-        self._lock(directory, self.kptfile(directory), following, resolved)
-        return plan
+        return sides
 
     def _update_snapshot(
         self,

@@ -33,6 +33,10 @@ _WEB_URL = regex(
     r"(?<!\.git)/(?:-/)?(?:blob|raw|tree)/(?:refs/(?:heads|tags)/)?(?P<ref>[^/?#@]+)"
     r"(?P<path>[^?#@]*)(?:@(?P<other>[^?#]+))?"
 )
+_KUSTOMIZE_URL = regex(
+    r"(?:git::)?(?P<start>[a-z+]+://[^/]*/|[\w.-]+@[\w.-]+:|(?P<host>\w[\w-]*(?:\.[\w-]+)+/))"
+    r"(?P<repo>[^?@]+?)(?://(?P<path>[^?@]*))?(?:\?(?P<query>\w+=.*))?"
+)
 _GITHUB_RAW = regex(r"^https://raw\.githubusercontent\.com/([^/]+/[^/]+)/")
 _DIGEST = regex(r"sha256:[0-9a-f]{64}")
 _BAD_REF = regex(r"^-|\.\.|@\{|[\\:?\[]|//|/$|^/|\.lock$")
@@ -68,7 +72,7 @@ def parse_address(text: str) -> Address:
     Raises UpstreamError `bad-address`.
     """
     check_text(text, text)
-    repo, rest = _split(from_web_url(text) or text)
+    repo, rest = _split(from_web_url(text) or _from_kustomize_url(text) or text)
     directory, _, ref = rest.partition("@")
     remote = parse_remote(repo).stored
     return Address(remote.url, normal_directory(directory), check_ref(ref))
@@ -83,6 +87,25 @@ def from_web_url(text: str) -> str:
 
     ref = match["other"] or unquote(match["ref"])
     return f"{match['repo']}.git{unquote(match['path'])}" + (f"@{ref}" if ref != "HEAD" else "")
+
+
+def _from_kustomize_url(text: str) -> str:
+    """Convert kustomize's ``HOST/REPO//PATH?ref=REF`` to ``REPO.git/PATH@REF``, or return ""."""
+    match = _KUSTOMIZE_URL.fullmatch(text)
+    if match is None:
+        return ""
+    from urllib.parse import unquote
+
+    query = dict(pair.partition("=")[::2] for pair in (match["query"] or "").split("&"))
+    ref = unquote(query.get("ref") or query.get("version", ""))
+    repo = f"{'https://' * bool(match['host'])}{match['start']}{match['repo']}"
+    if match["path"] is None:
+        return f"{repo}@{ref}" if ref else ""
+    is_download = repo.endswith((".tgz", ".zip")) or ".tar" in repo.rpartition("/")[2]
+    if is_download or (match["host"] and Path(match["host"]).is_dir()):
+        return ""
+    suffix = "" if _GIT_END.search(repo) or "/_git/" in repo else ".git"
+    return f"{repo}{suffix}/{match['path']}" + (f"@{ref}" if ref else "")
 
 
 def with_full_ref(address: Address, names: Iterable[str]) -> Address:

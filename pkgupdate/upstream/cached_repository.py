@@ -19,7 +19,12 @@ from pkgupdate.upstream.cache import (
     cache_name,
     default_cache_dir,
 )
-from pkgupdate.upstream.failures import classify_failure, not_found, unknown_failure
+from pkgupdate.upstream.failures import (
+    classify_failure,
+    is_hash_mismatch,
+    not_found,
+    unknown_failure,
+)
 from pkgupdate.upstream.fetch import HISTORY, LARGE, Fetcher, FilterRefused
 from pkgupdate.upstream.gateway import Gateway, GitFailure
 from pkgupdate.upstream.objects import Absent, ObjectReader, TooLarge, TreeLister
@@ -59,7 +64,7 @@ class CachedRepository:
         self._offline = offline
         self._lock_seconds = LOCK_SECONDS if timeout is None else timeout
         self._cache = Cache((cache_dir or default_cache_dir()).absolute(), cache_name(self._remote))
-        self._is_checked = False
+        self._is_checked = self._is_sha256 = False
         self._note = note
         self.git = Gateway(
             self._cache.path, name=self.repo, timeout=timeout, log=log, progress=progress
@@ -200,7 +205,7 @@ class CachedRepository:
             yield
 
     def _create(self) -> None:
-        is_sha256 = any(len(commit) == 64 for commit, _ in self._ensured)
+        is_sha256 = self._is_sha256 or any(len(commit) == 64 for commit, _ in self._ensured)
         self._cache.create("sha256" if is_sha256 else "sha1")
 
     def _discard(self) -> None:
@@ -239,9 +244,12 @@ class CachedRepository:
                 self._is_checked = True
             return work()
         except GitFailure as failure:
-            if error := classify_failure(failure, self._remote):
+            if is_hash_mismatch(failure):  # a new cache is SHA-1 until the server says otherwise
+                self._is_sha256, why = "server sha256" in failure.stderr, ""
+            elif error := classify_failure(failure, self._remote):
                 raise error from failure
-            why = clean(failure.stderr, self._remote.secrets).partition("\n")[0]
+            else:
+                why = clean(failure.stderr, self._remote.secrets).partition("\n")[0] or "git failed"
         except CacheDamaged as damage:
             why = str(damage)
         self._rebuild()
@@ -254,7 +262,8 @@ class CachedRepository:
             raise error from failure
         except CacheDamaged as damage:
             raise self._damaged(damage) from damage
-        self._report(_damage_note(why))
+        if why:
+            self._report(_damage_note(why))
         return result
 
     def _report(self, what: str) -> None:

@@ -32,15 +32,15 @@ class Commit(NamedTuple):
 
 
 def log(
-    gateway: Gateway, old: str, new: str, directory: str, *, first_parents: bool = False
+    gateway: Gateway, old: str, new: str, *paths: str, first_parents: bool = False
 ) -> list[Commit]:
-    """Return the commits of `old..new` that touch `directory`, newest first.
+    """Return the commits of `old..new` that touch one of the paths, newest first.
 
     first_parents: as `git log --first-parent`.
     The history of both commits must be cached. Raises GitFailure.
     """
     order = "--first-parent" if first_parents else "--topo-order"
-    return _commits(gateway, order, f"{old}..{new}", "--", directory.strip("/") or ".")
+    return _commits(gateway, order, f"{old}..{new}", "--", *(p.strip("/") or "." for p in paths))
 
 
 def commits_named(gateway: Gateway, ids: Sequence[str]) -> list[Commit]:

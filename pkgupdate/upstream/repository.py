@@ -313,22 +313,45 @@ class Upstream(CachedRepository):
 
         if not (self._offline and self._cache.has(HISTORY)):
             self._online(fetch)
-        args = (
-            "rev-list",
-            "--all",
-            "--timestamp",
-            "--date-order",
-            "--reverse",
-            "--",
-            path[1:] or ".",
-        )
-        fields = self._recovering(lambda: self.git.run("--literal-pathspecs", *args)).stdout.split()
-        return {c.decode(): int(time) for time, c in zip(fields[::2], fields[1::2], strict=True)}
+        options = ("--all", "--timestamp", "--date-order", "--reverse")
+        fields = self.query("rev-list", *options, "--", path[1:] or ".").split()
+        return {commit: int(time) for time, commit in zip(fields[::2], fields[1::2], strict=True)}
+
+    def query(self, *args: str) -> str:
+        """Run a Git command that reads only cached objects. Paths are literal."""
+        output = self._recovering(lambda: self.git.run("--literal-pathspecs", *args))
+        return output.stdout.decode("utf-8", "surrogateescape")
+
+    def path_at(
+        self, commit: str, path: str, known: str, chosen: Mapping[str, str] | None = None
+    ) -> str:
+        """Return the name at `commit` of a path of the commit `known`, following renames.
+
+        Without a successor, the path is returned unchanged. See `moves.trail`.
+        """
+        from pkgupdate.upstream.moves import trail
+
+        commit = self._full_id(commit)
+        name = trail(self, path, self._full_id(known), commit, chosen)[-1]
+        is_chosen = name in (chosen or {}).values()  # a typo must be reported, not ignored
+        return name if is_chosen or self.content_id(commit, name) else path
+
+    def _names_between(self, one: str, other: str, path: str) -> list[str]:
+        """List the names that a path of either commit has had between them, as far as is clear."""
+        from pkgupdate.upstream.moves import trail
+
+        path = normal_directory(path)
+        with contextlib.suppress(UpstreamError):
+            if self.content_id(one, path):
+                return trail(self, path, one, other)
+            if self.content_id(other, path):
+                return trail(self, path, other, one)
+        return [path]
 
     def nearest_tag(self, commit: str) -> str:
         """Return the closest tag among a commit's ancestors, whose history must be cached."""
         tags = {target: tag for tag, target in self.refs().tags.items()}
-        ancestors = self._recovering(lambda: self.git.run("rev-list", commit)).stdout.decode()
+        ancestors = self.query("rev-list", commit)
         return next((tags[each] for each in ancestors.split() if each in tags), "")
 
     def history(
@@ -336,18 +359,19 @@ class Upstream(CachedRepository):
     ) -> list[commits.Commit]:
         """Fetch history and return the commits of `old..new` in `directory`, newest first.
 
-        first_parents: as `git log --first-parent`.
+        Renames of the directory are followed. first_parents: as `git log --first-parent`.
         """
         first, last = self._full_id(old), self._full_id(new)
         self.ensure_history([first, last])
-        return self._log(first, last, directory, first_parents=first_parents)
+        names = self._names_between(first, last, directory)
+        return self._log(first, last, *names, first_parents=first_parents)
 
     def _log(
-        self, old: str, new: str, directory: str, *, first_parents: bool = False
+        self, old: str, new: str, *paths: str, first_parents: bool = False
     ) -> list[commits.Commit]:
-        place = normal_directory(directory)
+        places = [normal_directory(path) for path in paths]
         return self._recovering(
-            lambda: commits.log(self.git, old, new, place, first_parents=first_parents)
+            lambda: commits.log(self.git, old, new, *places, first_parents=first_parents)
         )
 
     def versions(self, commit: str, path: str) -> dict[str, str]:
