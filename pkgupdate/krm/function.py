@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from pkgupdate.document.encoding import decode, lenient_text
 from pkgupdate.document.stream import Stream
-from pkgupdate.errors import DocumentError, Location, PackageError, PkgUpdateError, PolicyError
-from pkgupdate.kptfile import KPTFILE, is_kptfile
-from pkgupdate.krm.annotations import PATHS, SET, annotations_of
+from pkgupdate.errors import DocumentError, Location, PackageError, PkgUpdateError
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.krm.annotations import KUSTOMIZE_ID, PATHS, SET, annotations_of
 from pkgupdate.krm.function_config import MERGE, Mode, read_config
+from pkgupdate.krm.hidden_policy import check_policies_are_visible
 from pkgupdate.krm.item_package import ItemPackage
 from pkgupdate.krm.item_trees import ItemTrees
 from pkgupdate.krm.resource_list import (
@@ -39,8 +40,6 @@ from pkgupdate.package.tree import Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.report.report import Report, make_report, report_plan, summary
 from pkgupdate.settings.policy_file import (
-    UNDEPLOYED_POLICY,
-    declares_policy,
     parse_policy,
     policy_among,
 )
@@ -49,13 +48,27 @@ from pkgupdate.settings.table import near_match
 if TYPE_CHECKING:
     from pkgupdate.settings.config import Config
 
+_PARENT_POLICY: Final = (
+    "a function cannot see the policy of a parent folder; if you have one, run `pkgupdate update`"
+)
+
 
 @dataclass(slots=True)
 class FunctionOutput:
-    """The output ResourceList as text, and its results."""
+    """The output ResourceList as text, and its results.
+
+    shows_results: the caller displays the results. kustomize does not.
+    """
 
     text: str
     results: list[Result] = field(default_factory=list)
+    shows_results: bool = True
+
+    @property
+    def messages(self) -> list[str]:
+        """The lines for stderr: errors, and the warnings that the caller would hide."""
+        shown = (ERROR,) if self.shows_results else (ERROR, WARNING)
+        return [f"{r['severity']}: {r['message']}" for r in self.results if r["severity"] in shown]
 
     @property
     def has_failed(self) -> bool:
@@ -80,7 +93,8 @@ def run_function(data: bytes) -> FunctionOutput:
         items, results = None, [error_result(_refused(e))]
     if items is None or any(found["severity"] == ERROR for found in results):
         items = [item.listed for item in source.items]
-    return FunctionOutput(write_resource_list(source, items, results), results)
+    is_kustomize = any(KUSTOMIZE_ID in annotations_of(item.data) for item in source.items)
+    return FunctionOutput(write_resource_list(source, items, results), results, not is_kustomize)
 
 
 @dataclass(slots=True)
@@ -115,6 +129,8 @@ class _FunctionRun:
         locate = located(self._documents(merged.changes))
         results = findings + list(report_results(merged.report, locate, collisions_fail=fails))
         results += (_left_out(path) for path in merged.left_out)
+        if merged.changes:
+            results.append(result(_PARENT_POLICY, INFO))
         if self._config.mode is Mode.CHECK and merged.changes:
             results.append(_due(merged.report))
         if self._config.mode is not Mode.UPDATE:
@@ -157,17 +173,7 @@ class _FunctionRun:
         """Load the settings. The function config takes the place of command-line flags."""
         from pkgupdate.settings.config import load_config
 
-        for path in filter(is_kptfile, self._local.files):
-            is_visible = policy_among(self._local.files, path.rpartition("/")[0])
-            if declares_policy(self._local.read(path)) and not is_visible:
-                raise PolicyError(
-                    "policy-unreadable",
-                    f"a function cannot read the package's {UNDEPLOYED_POLICY}",
-                    where=Location(path),
-                    why="functions receive only YAML files, so protections would be ignored",
-                    hint="run `pkgupdate update`; or rename that file, if it exists, to "
-                    "pkgupdate.yaml and remove the annotation pkgupdate.dev/policy-file",
-                )
+        check_policies_are_visible(self._local)
         policies = []
         if name := policy_among(self._local.files):
             policies.append(parse_policy(self._local.read(name), name))

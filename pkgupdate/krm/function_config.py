@@ -196,6 +196,9 @@ A KRM function: a ResourceList on stdin, one on stdout, exit 0 or 1.
     kpt fn eval PKG --exec "pkgupdate fn" -- ref=v2 mode=plan
     kpt fn source PKG | pkgupdate fn | kpt fn sink NEW
 
+A function sees only the items, so it cannot see the policy of a parent folder.
+Repeat those protections in `protect`, or run `pkgupdate update`.
+
 The function config is of kind {update} or a ConfigMap with the same keys:
 
     apiVersion: {api}

@@ -398,3 +398,9 @@ def test_reference_is_printed_and_documented() -> None:
     text = program("fn", "doc")
     assert text == reference()
     assert text in (Path(__file__).parents[2] / "docs" / "krm-function.md").read_text()
+
+
+def test_change_comes_with_a_note_about_parent_policies(shop: Shop) -> None:
+    for ref, has_note in ("v2", True), ("v1", False):
+        outcome, _ = call(with_config(listed(shop.root), update_config(ref=ref)))
+        assert any("parent folder" in found["message"] for found in outcome.results) is has_note

@@ -197,3 +197,35 @@ def test_the_ids_of_selected_items_are_no_local_change(shop: Shop) -> None:
     expected = updated(shop)
     evaluate(shop.root, "--exclude-kind", "Secret", "--", "ref=v2")
     assert values(shop.root) == values(expected)
+
+
+@pytest.fixture
+def adopted(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> Path:
+    root = shop.place / "repository" / "deploy"
+    root.mkdir(parents=True)
+    git(root.parent, "init", "-q")
+    for name, text in version(1).items():
+        if "/" not in name and name != "Kptfile":
+            (root / name).write_text(text)
+    program("adopt", str(root), f"{shop.upstream}.git/", "--original", "v1")
+    assert "pkgupdate.dev/policy-file" in (root / "Kptfile").read_text()
+    monkeypatch.chdir(root.parent)
+    return root
+
+
+def test_adopted_package_without_a_policy_is_updated(adopted: Path) -> None:
+    evaluate(adopted, "--", "ref=v2")
+    assert "replicas: 2" in (adopted / "web.yaml").read_text()
+
+
+def test_adopted_package_with_a_policy_is_refused(adopted: Path) -> None:
+    program("protect", "-p", str(adopted), "Deployment/web")
+    (result,) = evaluate(adopted, "--", "ref=v2", code=1)
+    assert result["tags"]["code"] == "policy-unreadable"
+
+
+def test_adopted_package_that_cannot_be_found_on_disk_is_refused(adopted, monkeypatch) -> None:
+    (elsewhere := adopted.parents[1] / "elsewhere").mkdir()
+    monkeypatch.chdir(elsewhere)
+    (result,) = evaluate(adopted, "--", "ref=v2", code=1)
+    assert "package's repository" in result["message"]

@@ -50,3 +50,9 @@ def test_an_upstream_with_patches_is_refused(shop):
     shop.publish(version(2) | {"patch.yaml": config_map("edited", theirs=7)}, "v3")
     done = build(shop.root, "v3")
     assert done.returncode and "several versions of ConfigMap/edited" in done.stderr
+
+
+def test_collisions_are_printed_because_kustomize_shows_no_results(shop):
+    done = build(shop.root, "v2")
+    assert done.returncode == 0
+    assert any("warning:" in line and "spec.replicas" in line for line in done.stderr.splitlines())
