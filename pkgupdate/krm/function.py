@@ -128,9 +128,9 @@ class _FunctionRun:
             check_write(change.path, change.after)
         locate = located(self._documents(merged.changes))
         results = findings + list(report_results(merged.report, locate, collisions_fail=fails))
-        results += (_left_out(path) for path in merged.left_out)
         if merged.changes:
-            results.append(result(_PARENT_POLICY, INFO))
+            results.insert(-1, result(_PARENT_POLICY, INFO))  # before the summary
+        results += (_left_out(path) for path in merged.left_out)
         if self._config.mode is Mode.CHECK and merged.changes:
             results.append(_due(merged.report))
         if self._config.mode is not Mode.UPDATE:
