@@ -10,66 +10,13 @@ import os
 import re
 from collections.abc import Callable, Iterable
 
+from pkgupdate.credentials import credentials_in
 from pkgupdate.lines import bare_lines
 
 # Patterns are compiled at first use: most runs need none of them.
 
 _INVISIBLE = "[\u034f\u115f\u1160\u17b4\u17b5\u180b-\u180f\u2800\u3164\uffa0\U000e0100-\U000e01ef]"
 """Invisible characters that Python considers printable."""
-
-_CREDENTIALS = (
-    r"(?P<scheme>://)(?:"
-    r"[^\s/@:'\"\[]{0,200}:(?!\d+(?:[/?#'\"]|\Z))\S{0,1000}@(?!sha\d+:)(?=[\w.-]+[:/])"
-    r"|[^\s/@:'\"\[]{0,200}:(?!\d+(?:[/?#'\"]|\Z))\S{0,1000}@(?!sha\d+:)"
-    r"|[^\s/'\"]{0,1000}@(?!sha\d+:)"
-    r")|(?<![^\s'\"(])[^\s/@:'\"]{1,200}:[^\s/@'\"]{1,1000}@(?!sha\d+:)(?=[\w.-]+[:/])"
-)
-"""The user information in a URL, or in Git's `user:password@host:path`.
-
-A password may contain any character, including `/` and `@`, but a port number is not a password. A
-host followed by a path is preferred, because `@` also introduces a ref.
-"""
-
-PASSWORDS = (
-    r"(?:pass(?:word|wd|phrase)|token|(?:api|access|private)[_.-]?key|(?:client|jwt)[_.-]?secret)"
-)
-"""Name suffixes that mark a value as a credential.
-
-Lowercasing the text first is three times faster than a case-insensitive search.
-"""
-
-REFERENCE = r"\$\(\w+\)|\$\{[^}]*\}|\{\{|\(hidden"
-"""The start of a variable reference, a template expression or an already hidden value."""
-
-_ASSIGNMENT = rf"{PASSWORDS}[ \t]{{0,9}}=(?!=)[ \t]{{0,9}}"
-"""A password assignment in arguments, environment variables or config files."""
-
-_TOKENS = (
-    r"(?i)(?P<name>[?&;][\w.-]{0,40}(?:secret|signature|sig|auth)="
-    rf"|{_ASSIGNMENT}|\bauthorization['\"]?[:=]\s{{0,9}}['\"]?(?:basic|bearer|token)\s)"
-    rf"(?!['\"]?(?:{REFERENCE}))(?:'[^'\n]+'|\"[^\"\n]+\"|[^\s&#;'\"<>]+)"
-)
-"""Credentials in URL queries, arguments, env files and HTTP headers."""
-
-_LIKELY = (
-    rf"{_ASSIGNMENT}|authorization['\"]?[:=]|[?&;][\w.-]{{0,40}}(?:secret|signature|sig|auth)="
-)
-
-_KEYS = (
-    r"(?s)(?P<begin>-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----\s{1,99})"
-    r"(?!\(hidden).*?(?=\s{0,99}-----END |\Z)"
-)
-
-_PREFIXED = (
-    r"(?<![A-Za-z0-9])(?:"
-    r"gh[pousr]_\w{16,}|github_pat_\w{16,}"  # GitHub
-    r"|gl(?:pat|oas|dt|rt|cbt|ptt|ft|imt|agent|soat|ffct)-[\w.-]{15,}\w"  # GitLab
-    r"|A[KS]IA[A-Z0-9]{16}(?![A-Za-z0-9])"  # AWS
-    r"|(?:xox[bp]|xapp)-[\w-]{16,}"  # Slack
-    r"|hv[sbr]\.[\w-]{16,}"  # HashiCorp Vault
-    r")"
-)
-"""Tokens recognized by the prefix that their issuer documents."""
 
 _SECRET = (
     r"(?i)(\b(?:basic|bearer|token|password|passwd|secret|api[_-]?key)\b[\"']?[ :=]+[\"']?)"
@@ -112,19 +59,12 @@ def redact(
     """
     for secret in sorted(_with_url_decoded(secrets), key=len, reverse=True):
         text = text.replace(secret, "***")
-    if ("=" in text or "uthorization" in text) and re.search(_LIKELY, text.lower()):
-        text = re.sub(_TOKENS, lambda match: match["name"] + (mark(match[0]) or "***"), text)
-    if "PRIVATE KEY-----" in text:
-        text = re.sub(_KEYS, lambda match: match["begin"] + (mark(match[0]) or "***"), text)
-    text = re.sub(_PREFIXED, lambda match: mark(match[0]) or "***", text)
-    if "@" not in text:
-        return text
-
-    def without(match: re.Match[str]) -> str:
-        shown = mark(match[0])
-        return (match["scheme"] or "") + (f"{shown}@" if shown else "")
-
-    return re.sub(_CREDENTIALS, without, text)
+    pieces, position = list[str](), 0
+    for start, end, is_userinfo in credentials_in(text):
+        label = mark(text[start:end])
+        pieces += (text[position:start], label or ("" if is_userinfo else "***"))
+        position = end + (is_userinfo and not label)  # without a label, the `@` goes too
+    return "".join([*pieces, text[position:]]) if pieces else text
 
 
 def _with_url_decoded(secrets: Iterable[str]) -> set[str]:

@@ -3,7 +3,7 @@
 - A map with `kind: Secret` shows only its keys and a few identifying fields, at any depth
   and also in embedded YAML or JSON. So do the items of a `SecretList` or `secretGenerator`,
   and the `template` and `encryptedData` of a `SealedSecret` or `ExternalSecret`.
-- A value whose name ends in `password`, `token`, `apiKey` or similar is always hidden.
+- The names and patterns of `credentials.py` are hidden everywhere.
 - The last-applied annotations of kubectl and pkgupdate are redacted too.
 - Invalid YAML is hidden entirely if it appears to contain a Secret.
 """
@@ -12,12 +12,12 @@ from __future__ import annotations
 
 import re
 from bisect import bisect_right
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from enum import Enum, auto
-from functools import lru_cache
 from itertools import accumulate
 from typing import Any, Final, TypeAlias
 
+from pkgupdate.credentials import REFERENCE, is_credential, may_name_credential, password_names
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.nodes import Alias, Collection, Entry, Node, Scalar, key_data
 from pkgupdate.document.nodes import Mapping as Map
@@ -27,7 +27,7 @@ from pkgupdate.document.values import NULL, Missing, Typed, Value
 from pkgupdate.errors import DocumentError
 from pkgupdate.lines import lines_of
 from pkgupdate.paths import Keyed, Path
-from pkgupdate.printable import PASSWORDS, REFERENCE, redact
+from pkgupdate.printable import redact
 
 HIDDEN: Final = "(hidden)"
 
@@ -42,7 +42,7 @@ _PACKED = "UEsDB"
 """The base64 prefix of a zip archive, the format of pkgupdate's last-applied annotation."""
 _MAX_NESTING = 4
 """Documents embedded in strings are parsed to this depth; deeper ones are hidden."""
-_ESCAPE = r"\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|U000([\da-fA-F]{5})|(/)|\r?\n[ \t]*)"
+_ESCAPE = r"\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|U000([\da-fA-F]{5})|([/\"n])|\r?\n[ \t]*)"
 _LOOKS_SECRET = (
     r"""\bkind["'\\\s]{0,9}:(?:[\s"'\\|>+\d-]{1,99}|[!&]\S{0,99}|\#[^\n]{0,199}|\{\{[^}]{0,99}\}\})"""
     r"{0,9}+(?:Secret(?:List)?\b|\*\w)"
@@ -50,8 +50,8 @@ _LOOKS_SECRET = (
 )
 """`kind:` followed by `Secret` or an alias (skipping quotes, tags and comments), or a PEM key."""
 _LONG_PASSWORD = (
-    rf"{PASSWORDS}['\"]?:[ \t]{{0,99}}[|>]"
-    rf"|name['\"]?:[ \t]{{0,99}}['\"]?[\w.-]{{0,99}}{PASSWORDS}['\"]?[\s,]{{1,99}}"
+    r"NAME['\"]?:[ \t]{0,99}[|>]"
+    r"|name['\"]?:[ \t]{0,99}['\"]?[\w.-]{0,99}NAME['\"]?[\s,]{1,99}"
     rf"['\"]?value['\"]?:(?!\s{{0,99}}['\"]?(?:{REFERENCE}))"
 )
 """A password on a different line from its name. Matches lowercased text."""
@@ -72,11 +72,12 @@ class _Context(Enum):
     HIDDEN = auto()
 
 
-_PASSWORD_KEY = rf"{PASSWORDS}['\"]?\s{{0,9}}(?:[:,}}\n]|\Z)"
-"""The key of a password, or its name in a field of its own, in lower case."""
-
-_PASSWORD_LINE = rf"(?i)({PASSWORDS}['\"]?:[ \t]+)(?!['\"]?(?:{REFERENCE}))([^\s#].*)"
+_PASSWORD_LINE = rf"(?i)(NAME['\"]?:[ \t]+)(?!['\"]?(?:{REFERENCE}))([^\s#].*)"
 """A password line in text that cannot be parsed."""
+
+_LABEL = r"(?:# )?\(hidden\)"
+_HIDDEN_LINE = r"""(?m)^[ \t#'"]*+(?![|>][\d+-]{0,2}\s*$)(\S(?:.*[^\s'"])?)"""
+"""One line of a hidden range, without its indentation, `#`, quotes or block scalar header."""
 
 _Steps: TypeAlias = "tuple[object, ...]"
 Places: TypeAlias = "Mapping[_Steps, _Context]"
@@ -124,6 +125,17 @@ def places_of_kind(*kinds: str) -> Places:
     return {} if part is _Context.ORDINARY else {(): part}
 
 
+def may_be_redacted(text: str) -> bool:
+    """Check cheaply whether reports could hide any part of a YAML or JSON text."""
+    plain = _unescaped(text)
+    return (
+        _names_secret(plain)
+        or _PACKED in plain
+        or may_name_credential(plain)
+        or redact(plain) != plain
+    )
+
+
 def may_hold_secret(text: str) -> bool:
     """Check cheaply whether the text could contain a Secret."""
     return _names_secret(_unescaped(text))
@@ -132,6 +144,29 @@ def may_hold_secret(text: str) -> bool:
 def holds_secret(text: str) -> bool:
     """Return whether the text contains a Secret, or appears to if it cannot be parsed."""
     return (may_hold_secret(text) or _looks_secret(text)) and Mask().text(text) != text
+
+
+def secret_spans(text: str, *, is_example: bool = False) -> list[tuple[int, int]] | None:
+    """Return the ranges that reports hide, line by line; None if they hide the entire text.
+
+    is_example: the text is a template or documentation, so a Secret in it has no real values.
+    """
+    shown = _Redactor(lambda _: HIDDEN, is_example=is_example).text(text)
+    if shown == text:
+        return []
+    first, *pieces = re.split(_LABEL, shown)
+    if shown.strip() == HIDDEN or not text.startswith(first):
+        return None
+    spans, position = [], len(first)
+    for number, piece in enumerate(pieces, 1):
+        is_last = number == len(pieces)
+        end = len(text) - len(piece) if is_last else text.find(piece, position)
+        if end < position or not text.startswith(piece, end):
+            return None
+        lines = re.finditer(_HIDDEN_LINE, text[position:end])
+        spans += [(position + line.start(1), position + line.end(1)) for line in lines]
+        position = end + len(piece)
+    return spans
 
 
 class Mask:
@@ -151,8 +186,9 @@ class Mask:
 class _Redactor:
     """Redacts values and text recursively; `label` returns the placeholder for a value."""
 
-    def __init__(self, label: Callable[[Value], str]) -> None:
+    def __init__(self, label: Callable[[Value], str], *, is_example: bool = False) -> None:
         self._label = label
+        self._is_example = is_example
         self._depth = 0
 
     def value(self, value: Any, part: _Context, steps: _Steps, places: Places) -> Any:
@@ -209,13 +245,10 @@ class _Redactor:
 
     def _needs_parsing(self, text: str) -> bool:
         plain = _unescaped(text)
-        return (
-            _names_secret(plain)
-            or re.search(_PASSWORD_KEY, plain.lower()) is not None
-            or (
-                plain is not text and redact(plain) != _unescaped(redact(text))  # escapes hide some
-            )
-        )
+        if _names_secret(plain) or may_name_credential(plain):
+            return True
+        shown = plain if plain is text else redact(plain)
+        return shown != plain and shown != _unescaped(redact(text))  # escapes hide some
 
     def _without_credentials(self, text: str) -> str:
         return redact(text, mark=self._label)
@@ -237,8 +270,10 @@ class _Redactor:
 
     def _unparsed(self, text: str, context: str) -> str:
         """Redact unparsed text: entirely if it may hold a Secret, otherwise its passwords."""
-        if not _looks_secret(context):
-            return re.sub(_PASSWORD_LINE, lambda match: match[1] + self._label(match[2]), text)
+        if self._is_example or not _looks_secret(context):
+            return re.sub(
+                _named(_PASSWORD_LINE), lambda match: match[1] + self._label(match[2]), text
+            )
         return self._label(text) + ("\n" if text.endswith("\n") else "")
 
     def _document(self, document: Document) -> str:
@@ -325,6 +360,8 @@ class _Spans:
         for start, comment in comments:
             place = bisect_right(closed, (start,)) - 1
             if place < 0 or start >= ends[place]:
+                if (shown := self._cover(comment)) != comment:
+                    labels[start, start + len(comment)] = shown if shown[0] == "#" else f"# {shown}"
                 continue
             before, key_end, _ = closed[place]
             if start >= key_end or "\n" in self._text[before:start]:  # not beside what is shown
@@ -432,7 +469,8 @@ def _below(part: _Context, step: object) -> _Context:
 
 def _below_map(part: _Context, key: Any, data: Mapping[Any, Any]) -> _Context:
     """Return the context of a map's value, also considering password-like names."""
-    return _Context.HIDDEN if _is_password(_name(key, data), data[key]) else _below(part, key)
+    is_password = _is_password(_name(key, data), data[key], data)
+    return _Context.HIDDEN if is_password else _below(part, key)
 
 
 def _name(key: Any, others: Mapping[Any, Any]) -> Any:
@@ -440,17 +478,15 @@ def _name(key: Any, others: Mapping[Any, Any]) -> Any:
     return others.get("name", key) if key == "value" else key
 
 
-def _is_password(name: Any, value: Any) -> bool:
-    if not isinstance(name, str) or not _names_password(name):
-        return False
+def _is_password(name: Any, value: Any, siblings: Container[object] = ()) -> bool:
     plain = value.value if isinstance(value, Typed) else value
     is_scalar = isinstance(plain, str | int | float) and not isinstance(plain, bool)
-    return is_scalar and not re.match(rf"{REFERENCE}|\Z", str(plain))
+    return is_scalar and isinstance(name, str) and is_credential(name, str(plain), siblings)
 
 
-@lru_cache(1 << 12)
-def _names_password(name: str) -> bool:
-    return re.search(rf"{PASSWORDS}\Z", name.lower()) is not None
+def _named(pattern: str) -> str:
+    """Replace NAME in a pattern by the names of credentials."""
+    return pattern.replace("NAME", password_names())
 
 
 def _kinds(entries: Iterable[tuple[Any, Any]]) -> Iterator[str]:
@@ -478,7 +514,8 @@ def _looks_secret(text: str) -> bool:
     """Guess whether possibly invalid YAML contains secrets that span lines."""
     plain = _unescaped(text)
     return any(
-        re.search(*pair) for pair in ((_LOOKS_SECRET, plain), (_LONG_PASSWORD, plain.lower()))
+        re.search(*pair)
+        for pair in ((_LOOKS_SECRET, plain), (_named(_LONG_PASSWORD), plain.lower()))
     )
 
 
@@ -487,6 +524,6 @@ def _unescaped(text: str) -> str:
 
     def char(match: re.Match[str]) -> str:
         code = match[1] or match[2] or match[3]
-        return chr(int(code, 16)) if code else match[4] or ""
+        return chr(int(code, 16)) if code else (match[4] or "").replace("n", "\n")
 
     return re.sub(_ESCAPE, char, text) if "\\" in text else text

@@ -11,8 +11,11 @@ import pytest
 PROGRAM = Path(__file__).parents[1] / "pkgupdate"
 LAYERS = (
     ("errors", "lines", "locks", "preload", "regex", "repository"),
-    ("limits", "paths", "printable", "user_folders"),
-    ("upstream", "schema", "profiles"),
+    ("paths",),
+    ("profiles",),
+    ("credentials",),
+    ("limits", "printable", "user_folders"),
+    ("upstream", "schema"),
     ("document",),
     ("secrets",),
     ("matching", "references"),

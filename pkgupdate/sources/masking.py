@@ -1,8 +1,8 @@
 """Keep secret values out of the stored base.
 
-Each is replaced by a salted digest. Before a merge, a digest is replaced again by the upstream or
-local value that matches it. If neither does, both sides changed the value, and the digest
-correctly differs from both.
+Whatever `secrets.py` hides in reports is replaced by a salted digest. Before a merge, a digest is
+replaced again by the upstream or local value that matches it. If neither does, both sides changed
+the value, and the digest correctly differs from both.
 """
 
 from __future__ import annotations
@@ -13,15 +13,16 @@ from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from typing import Any, Final
 
+from pkgupdate.credentials import credentials_in
 from pkgupdate.document import nodes
+from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part
 from pkgupdate.document.values import NULL
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import BASE_FILE
-from pkgupdate.package.tree import Tree, state_in
-from pkgupdate.printable import PASSWORDS
-from pkgupdate.secrets import HIDDEN, hidden
+from pkgupdate.package.tree import FileState, Tree, state_in
+from pkgupdate.secrets import HIDDEN, hidden, may_be_redacted, secret_spans
 from pkgupdate.sources.scalars import from_base64, parts_of, replaced, scalars, spelling, with_texts
 from pkgupdate.sources.secret_copies import (
     copy_pattern,
@@ -45,6 +46,7 @@ class Masker:
         self._known: dict[str, str] = {}
         self._secrets: set[str] = set()
         self._restored: set[str] = set()
+        self._found: set[str] = set()
 
     def mask(self, files: Files) -> Files:
         """Replace secret values by placeholders, and remember the values for `restore`."""
@@ -61,18 +63,18 @@ class Masker:
 
     def _mask_values(self, files: Files) -> tuple[Files, set[str]]:
         """Mask entire values and files; also return the secrets to look for in the rest."""
-        masked, found = dict(files), set[str]()
+        masked, self._found = dict(files), set()
         for path, state in files.items():
             parts = parts_of(state)
             if path.endswith((".yaml", ".yml", ".json")):
-                texts = [self._mask_document(part, found) for part in parts]
-            elif path.endswith(".md"):  # examples in documentation
-                continue
+                texts = [self._mask_document(part) for part in parts]
+            elif path.endswith(".md"):
+                texts = [self._mask_parts(part.text, is_example=True) for part in parts]
             else:
                 texts = [self._mask_text(part.text, path.endswith(".env")) for part in parts]
             if texts != [part.text for part in parts]:
                 masked[path] = with_texts(state, texts)
-        found = {value for value in found if not PLACEHOLDER.search(value)}
+        found = {value for value in self._found if not PLACEHOLDER.search(value)}
         return masked, {form for value in found for form in searchable_forms(value)}
 
     def restore(self, files: Files, *trees: Tree) -> Files:
@@ -81,18 +83,18 @@ class Masker:
         wanted = {path: set(PLACEHOLDER.findall(text)) for path, text in texts.items()}
         needed = set().union(*wanted.values())
         for tree in trees:
-            for path in sorted(tree.entries, key=lambda path: not wanted.get(path)):
-                if (
-                    needed - self._known.keys()
-                    and path != BASE_FILE
-                    and (state := state_in(tree, path))
-                ):
-                    self._secrets |= self._mask_values({path: state})[1]
+            for path in sorted(
+                tree.entries.keys() - {BASE_FILE}, key=lambda p: (not wanted.get(p), p)
+            ):
+                if needed - self._known.keys() and (state := state_in(tree, path)):
+                    self._learn(path, state, wanted.get(path, set()))
         for word in self._guesses(texts.values(), trees) if needed - self._known.keys() else ():
             if self._verbatim(word) in needed:
                 self._restored.add(word)
                 if needed <= self._known.keys():
                     break
+        # A value restored in one place may have copies that only its Secret identified.
+        self._restored |= {self._known.get(each, "") for each in needed} & self._secrets
         return files | {
             path: with_texts(
                 files[path], [PLACEHOLDER.sub(lambda m: self._known.get(m[0], m[0]), text)]
@@ -100,6 +102,14 @@ class Masker:
             for path, text in texts.items()
             if wanted[path]
         }
+
+    def _learn(self, path: str, state: FileState, wanted: set[str]) -> None:
+        """Remember the secrets of a local file, whose line endings Git may have converted."""
+        self._secrets |= self._mask_values({path: state})[1]
+        text = (decode(state.content) or "") if wanted - self._known.keys() else ""
+        if "\n" in text:
+            other = text.replace("\r\n", "\n") if "\r\n" in text else text.replace("\n", "\r\n")
+            self._mask_values({path: with_texts(state, [other])})
 
     def _guesses(self, masked: Iterable[str], trees: Iterable[Tree]) -> Iterator[str]:
         """Yield possible values of masked copies. Their Secret may be deleted or encrypted."""
@@ -110,29 +120,66 @@ class Masker:
                 yield from values_between(PLACEHOLDER.split(line.strip()), local)
         yield from sorted(self._secrets)
 
-    def _mask_document(self, part: Part, secrets: set[str]) -> str:
+    def _mask_document(self, part: Part) -> str:
         text = part.text
-        if _CRD in text or not (_SENSITIVE.search(text) or _names_password(text)):
+        if _CRD in text:  # too large to parse, and its `password` keys are schemas
+            return self._replace(text, [each[:2] for each in credentials_in(text)])
+        if not may_be_redacted(text):
             return text
         try:
             document = part.document
         except DocumentError:
             return self._mask_text(text)
-        found = list(_secret_scalars(document.root, hidden(document.data)))
-        secrets.update(scalar.text for scalar in found)
-        secrets.update(*(passwords_in(s.text) for _, s in scalars(document.root) if "\n" in s.text))
-        return replaced(
-            document, {s: self._placeholder(s.text, spelling(document, s)) for s in found}
-        )
+        found = set(_secret_scalars(document.root, hidden(document.data)))
+        self._found.update(scalar.text for scalar in found)
+        sources = {s: self._placeholder(s.text, spelling(document, s)) for s in found}
+        for _, scalar in scalars(document.root):
+            if "\n" in scalar.text and may_be_redacted(scalar.text):
+                self._found.update(passwords_in(scalar.text))
+                if scalar not in found and (source := self._mask_config(document, scalar)):
+                    sources[scalar] = source
+        text = replaced(document, sources)
+        return self._mask_parts(text) if "#" in text or credentials_in(text) else text
+
+    def _mask_config(self, document: Document, scalar: nodes.Scalar) -> str:
+        """Return the source of an embedded file with its secrets masked; empty if it has none."""
+        text, source = scalar.text, document.text[scalar.start : scalar.end].rstrip()
+        spans = secret_spans(text)
+        if spans == []:
+            return ""
+        values = {text[start:end] for start, end in spans or ()}
+        # Escapes or folding can keep a value from appearing literally in the source.
+        if not spans or scalar.anchor or any(text.count(v) != source.count(v) for v in values):
+            return self._placeholder(text, spelling(document, scalar))
+        in_source = []
+        for start, end in spans:
+            value = text[start:end]
+            position = len(source) - len(source.split(value, text.count(value, 0, start) + 1)[-1])
+            in_source.append((position - len(value), position))
+        return self._replace(source, in_source)
 
     def _mask_text(self, text: str, is_secret: bool = False) -> str:
-        """Mask unparsed text entirely. A template of a Secret has no values yet."""
-        is_secret = (
-            is_secret
-            or _PRIVATE_KEY in text
-            or (bool(_SENSITIVE.search(text)) and "{{" not in text)
-        )
-        return self._verbatim(text) if is_secret else text
+        """Mask unparsed text, entirely if it has a Secret. A template of one has no values yet."""
+        is_template = "{{" in text
+        if is_secret or _PRIVATE_KEY in text or (_SENSITIVE.search(text) and not is_template):
+            return self._verbatim(text)
+        return self._mask_parts(text, is_example=is_template)
+
+    def _mask_parts(self, text: str, *, is_example: bool = False) -> str:
+        """Mask the parts of a text that reports hide, such as comments, keys and config values."""
+        spans = secret_spans(text, is_example=is_example)
+        if spans is None and PLACEHOLDER.search(text):  # a digest must not cover a different digest
+            spans = [each[:2] for each in credentials_in(text)]
+        return self._verbatim(text) if spans is None else self._replace(text, spans)
+
+    def _replace(self, text: str, spans: Iterable[tuple[int, int]]) -> str:
+        pieces, position = list[str](), 0
+        for start, end in sorted(spans):
+            if position <= start < end and not PLACEHOLDER.search(text, start, end):
+                self._found.add(text[start:end])
+                pieces += (text[position:start], self._verbatim(text[start:end]))
+                position = end
+        return "".join([*pieces, text[position:]])
 
     def _verbatim(self, text: str) -> str:
         """Return a placeholder for raw text, distinct from that of a scalar with this value."""
@@ -157,10 +204,6 @@ def placeholders(files: Files) -> set[str]:
 
 def _texts(files: Files) -> dict[str, str]:
     return {path: decode(s.content) or "" for path, s in files.items() if s.kind.is_file}
-
-
-def _names_password(text: str) -> bool:
-    return re.search(rf"{PASSWORDS}['\"]?[:=,\r\n]|://[^/\s]+@", text.lower()) is not None
 
 
 def _secret_scalars(node: nodes.Node | None, shown: Any) -> Iterator[nodes.Scalar]:

@@ -7,15 +7,11 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import Final
 
-from pkgupdate.printable import PASSWORDS, REFERENCE
+from pkgupdate.credentials import REFERENCE, password_names
 from pkgupdate.sources.scalars import from_base64
 
 # Without spaces, quotes and escapes, a value has the same source in every scalar style.
 _WORD: Final = r"""[^\s'"\\]{8,}"""
-_ASSIGNED = re.compile(
-    rf"""(?i){PASSWORDS}['"]?[ \t]*[:=][ \t]*['"]?(?!{REFERENCE})({_WORD})"""
-    r"""|://[^\s/:@]*:([^\s/@]+)@"""
-)
 _NAME = re.compile(r"""\bname(?:space)?"?: *["']?([\w.-]+)""")
 MAX_GUESSES: Final = 8
 """Distinct values tried per masked line; each costs a slow hash."""
@@ -39,7 +35,11 @@ def searchable_forms(value: str) -> set[str]:
 
 def passwords_in(text: str) -> set[str]:
     """Find the passwords in the assignments and URLs of a config file."""
-    return {match[1] or match[2] for match in _ASSIGNED.finditer(text)}
+    assigned = (
+        rf"""(?i){password_names()}['"]?[ \t]*[:=][ \t]*['"]?(?!{REFERENCE})({_WORD})"""
+        r"""|://[^\s/:@]*:([^\s/@]+)@"""
+    )
+    return {match[1] or match[2] for match in re.finditer(assigned, text)}
 
 
 def copy_pattern(values: Iterable[str], text: str) -> re.Pattern[str] | None:

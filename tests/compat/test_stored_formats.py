@@ -149,6 +149,7 @@ def test_generated_package_with_its_policy(top):
     assert "Invented-Key-2" in manifests.read_text()
     assert "password = Invented-Passw0rd" in manifests.read_text()
     assert "color: c1" in manifests.read_text()
+    assert "Invented" not in (top / "generated/app/.pkgupdate-base").read_text()
 
 
 @with_sources

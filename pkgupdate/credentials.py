@@ -1,0 +1,149 @@
+"""Find credentials by name and by pattern, as `profiles/credentials.toml` defines them.
+
+Reports, commit messages and the stored base all use this detector. Substring search selects the
+lines that have a keyword; regular expressions run only on those, and are compiled on first use.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Container, Iterable, Iterator
+from functools import cache, lru_cache
+from typing import Final, NamedTuple
+
+from pkgupdate.profiles import Row, rows
+from pkgupdate.regex import regex
+
+REFERENCE: Final = r"\$\(\w+\)|\$\{[^}]*\}|\{\{|\(hidden"
+"""The start of a variable reference, a template expression or an already hidden value."""
+
+_SHORTEST: Final = len("u:p@h")
+
+
+class Credential(NamedTuple):
+    """The range of a credential in a text. is_userinfo: the `@` of a URL follows it."""
+
+    start: int
+    end: int
+    is_userinfo: bool = False
+
+
+class _Detector(NamedTuple):
+    pattern: re.Pattern[str]
+    is_multiline: bool = False
+    is_userinfo: bool = False
+
+
+def credentials_in(text: str) -> list[Credential]:
+    """Return the credentials in a text, in order. Overlapping ones are joined."""
+    if len(text) < _SHORTEST:
+        return []
+    lower, table = _lower(text), _detectors()
+    searches = {
+        (detector, (0, len(text)) if detector.is_multiline else line)
+        for keyword in table
+        if keyword in lower
+        for line in _lines_with(keyword, lower)
+        for detector in table[keyword]
+    }
+    found = [
+        Credential(*match.span(match.lastindex or 0), detector.is_userinfo)
+        for detector, line in searches
+        for match in detector.pattern.finditer(text, *line)
+    ]
+    joined: list[Credential] = []
+    for each in sorted(found, key=lambda c: (c.start, -c.end, not c.is_userinfo)):
+        if not joined or each.start >= joined[-1].end:
+            joined.append(each)
+        elif each.end > joined[-1].end:
+            joined[-1] = each._replace(start=joined[-1].start)
+    return joined
+
+
+def is_credential(name: str, value: str, siblings: Container[object] = ()) -> bool:
+    """Return whether a named value is a credential. siblings: the other keys of its map."""
+    return (
+        any(re.match(row.get("value", ""), value) for row in _rows_for(name))
+        and not re.match(rf"{REFERENCE}|\Z", value)
+        and not any(
+            row["name"] == name and row["beside"] in siblings
+            for row in rows("credentials", "reference")
+        )
+    )
+
+
+def may_name_credential(text: str) -> bool:
+    """Check cheaply whether YAML or JSON text may have a key or variable with such a name."""
+    lower = _lower(text)
+    keywords, pattern = _name_search()
+    # The end of a name may be followed by its `:` or `value` on the next line.
+    return any(
+        pattern.search(lower, start, end + 120)
+        for keyword in keywords
+        if keyword in lower
+        for start, end in _lines_with(keyword, lower)
+    )
+
+
+@cache
+def password_names() -> str:
+    """Return a pattern for the lowercase name suffixes that always mark a credential."""
+    return _suffixes(row for row in rows("credentials", "name") if "value" not in row)
+
+
+def _suffixes(names: Iterable[Row]) -> str:
+    return f"(?:{'|'.join(row['suffix'] for row in names)})"
+
+
+@lru_cache(1 << 12)
+def _rows_for(name: str) -> tuple[Row, ...]:
+    lower = name.lower()
+    return tuple(
+        row
+        for row in rows("credentials", "name")
+        if any(keyword in lower for keyword in row["keywords"])
+        and re.search(rf"(?:{row['suffix']})\Z", lower)
+    )
+
+
+@cache
+def _name_search() -> tuple[set[str], re.Pattern[str]]:
+    names = rows("credentials", "name")
+    return {keyword for row in names for keyword in row["keywords"]}, regex(
+        rf"{password_names()}['\"\\]{{0,9}}\s{{0,9}}(?:[:,}}\n]|\Z)"
+        rf"|{_suffixes(names)}['\"]?[\s,]{{1,99}}['\"]?value['\"]?:"
+    )
+
+
+@cache
+def _detectors() -> dict[str, list[_Detector]]:
+    """Return the detectors by keyword."""
+    table: dict[str, list[_Detector]] = {}
+    for row in rows("credentials", "name"):
+        if "value" not in row:
+            continue
+        assignment = rf"(?i:{row['suffix']})['\"]?[ \t]{{0,9}}[:=][ \t]{{0,9}}['\"]?"
+        detector = _Detector(regex(f"{assignment}({row['value']})"))
+        for keyword in row["keywords"]:
+            table.setdefault(keyword, []).append(detector)
+    for row in rows("credentials", "pattern"):
+        source = row["regex"].replace("NAME", password_names())
+        pattern = regex(source.replace("LITERAL", rf"(?!['\"]?(?:{REFERENCE}))"))
+        detector = _Detector(pattern, row.get("multiline", False), row.get("userinfo", False))
+        for keyword in row["keywords"]:
+            table.setdefault(keyword, []).append(detector)
+    return table
+
+
+def _lower(text: str) -> str:
+    """Lowercase a text without changing its length, as `str.lower` may."""
+    return (text if text.isascii() else text.encode("ascii", "replace").decode()).lower()
+
+
+def _lines_with(keyword: str, text: str) -> Iterator[tuple[int, int]]:
+    """Yield the range of each line that contains the keyword."""
+    end = 0
+    while (position := text.find(keyword, end)) >= 0:
+        end = text.find("\n", position)
+        end = len(text) if end < 0 else end
+        yield text.rfind("\n", 0, position) + 1, end
