@@ -22,7 +22,8 @@ from tempfile import TemporaryDirectory
 
 import yaml
 
-from pkgupdate.adoption.search import BaseSearch, revisions_of
+from pkgupdate.adoption.revisions import Releases, named_releases, revisions_of
+from pkgupdate.adoption.search import BaseSearch
 from pkgupdate.operations.adopt import MIN_EXPLAINED
 from pkgupdate.upstream.address import parse_address
 from pkgupdate.upstream.repository import Upstream
@@ -89,7 +90,7 @@ def accuracy(address, copies, rng, changes):
     with Upstream(address.repo) as upstream:
 
         def manifests(revision):
-            upstream.ensure([revision.commit], path)
+            upstream.ensure([revision.commit], revision.path)
             return {
                 p: upstream.read_one(oid).decode()
                 for p, oid in revision.blobs.items()
@@ -102,7 +103,8 @@ def accuracy(address, copies, rng, changes):
                 pass
             change = CHANGES[changes[number % len(changes)]]
             local = {p: text.encode() for p, text in change(edited(dict(files), rng), rng).items()}
-            found, explained = BaseSearch(upstream, path, local).rank(revisions).best[0]
+            releases = Releases(upstream, revisions, named_releases(upstream, path, local.values()))
+            found, explained, _ = BaseSearch(upstream, local).rank(revisions, releases).best[0]
             if explained < MIN_EXPLAINED:
                 verdict = "refused"
             elif manifests(found) == files:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
@@ -16,6 +16,8 @@ from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.values import Value, key_text
 from pkgupdate.errors import DocumentError
+from pkgupdate.package.model.file_types import Route, is_kustomization, route_of
+from pkgupdate.package.tree import Tree
 
 _SEPARATOR = re.compile(r"\n---[^\n]*")
 _KIND = re.compile(r"""\nkind:[ \t]*["']?(\w+)""")
@@ -86,6 +88,17 @@ def key_of(document: str) -> Key:
     """Read the kind and name of a block-style resource."""
     kind, name = _KIND.search(document), _NAME.search(document)
     return (kind[1], name[2]) if kind and name else ("", "")
+
+
+def resource_keys(tree: Tree, paths: Iterable[str]) -> set[Key]:
+    """Return the kinds and names of the resources in some files."""
+    texts = (text for path in paths for text in split_documents(tree.read(path)))
+    return set(filter(all, map(key_of, texts)))
+
+
+def is_manifest(path: str) -> bool:
+    """Return whether a file is YAML that can be applied, judged by its name."""
+    return route_of(path) is Route.RESOURCES and not is_kustomization(path)
 
 
 def _normalize(raw: str) -> tuple[str, str, str]:

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache, partial
 from itertools import chain
 from math import log2
-from typing import Final
+from typing import Final, NamedTuple
 
 from pkgupdate.adoption.features import Features, Key
 
@@ -20,6 +20,33 @@ MIN_MATCHED_SHARE: Final = 0.5
 """Compare by document if this share of either side matches by name; otherwise pool all lines."""
 
 
+class Contrast(NamedTuple):
+    """The lines in which a version differs from a base, ignoring images and version numbers.
+
+    found, missed: the copy's lines that only the version has, and that only the base has.
+    added, removed: the same for lines that the copy lacks.
+    stale: like `missed`, but with images and version numbers.
+    """
+
+    found: int
+    missed: int
+    added: int
+    removed: int
+    stale: int
+    has_other_values: bool
+
+    @property
+    def disadvantage(self) -> int:
+        """How many more lines separate the copy from the version than from the base."""
+        return self.missed + self.added - self.found - self.removed
+
+    def __str__(self) -> str:
+        texts = ("has {} more of yours", "lacks {} of yours", "adds {}", "drops {}")
+        if parts := [text.format(n) for text, n in zip(texts, self, strict=False) if n]:
+            return f"lines: {', '.join(parts)}"
+        return "other images or versions" if self.has_other_values else "other comments or layout"
+
+
 class Scorer:
     """Compares one copy with many versions."""
 
@@ -28,10 +55,10 @@ class Scorer:
         self._difference = cache(_difference)
         self._pooled = _pool(local)
 
-    def matches_by_name(self, version: Documents) -> bool:
+    def matches_by_name(self, version: Documents, share: float = MIN_MATCHED_SHARE) -> bool:
         """Return whether enough resources have the same kind and name on both sides."""
         ours, theirs = _keys(self._local), _keys(version)
-        return len(ours & theirs) >= MIN_MATCHED_SHARE * min(len(ours), len(theirs)) > 0
+        return len(ours & theirs) >= share * min(len(ours), len(theirs)) > 0
 
     def distance(self, version: Documents, *, by_name: bool) -> tuple[float, ...]:
         """Return the distance with versions masked, then unmasked, then in comments.
@@ -59,17 +86,34 @@ class Scorer:
             ours = _pool({path: self._local[path] for path in paths})
         return (ours.masked & _pool(version).masked).total() / (ours.masked.total() or 1)
 
+    def contrast(self, version: Documents, base: Documents) -> Contrast:
+        """Count the lines in which a version differs from a base."""
+        ours, one, other = self._pooled, _pool(version), _pool(base)
+        gained, lost = one.masked - other.masked, other.masked - one.masked
+        shared, before = ours.masked & one.masked, ours.masked & other.masked
+        found, missed = (shared - before).total(), (before - shared).total()
+        stale = ((ours.lines & other.lines) - one.lines).total()
+        return Contrast(
+            found,
+            missed,
+            gained.total() - found,
+            lost.total() - missed,
+            stale,
+            one.lines != other.lines,
+        )
+
     def _matches(self, version: Documents) -> Iterator[tuple[str, Features, list[Features]]]:
         """Yield each local document's counterparts: by kind and name, else by kind and file."""
         by_key, by_file = defaultdict(list), defaultdict(list)
+        is_single = 1 in (len(version), len(self._local))
         for path, documents in version.items():
             for document in documents:
-                by_file[document.key[0], path].append(document)
+                by_file[document.key[0], "" if is_single else path].append(document)
                 if all(document.key):
                     by_key[document.key].append(document)
         for path, documents in self._local.items():
             for document in documents:
-                file = next(iter(version)) if len(version) == 1 else path
+                file = "" if is_single else path
                 yield path, document, by_key[document.key] or by_file[document.key[0], file]
 
 

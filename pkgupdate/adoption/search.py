@@ -6,15 +6,17 @@ reverts, and they would never be applied.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass
-from functools import cache
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from functools import cache, partial
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.features import FeatureReader, Features
+from pkgupdate.adoption.origins import CopiedFile, copied_from
+from pkgupdate.adoption.revisions import Releases, Revision
 from pkgupdate.adoption.scoring import Documents, Scorer, copied_files
 from pkgupdate.package.tree import blob_id
 from pkgupdate.upstream.repository import Upstream
+from pkgupdate.upstream.versions import compare
 
 MAX_EXHAUSTIVE_FILES: Final = 3000
 MAX_EXHAUSTIVE_BYTES: Final = 40 << 20
@@ -26,67 +28,64 @@ MAX_ROUNDS: Final = 8
 SHOWN: Final = 4
 REFORMATTED_GAIN: Final = 0.02
 """Rank by parsed values if they explain this much more of the copy than lines do."""
+CLOSE_LINES: Final = 10
+"""A release that the copy names wins if it is at most this many lines further from the copy."""
+SAME_NAMES: Final = 0.8
 
 
-@dataclass(eq=False, slots=True)
-class Revision:
-    """One distinct content of the upstream path, with the first commit that had it."""
+class Ranked(NamedTuple):
+    """A revision, the share of the copy that it explains, and how it differs from the best one."""
 
-    commit: str
-    time: int
-    blobs: dict[str, str]
+    revision: Revision
+    explained: float
+    contrast: str = ""
 
 
 class Ranking(NamedTuple):
-    """The best revisions with the share of the copy that each explains.
+    """The best revisions.
 
     files: the local files that came from upstream, if that is a single file.
+    has_same_names: nearly all resources of the copy or of the best revision are in both.
     """
 
-    best: list[tuple[Revision, float]]
+    best: list[Ranked]
     files: list[str]
-
-
-def revisions_of(upstream: Upstream, path: str) -> list[Revision]:
-    """List the distinct contents of a path on all branches and tags, oldest first."""
-    found: dict[str, Revision] = {}
-    for commit, time in upstream.changes_to(path).items():
-        if (content := upstream.content_id(commit, path)) and content not in found:
-            found[content] = revision_at(upstream, commit, path, time)
-    return list(found.values())
-
-
-def revision_at(upstream: Upstream, commit: str, path: str, time: int = 0) -> Revision:
-    """List the regular files of a path in a cached commit."""
-    entries = upstream.tree(commit, path).values()
-    return Revision(commit, time, {e.path: e.oid for e in entries if e.kind in ("file", "exec")})
+    has_same_names: bool
 
 
 class BaseSearch:
-    """One search. local: the content of the copy's files."""
+    """The searches for one copy. local: the content of its files."""
 
     def __init__(
         self,
         upstream: Upstream,
-        path: str,
         local: Mapping[str, bytes],
         progress: Callable[[str], None] | None = None,
     ) -> None:
-        self._upstream, self._path, self._local, self._progress = upstream, path, local, progress
-        self._reader = FeatureReader()
-        self._blobs: dict[str, list[Features]] = {}
-        self._ids = {blob_id(content.replace(b"\r\n", b"\n")) for content in local.values()}
+        self._upstream, self._local, self._progress = upstream, local, progress
+        self._readers = {parses: FeatureReader(parses=parses) for parses in (False, True)}
+        self._blobs: dict[bool, dict[str, list[Features]]] = {False: {}, True: {}}
+        self._ids = {
+            blob_id(content.replace(b"\r\n", b"\n"), length)
+            for content in local.values()
+            for length in (40, 64)
+        }
 
-    def rank(self, revisions: Sequence[Revision]) -> Ranking:
-        """Rank revisions, which are given oldest first."""
-        local = {path: self._reader.read(content) for path, content in self._local.items()}
-        files = []
-        if self._upstream.is_file(revisions[-1].commit, self._path):
+    def rank(
+        self,
+        revisions: Sequence[Revision],
+        releases: Releases | None = None,
+        paths: Collection[str] = (),
+    ) -> Ranking:
+        """Rank revisions, which are given oldest first. paths: the local files, if not all."""
+        local, files = self._documents(paths or self._local), []
+        if self._upstream.is_file(revisions[-1].commit, revisions[-1].path):
             files = copied_files(local, self._read(_spread(revisions)).values())
             local = {path: local[path] for path in files}
         age = {revision: index for index, revision in enumerate(revisions)}
         scorer = Scorer(local)
-        versions = self._read(self._first_round(revisions, local))
+        named = releases.named_among(revisions) if releases else []
+        versions = self._read([*self._first_round(revisions, local), *named])
         by_name = any(map(scorer.matches_by_name, versions.values()))
 
         @cache
@@ -99,15 +98,73 @@ class BaseSearch:
             if not (unread := [revision for revision in nearby if revision not in versions]):
                 break
             versions |= self._read(unread)
-        best = sorted(versions, key=order)[:SHORTLIST]
+        best = list(dict.fromkeys([*sorted(versions, key=order)[:SHORTLIST], *named]))
         needed = scorer.explained(versions[best[0]]) + REFORMATTED_GAIN
         if needed <= 1:
-            self._reader, self._blobs = FeatureReader(parses=True), {}
-            parsed = Scorer({path: self._reader.read(self._local[path]) for path in local})
-            if parsed.explained(self._read(best[:1])[best[0]]) >= needed:
-                scorer, versions = parsed, self._read(best)
-                best.sort(key=lambda revision: order(revision, parsed))
-        return Ranking([(each, scorer.explained(versions[each])) for each in best[:SHOWN]], files)
+            parsed = Scorer(self._documents(local, parses=True))
+            if parsed.explained(self._read(best[:1], parses=True)[best[0]]) >= needed:
+                scorer, versions = parsed, self._read(best, parses=True)
+        best.sort(key=lambda revision: order(revision, scorer))
+        if releases:
+            best = self._named_first(best, named, releases, scorer, versions)
+        base = versions[best[0]]
+        ranked = [Ranked(best[0], scorer.explained(base))] + [
+            Ranked(r, scorer.explained(versions[r]), str(scorer.contrast(versions[r], base)))
+            for r in best[1:SHOWN]
+        ]
+        return Ranking(ranked, files, scorer.matches_by_name(base, SAME_NAMES))
+
+    def _named_first(
+        self,
+        best: list[Revision],
+        named: Collection[Revision],
+        releases: Releases,
+        scorer: Scorer,
+        versions: Mapping[Revision, Documents],
+    ) -> list[Revision]:
+        """Prefer a release that the copy names to a slightly closer revision.
+
+        A local edit can resemble a change that upstream made later. Exception: only the image was
+        raised. Then an earlier release is closer, or the copy has lines that the release dropped.
+        """
+
+        def is_earlier_release(one: Revision, other: Revision) -> bool:
+            tags = releases.of(one)
+            return bool(tags) and compare(tags[0][0], releases.of(other)[0][0]) < 0
+
+        for release in (each for each in best if each in named):
+            if release is best[0]:
+                break
+            contrast = partial(scorer.contrast, versions[release])
+            closer = best[: best.index(release)]
+            earlier = [each for each in closer if is_earlier_release(each, release)]
+            if self._upstream.merge_base(best[0].commit, release.commit) == best[0].commit:
+                dropped = contrast(versions[best[0]]).stale
+            else:
+                dropped = 0
+            is_raised = dropped or any(
+                c.stale or c.disadvantage > 0 for c in (contrast(versions[r]) for r in earlier)
+            )
+            if not is_raised and contrast(versions[best[0]]).disadvantage <= CLOSE_LINES:
+                return [release, *(each for each in best if each is not release)]
+        return best
+
+    def copied_from(self, revision: Revision) -> list[CopiedFile]:
+        """Determine which files of a folder's revision were copied."""
+        return copied_from(self._documents(self._local), self._read([revision])[revision])
+
+    def likely(self, revisions: Sequence[Revision]) -> Revision:
+        """Guess the base without reading any file: the newest with the most identical files."""
+        return max(reversed(revisions), key=self._equal_files)
+
+    def is_closer(self, one: Revision, other: Revision, paths: Collection[str]) -> bool:
+        """Return whether some local files are closer to a revision, in more than comments."""
+        scorer, versions = Scorer(self._documents(paths)), self._read([one, other])
+        first, second = (scorer.distance(versions[r], by_name=True)[:2] for r in (one, other))
+        return first < second
+
+    def _documents(self, paths: Iterable[str], *, parses: bool = False) -> Documents:
+        return {path: self._readers[parses].read(self._local[path]) for path in paths}
 
     def _first_round(
         self, revisions: Sequence[Revision], paths: Collection[str]
@@ -124,16 +181,22 @@ class BaseSearch:
     def _equal_files(self, revision: Revision) -> int:
         return len(self._ids.intersection(revision.blobs.values()))
 
-    def _read(self, revisions: Sequence[Revision]) -> dict[Revision, Documents]:
-        self._upstream.ensure([revision.commit for revision in revisions], self._path)
+    def _read(
+        self, revisions: Sequence[Revision], *, parses: bool = False
+    ) -> dict[Revision, Documents]:
+        blobs = self._blobs[parses]
         wanted = {
-            oid: None for r in revisions for oid in r.blobs.values() if oid not in self._blobs
+            oid: (r.commit, f"{r.path}/{name}" if r.only else r.path)
+            for r in revisions
+            for name, oid in r.blobs.items()
+            if oid not in blobs
         }
+        self._upstream.ensure_all(wanted.values())
         for number, oid in enumerate(wanted, 1):  # one by one: a batch of large files takes memory
-            self._blobs[oid] = self._reader.read(self._upstream.read_one(oid))
+            blobs[oid] = self._readers[parses].read(self._upstream.read_one(oid))
             if self._progress:
                 self._progress(f"comparing {len(revisions)} versions: file {number}/{len(wanted)}")
-        return {r: {path: self._blobs[oid] for path, oid in r.blobs.items()} for r in revisions}
+        return {r: {path: blobs[oid] for path, oid in r.blobs.items()} for r in revisions}
 
 
 def _spread(revisions: Sequence[Revision]) -> Sequence[Revision]:

@@ -362,6 +362,14 @@ AcceptUpstreamOption = Annotated[
         help="If the merge base is unknown, let upstream win wherever files differ.",
     ),
 ]
+MovedOption = Annotated[
+    list[str] | None,
+    typer.Option(
+        "--moved",
+        metavar="OLD=NEW",
+        help="Follow the upstream path OLD to NEW, if a rename is ambiguous. Repeatable.",
+    ),
+]
 FormatOption = Annotated[
     Format, typer.Option("--format", help="The output format.", callback=check_form)
 ]
@@ -412,12 +420,14 @@ def update_settings(
     original: str | None = None,
     accept_upstream: bool = False,
     form: Format = Format.TEXT,
+    moved: list[str] | None = None,
 ) -> "UpdateOptions":
     """Convert settings to planner options that log to the console.
 
     in_detail: see `Policy`. form: determines whether provenance is looked up.
     """
     from pkgupdate.planning.update_options import UpdateOptions
+    from pkgupdate.upstream.address import parse_moves
 
     options = UpdateOptions.of(config, ref, choices, in_detail=in_detail)
     return options._replace(
@@ -426,6 +436,7 @@ def update_settings(
         note=lambda text: console.note(f"note: {text}"),
         original=original,
         accept_upstream=accept_upstream,
+        moved=parse_moves(moved or ()),
         trace_kept=console.is_verbose(),
         trace_all=form in (Format.MUTATIONS, Format.HTML),
         trace_sources=form is Format.MUTATIONS,

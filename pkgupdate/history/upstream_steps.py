@@ -209,6 +209,8 @@ def _is_same(upstream: Upstream, one: str, other: str, directory: str) -> bool:
     if one == other:
         return True
     upstream.ensure([one, other], directory)
+    if not (upstream.content_id(one, directory) and upstream.content_id(other, directory)):
+        return False  # the package was moved
     return upstream.tree(one, directory) == upstream.tree(other, directory)
 
 

@@ -12,6 +12,7 @@ from typing import Literal, TypeAlias
 from pkgupdate.kptfile.kptfile import Kptfile
 from pkgupdate.package.tree import EMPTY_TREE, Tree
 from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.next_version import next_version
 from pkgupdate.planning.packages import (
     LocalPackage,
     fetched_files,
@@ -20,7 +21,7 @@ from pkgupdate.planning.packages import (
     readable,
 )
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.trees import CommitTree
+from pkgupdate.planning.selected_files import locked_tree
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import local_view
 from pkgupdate.upstream.address import check_ref, normal_directory
@@ -111,20 +112,16 @@ def _from_git(
     follows, lock, ref = kptfile.require_upstream(), kptfile.require_lock(), options.ref
     directory = normal_directory(lock.directory)
     locked = repositories.open(lock.repo)
-    wanted = [lock.commit]
-    trees: dict[Side, Tree] = {"original": CommitTree(locked, lock.commit, directory)}
-    target = None
-    if kind is not DiffType.LOCAL:
-        upstream, place = repositories.open(follows.repo), normal_directory(follows.directory)
-        name = check_ref(follows.ref if ref is None else ref)
-        target = upstream.resolve(name, place, fetched=lock, prereleases=options.prereleases)
-        if (upstream, place) == (locked, directory):
-            wanted.append(target.commit)
-        else:
-            upstream.ensure([target.commit], place)
-        trees["upstream"] = CommitTree(upstream, target.commit, place)
-    locked.ensure(wanted, directory)
-    return trees, target
+    if kind is DiffType.LOCAL:
+        locked.ensure([lock.commit], directory)
+        return {"original": locked_tree(locked, lock, kptfile)}, None
+    upstream, place = repositories.open(follows.repo), normal_directory(follows.directory)
+    name = check_ref(follows.ref if ref is None else ref)
+    target = upstream.resolve(name, place, fetched=lock, prereleases=options.prereleases)
+    is_same_place = (upstream, place) == (locked, directory)
+    locked.ensure([lock.commit, target.commit] if is_same_place else [lock.commit], directory)
+    new = next_version(upstream, kptfile, lock, target, options.moved).tree
+    return {"original": locked_tree(locked, lock, kptfile), "upstream": new}, target
 
 
 def _from_source(

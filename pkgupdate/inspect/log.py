@@ -10,6 +10,7 @@ from typing import Final
 
 from pkgupdate.planning.packages import LocalPackage, open_package
 from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.selected_files import has_own_bases, pending_commits
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import clean, printable, redact
 from pkgupdate.report.as_json import API_VERSION
@@ -51,9 +52,9 @@ def package_log(root: Path, ref: str | None, options: UpdateOptions) -> PackageL
         find = upstream.newest if ref is None else upstream.resolve
         wanted = check_ref(follows.ref if ref is None else ref)
         target = find(wanted, directory, fetched=lock, prereleases=options.prereleases)
-        if target.commit.startswith(lock.commit):
+        if target.commit.startswith(lock.commit) and not has_own_bases(package.kptfile):
             return PackageLog(package, target, [], False)
-        commits = upstream.history(lock.commit, target.commit, directory)
+        commits = pending_commits(upstream, package.kptfile, target.commit)
         is_backward = not commits
         if is_backward:
             commits = upstream.history(target.commit, lock.commit, directory)

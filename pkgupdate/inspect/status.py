@@ -24,7 +24,7 @@ from pkgupdate.journal.state import pending
 from pkgupdate.journal.stopped_walk import StoppedWalk, stopped_walk
 from pkgupdate.kptfile.kptfile import LockSection, UpstreamSection
 from pkgupdate.package.comparison import Difference, differences
-from pkgupdate.package.tree import EMPTY_TREE, Tree
+from pkgupdate.package.tree import EMPTY_TREE
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import (
     LocalPackage,
@@ -35,7 +35,7 @@ from pkgupdate.planning.packages import (
 )
 from pkgupdate.planning.refusals import check_clean
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.trees import CommitTree
+from pkgupdate.planning.selected_files import has_own_bases, locked_tree, pending_commits
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import local_view
 from pkgupdate.printable import clean, printable, redact
@@ -242,17 +242,19 @@ class _Survey:
             return
         try:
             upstream, locked = map(self._repositories.open, (follows.repo, lock.repo))
-            if status.newest.commit.startswith(lock.commit):
+            assert status.package
+            kptfile = status.package.kptfile
+            if status.newest.commit.startswith(lock.commit) and not has_own_bases(kptfile):
                 status.commits_behind = 0
             elif upstream is locked:
-                directory = normal_directory(follows.directory)
-                history = upstream.history(lock.commit, status.newest.commit, directory)
-                status.commits_behind = len(history)
+                status.commits_behind = len(
+                    pending_commits(upstream, kptfile, status.newest.commit)
+                )
             if status.is_fixed and not status.commits_behind and _is_unversioned_tag(status.newest):
                 status.newest = status.commits_behind = None
             if self._local:
                 locked.ensure([lock.commit], normal_directory(lock.directory))
-        except UpstreamError as e:
+        except PkgUpdateError as e:
             status.error = e
 
 
@@ -261,8 +263,8 @@ def _changes(status: PackageStatus, repositories: Repositories) -> list[Differen
     upstream = repositories.open(lock.repo)
     checkout = Checkout(status.root)
     local, left_out = own_files(checkout)
-    commit: Tree = CommitTree(upstream, lock.commit, normal_directory(lock.directory))
     assert status.package
+    commit = locked_tree(upstream, lock, status.package.kptfile)
     if status.stores_base:
         from pkgupdate.sources.base_file import base_tree
 

@@ -58,9 +58,13 @@ NEW_KPTFILE: Final = b"apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name:
 TRACKING_PREFIX: Final = "pkgupdate.dev/"
 SOURCE_KEYS: Final = ("type", "source", "path", "version", "commit", "digest", "base", "helm")
 """Annotations that replace `upstream` and `upstreamLock`, where kpt accepts only Git folders."""
-TRACKING_KEYS: Final = (*SOURCE_KEYS, "file", "files", "policy-file", "where")
+TRACKING_KEYS: Final = (*SOURCE_KEYS, "file", "files", "paths", "policy-file", "where")
 """All annotations that belong to the local package and are never merged from upstream."""
 GIT_FILE: Final = "git-file"
+GIT_FILES: Final = "git-files"
+GIT_JOINED: Final = "git-joined"
+GIT_TYPES: Final = (GIT_FILE, GIT_FILES, GIT_JOINED)
+"""The package follows one file, selected files, or a folder that it joins into one file."""
 
 _API_VERSION = "kpt.dev/v1"
 _OLD_VERSIONS = ("kpt.dev/v1alpha1", "kpt.dev/v1alpha2")
@@ -127,12 +131,12 @@ class Kptfile:
     @property
     def stores_base(self) -> bool:
         """Whether the merge base is committed with the package instead of fetched from Git."""
-        return self.source_type not in ("", GIT_FILE)
+        return self.source_type not in ("", *GIT_TYPES)
 
     def _annotated_lock(self) -> LockSection:
         get = self.tracking.get
         source, version = get("source", ""), get("version", "")
-        if self.source_type not in (GIT_FILE, "generator", "url", "helm", "oci"):
+        if self.source_type not in (*GIT_TYPES, "generator", "url", "helm", "oci"):
             why = f"{TRACKING_PREFIX}type {self.source_type!r} is unknown to this release"
             raise _broken(self.file, self.line_of("metadata"), why)
         if self.stores_base:

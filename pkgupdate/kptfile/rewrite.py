@@ -48,6 +48,7 @@ def set_upstream(kptfile: Kptfile, upstream: UpstreamSection, lock: LockSection)
     kptfile.check_version()
     if kptfile.source_type:
         locked = {"version": lock.ref, "commit": lock.commit}
+        locked |= {} if kptfile.stores_base else {"path": lock.directory}
         return set_tracking(kptfile, kptfile.tracking | locked)
     strategy = {"updateStrategy": upstream.strategy} if upstream.strategy else {}
     follows = {"repo": upstream.repo, "directory": upstream.directory, "ref": upstream.ref}

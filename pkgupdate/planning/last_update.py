@@ -29,8 +29,10 @@ from pkgupdate.package.assemble.manual_values import write_manual_values, writte
 from pkgupdate.package.changes import FileChange, Stats
 from pkgupdate.package.load.resource_index import resources_of
 from pkgupdate.package.model.sources import PackageVersion, path_in
+from pkgupdate.package.model.subpackages import kptfile_in
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, MemoryTree, Tree
+from pkgupdate.planning.next_version import moves_between
 from pkgupdate.planning.origins import set_by
 from pkgupdate.planning.plan import Plan, plan_tree
 from pkgupdate.planning.resource_merge import merge_alone
@@ -69,9 +71,14 @@ class LastUpdate:
                 hint=f"check for a newer version: pkgupdate outdated {quote(str(root))}",
             ) from None
         self.before = changed_tree(self._now, changes)
-        lock = read_kptfile(self._now.read(KPTFILE)).require_lock()
+        kptfile = read_kptfile(self._now.read(KPTFILE))
+        moved = moves_between(kptfile_in(self.before), kptfile)
         self._options = options._replace(
-            root=root, ref=lock.commit, offline=True, recorded=self._now
+            root=root,
+            ref=kptfile.require_lock().commit,
+            offline=True,
+            recorded=self._now,
+            moved=moved,
         )
 
     def plan(self, choices: Choices) -> Plan:

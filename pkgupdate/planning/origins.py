@@ -8,9 +8,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import lenient_text
-from pkgupdate.errors import PackageError
+from pkgupdate.errors import PackageError, UpstreamError
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.kptfile.kptfile import LockSection
+from pkgupdate.kptfile.kptfile import GIT_FILES, LockSection
 from pkgupdate.merge.decisions import Decision, Place, Subject
 from pkgupdate.merge.origin import Origin
 from pkgupdate.package.model.sources import path_in
@@ -19,6 +19,7 @@ from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree, Tr
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.selected_files import locked_tree
 from pkgupdate.planning.trees import fetched_trees
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import upstream_view
@@ -117,6 +118,10 @@ def locked_trees(
                 )
                 trees |= dict.fromkeys((lock for lock in locks if lock.commit == base.id), tree)
         return trees
+    for lock in trees:
+        with suppress(UpstreamError):
+            if kptfile.source_type == GIT_FILES:
+                trees[lock] = locked_tree(repositories.open(lock.repo), lock, kptfile)
     return {lock: upstream_view(tree, kptfile.tracking) for lock, tree in trees.items()}
 
 

@@ -13,13 +13,16 @@ from pkgupdate.kptfile.kptfile import Kptfile, LockSection, UpstreamSection, rea
 from pkgupdate.kptfile.rewrite import set_tracking, set_upstream
 from pkgupdate.merge.decisions import Rule, Subject, Then
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning, under_policy
 from pkgupdate.package.load.links import keep_links_inside
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.model.subpackages import without
 from pkgupdate.package.tree import EMPTY_TREE, Tree
+from pkgupdate.planning.next_version import NextVersion, next_version
 from pkgupdate.planning.policies import policy_in
 from pkgupdate.planning.repositories import Repositories, public_repo
 from pkgupdate.planning.resource_merge import MergeSettings, setters_above
+from pkgupdate.planning.selected_files import has_own_bases, locked_tree
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY, RESETTING, strategy_named
 from pkgupdate.planning.trees import CommitTree, Workspace, expect_changes
 from pkgupdate.planning.update_options import UpdateOptions
@@ -38,7 +41,6 @@ from pkgupdate.upstream.versions import LATEST
 if TYPE_CHECKING:
     from pkgupdate.merge.decisions import Decision
     from pkgupdate.merge.rules.setters import Setters
-    from pkgupdate.merge.warnings import MergeWarning
     from pkgupdate.upstream.refs import ResolvedRef
     from pkgupdate.upstream.repository import Upstream
 
@@ -146,15 +148,32 @@ class Planner:
             ref=written_ref(wanted, resolved, follows.ref),
             strategy=plan.strategy if self._options.save_strategy else follows.strategy,
         )
-        if lock and _is_fetched(follows, lock, resolved):
+        has_work = has_own_bases(kptfile) or request.path in self._options.moved
+        if lock and _is_fetched(follows, lock, resolved) and not has_work:
             plan.newer = self._newer(upstream, wanted, request.path, lock, resolved)
             if plan.strategy not in RESETTING:
                 if following != follows or self._has_explicit_original(directory):
                     self._lock(directory, kptfile, following, resolved)
                 return plan
-        self.merge(plan, self._fetch(directory, request), left_out)
+        sides, version = self._fetch(directory, request)
+        self.merge(plan, sides, left_out)
+        if version.path != request.path:
+            plan.upstream_directory = version.path
+            following = following._replace(directory=version.path)
+        self._record(plan, version)
         self._lock(directory, self.kptfile(directory), following, resolved)
         return plan
+
+    def _record(self, plan: PackagePlan, version: NextVersion) -> None:
+        """Take over the notes, warnings and annotations that come with the new version."""
+        place = f"{printable(plan.directory)}: " if plan.directory else ""
+        self.notes += (place + note for note in version.notes)
+        policy = policy_in(self._options.policy, plan.directory)
+        plan.warnings += under_policy(version.warnings, policy)
+        if version.tracking:
+            kptfile = self.kptfile(plan.directory)
+            content = set_tracking(kptfile, kptfile.tracking | version.tracking)
+            self.workspace.rewrite(path_in(plan.directory, KPTFILE), content)
 
     def _resolve(self, directory: str, kptfile: Kptfile, ref: str | None) -> _Request:
         """Determine the merge base and the commit to update to."""
@@ -184,18 +203,18 @@ class Planner:
             )
         return _Request(path, upstream, wanted, lock, resolved)
 
-    def _fetch(self, directory: str, request: _Request) -> Sides[Tree]:
+    def _fetch(self, directory: str, request: _Request) -> tuple[Sides[Tree], NextVersion]:
         """Fetch and verify the two upstream versions, and note a downgrade."""
         path, upstream, _, lock, resolved = request
         if self._options.require_signed:
             upstream.ensure([resolved.commit], path)
             upstream.verify_signature(resolved.commit, resolved.ref)
         try:
-            sides = self._sides(directory, upstream, path, lock, resolved)
+            fetched = self._sides(directory, request)
         except UpstreamError as e:
             if e.code != "commit-gone" or not self._options.accept_upstream:
                 raise
-            sides = self._sides(directory, upstream, path, None, resolved)
+            fetched = self._sides(directory, request._replace(lock=None))
         if lock and is_older(upstream, resolved, lock):
             place = f"{printable(directory)}: " if directory else ""
             old, new = (
@@ -205,7 +224,7 @@ class Planner:
             self.notes.append(
                 f"{place}this downgrades from {old} to {new}, which lacks some of its changes"
             )
-        return sides
+        return fetched
 
     def _update_snapshot(
         self,
@@ -340,45 +359,34 @@ class Planner:
         is_bare = set(self.workspace.tree(directory).entries) == {KPTFILE}
         return kptfile.lock if is_added or is_bare else kptfile.require_lock()
 
-    def _sides(
-        self,
-        directory: str,
-        upstream: Upstream,
-        upstream_directory: str,
-        lock: LockSection | None,
-        resolved: ResolvedRef,
-    ) -> Sides[Tree]:
-        original: CommitTree | None = None
-        wanted = [resolved.commit]
+    def _sides(self, directory: str, request: _Request) -> tuple[Sides[Tree], NextVersion]:
+        _, upstream, _, lock, resolved = request
+        kptfile, local = self.kptfile(directory), self.workspace.tree(directory)
+        original: Tree = EMPTY_TREE
         if lock is not None:
-            locked_directory = normal_directory(lock.directory)
-            locked_upstream = upstream
-            if not same_repo(lock.repo, upstream.repo):
-                locked_upstream = self._holder_of(lock, locked_directory, upstream)
-            elif locked_directory == upstream_directory:
-                wanted.append(lock.commit)
-            else:
-                upstream.ensure([lock.commit], locked_directory)
-            original = CommitTree(locked_upstream, lock.commit, locked_directory)
-        upstream.ensure(wanted, upstream_directory)
-        upstream.require_path(resolved.commit, upstream_directory, lock)
-        is_file = upstream.is_file(resolved.commit, upstream_directory)
-        if is_file != ("file" in self.kptfile(directory).tracking):
-            found, expected = ("file", "directory") if is_file else ("directory", "file")
-            raise UpstreamError(
-                "directory-missing",
-                f"{printable(upstream_directory)} is a {found} at {printable(resolved.ref)}, "
-                f"but the package follows a {expected}",
-                hint="correct the path in the Kptfile, or remove it and run: pkgupdate adopt",
-            )
-        new = CommitTree(upstream, resolved.commit, upstream_directory)
-        local = self.workspace.tree(directory)
-        if lock is None or original is None:
-            return Sides(EMPTY_TREE, new, local)
-        from pkgupdate.planning.left_behind import with_left_behind
+            holder, lock = self._fetch_base(lock, request)
+            original = locked_tree(holder, lock, kptfile)
+        chosen = self._options.moved
+        version = next_version(upstream, kptfile, lock, resolved, chosen, (original, local))
+        sides = Sides(original, version.tree, local)
+        if lock and isinstance(original, CommitTree) and isinstance(version.tree, CommitTree):
+            from pkgupdate.planning.left_behind import with_left_behind
 
-        expect_changes(original, new)
-        return with_left_behind(Sides(original, new, local), locked_upstream, lock)
+            expect_changes(original, version.tree)
+            sides = with_left_behind(sides, holder, lock)
+        return sides, version
+
+    def _fetch_base(self, lock: LockSection, request: _Request) -> tuple[Upstream, LockSection]:
+        """Fetch the merge base. Returns its repository, and the lock with the path that it has."""
+        upstream, target = request.upstream, request.resolved.commit
+        path = normal_directory(lock.directory)
+        if not same_repo(lock.repo, upstream.repo):
+            return self._holder_of(lock, path, upstream), lock
+        upstream.ensure_all([(target, request.path), (lock.commit, path)])
+        if not upstream.content_id(lock.commit, path):  # `--original`, or an edited annotation
+            path = upstream.path_at(lock.commit, path, target)
+            upstream.ensure([lock.commit], path)
+        return upstream, lock._replace(directory=path)
 
     def _holder_of(self, lock: LockSection, directory: str, upstream: Upstream) -> Upstream:
         """Find the repository with the locked commit after the upstream address changed.

@@ -68,6 +68,7 @@ class UpdateOptions(NamedTuple):
     recorded: the package after this update, whose stored base replaces a download.
     replay_images: globs of the images that upstream's commit trailers may start.
     after_merge: when rendering, amends the root package's merge. See `StepReplay.extend`.
+    moved: the successors of upstream paths, where renames are ambiguous; empty means deleted.
     """
 
     ref: str | None = None
@@ -100,6 +101,7 @@ class UpdateOptions(NamedTuple):
     recorded: Tree | None = None
     replay_images: tuple[str, ...] = ()
     after_merge: Callable[..., PackageMerge] | None = None
+    moved: Mapping[str, str] = {}
 
     @classmethod
     def of(

@@ -2,10 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.kptfile.kptfile import GIT_FILE, Kptfile, LockSection, UpstreamSection, read_kptfile
+from pkgupdate.kptfile.kptfile import (
+    GIT_FILE,
+    GIT_JOINED,
+    Kptfile,
+    LockSection,
+    UpstreamSection,
+    read_kptfile,
+)
 from pkgupdate.kptfile.rewrite import set_tracking, set_upstream
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.file_types import Route, route_of
@@ -30,6 +37,11 @@ def upstream_view(tree: Tree, tracking: Mapping[str, str]) -> Tree:
         from pkgupdate.planning.resource_filter import select_resources
 
         tree = select_resources(tree, where).tree
+    if tracking.get("type") == GIT_JOINED:
+        from pkgupdate.planning.selected_files import joined, manifests_in
+
+        states = [state for name in manifests_in(tree) if (state := state_in(tree, name))]
+        tree = MemoryTree({"joined.yaml": joined(states)})
     if "file" in tracking and len(tree.entries) == 1:
         check_upstream_paths(frozenset([tracking["file"]]))
         state = state_in(tree, next(iter(tree.entries)))
@@ -60,11 +72,7 @@ def tracked_files(kptfile: Kptfile) -> set[str]:
 
 def _moved_to(tree: Tree, members: set[str], original: Tree) -> set[str]:
     """Find the files that resources were moved to after adoption, where that is unambiguous."""
-    from pkgupdate.adoption.features import key_of, split_documents
-
-    def keys(files: Tree, paths: Iterable[str]) -> set[tuple[str, str]]:
-        texts = (text for path in paths for text in split_documents(files.read(path)))
-        return set(filter(all, map(key_of, texts)))
+    from pkgupdate.adoption.features import resource_keys as keys
 
     missing = keys(original, original.entries) - keys(tree, members & tree.entries.keys())
     if not missing:
@@ -77,8 +85,7 @@ def _moved_to(tree: Tree, members: set[str], original: Tree) -> set[str]:
 def with_git_upstream(
     kptfile: Kptfile, follows: UpstreamSection, lock: LockSection, tracking: Mapping[str, str]
 ) -> bytes:
-    """Record a Git upstream: in annotations if `tracking` names a single file, else as kpt does."""
-    if "file" in tracking:
-        source = {"type": GIT_FILE, "source": lock.repo, "path": lock.directory}
-        tracking = {**tracking, **source}
+    """Record a Git upstream: in annotations if `tracking` names local files, else as kpt does."""
+    if "file" in tracking or "paths" in tracking:
+        tracking = {"type": GIT_FILE, **tracking, "source": lock.repo, "path": lock.directory}
     return set_upstream(read_kptfile(set_tracking(kptfile, tracking)), follows, lock)

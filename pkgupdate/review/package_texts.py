@@ -57,7 +57,9 @@ def upstream_versions(
         directory = normal_directory(package.upstream_directory)
         commits = [commit for commit in (package.from_commit, package.to_commit) if commit]
         upstream.ensure(commits, directory)
-        trees = [CommitTree(upstream, commit, directory) for commit in commits]
+        places = [(c, upstream.path_at(c, directory, package.to_commit)) for c in commits]
+        upstream.ensure_all(places)
+        trees = [CommitTree(upstream, *place) for place in places]
         if len(trees) == 2:
             expect_changes(trees[0], trees[1])
         for name, tree in zip(list(files)[-len(trees) :], trees, strict=True):

@@ -130,6 +130,17 @@ def normal_directory(directory: str) -> str:
     return "/" + "/".join(parts)
 
 
+def parse_moves(pairs: Iterable[str]) -> dict[str, str]:
+    """Parse ``OLD=NEW`` paths; an empty NEW means deleted. Raises UpstreamError `bad-address`."""
+    found = {}
+    for pair in pairs:
+        old, sign, new = pair.partition("=")
+        if not (old and sign):
+            bad_address(pair, "it is not a pair of upstream paths", "write --moved /OLD=/NEW")
+        found[normal_directory(old)] = new and normal_directory(new)
+    return found
+
+
 def check_ref(ref: str) -> str:
     """Return `ref` if it can be a ref, a commit, an OCI digest or a constraint, or is empty.
 

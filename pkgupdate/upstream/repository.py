@@ -48,6 +48,7 @@ class Upstream(CachedRepository):
 
     _refs: Refs | None = None
     _named = NO_REFS
+    _has_all_history = False
     _asked: frozenset[str] = frozenset()
     _expanded: Mapping[str, str] = MappingProxyType({})
 
@@ -276,7 +277,7 @@ class Upstream(CachedRepository):
     def content_id(self, commit: str, path: str) -> str:
         """Return the id of a file or directory in a cached commit; empty if it is absent."""
         try:
-            item = self._lister.find(commit, path)
+            item = self._lister.find(self._full_id(commit), path)
         except (CacheDamaged, UpstreamError):  # such as a tag of a blob
             return ""
         return item.oid if item else ""
@@ -304,15 +305,20 @@ class Upstream(CachedRepository):
         self._online(lambda: self._fill([(commit, None) for commit in sample.values()]))
         return next((ref for ref, commit in sample.items() if self.content_id(commit, path)), "")
 
-    def changes_to(self, path: str) -> dict[str, int]:
-        """Return the time of each commit to a path on any branch or tag, oldest first."""
+    def ensure_all_history(self) -> None:
+        """Cache the commits and trees of all branches and tags, asking the server once."""
 
         def fetch() -> None:
             with self._locked():
                 self._fetcher.all_trees()
 
-        if not (self._offline and self._cache.has(HISTORY)):
+        if not (self._has_all_history or (self._offline and self._cache.has(HISTORY))):
             self._online(fetch)
+        self._has_all_history = True
+
+    def changes_to(self, path: str) -> dict[str, int]:
+        """Return the time of each commit to a path on any branch or tag, oldest first."""
+        self.ensure_all_history()
         options = ("--all", "--timestamp", "--date-order", "--reverse")
         fields = self.query("rev-list", *options, "--", path[1:] or ".").split()
         return {commit: int(time) for time, commit in zip(fields[::2], fields[1::2], strict=True)}
@@ -406,6 +412,8 @@ class Upstream(CachedRepository):
         Raises UpstreamError `commit-gone`.
         """
         wanted = list(dict.fromkeys(self._full_id(commit) for commit in commits))
+        if self._has_all_history and all(map(self._is_cached, wanted)):
+            return
         if not all(self._cache.has(f"{commit}.log") for commit in wanted):
             self._online(lambda: self._deepen(wanted))
 

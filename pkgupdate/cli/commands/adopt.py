@@ -11,11 +11,12 @@ from typing import Annotated, Any
 
 import typer
 
+from pkgupdate.adoption.base import Candidate
 from pkgupdate.cli import console
 from pkgupdate.cli.options import load, update_settings
 from pkgupdate.cli.source_options import ChartOption, source_address, source_input
 from pkgupdate.inspect.differences import difference_data, difference_lines, extent, extent_text
-from pkgupdate.operations.adopt import Adoption, Candidate, adopt_package
+from pkgupdate.operations.adopt import Adoption, adopt_package
 from pkgupdate.operations.next_steps import git_from_here
 from pkgupdate.printable import printable
 from pkgupdate.report.as_json import API_VERSION
@@ -39,7 +40,8 @@ def adopt(
     address: Annotated[
         str | None,
         typer.Argument(
-            metavar="REPO.git/PATH", help="The upstream folder or file; browser URLs work too."
+            metavar="REPO.git/PATH",
+            help="The upstream folder, file or repository; browser and kustomize URLs work too.",
         ),
     ] = None,
     original: Annotated[
@@ -55,6 +57,12 @@ def adopt(
     form: Annotated[
         AdoptFormat, typer.Option("--format", help="The output format.")
     ] = AdoptFormat.TEXT,
+    whole_folder: Annotated[
+        bool,
+        typer.Option(
+            "--whole-folder", help="Follow the folder even if you copied few of its files."
+        ),
+    ] = False,
 ) -> None:
     """Find the upstream version that a copy came from, and record it in a Kptfile.
 
@@ -64,7 +72,11 @@ def adopt(
     options = update_settings(load(context, None), original=original)._replace(source=given)
     console.task(f"searching for the base of {path}")
     found = adopt_package(
-        path, source_address(address, chart, given) or address, options, dry_run=dry_run
+        path,
+        source_address(address, chart, given) or address,
+        options,
+        dry_run=dry_run,
+        whole_folder=whole_folder,
     )
     if form is AdoptFormat.JSON:
         console.result(json.dumps(_data(found, dry_run), indent=2) + "\n")
@@ -80,6 +92,7 @@ def _lines(found: Adoption, dry_run: bool) -> Iterator[str]:
     yield f"\n  base       {found.base}"
     yield from (f"  runner-up  {candidate}" for candidate in found.runners_up)
     yield from (f"  file       {printable(file)}" for file in found.files)
+    yield from (console.fitted(f"  note       {printable(note)}") for note in found.notes)
     yield console.fitted(f"\n{_LEGEND}")
     size = extent_text(extent(found.local_changes)) if found.local_changes else "none"
     yield "\n" + console.style(f"Local changes: {size}", "title")
@@ -107,6 +120,8 @@ def _data(found: Adoption, dry_run: bool) -> dict[str, Any]:
             "tag": each.tag,
             "nearestTag": each.nearest_tag,
             "explained": round(each.explained, 4),
+            "path": each.path,
+            "contrast": each.contrast,
         }
 
     return {
@@ -118,5 +133,6 @@ def _data(found: Adoption, dry_run: bool) -> dict[str, Any]:
         "base": candidate(found.base),
         "runnersUp": [candidate(each) for each in found.runners_up],
         "files": found.files,
+        "notes": found.notes,
         "localChanges": [difference_data(difference) for difference in found.local_changes],
     }

@@ -12,6 +12,7 @@ from pkgupdate.cli.options import (
     ExitCodeOption,
     Format,
     FormatOption,
+    MovedOption,
     OriginalOption,
     load,
     targets_argument,
@@ -35,6 +36,7 @@ def plan(
     accept_upstream: AcceptUpstreamOption = False,
     form: FormatOption = Format.TEXT,
     exit_code: ExitCodeOption = False,
+    moved: MovedOption = None,
 ) -> int:
     """Compute updates and store them for `pkgupdate apply`.
 
@@ -46,7 +48,14 @@ def plan(
 
     load(context, None)  # invalid settings are reported before invalid targets
     targets = find_targets(packages or (), everywhere=everywhere)
-    ui = Terminal(context, form, in_detail=edit, original=original, accept_upstream=accept_upstream)
+    ui = Terminal(
+        context,
+        form,
+        in_detail=edit,
+        original=original,
+        accept_upstream=accept_upstream,
+        moved=moved,
+    )
     done, steps = plan_packages(ui, targets, output, edit_decisions if edit else None)
     return conclude(done, form, are_many=targets.are_many, exit_code=exit_code, next_steps=steps)
 

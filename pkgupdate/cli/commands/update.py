@@ -12,6 +12,7 @@ from pkgupdate.cli.options import (
     AllOption,
     ExitCodeOption,
     Format,
+    MovedOption,
     OriginalOption,
     check_form,
     load,
@@ -54,6 +55,7 @@ def update(
         typer.Option("--format", "-o", help="The output format.", callback=check_form),
     ] = Format.TEXT,
     exit_code: ExitCodeOption = False,
+    moved: MovedOption = None,
 ) -> int:
     """Merge upstream's changes into packages and keep your own.
 
@@ -78,7 +80,7 @@ def update(
         for text in walk.abort(targets):
             console.result(text)
         return 0
-    ui = Terminal(context, form, original=original, accept_upstream=accept_upstream)
+    ui = Terminal(context, form, original=original, accept_upstream=accept_upstream, moved=moved)
     updates = PackageUpdates(
         ui, targets, dry_run, commit or one_commit, one_commit, resume or skip, skip, max_commits
     )

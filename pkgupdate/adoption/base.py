@@ -1,0 +1,197 @@
+"""Find the merge base of a copy in a Git repository: its path, its files and its commit."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from enum import Enum, auto
+from typing import Final, NamedTuple
+
+from pkgupdate.adoption.features import is_manifest
+from pkgupdate.adoption.origins import CopiedFile, common_folder, is_small_part, total_fit
+from pkgupdate.adoption.revisions import (
+    Releases,
+    Revision,
+    limited_to,
+    named_releases,
+    revision_at,
+    revisions_of,
+)
+from pkgupdate.adoption.search import BaseSearch, Ranked, Ranking
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.printable import printable
+from pkgupdate.upstream.address import Address
+from pkgupdate.upstream.refs import ResolvedRef
+from pkgupdate.upstream.repository import Upstream
+
+SAMPLES: Final = 4
+"""Versions of a folder in which the copied files are looked for; names change over time."""
+
+
+class Candidate(NamedTuple):
+    """A possible base.
+
+    tag: a tag with exactly this content. nearest_tag: that tag, or else the last one before it.
+    explained: the share of the copy's lines that it contains, from 0 to 1.
+    path: the upstream path in that commit. contrast: how a runner-up differs from the base.
+    """
+
+    commit: str
+    date: str
+    tag: str
+    nearest_tag: str
+    explained: float
+    path: str = ""
+    contrast: str = ""
+
+    def __str__(self) -> str:
+        tag = self.tag or (f"after {self.nearest_tag}" if self.nearest_tag else "untagged")
+        cells = (self.commit[:12], self.date[:10], tag, f"explains {int(100 * self.explained)}%")
+        return printable("  ".join(filter(None, (*cells, self.contrast))))
+
+
+class FileBase(NamedTuple):
+    """A copied file of a folder. local: the files with its content, the main one first."""
+
+    local: Sequence[str]
+    path: str
+    base: Candidate
+
+
+class Coverage(Enum):
+    """How much of an upstream folder to track."""
+
+    DETECT = auto()
+    WHOLE = auto()
+    COPIED = auto()
+
+
+@dataclass(slots=True)
+class FoundBase:
+    """The result of a search. The first candidate is the base.
+
+    files: see `Ranking`. parts: the copied files, if only those of a folder are to be tracked.
+    is_first: the path has no older version than the base.
+    """
+
+    candidates: list[Candidate]
+    files: list[str]
+    has_same_names: bool
+    is_first: bool
+    parts: list[FileBase] = field(default_factory=list)
+    omitted: int = 0
+
+
+class BaseFinder:
+    """Finds the base of the files `local`. original: the version that the user named, if any."""
+
+    def __init__(
+        self,
+        upstream: Upstream,
+        address: Address,
+        local: Mapping[str, bytes],
+        original: ResolvedRef | None,
+        progress: Callable[[str], None] | None = None,
+    ) -> None:
+        self._upstream, self._address, self._local = upstream, address, local
+        self._original = original
+        self._search = BaseSearch(upstream, local, progress)
+
+    def find(self, until: float, coverage: Coverage) -> FoundBase:
+        """Search the versions up to a time. Raises UpstreamError, such as `directory-missing`."""
+        revisions = self._revisions(until)
+        is_file = self._upstream.is_file(revisions[-1].commit, revisions[-1].path)
+        is_whole = is_file or coverage is Coverage.WHOLE
+        part = None if is_whole else self._copied_part(revisions, coverage)
+        return part or self._found(revisions)[0]
+
+    def _revisions(self, until: float) -> list[Revision]:
+        upstream, path = self._upstream, self._address.directory
+        if not self._original and (revisions := revisions_of(upstream, path, until)):
+            return revisions
+        self._original = self._original or upstream.resolve(self._address.ref, path)
+        commit = self._original.commit
+        upstream.ensure_history([commit])
+        if not upstream.content_id(commit, path):
+            known = (c for c in reversed(upstream.changes_to(path)) if upstream.content_id(c, path))
+            path = upstream.path_at(commit, path, next(known, commit))
+        upstream.require_path(commit, path)
+        return [revision_at(upstream, commit, path)]
+
+    def _found(
+        self, revisions: Sequence[Revision], paths: Collection[str] = ()
+    ) -> tuple[FoundBase, Ranking]:
+        releases = None
+        if not self._original:
+            contents = (self._local[path] for path in paths or self._local)
+            named = named_releases(self._upstream, revisions[-1].path, contents, self._address.ref)
+            releases = Releases(self._upstream, revisions, named)
+        ranking = self._search.rank(revisions, releases, paths)
+        candidates = [self._describe(each, releases) for each in ranking.best]
+        is_first = releases is not None and ranking.best[0].revision is revisions[0]
+        return FoundBase(candidates, ranking.files, ranking.has_same_names, is_first), ranking
+
+    def _copied_part(self, revisions: Sequence[Revision], coverage: Coverage) -> FoundBase | None:
+        """Score only the copied files of a folder. Returns None if the folder is tracked whole."""
+
+        def is_selection(copied: Collection[CopiedFile], revision: Revision) -> bool:
+            return bool(copied) and (coverage is Coverage.COPIED or _is_selection(copied, revision))
+
+        likely = self._search.likely(revisions)
+        copied = self._search.copied_from(likely)
+        if copied and not is_selection(copied, likely):
+            return None
+        samples = map(self._search.copied_from, revisions[:: -1 - len(revisions) // SAMPLES])
+        if not (copied := max((copied, *samples), key=total_fit)):
+            return None
+        paths = {path: None for each in copied for path in each.local}
+        found, _ = self._found(limited_to(revisions, [each.name for each in copied]), paths)
+        base = found.candidates[0]
+        folder = revision_at(self._upstream, base.commit, base.path)
+        # The base knows best which variant of a file was copied, but lacks files copied later.
+        at_base = self._search.copied_from(folder)
+        covered = {path for each in at_base for path in each.local}
+        copied = at_base + [each for each in copied if covered.isdisjoint(each.local)]
+        if not is_selection(copied, folder):
+            return None
+        found.parts = [self._base_of(each, revisions, folder, base) for each in copied]
+        found.omitted = len(set(filter(is_manifest, folder.blobs)) - {c.name for c in copied})
+        return found
+
+    def _base_of(
+        self, copied: CopiedFile, revisions: Sequence[Revision], folder: Revision, base: Candidate
+    ) -> FileBase:
+        """Give a file its own base if it was copied at a different time than the others."""
+        if own := limited_to(revisions, [copied.name]):
+            common = limited_to([folder], [copied.name])
+            if not common or any(self._search.is_closer(r, common[0], copied.local) for r in own):
+                found, ranking = self._found(own, copied.local)
+                best = ranking.best[0].revision
+                if not common or self._search.is_closer(best, common[0], copied.local):
+                    base = found.candidates[0]
+        return FileBase(copied.local, f"{base.path.rstrip('/')}/{copied.name}", base)
+
+    def _describe(self, ranked: Ranked, releases: Releases | None) -> Candidate:
+        """Name a revision by a release that has its content, if there is one."""
+        upstream, revision = self._upstream, ranked.revision
+        tag, oid, path = "", revision.commit, revision.path
+        if releases and (found := releases.of(revision)):
+            tag, path = found[0][0].tag, found[0][1]
+            oid = upstream.refs().tags[tag]
+        elif self._original and self._original.kind == "tag":
+            tag = self._original.ref
+        (commit,) = upstream.commits_named([oid])
+        nearest = tag or upstream.nearest_tag(commit.commit)
+        return Candidate(
+            commit.commit, commit.date, tag, nearest, ranked.explained, path, ranked.contrast
+        )
+
+
+def _is_selection(copied: Collection[CopiedFile], folder: Revision) -> bool:
+    """Return whether a copy is a few files of a folder, rather than a kpt package or subfolder."""
+    inner = common_folder(copied)
+    names = (name for name in folder.blobs if name.startswith(inner))
+    is_one_file = len(copied) == 1 and len(folder.blobs) > 2
+    return KPTFILE not in folder.blobs and is_small_part(
+        copied, folder.blobs if is_one_file else names
+    )

@@ -1,0 +1,118 @@
+"""Heuristic: find the folder or file of a repository that a copy came from."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import suppress
+from typing import Final, NamedTuple
+
+from pkgupdate.adoption.features import (
+    FeatureReader,
+    Features,
+    is_manifest,
+    key_of,
+    split_documents,
+)
+from pkgupdate.adoption.origins import CopiedFile, common_folder, copied_from, stem, total_fit
+from pkgupdate.adoption.revisions import default_branch_at, named_releases, revision_at
+from pkgupdate.errors import UpstreamError
+from pkgupdate.upstream.refs import package_versions
+from pkgupdate.upstream.repository import Upstream
+
+SAMPLED_RELEASES: Final = 4
+MIN_LEAD: Final = 2
+"""A path must fit better than the next one by this many lines."""
+SHOWN: Final = 4
+_VENDORED = {"vendor", "node_modules", "third_party"}
+
+
+class PathMatch(NamedTuple):
+    """A folder or file of the repository, and how well it fits the copy."""
+
+    path: str
+    fit: float
+
+
+class PathSearch:
+    """Compares a copy with the manifests of a few commits."""
+
+    def __init__(
+        self,
+        upstream: Upstream,
+        local: Mapping[str, bytes],
+        progress: Callable[[str], None] | None = None,
+    ) -> None:
+        self._upstream, self._contents, self._progress = upstream, local, progress
+        self._reader = FeatureReader()
+        self._local = {path: self._reader.read(content) for path, content in local.items()}
+        self._keys = {d.key for documents in self._local.values() for d in documents if all(d.key)}
+        self._stems = set(map(stem, local))
+        self._blobs: dict[str, list[Features]] = {}
+
+    def samples(self, until: float, ref: str) -> list[str]:
+        """Choose the releases that the copy names, the default branch of its time, and others."""
+        self._upstream.ensure_all_history()
+        refs = self._upstream.refs()
+        named = named_releases(self._upstream, "/", self._contents.values(), ref)
+        spread = package_versions(refs, "/", "")
+        spread = spread[:: -1 - len(spread) // SAMPLED_RELEASES]
+        commits = [refs.tags[version.tag] for version in (*named[-SAMPLED_RELEASES:], *spread)]
+        commits += [refs.branches[ref]] if ref in refs.branches else []
+        with suppress(UpstreamError):
+            commits += filter(None, [default_branch_at(self._upstream, until)])
+        return list(dict.fromkeys(commits))
+
+    def best_paths(self, commits: Iterable[str], *, is_file: bool) -> list[PathMatch]:
+        """Rank the paths of the commit that fits best. is_file: the copy is a single file."""
+        versions = (self._manifests(commit, "/") for commit in commits)
+        empty: dict[str, list[Features]] = {}
+        version = max(versions, key=lambda v: total_fit(copied_from(self._local, v)), default=empty)
+        found: list[PathMatch] = []
+        while len(found) < SHOWN and (copied := copied_from(self._local, version)):
+            found.append(PathMatch(_path_of(copied, is_file=is_file), total_fit(copied)))
+            for each in copied:
+                del version[each.name]
+        return found
+
+    def better_sibling(self, commit: str, path: str) -> str:
+        """Return a file beside `path` that fits the copy better; empty if there is none."""
+        folder, _, name = path.rpartition("/")
+        version = self._manifests(commit, folder or "/", is_flat=True)
+        copied = [each.name for each in copied_from(self._local, version)]
+        return f"{folder}/{copied[0]}" if copied and name not in copied else ""
+
+    def _manifests(
+        self, commit: str, folder: str, *, is_flat: bool = False
+    ) -> dict[str, list[Features]]:
+        """Read the manifests that share a resource or their name with the copy."""
+        blobs = {
+            name: oid
+            for name, oid in revision_at(self._upstream, commit, folder).blobs.items()
+            if is_manifest(name) and name.isprintable() and _VENDORED.isdisjoint(name.split("/"))
+            if not (is_flat and "/" in name)
+        }
+        unread = {oid: name for name, oid in blobs.items() if oid not in self._blobs}
+        self._upstream.ensure_all((commit, f"{folder}/{name}") for name in unread.values())
+        for number, (oid, name) in enumerate(unread.items(), 1):
+            self._blobs[oid] = list(self._read(oid, name))
+            if self._progress:
+                self._progress(f"searching {commit[:7]} for the copy: file {number}/{len(unread)}")
+        return {name: self._blobs[oid] for name, oid in blobs.items() if self._blobs[oid]}
+
+    def _read(self, oid: str, name: str) -> Iterator[Features]:
+        try:
+            content = self._upstream.read_one(oid)
+        except UpstreamError as error:
+            if error.code != "too-large":  # such a file cannot be tracked anyway
+                raise
+            return
+        keys = map(key_of, split_documents(content))
+        if stem(name) in self._stems or not self._keys.isdisjoint(keys):
+            yield from self._reader.read(content)
+
+
+def _path_of(copied: list[CopiedFile], *, is_file: bool) -> str:
+    """Name one copied file, or the folder of several. A copy of the root keeps following it."""
+    folder = common_folder(copied)
+    is_single = len(copied) == 1 and (is_file or folder)
+    return f"/{copied[0].name}" if is_single else f"/{folder.rstrip('/')}"

@@ -1,0 +1,138 @@
+"""List the distinct contents that an upstream path has had, under any name, and their releases."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cached_property
+
+from pkgupdate.errors import UpstreamError
+from pkgupdate.upstream.moves import MAX_MOVES, former_name, trail
+from pkgupdate.upstream.refs import package_versions
+from pkgupdate.upstream.repository import Upstream
+from pkgupdate.upstream.versions import Version
+
+_IMAGE_TAG = re.compile(rb"(?:image:.*:|(?:newTag|\btag): *\W?)v?(\d+(?:\.\d+)+)(-[\w.]+)?")
+
+
+@dataclass(eq=False, slots=True)
+class Revision:
+    """One distinct content of the upstream path, with the first commit that had it.
+
+    path: the name of the path in that commit. only: the files of a folder that count, if not all.
+    """
+
+    commit: str
+    time: int
+    blobs: dict[str, str]
+    path: str
+    only: tuple[str, ...] = ()
+
+
+def revisions_of(upstream: Upstream, path: str, until: float = float("inf")) -> list[Revision]:
+    """List the distinct contents of a path on all branches and tags, oldest first.
+
+    Renames are followed in both directions. Commits after `until` count only if all are.
+    """
+    changes = {path: upstream.changes_to(path)}
+    name = path
+    while changes[name] and name != "/" and len(changes) <= MAX_MOVES:
+        name = former_name(upstream, name, next(iter(changes[name])))
+        if not name or name in changes:
+            break
+        changes[name] = upstream.changes_to(name)
+    for name in _later_names(upstream, path, changes[path], until):
+        changes[name] = changes.get(name) or upstream.changes_to(name)
+    commits = [(time, c, name) for name, times in changes.items() for c, time in times.items()]
+    if len(changes) > 1:
+        commits.sort(key=lambda each: each[0])
+    found: dict[str, Revision] = {}
+    for time, commit, name in [each for each in commits if each[0] <= until] or commits:
+        if (content := upstream.content_id(commit, name)) and content not in found:
+            found[content] = revision_at(upstream, commit, name, time)
+    return list(found.values())
+
+
+def _later_names(upstream: Upstream, path: str, commits: Iterable[str], until: float) -> list[str]:
+    """List the names that the default branch gave a path up to a time, as far as they are clear."""
+    with suppress(UpstreamError, StopIteration):
+        known = next(commit for commit in commits if upstream.content_id(commit, path))
+        if head := default_branch_at(upstream, until):
+            return trail(upstream, path, known, head)[1:]
+    return []
+
+
+def default_branch_at(upstream: Upstream, time: float) -> str:
+    """Return the commit of the default branch at a time; empty if it is younger."""
+    limit = [] if time == float("inf") else [f"--min-age={int(time)}"]
+    head = upstream.resolve("", "/").commit
+    return upstream.query("rev-list", "-1", "--first-parent", *limit, head).strip()
+
+
+def revision_at(upstream: Upstream, commit: str, path: str, time: int = 0) -> Revision:
+    """List the regular files of a path in a cached commit."""
+    entries = upstream.tree(commit, path).values()
+    blobs = {e.path: e.oid for e in entries if e.kind in ("file", "exec")}
+    return Revision(commit, time, blobs, path)
+
+
+def limited_to(revisions: Iterable[Revision], names: Collection[str]) -> list[Revision]:
+    """Reduce the revisions of a folder to the distinct contents of some of its files."""
+    only, found = tuple(sorted(names)), dict[tuple[str | None, ...], Revision]()
+    for each in revisions:
+        if blobs := {name: each.blobs[name] for name in only if name in each.blobs}:
+            part = Revision(each.commit, each.time, blobs, each.path, only)
+            found.setdefault(tuple(map(blobs.get, only)), part)
+    return list(found.values())
+
+
+def named_releases(
+    upstream: Upstream, path: str, contents: Iterable[bytes], ref: str = ""
+) -> list[Version]:
+    """Return the releases that an image tag in the copy names, or the `ref` of the address."""
+    tags = {match for content in contents for match in _IMAGE_TAG.findall(content)}
+    numbers = {text.decode() for number, suffix in tags for text in (number, number + suffix)}
+    return [
+        version
+        for version in package_versions(upstream.refs(), path, "")
+        if version.tag == ref or version.tag.removeprefix(version.family).lstrip("v") in numbers
+    ]
+
+
+class Releases:
+    """The releases that contain some revisions. named: see `named_releases`."""
+
+    def __init__(
+        self, upstream: Upstream, revisions: Sequence[Revision], named: Collection[Version]
+    ) -> None:
+        self._upstream, self.named = upstream, named
+        self._paths = list(dict.fromkeys(each.path for each in reversed(revisions)))
+        self._only = revisions[-1].only
+
+    def of(self, revision: Revision) -> list[tuple[Version, str]]:
+        """Return the releases with this content, and its path in each.
+
+        A named release comes first, and prereleases come last.
+        """
+        return self._by_content.get(self._content(revision.commit, revision.path), [])
+
+    def named_among(self, revisions: Iterable[Revision]) -> list[Revision]:
+        """Return the revisions that a named release contains."""
+        found = (each for each in revisions if self.named and self.of(each))
+        return [each for each in found if self.of(each)[0][0] in self.named]
+
+    @cached_property
+    def _by_content(self) -> dict[tuple[str, ...], list[tuple[Version, str]]]:
+        refs, found = self._upstream.refs(), defaultdict(list)
+        versions = package_versions(refs, self._paths[0], "")
+        for version in sorted(versions, key=lambda v: (v not in self.named, v.is_prerelease)):
+            for path in self._paths:
+                found[self._content(refs.tags[version.tag], path)].append((version, path))
+        return found
+
+    def _content(self, commit: str, path: str) -> tuple[str, ...]:
+        paths = [f"{path.rstrip('/')}/{name}" for name in self._only] or [path]
+        return tuple(self._upstream.content_id(commit, each) for each in paths)
