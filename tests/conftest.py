@@ -34,6 +34,8 @@ os.environ.setdefault("GOGC", "off")
 os.environ.pop("CI", None)
 # xdist tells its workers how wide the terminal is that the tests were started at.
 os.environ.pop("COLUMNS", None)
+# Results must not depend on the kustomize on PATH. tests/builds turns builds on, with its own.
+os.environ["PKGUPDATE_BUILD"] = "false"
 
 FORK_SERVER = Path(__file__).with_name("fork_server")
 

@@ -24,7 +24,7 @@ LAYERS = (
     ("package",),
     ("journal", "patch", "sources"),
     ("functions",),
-    ("provenance", "adoption"),
+    ("builds", "provenance", "adoption"),
     ("planning",),
     ("report",),
     ("inspect",),

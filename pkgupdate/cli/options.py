@@ -193,6 +193,10 @@ def update_options(
         bool | None,
         _flag("--allow-dirty/--no-allow-dirty", "Allow uncommitted changes."),
     ] = None,
+    build: Annotated[
+        bool | None,
+        _flag("--build/--no-build", "Check the kustomize builds that use the package."),
+    ] = None,
 ) -> None:
     """Update strategy."""
 

@@ -30,6 +30,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.warnings import warning_refusal
+from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.tree import FileKind
 from pkgupdate.package.write_check import check_write
@@ -138,6 +139,8 @@ def _update(
     if config["walk"] != "false" and not batch.dry_run:
         return _walk(batch, order, tree, options, config, upstreams)
     plan = plan_tree(tree, options, repositories=upstreams)
+    if plan.changes and any(map(is_kustomization, tree.entries)):
+        plan.notes.append("builds were skipped: fleets have no work tree")
     changelog = _changelog(plan, upstreams)
     report = report_plan("update", plan, dry_run=batch.dry_run, changelog=changelog)
     report = report._replace(directory=order.fork.directory)

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Sequence
 from copy import deepcopy
 from typing import Any, Final, NamedTuple, TypeAlias
 
+from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.values import resolve_plain
 from pkgupdate.functions.failures import InvalidConfig, Unsupported, known_fields, list_of
 from pkgupdate.functions.selection import (
@@ -23,7 +24,6 @@ from pkgupdate.functions.selection import (
     scalar_text,
 )
 from pkgupdate.patch.json_values import Map
-from pkgupdate.patch.kubernetes_data import kubernetes_data
 from pkgupdate.regex import regex
 
 _Step: TypeAlias = "str | int | tuple[str, str]"

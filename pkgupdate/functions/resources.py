@@ -8,6 +8,7 @@ from typing import Final
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode, encode_like
+from pkgupdate.document.kubernetes_values import kubernetes_data, plain_key
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Typed, key_text
 from pkgupdate.functions.selection import map_at
@@ -18,7 +19,7 @@ from pkgupdate.package.model.identity import identity_of
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree
 from pkgupdate.patch.json_values import Map, same
-from pkgupdate.patch.kubernetes_data import kubernetes_data, plain_key, resource_data
+from pkgupdate.patch.kubernetes_data import resource_data
 from pkgupdate.patch.writeback import write_back
 from pkgupdate.schema import SchemaSet
 

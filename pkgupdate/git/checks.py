@@ -34,7 +34,7 @@ from pkgupdate.package.model.subpackages import kptfile_in
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import readable
-from pkgupdate.settings.config import load_config
+from pkgupdate.settings.config import Config, load_config
 from pkgupdate.settings.policy_file import folders_with
 
 _UPSTREAM_FIELDS = ("repo", "directory", "ref")
@@ -286,12 +286,16 @@ def merge_warnings(
     """Return the warnings about a merged package, under the policy at `root`."""
     from pkgupdate.package.package_merge import check_result
 
+    return check_result(sides, result, merged_config(root, fail).policy())
+
+
+def merged_config(root: Path, fail: bool | None = None) -> Config:
+    """Return the settings of a package after a merge."""
     flags = {"fail_on_warning": fail}
     try:
-        config = load_config(root, flags)
+        return load_config(root, flags)
     except PkgUpdateError:  # a half-merged policy file must not keep the findings from the user
-        config = load_config(None, flags)
-    return check_result(sides, result, config.policy())
+        return load_config(None, flags)
 
 
 def _packages_of(path: Path) -> Iterator[Path]:

@@ -7,8 +7,9 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 from pkgupdate.errors import Location, PkgUpdateError
-from pkgupdate.git.checks import check_merge, merge_warnings, placed
+from pkgupdate.git.checks import check_merge, merge_warnings, merged_config, placed
 from pkgupdate.git.findings import Code, PackageProblem
+from pkgupdate.git.merge_builds import check_merged_builds
 from pkgupdate.git.merge_state import MergeState, read_merge_state
 from pkgupdate.git.process import Git, top_level
 from pkgupdate.merge.decisions import Decision
@@ -28,6 +29,7 @@ class HookOutcome:
     fixed: list[str] = field(default_factory=list)
     updated: list[str] = field(default_factory=list)
     warnings: list[MergeWarning] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
 
 
 def run_hook(
@@ -61,11 +63,16 @@ def run_hook(
             trees = (state.index, state.base, state.theirs[0], state.ours)
             merged, *sides = (tree.below(package, without=inner) for tree in trees)
             warnings = merge_warnings(root / package, Sides(*sides), merged)
-            outcome.warnings += (warning.below(package) for warning in warnings)
+            config = merged_config(root / package)
+            if built := check_merged_builds(root, state, package, config, warnings):
+                warnings = built.warnings
+                outcome.notes += built.notes
+            found = [warning.below(package) for warning in warnings]
+            outcome.warnings += [warning for warning in found if warning not in outcome.warnings]
     if outcome.fixed:
         again = run_hook(directory=directory)
         outcome.findings, outcome.updated = again.findings, again.updated
-        outcome.warnings = again.warnings
+        outcome.warnings, outcome.notes = again.warnings, again.notes
     elif (
         may_update
         and not outcome.findings
@@ -155,3 +162,4 @@ def _update(git: Git, root: Path, package: str, config: Config, outcome: HookOut
     git.stage(path_in(package, change.path) for change in done.plan.changes)
     outcome.updated += [package] if done.plan.changes else []
     outcome.warnings += (warning.below(package) for warning in done.plan.warnings)
+    outcome.notes += done.plan.notes

@@ -94,7 +94,7 @@ class _Search:
 
     def _try(self, number: int, ref: str = "") -> BisectVerdict:
         step = self.history.steps[number - 1] if number else None
-        options = self.options._replace(ref=step.commit.commit if step else ref)
+        options = self.options._replace(ref=step.commit.commit if step else ref, build=None)
         plan = plan_update(self.root, options, self.repositories)
         with tempfile.TemporaryDirectory(prefix="pkgupdate-") as folder:
             copy = Path(folder) / self.root.resolve().name

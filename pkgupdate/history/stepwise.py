@@ -15,6 +15,7 @@ from shlex import quote
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from pkgupdate.builds.outcome import net_builds
 from pkgupdate.errors import ApplyError, PkgUpdateError
 from pkgupdate.functions.kpt_render import FAILURES
 from pkgupdate.git.commit import (
@@ -40,7 +41,8 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, Tree
-from pkgupdate.planning.plan import Plan, plan_tree, plan_update
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.plan import Plan, plan_in_checkout, plan_tree, plan_update
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update import UpdateResult, write
 from pkgupdate.printable import printable
@@ -158,7 +160,7 @@ class Walk:
         if not self.dry_run:
             return plan_update(self.root, options, self.repositories)
         tree = self.tree or DiskTree(self.root)
-        plan = plan_tree(tree, options, repositories=self.repositories)
+        plan = plan_in_checkout(Checkout(self.root), tree, options, repositories=self.repositories)
         plan.root = self.root
         return plan
 
@@ -226,6 +228,7 @@ class Walk:
             changes=tuple(_net_changes(change for report in done for change in report.changes)),
             notes=(*dict.fromkeys(n for report in self.reports for n in report.notes), *notes),
             warnings=tuple(dict.fromkeys(w for report in self.reports for w in report.warnings)),
+            builds=net_builds(report.builds for report in self.reports),
             next_steps=tuple(next_steps),
             dry_run=self.dry_run,
             standing="" if self.steps[-1].outcome in _STOPS else last.standing,

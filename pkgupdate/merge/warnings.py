@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from posixpath import normpath
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
@@ -11,9 +12,13 @@ from pkgupdate.paths import Path, format_path
 from pkgupdate.printable import printable, redact
 
 HINTS: Final = {
+    "build-failed": "Adapt the kustomization or its patches to the new version.",
     "immutable-field": "Delete and recreate the resource, or protect the field.",
     "destructive-removal": "Back up or migrate the data before pruning, or protect the resource.",
     "invalid-combination": "Change or remove one of the fields.",
+    "schema-violation": "Adapt the resource to the new CRD.",
+    "removed-api": "Use a served API version, unless your cluster is older.",
+    "too-large-to-apply": "Use `kubectl apply --server-side`, or your tool's equivalent.",
     "dangling-reference": "Change the reference, or keep its target.",
     "stale-namespace": "Change the namespace, or add set-namespace to the pipeline.",
     "stale-override": "Adapt the override to the new version.",
@@ -56,7 +61,7 @@ class MergeWarning(NamedTuple):
 
     def below(self, directory: str) -> MergeWarning:
         """Return the warning with a directory before its file path."""
-        return self._replace(file=f"{directory}/{self.file}") if directory else self
+        return self._replace(file=normpath(f"{directory}/{self.file}")) if directory else self
 
 
 def under_policy(warnings: Iterable[MergeWarning], policy: Policy) -> list[MergeWarning]:

@@ -3,41 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import Any, Final, Generic, TypeVar
+from typing import Any, Generic, TypeVar
 
+from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
-from pkgupdate.document.values import Typed, Value, from_plain, to_plain, written_number
+from pkgupdate.document.values import Value, from_plain, to_plain
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.identity import Identity, identity_of
 from pkgupdate.patch.json_values import Map
 
 Item = TypeVar("Item")
 
-MERGE_KEY: Final = Typed("merge", "<<")
 _LOCAL_CONFIG = "config.kubernetes.io/local-config"
-_TRUE = frozenset(("y", "Y", "yes", "Yes", "YES", "on", "On", "ON"))
-
-
-def kubernetes_data(value: Value) -> Any:
-    """Convert a value to plain data.
-
-    Keys become strings, `yes`, `on`, `no` and `off` become booleans, and `<<` is expanded. Numbers
-    such as 1.10 remember their formatting.
-    """
-    if isinstance(value, Typed) and value.tag in ("int", "float") and value.text:
-        return written_number(value)
-    if isinstance(value, Typed) and value.tag == "float":
-        return float(value.value)
-    if isinstance(value, Typed) and value.tag == "bool11":
-        return value.value in _TRUE
-    if isinstance(value, dict):
-        own = {
-            plain_key(key): kubernetes_data(item) for key, item in value.items() if key != MERGE_KEY
-        }
-        return {**inherited_data(value), **own} if MERGE_KEY in value else own
-    if isinstance(value, list):
-        return [kubernetes_data(item) for item in value]
-    return to_plain(value)
 
 
 def resource_data(value: Value, path: str) -> Any:
@@ -45,22 +22,6 @@ def resource_data(value: Value, path: str) -> Any:
     if route_of(path) is Route.KPTFILE:
         return to_plain(value)
     return kubernetes_data(value)
-
-
-def inherited_data(value: dict[Value, Value]) -> Map:
-    """Return the fields that a map inherits through `<<`. The first source wins."""
-    given = value.get(MERGE_KEY)
-    sources = given if isinstance(given, list) else [given]
-    inherited: Map = {}
-    for source in reversed(sources):
-        if isinstance(source, dict):
-            inherited |= kubernetes_data(source)
-    return inherited
-
-
-def plain_key(key: Value) -> str:
-    """Convert a key to a string."""
-    return key if isinstance(key, str) else next(iter(to_plain({key: ""})))
 
 
 def resources_of(text: str, *, name: str = "") -> Iterator[Map]:

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Literal, TypeAlias
 
+from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.write.joined_check import check_text, documents_after
 from pkgupdate.errors import Location, PatchError
@@ -17,12 +18,7 @@ from pkgupdate.package.upstream_paths import path_problem
 from pkgupdate.patch import json_merge, json_patch, strategic
 from pkgupdate.patch.directives import DELETE, PATCH, REPLACE
 from pkgupdate.patch.json_values import Data, Map, to_json
-from pkgupdate.patch.kubernetes_data import (
-    ByIdentity,
-    kubernetes_data,
-    resource_data,
-    resource_identity,
-)
+from pkgupdate.patch.kubernetes_data import ByIdentity, resource_data, resource_identity
 from pkgupdate.patch.local import to_yaml
 from pkgupdate.patch.writeback import write_back
 from pkgupdate.schema import SchemaSet

@@ -7,6 +7,12 @@ from collections.abc import Iterator
 from difflib import SequenceMatcher
 
 from pkgupdate.document.document import Document
+from pkgupdate.document.kubernetes_values import (
+    MERGE_KEY,
+    inherited_data,
+    kubernetes_data,
+    plain_key,
+)
 from pkgupdate.document.nodes import Mapping, Node, Sequence, key_data
 from pkgupdate.document.values import from_plain
 from pkgupdate.document.write.apply import apply_edits
@@ -21,7 +27,6 @@ from pkgupdate.document.write.edits import (
 )
 from pkgupdate.errors import DocumentError, Location
 from pkgupdate.patch.json_values import Data, Map, same, text
-from pkgupdate.patch.kubernetes_data import MERGE_KEY, inherited_data, kubernetes_data, plain_key
 from pkgupdate.schema import Schema
 
 

@@ -99,6 +99,11 @@ class Checkout:
         """The files that Git ignores. Raises as `states`."""
         return {path for path, state in self.states.items() if state == IGNORED}
 
+    def repository_listing(self) -> bytes:
+        """Return `git ls-files -z --stage` of the entire repository, with untracked files."""
+        options = ("-z", "--stage", "--others", "--exclude-standard")
+        return self._run("ls-files", *options) if self._repository else b""
+
     def committed_versions(self, name: str) -> Iterator[bytes]:
         """Yield the contents that a file has had on the current branch, newest first."""
         prefix, place = self._pathspec()

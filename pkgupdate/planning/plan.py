@@ -21,6 +21,7 @@ from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.preload import preload
 
 if TYPE_CHECKING:
+    from pkgupdate.builds.outcome import Build
     from pkgupdate.document.values import MaybeValue
     from pkgupdate.merge.decisions import Decision, DecisionKey
     from pkgupdate.merge.sides import Sides
@@ -38,6 +39,7 @@ class Plan:
     changes: paths relative to the root; deletions first, the Kptfiles last.
     notes: messages for the user that are not merge decisions.
     is_rendered: whether any pipeline function ran.
+    builds: the kustomizations that the update affects.
     """
 
     root: Path
@@ -46,6 +48,7 @@ class Plan:
     notes: list[str] = field(default_factory=list)
     is_rendered: bool = False
     skipped_functions: list[str] = field(default_factory=list, kw_only=True)
+    builds: list[Build] = field(default_factory=list, kw_only=True)
 
     @property
     def decisions(self) -> list[Decision]:
@@ -103,7 +106,7 @@ def plan_update(
             def stored(directory: str, sides: Sides[Tree]) -> Sides[Tree]:
                 return checkout.as_stored(directory, narrow(directory, sides))
 
-            plan = plan_tree(checkout.files, options, stored, opened)
+            plan = plan_in_checkout(checkout, checkout.files, options, stored, opened)
             _attach_origins(root, plan, options, opened)
         plan.root, plan.changes = root, checkout.on_disk(plan.changes)
         return plan
@@ -184,6 +187,7 @@ def plan_tree(
     tree: has a Kptfile at its root. narrow: see `Planner`.
     Raises the package and upstream errors of `plan_update`, and OSError for unreadable files.
     """
+    from pkgupdate.planning.deployment import render_warnings
     from pkgupdate.planning.package_walk import NestedPackages
     from pkgupdate.planning.planner import Planner
     from pkgupdate.planning.policies import with_inner_protections
@@ -205,11 +209,48 @@ def plan_tree(
             plan.is_rendered = bool(rendering.ran)
             plan.skipped_functions = rendering.left_out
         plan.changes = workspace.changes()
+        plan.packages[0].warnings += render_warnings(tree, plan.changes, plan.warnings, options)
         if any(positions_in(target.path) for target in options.policy.protected):
             from pkgupdate.planning.protected_positions import displaced
 
             plan.notes += displaced(options.policy.protected, plan.changes)
         return plan
+
+
+def plan_in_checkout(
+    checkout: Checkout,
+    tree: Tree,
+    options: UpdateOptions,
+    narrow: Narrow = lambda directory, sides: sides,
+    repositories: Repositories | None = None,
+) -> Plan:
+    """Plan a tree as `plan_tree` does, and check the builds that use it at `options.root`."""
+    from pkgupdate.planning.deployment import PlannedFiles, check_deployment
+    from pkgupdate.planning.repositories import Repositories
+
+    originals: dict[str, Tree] = {}
+    partial: list[str] = []
+
+    def recorded(directory: str, sides: Sides[Tree]) -> Sides[Tree]:
+        narrowed = narrow(directory, sides)
+        originals[directory] = sides.original
+        if narrowed.upstream is not sides.upstream:
+            partial.append(directory)
+        return narrowed
+
+    with Repositories.shared(repositories, options) as opened:
+        plan = plan_tree(tree, options, recorded, opened)
+        if options.build is None or options.root is None or partial or not plan.changes:
+            return plan
+        planned = PlannedFiles(tree, plan.changes, originals, plan.warnings)
+        if report := check_deployment(options.root, checkout, planned, options):
+            for package in plan.packages:
+                below = ((w, w.below(package.directory)) for w in package.warnings)
+                package.warnings = [w for w, placed in below if placed in report.warnings]
+            plan.packages[0].warnings += [w for w in report.warnings if w not in planned.warnings]
+            plan.builds = report.builds
+            plan.notes += report.notes
+    return plan
 
 
 def apply_plan(plan: Plan, *, is_step: bool = False) -> None:

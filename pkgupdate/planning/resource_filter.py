@@ -15,6 +15,7 @@ from typing import NamedTuple
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode, encode_like
+from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Value
 from pkgupdate.document.write.apply import apply_edits
@@ -26,7 +27,7 @@ from pkgupdate.package.model.identity import identity_of
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.subpackages import kptfile_in, package_dirs, without
 from pkgupdate.package.tree import FileState, MemoryTree, Overlay, Tree
-from pkgupdate.patch.kubernetes_data import is_local_config, kubernetes_data
+from pkgupdate.patch.kubernetes_data import is_local_config
 from pkgupdate.printable import printable
 from pkgupdate.references.files import entries_in
 from pkgupdate.settings.conditions import resource_condition

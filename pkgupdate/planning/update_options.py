@@ -68,6 +68,8 @@ class UpdateOptions(NamedTuple):
     recorded: the package after this update, whose stored base replaces a download.
     replay_images: globs of the images that upstream's commit trailers may start.
     after_merge: when rendering, amends the root package's merge. See `StepReplay.extend`.
+    build: build the kustomizations that use the package. False notes that builds were skipped;
+        None does not look for any.
     moved: the successors of upstream paths, where renames are ambiguous; empty means deleted.
     """
 
@@ -102,6 +104,7 @@ class UpdateOptions(NamedTuple):
     replay_images: tuple[str, ...] = ()
     after_merge: Callable[..., PackageMerge] | None = None
     moved: Mapping[str, str] = {}
+    build: bool | None = None
 
     @classmethod
     def of(
@@ -131,6 +134,7 @@ class UpdateOptions(NamedTuple):
             prereleases=config["prereleases"],
             replay_images=config["replay_images"],
             require_signed=config["require_signed"],
+            build=config["build"],
         )
 
 

@@ -40,8 +40,7 @@ class NamedFile(NamedTuple):
 
     def target(self, kustomization: str) -> str:
         """Return the referenced path relative to the package root; empty for the root."""
-        path = posixpath.normpath(posixpath.join(posixpath.dirname(kustomization), self.name))
-        return "" if path == "." else path
+        return joined(posixpath.dirname(kustomization), self.name)
 
     def renamed(self, name: str, *, keeps_key: bool = True) -> str:
         """Return the entry with a different path. `keeps_key` preserves a generator's data key."""
@@ -58,6 +57,12 @@ def files_named_in(path: str, text: str) -> Iterator[str]:
     with suppress(DocumentError):
         for part in Stream(text, name=path).parts:
             yield from (entry.target(path) for entry in entries_in(part.document.root))
+
+
+def joined(folder: str, name: str) -> str:
+    """Resolve a relative path in a folder. The root is empty."""
+    path = posixpath.normpath(posixpath.join(folder, name))
+    return "" if path == "." else path
 
 
 def relative(path: str, folder: str) -> str:

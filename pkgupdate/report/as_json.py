@@ -46,6 +46,7 @@ def report_data(report: Report) -> dict[str, Any]:
         ],
         "notes": list(report.notes),
         "warnings": [warning_data(warning) for warning in report.warnings],
+        "builds": [build._asdict() for build in report.builds],
     } | ({"steps": [_step(step) for step in report.steps]} if report.steps else {})
 
 

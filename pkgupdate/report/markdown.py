@@ -87,6 +87,7 @@ def details(report: Report, most: int = _SECTION_SIZE) -> str:
             _collisions(report, names, most),
             _warnings(report),
             *(_section(section, "###") for section in sentence_sections(report, names)),
+            _builds(report),
             _changelog(report),
             _files(report),
         )
@@ -101,6 +102,12 @@ def _warnings(report: Report) -> Iterator[str]:
     for (check, hint), warnings in grouped(report.warnings).items():
         yield f"- **{escape(check)}**: {escape(hint)}"
         yield from (f"  - {code(warning.file)} {escape(warning.text)}" for warning in warnings)
+
+
+def _builds(report: Report) -> Iterator[str]:
+    if report.builds:
+        yield "### Builds\n"
+    yield from (f"- {escape(build.text)}" for build in report.builds)
 
 
 def _title(report: Report) -> str:

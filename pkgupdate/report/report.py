@@ -19,6 +19,7 @@ from pkgupdate.secrets import HIDDEN
 from pkgupdate.upstream.refs import is_commit_id
 
 if TYPE_CHECKING:
+    from pkgupdate.builds.outcome import Build
     from pkgupdate.document.values import MaybeValue
     from pkgupdate.errors import PkgUpdateError
     from pkgupdate.merge.policy import Policy
@@ -141,6 +142,7 @@ class Report(NamedTuple):
     steps: tuple[StepLine, ...] = ()
     versions: Mapping[str, Tree] = {}
     warnings: tuple[MergeWarning, ...] = ()
+    builds: tuple[Build, ...] = ()
 
     @property
     def counts(self) -> Counter[Kind]:
@@ -448,7 +450,7 @@ def report_plan(
         standing=_standing(plan),
         directory=place_in_repository(plan.root),
     )
-    return report._replace(versions=versions or {})
+    return report._replace(versions=versions or {}, builds=tuple(plan.builds))
 
 
 def _standing(plan: Plan) -> str:

@@ -71,6 +71,7 @@ def render_text(
     head, rows = table_in(table_width, _HEAD, cells)
     blocks += [
         "\n".join([*filter(None, [page.title(head)]), *rows]),
+        "\n".join(f"build {b.text}" for p in packages if p.report for b in p.report.builds),
         "\n".join(f"note: {note}" for note in _notes(packages)),
         page.title(summary(packages)),
         "\n".join(f"next: {step}" for step in next_steps),
@@ -133,6 +134,7 @@ def _parts_of_forks(members: Sequence[PackageReport]) -> Iterator[ReportPart]:
             changes=tuple(changes),
             changelog=commits,
             warnings=tuple(w for w in report.warnings if (w in warned) != is_rest),
+            builds=() if is_rest else tuple(build for each in reports for build in each.builds),
         )
 
     folders = tuple(member.folder for member in members)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from pkgupdate.builds.outcome import Build
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, from_plain, to_plain
 from pkgupdate.document.write.render import flow_text
@@ -39,6 +40,7 @@ def read_report(
         dry_run=True,
         directory=directory,
         warnings=tuple(map(read_warning, data.get("warnings", ()))),
+        builds=tuple(Build(b["path"], b["status"], b["message"]) for b in data.get("builds", ())),
     )
 
 

@@ -82,6 +82,7 @@ def render_text(
         _wrapped((package_line(p, report.dry_run) for p in report.packages), "bold", page),
         _steps(report, page),
         *details(report, page, verbose=verbose),
+        _wrapped((f"build {build.text}" for build in report.builds), "", page),
         _wrapped((f"note: {printable(note)}" for note in report.notes), "yellow", page),
         _wrapped([summary(report)], "bold", page),
         [Text(f"next: {step}") for step in report.next_steps],

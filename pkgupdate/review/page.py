@@ -97,7 +97,7 @@ def report_page(package: PackageReport) -> PackagePage:
         folder,
         package_line(report.packages[0], report.dry_run) if report.packages else "Merge",
         summary(report),
-        (*steps, *report.notes),
+        (*steps, *(f"build {build.text}" for build in report.builds), *report.notes),
         [(s, SectionContent(s, texts)) for s in sections_of(report.items, report.changes)],
         report.warnings,
     )

@@ -61,6 +61,7 @@ SETTINGS: Final = (
     Setting("prefer_newer", "bool", False),
     Setting("conflict_markers", "bool", False),
     Setting("fail_on_warning", "bool", False),
+    Setting("build", "bool", True),
     Setting("merge_comments", "bool", True),
     Setting("recurse", "bool", True),
     Setting(

@@ -8,11 +8,12 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pkgupdate.document.document import Document
+from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.values import from_plain
 from pkgupdate.document.write.render import block_lines
 from pkgupdate.errors import DocumentError, PatchError
 from pkgupdate.patch.json_values import same
-from pkgupdate.patch.kubernetes_data import kubernetes_data, resources_of
+from pkgupdate.patch.kubernetes_data import resources_of
 from pkgupdate.patch.local import local_patches, package_patches, render_patches
 from pkgupdate.patch.patched_files import apply_patches, read_patches
 from pkgupdate.patch.writeback import write_back

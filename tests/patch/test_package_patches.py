@@ -11,12 +11,13 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import PatchError
 from pkgupdate.inspect.patches import package_patches, render_patches
 from pkgupdate.package.tree import MemoryTree
 from pkgupdate.patch.json_values import to_json
-from pkgupdate.patch.kubernetes_data import kubernetes_data, resource_data
+from pkgupdate.patch.kubernetes_data import resource_data
 from pkgupdate.patch.local import to_yaml
 from pkgupdate.patch.patched_files import apply_patches, read_patches
 from pkgupdate.schema import SchemaSet

@@ -21,6 +21,7 @@ PACKAGES = {
     "git": "git=2.56",
     "kustomize": "kustomize=5.8",
     "kube-apiserver": "kubernetes-server=1.34",
+    "kubectl": "kubernetes-client=1.34",
 }
 """The conda-forge package of each program."""
 CACHE = user_cache_path("pkgupdate-tests") / "conda"

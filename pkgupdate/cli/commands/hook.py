@@ -39,6 +39,8 @@ def run(
         console.note(f"merged again: {package or '.'}")
     for package in outcome.updated:
         console.note(f"updated: {package or '.'}")
+    for note in dict.fromkeys(outcome.notes):
+        console.note(note)
     if outcome.warnings:
         console.result(as_text([], outcome.warnings))
     if outcome.findings:

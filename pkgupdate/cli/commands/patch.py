@@ -11,6 +11,7 @@ import typer
 from pkgupdate.cli import console
 from pkgupdate.cli.resource_files import read_text, readable_files, resources_in
 from pkgupdate.document.encoding import encode_for
+from pkgupdate.document.kubernetes_values import kubernetes_data
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import Location, PatchError, UsageError
 from pkgupdate.journal.journal import apply_changes
@@ -18,7 +19,6 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, state_in
 from pkgupdate.patch import json_merge, json_patch, strategic
 from pkgupdate.patch.json_values import Map, to_json
-from pkgupdate.patch.kubernetes_data import kubernetes_data
 from pkgupdate.patch.local import to_yaml
 from pkgupdate.patch.patched_files import apply_patches, read_patches
 from pkgupdate.planning.write_file import write_file

@@ -16,7 +16,7 @@ from pkgupdate.references.mentions import tokens
 from pkgupdate.regex import regex
 
 _KEY: Final = regex(r"(?:\n {1,4}|[{,]\s*)[\"']?([\w.-]+)[\"']?:")
-_NAME: Final = regex(r"(?:[nN]ame|secret|configmap)\W*:.*")
+_NAME: Final = regex(r"(?:[nN]ame|secret|configmap|serviceAccount)\W*:.*")
 _VARIABLE: Final = regex(r"\$\$|\$\(([\w.-]+)\)")
 
 

@@ -1,4 +1,4 @@
-"""Report local files that the update leaves behind."""
+"""Report local copies of a file that the update leaves behind."""
 
 from __future__ import annotations
 
@@ -8,35 +8,11 @@ from collections.abc import Iterator, Mapping
 from pkgupdate.matching.scores import similarity
 from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.merge.decisions import Kind, Place
-from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations
+from pkgupdate.package.checks.context import CheckContext, Finding
 from pkgupdate.package.load.resource_index import resources_of
 from pkgupdate.package.match.paths import are_variants
-from pkgupdate.package.model.file_types import Route, is_kustomization, route_of
+from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.sources import old_path
-from pkgupdate.references.files import files_named_in
-from pkgupdate.references.index import ReferenceIndex
-
-
-def newly_unlisted(ctx: CheckContext) -> set[str]:
-    """Return the paths that a kustomization lists before the update, and none does after it."""
-
-    def listed(index: ReferenceIndex) -> set[str]:
-        return {
-            name for p in kustomizations(index).paths for name in files_named_in(p, index.text(p))
-        }
-
-    dropped = listed(ctx.local.only(ctx.changed)) - listed(ctx.result.only(ctx.changed))
-    return dropped and dropped - listed(ctx.result)
-
-
-def unlisted_files(ctx: CheckContext) -> Iterator[Finding]:
-    """Report files that exist only locally and that no kustomization lists after the update."""
-    unlisted = newly_unlisted(ctx)
-    for path in sorted(ctx.local.paths & ctx.result.paths - ctx.upstream.paths):
-        if path in unlisted or (is_kustomization(path) and path.rpartition("/")[0] in unlisted):
-            yield Finding(
-                Place(path), "no kustomization lists this file after the update, so it is not built"
-            )
 
 
 def stale_copies(ctx: CheckContext) -> Iterator[Finding]:

@@ -8,8 +8,8 @@ from collections.abc import Iterable, Iterator
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations, place_of
-from pkgupdate.package.checks.files import newly_unlisted
 from pkgupdate.package.checks.patches import is_patch
+from pkgupdate.package.checks.unlisted import newly_unlisted
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.references.fields import get, values

@@ -12,26 +12,51 @@ from pkgupdate.package.model.sources import folders_of, path_in
 from pkgupdate.references.index import ReferenceIndex
 from pkgupdate.regex import regex
 
-_NAMESPACE: Final = regex(r"namespace[\"']?: *[\"']?([\w-]+)")
+_NAMESPACE: Final = regex(
+    r"namespace[\"']?: *[\"']?([\w-]+)"
+    r"|--[\w.-]*namespaces?(?:[= ]|[\"']?(?:,|\r?\n *-) *)[\"']?(\w[\w,-]*)"
+    r"|NAMESPACES?[\"']?(?::|,? *\r?\n? *value:) *[\"']?(\w[\w,-]*)"
+    r"|\w\.([\w-]+)\.svc\b"
+)
+"""A namespace in a field, a flag, an environment variable or the DNS name of a Service."""
 
 
 def vacated_namespaces(ctx: CheckContext) -> Iterator[Finding]:
     """Report new resources and new `namespace` fields, such as the subject of a RoleBinding."""
+    for finding, is_field in _stale_uses(ctx):
+        file = finding.place.file
+        if not is_field or not (_is_rendered(file, ctx.result) or _is_built(file, ctx.result)):
+            yield finding
+
+
+def placeholder_namespaces(ctx: CheckContext) -> Iterator[Finding]:
+    """Report additions that stay in upstream's namespace until `set-namespace` runs again."""
+    for finding, is_field in _stale_uses(ctx):
+        if is_field and _is_rendered(finding.place.file, ctx.result):
+            yield finding._replace(message=f"{finding.message}, until you render the package")
+
+
+def _stale_uses(ctx: CheckContext) -> Iterator[tuple[Finding, bool]]:
+    """Yield each new use of a vacated namespace, and whether it is in a `namespace` field."""
     uses = [
-        (new, namespace)
+        (new, use)
         for old, new in ctx.resources.written
-        for namespace in _mentions(new.text) - _mentions(old.text if old else "")
+        for use in _mentions(new.text) - _mentions(old.text if old else "")
     ]
     moves = _moves(ctx) if uses and ctx.original.paths else {}
-    for new, namespace in uses:
-        if namespace in moves and not _is_overridden(new.file, ctx.result):
-            verb = "is added to" if new.namespace == namespace else "references"
+    for new, (namespace, is_field) in uses:
+        if namespace in moves:
+            verb = "is added to" if is_field and new.namespace == namespace else "references"
             message = f"{verb} namespace `{namespace}`, which is `{moves[namespace]}` locally"
-            yield Finding(place_of(new), message)
+            yield Finding(place_of(new), message), is_field
 
 
-def _mentions(text: str) -> Counter[str]:
-    return Counter(_NAMESPACE.findall(text))
+def _mentions(text: str) -> Counter[tuple[str, bool]]:
+    return Counter(
+        (name, bool(groups[0]))
+        for groups in _NAMESPACE.findall(text)
+        for name in "".join(groups).split(",")
+    )
 
 
 def _moves(ctx: CheckContext) -> dict[str, str]:
@@ -57,10 +82,12 @@ def _moves(ctx: CheckContext) -> dict[str, str]:
     return {old: new for (old, new), count in reversed(moved.most_common()) if count > stayed[old]}
 
 
-def _is_overridden(file: str, index: ReferenceIndex) -> bool:
-    """Return whether an enclosing kustomization or pipeline sets the namespace."""
-    return any(
-        "set-namespace" in index.text(path_in(folder, KPTFILE))
-        or "\nnamespace:" in "\n" + index.text(path_in(folder, "kustomization.yaml"))
-        for folder in folders_of([file])
-    )
+def _is_rendered(file: str, index: ReferenceIndex) -> bool:
+    """Return whether an enclosing pipeline sets the namespace."""
+    return any("set-namespace" in index.text(path_in(f, KPTFILE)) for f in folders_of([file]))
+
+
+def _is_built(file: str, index: ReferenceIndex) -> bool:
+    """Return whether an enclosing kustomization sets the namespace."""
+    texts = (index.text(path_in(f, "kustomization.yaml")) for f in folders_of([file]))
+    return any("\nnamespace:" in f"\n{text}" for text in texts)

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.package.checks.context import CheckContext, kustomizations
+from pkgupdate.package.checks.excerpts import excerpt
 
 Precondition = Callable[[CheckContext], bool]
 
@@ -21,12 +22,13 @@ def changes(*words: str) -> Precondition:
     )
 
 
-def customizes(word: str) -> Precondition:
-    """Require local edits, and a resource to which the update adds the word."""
+def customizes(*words: str) -> Precondition:
+    """Require local edits, and a resource to which the update adds one of the words."""
     return lambda ctx: (
         any(
             new.text.count(word) > (old.text.count(word) if old else 0)
             for old, new in ctx.resources.written
+            for word in words
         )
         and bool(ctx.customized)
     )
@@ -123,3 +125,25 @@ def has_local_files(ctx: CheckContext) -> bool:
 def has_config_refs(ctx: CheckContext) -> bool:
     """Require a Kptfile with a `configRef`."""
     return any("configRef" in ctx.result.text(p) for p in filter(is_kptfile, ctx.result.paths))
+
+
+def always(_: CheckContext) -> bool:
+    """Require nothing, for a detector that is cheap or reads the parts that `changed` ignores."""
+    return True
+
+
+def adds_files(ctx: CheckContext) -> bool:
+    """Require a new file."""
+    return not ctx.result.paths <= ctx.local.paths
+
+
+def has_own_pipeline(ctx: CheckContext) -> bool:
+    """Require a changed file, and a pipeline that has config files or differs from upstream's."""
+    pipelines = (
+        [excerpt(side.text(path), "pipeline") for side in (ctx.result, ctx.upstream)]
+        for path in filter(is_kptfile, ctx.result.paths)
+        if "pipeline" in ctx.result.text(path)
+    )
+    return bool(ctx.changed) and any(
+        own != other or "configPath" in own for own, other in pipelines
+    )

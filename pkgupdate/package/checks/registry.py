@@ -8,10 +8,12 @@ from typing import Final, NamedTuple
 from pkgupdate.merge.decisions import Rule, Subject
 from pkgupdate.package.checks import (
     combinations,
+    crds,
     dangling,
     dangling_items,
     dangling_names,
     files,
+    function_targets,
     functions,
     guesses,
     helm_values,
@@ -22,7 +24,9 @@ from pkgupdate.package.checks import (
     patches,
     permissions,
     possible_renames,
+    refusals,
     syntax,
+    unlisted,
     versions,
 )
 from pkgupdate.package.checks import preconditions as when
@@ -71,6 +75,9 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe(kustomize_output.unlisted_resources, when.changes_kustomization),
     ],
     "invalid-combination": [Probe(combinations.invalid_combinations, when.blends)],
+    "schema-violation": [Probe(crds.schema_violations, when.always)],
+    "removed-api": [Probe(refusals.removed_apis, when.changes("beta"))],
+    "too-large-to-apply": [Probe(refusals.oversized_resources, when.always)],
     "dangling-reference": [
         Probe(dangling.ports_and_selectors, when.changes("spec"), _DANGLING),
         Probe(dangling_items.items, when.combines_files, _DANGLING),
@@ -82,7 +89,9 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe(functions.invalid_pipelines, when.may_break_pipeline),
         Probe(functions.removed_configs, when.has_config_refs),
     ],
-    "stale-namespace": [Probe(namespaces.vacated_namespaces, when.customizes("namespace"))],
+    "stale-namespace": [
+        Probe(namespaces.vacated_namespaces, when.customizes("namespace", "NAMESPACE", ".svc"))
+    ],
     "stale-override": [
         Probe(images.stale_overrides, when.changes("image"), _IMAGE),
         Probe(images.unused_overrides, when.kustomizes("images")),
@@ -91,6 +100,7 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe(helm_values.moved_values, when.touches_values),
         Probe(helm_values.unused_values, when.touches_values),
         Probe(patches.replica_counts, when.removes_resources),
+        Probe(function_targets.unmatched_functions, when.has_own_pipeline),
     ],
     "deleted-returns": [
         Probe(possible_renames.returning_files, when.has_unmatched_resources, _RENAME),
@@ -109,10 +119,15 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
     "possible-duplicate": [],  # the merge itself reports these
     "stale-copy": [Probe(files.stale_copies, when.has_local_files, _COPY)],
     "unmirrored-image": [Probe(images.unmirrored_images, when.changes_files, _IMAGE)],
-    "unlisted-file": [Probe(files.unlisted_files, when.has_local_files, _UNLISTED)],
+    "unlisted-file": [
+        Probe(unlisted.unlisted_files, when.has_local_files, _UNLISTED),
+        Probe(unlisted.unlisted_additions, when.adds_files),
+        Probe(unlisted.left_out_by_upstream, when.adds_files),
+    ],
     "version-downgrade": [Probe(versions.downgrades, when.has_collisions)],
     "render-pending": [
         Probe(functions.pending_setters, when.changes_files, _SETTERS),
         Probe(functions.pending_namespace, when.changes("name"), _NAMESPACE),
+        Probe(namespaces.placeholder_namespaces, when.customizes("namespace")),
     ],
 }

@@ -15,7 +15,7 @@ from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.regex import regex
 
 _YAML_ENDINGS = (".yaml", ".yml")
-_KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
+KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 _LFS_HEADER = b"version https://git-lfs.github.com/spec/"
 _LFS_MAX_SIZE = 1024
 _STATEMENT = regex(r"(?m)^[ \t]*(?:\{\{|\{%)")
@@ -46,7 +46,7 @@ class Content(Enum):
 
 def is_kustomization(path: str) -> bool:
     """Return whether a path has one of kustomize's file names."""
-    return path.rpartition("/")[2] in _KUSTOMIZATIONS
+    return path.rpartition("/")[2] in KUSTOMIZATIONS
 
 
 def route_of(path: str) -> Route:

@@ -1,0 +1,1 @@
+"""Check what gets deployed: build a package's kustomizations before and after an update."""

@@ -1,0 +1,329 @@
+"""Build the kustomizations that an update affects, and report each finding once."""
+
+from __future__ import annotations
+
+import os
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Final, NamedTuple
+
+from pkgupdate.builds.comparison import HIDDEN_CHANGE, BuildComparison, BuildVersion
+from pkgupdate.builds.inputs import BuildInputs, inputs_of
+from pkgupdate.builds.kustomize import Builder, BuildOutput, BuildSkipped
+from pkgupdate.builds.outcome import Build
+from pkgupdate.builds.resources import Layers, built_resources, resources_in, source_resources
+from pkgupdate.builds.usage import Reader
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.warnings import MergeWarning, under_policy
+from pkgupdate.package.checks.unlisted import NOT_LISTED, never_listed
+from pkgupdate.package.model.sources import below
+from pkgupdate.package.tree import Tree
+from pkgupdate.printable import printable
+from pkgupdate.references.files import joined, relative
+from pkgupdate.references.index import Manifest
+
+MAX_BUILDS: Final = 100
+_MAX_NAMED: Final = 3
+"""How many builds or fields a note names."""
+_CONFIRMED_BY: Final = {
+    "stale-override": ("stale-override", "build-failed"),
+    "immutable-field": ("immutable-field",),
+}
+"""For checks that also predict kustomize from the files, the findings that replace a prediction."""
+_CRD: Final = "CustomResourceDefinition"
+
+
+class RepositoryUpdate(NamedTuple):
+    """A repository around the package in the folder `package`.
+
+    original: with upstream's previous version in place of the package.
+    files: the package before the update. changed: the paths in it that the update changes.
+    """
+
+    package: str
+    original: Reader
+    before: Reader
+    after: Reader
+    files: Tree
+    changed: Sequence[str]
+
+
+@dataclass
+class BuildReport:
+    """The result of all builds. `warnings` includes those about the files that remain relevant."""
+
+    warnings: list[MergeWarning]
+    builds: list[Build] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+
+
+@dataclass(eq=False)
+class _Target:
+    """A kustomization's inputs before and after the update, and its output once it is built."""
+
+    inputs: tuple[BuildInputs, BuildInputs]
+    is_outside: bool
+    built: list[list[Manifest] | None] = field(default_factory=lambda: [None, None])
+
+    @property
+    def folder(self) -> str:
+        return self.inputs[1].folder
+
+    @property
+    def name(self) -> str:
+        return self.folder or "."
+
+
+def check_builds(
+    update: RepositoryUpdate,
+    folders: Iterable[str],
+    policy: Policy,
+    known: Sequence[MergeWarning],
+    *,
+    is_enabled: bool,
+) -> BuildReport:
+    """Build the affected kustomizations among `folders`.
+
+    known: the warnings about the package's files. All warnings have paths from the package.
+    """
+    return _BuildCheck(update, folders, policy, known).run(is_enabled=is_enabled)
+
+
+class _BuildCheck:
+    def __init__(
+        self,
+        update: RepositoryUpdate,
+        folders: Iterable[str],
+        policy: Policy,
+        known: Sequence[MergeWarning],
+    ) -> None:
+        self._update, self._policy = update, policy
+        self._builder = Builder()
+        self._report = BuildReport(list(known))
+        self._known = list(known)
+        self._seen = {warning[:4] for warning in known}
+        targets = (
+            _Target(
+                (inputs_of(folder, update.before), inputs_of(folder, update.after)),
+                is_outside=not self._is_inside(folder),
+            )
+            for folder in folders
+        )
+        self._targets = [target for target in targets if self._uses_package(target)]
+
+    def run(self, *, is_enabled: bool) -> BuildReport:
+        self._add(self._unlisted_additions())
+        affected = [t for t in self._targets if t.inputs[0].files != t.inputs[1].files]
+        if self._targets and self._crds[1]:  # any build may have custom resources
+            affected += [target for target in self._targets if target not in affected]
+        if affected and not (is_enabled and self._builder.command):
+            why = "neither kustomize nor kubectl is on PATH" if is_enabled else "`build` is off"
+            self._report.notes.append(f"builds were skipped: {why}")
+        elif affected:
+            self._build_all(affected)
+        return self._report
+
+    def _is_inside(self, path: str) -> bool:
+        return below(f"{path}/", self._update.package)
+
+    def _uses_package(self, target: _Target) -> bool:
+        before, after = target.inputs
+        paths = (target.folder, *before.named, *after.named)
+        return bool(after.folders) and not after.is_component and any(map(self._is_inside, paths))
+
+    def _bases(self, target: _Target, side: int) -> list[_Target]:
+        """Return the kustomizations that one version of a build includes, the nearest first."""
+        folders = target.inputs[side].folders - {target.folder}
+        bases = (base for base in self._targets if base.folder in folders)
+        return sorted(bases, key=lambda base: -len(base.inputs[side].folders))
+
+    def _build_all(self, affected: Sequence[_Target]) -> None:
+        # Local overlays have priority under the limit. Each one follows the bases that it needs.
+        ordered: dict[_Target, None] = {}
+        for target in sorted(affected, key=lambda target: not target.is_outside):
+            bases = (*reversed(self._bases(target, 1)), *reversed(self._bases(target, 0)))
+            ordered |= dict.fromkeys(base for base in bases if base in affected) | {target: None}
+        targets, builds = list(ordered), self._report.builds
+        pool = ThreadPoolExecutor(min(os.cpu_count() or 1, 8))
+        try:
+            jobs = [(t, pool.submit(self._outputs, t)) for t in targets[:MAX_BUILDS]]
+            for target, job in jobs:
+                try:
+                    builds.append(self._judge(target, *job.result()))
+                except BuildSkipped as reason:
+                    builds.append(Build(target.name, "skipped", str(reason)))
+        finally:
+            pool.shutdown(cancel_futures=True)
+        limit = f"the limit of {MAX_BUILDS} builds is reached"
+        builds += (Build(target.name, "skipped", limit) for target in targets[MAX_BUILDS:])
+        builds.sort()
+        self._report.notes += _skipped_note(builds)
+
+    def _outputs(self, target: _Target) -> tuple[BuildOutput | None, BuildOutput]:
+        """Build both versions. There is no earlier output if the kustomization is new."""
+        before, after = target.inputs
+        # Files outside a kustomization's folder are allowed only if the user already reads some.
+        is_unrestricted = (before if before.folders else after).is_unrestricted
+        new = self._builder.build(after, is_unrestricted=is_unrestricted)
+        if not before.folders:
+            return None, new
+        return self._builder.build(before, is_unrestricted=is_unrestricted), new
+
+    def _judge(self, target: _Target, old: BuildOutput | None, new: BuildOutput) -> Build:
+        target.built = [
+            built_resources(output.text) if output and not output.error else None
+            for output in (old, new)
+        ]
+        if new.error and old and not old.error:
+            message = f"the build of {target.name} now fails: {new.error}"
+            self._add([MergeWarning("build-failed", "", "", (), message)], target)
+            return Build(target.name, "failed", new.error)
+        if new.needs_plugins:
+            raise BuildSkipped("needs Helm or a plugin")
+        if new.error:
+            return Build(target.name, "broken", new.error)
+        before = self._version(target, 0) if old else self._plain_files(target)
+        if before is None:
+            return Build(target.name, "changed", "nothing to compare with")
+        count = self._compare(target, before)
+        message = f"{count} resource{'s' * (count > 1)} changed" if count else ""
+        return Build(target.name, "changed" if count else "unchanged", message)
+
+    def _version(self, target: _Target, side: int) -> BuildVersion | None:
+        if (built := target.built[side]) is None:
+            return None
+        files = source_resources(target.inputs[side])
+        bases = (base.built[side] or () for base in self._bases(target, side))
+        return BuildVersion(built, Layers([*bases, files]), Layers([files]))
+
+    def _plain_files(self, target: _Target) -> BuildVersion | None:
+        """Return what was deployed before a new kustomization: the files that no build had."""
+        used = {path for other in self._targets for path in other.inputs[0].resources}
+        paths = sorted(target.inputs[1].resources - used)
+        files = [m for path in paths for m in _resources(self._update.before, path)]
+        return BuildVersion(files, Layers([files]), Layers([files])) if files else None
+
+    def _compare(self, target: _Target, before: BuildVersion) -> int:
+        """Add the findings of a working build, and return the number of changed resources."""
+        after, update = self._version(target, 1), self._update
+        assert after
+        comparison = BuildComparison(
+            target.name,
+            before,
+            after,
+            None if target.is_outside else lambda: self._unedited_build(target, before),
+            lambda path: _resources(update.original, path),
+        )
+        old, new = (
+            {path: file for path, file in inputs.files.items() if not self._is_inside(path)}
+            for inputs in target.inputs
+        )
+        # A Git merge can also edit an overlay. The change of an override is then deliberate.
+        is_edited = any(old[path] != new[path] for path in old.keys() & new.keys())
+        found = [] if is_edited else list(comparison.overrides())
+        if comparison.changed or self._crds[1]:
+            base = self._without_local_overlays(target, before)
+            found += comparison.resource_warnings(base, self._crds, self._policy)
+        self._add(found, target)
+        return comparison.changed
+
+    def _is_customized(self, target: _Target) -> bool:
+        """Return whether a kustomization or patch of the build is local, or was edited locally."""
+        inputs, original = target.inputs[0], self._update.original
+        return target.is_outside or any(
+            original(path) != inputs.files[path] for path in inputs.configuration
+        )
+
+    def _unedited_build(self, target: _Target, before: BuildVersion) -> Sequence[Manifest]:
+        if not self._is_customized(target):
+            return before.built
+        inputs = inputs_of(target.folder, self._update.original)
+        if inputs.obstacle or not inputs.folders:
+            return []
+        output = self._builder.build(inputs, is_unrestricted=inputs.is_unrestricted)
+        return built_resources(output.text)
+
+    def _without_local_overlays(self, target: _Target, before: BuildVersion) -> Iterable[Manifest]:
+        """Return the resources as upstream's own kustomizations left them."""
+        if not self._is_customized(target):
+            return before.built
+        bases = (base for base in self._bases(target, 0) if not self._is_customized(base))
+        return Layers([*(base.built[0] or () for base in bases), before.files.nearest]).nearest
+
+    @cached_property
+    def _crds(self) -> Sequence[Sequence[Manifest]]:
+        """The CRDs in the package's changed files, before and after."""
+        update = self._update
+        paths = [joined(update.package, path) for path in update.changed]
+        paths = [p for p in paths if (f := update.after(p)) and _CRD.encode() in f.content]
+        return [
+            [m for path in paths for m in _resources(read, path) if m.kind == _CRD]
+            for read in (update.before, update.after)
+        ]
+
+    def _unlisted_additions(self) -> Iterator[MergeWarning]:
+        """Report new files that overlays miss because they list the package's files one by one."""
+        update, outside = self._update, [t.inputs for t in self._targets if t.is_outside]
+        direct = (old for old, _ in outside if not any(map(self._is_inside, old.folders)))
+        listed = {relative(path, update.package) for old in direct for path in old.resources}
+        reached = {path for _, new in outside for path in new.named}
+        paths = {path: joined(update.package, path) for path in update.changed if listed}
+        added = [
+            path
+            for path, full in paths.items()
+            if full not in reached and not update.before(full) and _resources(update.after, full)
+        ]
+        for path in never_listed(added, update.files.entries.keys(), listed):
+            yield MergeWarning("unlisted-file", paths[path], "", (), NOT_LISTED.format(path))
+
+    def _add(self, findings: Iterable[MergeWarning], target: _Target | None = None) -> None:
+        """Report the findings that neither the files nor an earlier build had."""
+        package, home = self._update.package, target.inputs[1].kustomization if target else ""
+        placed = (w._replace(file=relative(w.file or home, package)) for w in findings)
+        new = [warning for warning in placed if warning[:4] not in self._seen]
+        hidden = [warning for warning in new if warning.check == HIDDEN_CHANGE]
+        new = [warning for warning in new if warning.check != HIDDEN_CHANGE]
+        self._seen |= {warning[:4] for warning in new}
+        new = under_policy(new, self._policy)
+        self._report.warnings += new
+        if target:
+            self._drop_predictions(target, new)
+            self._report.notes += _hidden_note(target.name, hidden)
+
+    def _drop_predictions(self, target: _Target, shown: Sequence[MergeWarning]) -> None:
+        """Drop the warnings about a build's kustomizations and patches that the build confirms."""
+        files = {relative(path, self._update.package) for path in target.inputs[1].configuration}
+        for prediction in self._known:
+            checks = _CONFIRMED_BY.get(prediction.check, ()) if prediction.file in files else ()
+            if prediction in self._report.warnings and any(
+                w.check in checks and w.is_fatal >= prediction.is_fatal for w in shown
+            ):
+                self._report.warnings.remove(prediction)
+
+
+def _resources(read: Reader, path: str) -> list[Manifest]:
+    is_manifest = path.endswith((".yaml", ".yml", ".json"))
+    return resources_in(path, file.content) if is_manifest and (file := read(path)) else []
+
+
+def _some(names: Sequence[str]) -> str:
+    more = f" and {len(names) - _MAX_NAMED} more" if len(names) > _MAX_NAMED else ""
+    return printable(", ".join(names[:_MAX_NAMED]) + more)
+
+
+def _hidden_note(name: str, hidden: Sequence[MergeWarning]) -> Iterator[str]:
+    if fields := [warning.text.removesuffix(f": {warning.message}") for warning in hidden]:
+        yield f"{printable(name)} hides upstream's change to {_some(fields)}"
+
+
+def _skipped_note(builds: Iterable[Build]) -> Iterator[str]:
+    by_reason = defaultdict(list)
+    for build in builds:
+        if build.status == "skipped":
+            by_reason[build.message].append(build.path)
+    if by_reason:
+        reasons = (f"{_some(paths)} ({reason})" for reason, paths in by_reason.items())
+        yield f"builds were skipped: {'; '.join(reasons)}"

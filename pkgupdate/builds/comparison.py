@@ -1,0 +1,196 @@
+"""Find the problems in one build that works before and after an update."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property, lru_cache
+from typing import Any, Final
+
+from pkgupdate.builds.fields import FieldVersions, overridden_fields
+from pkgupdate.builds.resources import Layers, predecessors
+from pkgupdate.document.kubernetes_values import kubernetes_data
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.warnings import MergeWarning, only_checks
+from pkgupdate.package.package_merge import check_result
+from pkgupdate.package.tree import MemoryTree, Tree
+from pkgupdate.paths import Path
+from pkgupdate.references.index import Manifest
+
+_RESOURCE_CHECKS: Final = only_checks(
+    "immutable-field",
+    "destructive-removal",
+    "invalid-combination",
+    "schema-violation",
+    "removed-api",
+    "too-large-to-apply",
+    "dangling-reference",
+    "stale-namespace",
+    "unmirrored-image",
+)
+"""The checks that judge resources. The remaining ones judge files or the merge itself."""
+HIDDEN_CHANGE: Final = "hidden-change"
+"""In place of a check's name, marks a finding that is reported as a note."""
+_HIDES_EDIT: Final = "Move the edit into the kustomization, or remove the override."
+
+
+@dataclass
+class BuildVersion:
+    """One version of a build: its output, what it starts from, and the resources in its files."""
+
+    built: Sequence[Manifest]
+    bases: Layers
+    files: Layers
+
+
+@dataclass
+class BuildComparison:
+    """Compares a build before and after. Findings have paths from the top of the repository.
+
+    upstreams: returns the build of the unedited package. None if all overrides are local.
+    unedited: returns the resources that upstream's previous version has in a file.
+    """
+
+    name: str
+    before: BuildVersion
+    after: BuildVersion
+    upstreams: Callable[[], Sequence[Manifest]] | None
+    unedited: Callable[[str], Sequence[Manifest]]
+
+    @cached_property
+    def pairs(self) -> Mapping[Manifest, Manifest]:
+        """The earlier version of each built resource."""
+        return predecessors(self.before.built, self.after.built)
+
+    @property
+    def changed(self) -> int:
+        """The number of built resources that the update adds, edits or removes."""
+        same = sum(old.text == new.text for new, old in self.pairs.items())
+        return len(self.before.built) + len(self.after.built) - len(self.pairs) - same
+
+    def overrides(self) -> Iterator[MergeWarning]:
+        """Yield lost overrides, hidden local edits and hidden upstream changes."""
+        for new, old in self.pairs.items():
+            yield from self._local_overrides(old, new)
+            yield from self._hidden_edits(old, new)
+        yield from self._returning_resources()
+
+    def _local_overrides(self, old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
+        versions = self.before.bases.source_of(old), self.after.bases.source_of(new), old, new
+        if not any(_problem(field, path) for path, field in _fields(versions)):
+            return  # without building the unedited package
+        twin = self._upstream_twins.get(old)
+        for path, field in _fields(versions, twin):
+            is_upstreams = twin is not None and field.unedited == field.old_built
+            if (problem := _problem(field, path)) and not is_upstreams:
+                check = HIDDEN_CHANGE if problem == HIDDEN_CHANGE else "stale-override"
+                yield self._finding(check, new, path, f"the build of {self.name} {problem}")
+
+    @cached_property
+    def _upstream_twins(self) -> Mapping[Manifest, Manifest]:
+        return predecessors(self.upstreams(), self.before.built) if self.upstreams else {}
+
+    def _hidden_edits(self, old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
+        local = self.before.files.source_of(old)
+        if local is None or old.text == new.text:
+            return
+        original = predecessors(self.unedited(local.file), [local]).get(local)
+        if original and original.text == local.text:
+            return
+        for path, field in _fields((local, self.after.files.source_of(new), old, new), original):
+            is_edited = field.unedited != field.old_source
+            if is_edited and field.gains_override and not _only_decorates(field, path):
+                message = f"the build of {self.name} now overrides this local value"
+                yield self._finding("stale-override", new, path, message)._replace(hint=_HIDES_EDIT)
+
+    def _returning_resources(self) -> Iterator[MergeWarning]:
+        """Report resources that a local patch used to delete."""
+        added = [new for new in self.after.built if new not in self.pairs]
+        if not added:
+            return
+        earlier = predecessors(self.before.bases.nearest, self.after.bases.nearest)
+        used = {self.before.bases.source_of(old) for old in self.before.built}
+        for new in added:
+            old = earlier.get(source) if (source := self.after.bases.source_of(new)) else None
+            if old is None or old in used:
+                continue
+            if self.upstreams is None or Layers([self.upstreams()]).source_of(old):
+                message = f"the build of {self.name} no longer removes this resource"
+                yield self._finding("stale-override", new, (), message)
+
+    def resource_warnings(
+        self, base: Iterable[Manifest], crds: Sequence[Sequence[Manifest]], policy: Policy
+    ) -> Iterator[MergeWarning]:
+        """Run the checks of a merge on the built resources.
+
+        base: the resources before local overlays change them, which reveals moves and mirrors.
+        crds: the package's changed CRDs, before and after. They may be deployed by another build.
+        """
+        before, after = (
+            [*version.built, *(crd for crd in extra if not version.files.source_of(crd))]
+            for version, extra in zip((self.before, self.after), crds, strict=True)
+        )
+        sides = Sides(_tree(base), _tree(before), _tree(before))
+        by_id = {m.id: (m, side) for side in (self.before, self.after) for m in side.built}
+        policy = replace(policy, warning_rules=_RESOURCE_CHECKS)
+        for warning in check_result(sides, _tree(after), policy):
+            warning = warning._replace(
+                file=warning.file.removesuffix(".yaml"),
+                message=f"{warning.message}, in the build of {self.name}",
+            )
+            if warning.resource in by_id:
+                built, version = by_id[warning.resource]
+                yield warning._replace(resource=(version.files.source_of(built) or built).id)
+            elif not warning.resource:
+                yield warning
+
+    def _finding(self, check: str, built: Manifest, path: Path, message: str) -> MergeWarning:
+        source = self.after.files.source_of(built) or built
+        return MergeWarning(check, source.file, source.id, path, message)
+
+
+def _fields(
+    versions: Sequence[Manifest | None], unedited: Manifest | None = None
+) -> Iterator[tuple[Path, FieldVersions]]:
+    texts = [version.text for version in versions if version]
+    if len(texts) == 4 and texts[:2] != texts[2:] and texts[::2] != texts[1::2]:
+        yield from overridden_fields(
+            FieldVersions(*(m and _data(m) for m in (*versions, unedited)))
+        )
+
+
+@lru_cache(maxsize=4096)
+def _data(resource: Manifest) -> Any:
+    return kubernetes_data(resource.value)
+
+
+def _problem(field: FieldVersions, path: Path) -> str:
+    """Describe an override that the update disables or redirects. Values may be secret."""
+    if path == ("metadata", "name"):  # the hash of a generated name
+        return ""
+    if field.loses_override:
+        if field.old_built is None:
+            return "no longer removes this"
+        return "no longer adds this" if field.new_built is None else "no longer overrides this"
+    if field.gains_override and field.new_built is None:
+        return "now removes this"
+    return HIDDEN_CHANGE if field.hides_change else ""
+
+
+def _only_decorates(field: FieldVersions, path: Path) -> bool:
+    """Return whether a name only got a prefix or suffix, as all references to it did."""
+    source, built = field.new_source, field.new_built
+    is_name = str(path[-1]).lower().endswith("name")
+    return is_name and isinstance(source, str) and isinstance(built, str) and source in built
+
+
+def _tree(resources: Iterable[Manifest]) -> Tree:
+    """Group resources by file. The suffix keeps JSON files and generated resources readable."""
+    files = defaultdict(list)
+    for resource in resources:
+        files[f"{resource.file}.yaml"].append(resource.text.removeprefix("---\n"))
+    return MemoryTree(
+        {path: "\n---\n".join(texts).encode(errors="replace") for path, texts in files.items()}
+    )

@@ -1,0 +1,168 @@
+"""Collect the files that a kustomize build reads, and find reasons not to run it."""
+
+from __future__ import annotations
+
+import os
+import posixpath
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from functools import lru_cache
+from typing import Any, Final
+
+from pkgupdate import profiles
+from pkgupdate.builds.usage import Reader, RepositoryFile
+from pkgupdate.document.encoding import lenient_text
+from pkgupdate.package.checks.context import split
+from pkgupdate.package.model.file_types import KUSTOMIZATIONS
+from pkgupdate.package.model.sources import below, path_in
+from pkgupdate.references.fields import get
+from pkgupdate.references.files import joined
+from pkgupdate.regex import regex
+
+_REMOTE: Final = regex(r"(?i)\s*(?:[a-z][\w+.-]*:(?://|:)|[\w.-]+@[\w.-]+[:/]|github\.com[:/])")
+"""The addresses that kustomize downloads or clones: URLs, scp syntax and bare GitHub paths."""
+_MAX_LINKS: Final = 40
+_ONLY_LISTS: Final = {"apiVersion", "kind", "metadata", "resources", "bases"}
+
+
+@dataclass
+class BuildInputs:
+    """Everything that the kustomization in `folder` reads. Paths start at the repository's top.
+
+    folders: of all kustomizations involved; empty if `folder` has none.
+    named: every referenced path, even if it is missing.
+    resources: the files that are listed as resources, as opposed to patches and configuration.
+    secrets: the files that a `secretGenerator` reads.
+    obstacle: why the build must not run.
+    is_unrestricted: a kustomization reads a file outside its folder, as Flux allows.
+    """
+
+    folder: str
+    files: dict[str, RepositoryFile] = field(default_factory=dict)
+    folders: set[str] = field(default_factory=set)
+    named: set[str] = field(default_factory=set)
+    resources: set[str] = field(default_factory=set)
+    secrets: set[str] = field(default_factory=set)
+    obstacle: str = ""
+    is_unrestricted: bool = False
+    is_component: bool = False
+    kustomization: str = ""
+
+    @property
+    def configuration(self) -> set[str]:
+        """The kustomizations, patches and other files that are not resources."""
+        return self.files.keys() - self.resources
+
+
+def inputs_of(folder: str, read: Reader) -> BuildInputs:
+    """Follow the references of the kustomization in a folder."""
+    collector = _Collector(BuildInputs(folder), read)
+    collector.add_folder(folder, None)
+    return collector.inputs
+
+
+class _Collector:
+    """Walks kustomizations. `user` is the folder for which a plugin's configuration is loaded."""
+
+    def __init__(self, inputs: BuildInputs, read: Reader) -> None:
+        self.inputs, self._read = inputs, read
+        self._seen: set[tuple[str, str | None]] = set()
+
+    def add_folder(self, folder: str, user: str | None) -> None:
+        if (folder, user) in self._seen:
+            return
+        self._seen.add((folder, user))
+        for path in (path_in(folder, name) for name in KUSTOMIZATIONS):
+            if (text := self._add_file(self._resolved(path))) is None:
+                continue
+            self.inputs.folders.add(folder)
+            for data in _documents(text):
+                if folder == self.inputs.folder:
+                    self.inputs.is_component = get(data, "kind") == "Component"
+                if user is not None and data.keys() - _ONLY_LISTS:  # could compose an address
+                    self.inputs.obstacle = "generates the configuration of a plugin"
+                self._add_references(data, folder, user)
+            self.inputs.kustomization = path  # the outermost call comes last
+
+    def _add_references(self, data: Any, folder: str, user: str | None) -> None:
+        for keys, name in _references(data, ()):
+            is_plugin = keys[-1] in profiles.names("file_references", "plugin_field")
+            if is_plugin and "kind" in name and ("\n" in name or name.startswith("{")):
+                self._add_plugins(name, folder)
+            elif _REMOTE.match(name):
+                self.inputs.obstacle = "references a remote address"
+            elif "\n" not in name and not name.startswith("{"):  # otherwise an inline patch
+                self._add_path(keys, name, folder, folder if is_plugin else user)
+
+    def _add_path(self, keys: tuple[str, ...], name: str, folder: str, user: str | None) -> None:
+        path = self._resolved(joined(folder, name))
+        if path is None:
+            return
+        self.inputs.named.add(path)
+        if (text := self._add_file(path)) is None:
+            self.add_folder(path, user)
+            return
+        self.inputs.is_unrestricted |= not below(path, folder)
+        if user is not None:
+            self._add_plugins(text, user)
+        elif keys[-1] in profiles.names("file_references", "resource_field"):
+            self.inputs.resources.add(path)
+        elif "secretgenerator" in keys:
+            self.inputs.secrets.add(path)
+
+    def _add_plugins(self, text: str, folder: str) -> None:
+        if (text, folder) not in self._seen:
+            self._seen.add((text, folder))
+            for data in _documents(text):
+                self._add_references({str(get(data, "kind")): data}, folder, None)
+
+    def _add_file(self, path: str | None) -> str | None:
+        if not path or not (file := self._read(path)):
+            return None
+        self.inputs.files[path] = file
+        return lenient_text(file.content)
+
+    def _resolved(self, path: str) -> str | None:
+        """Follow and record the symlinks in a path. Return None if it leaves the repository."""
+        for _ in range(_MAX_LINKS):
+            steps = path.split("/")
+            if path.startswith("/") or steps[0] == ".." or ".git" in steps:
+                break
+            prefixes = ("/".join(steps[:count]) for count in range(1, len(steps) + 1))
+            link = next(((p, f) for p in prefixes if (f := self._read(p)) and f.is_link), None)
+            if link is None:
+                return path
+            self.inputs.files[link[0]] = link[1]
+            rest = path[len(link[0]) :]
+            path = joined(posixpath.dirname(link[0]), os.fsdecode(link[1].content) + rest)
+        self.inputs.obstacle = "references a path outside the repository"
+        return None
+
+
+@lru_cache(maxsize=1024)  # overlays share their bases, and most are the same in all versions
+def _documents(text: str) -> list[dict[str, Any]]:
+    return [m.data for m in split("", text) if isinstance(m.data, dict)]
+
+
+def _references(data: Any, keys: tuple[str, ...]) -> Iterator[tuple[tuple[str, ...], str]]:
+    """Yield each path with the keys that lead to it, in lower case: kustomize ignores case."""
+    if isinstance(data, dict):
+        for key, value in data.items():
+            yield from _references(value, (*keys, str(key).lower()))
+    elif isinstance(data, list):
+        for item in data:
+            yield from _references(item, keys)
+    elif isinstance(data, str) and keys[-1] in _fields() and _data_fields().isdisjoint(keys):
+        has_key = keys[-1] in profiles.names("file_references", "keyed_field")
+        yield keys, data.split("=", 1)[-1] if has_key and not _REMOTE.match(data) else data
+
+
+@lru_cache(maxsize=1)
+def _fields() -> set[str]:
+    tables = (profiles.names("file_references", table) for table in ("field", "build_field"))
+    return {name.lower() for names in tables for name in names}
+
+
+@lru_cache(maxsize=1)
+def _data_fields() -> set[str]:
+    return {name.lower() for name in profiles.names("file_references", "data_field")}

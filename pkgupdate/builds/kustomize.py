@@ -1,0 +1,125 @@
+"""Run kustomize on a temporary copy of a build's inputs. Plugins, exec and Helm stay disabled."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+import time
+from base64 import b64encode
+from collections.abc import Sequence
+from functools import lru_cache
+from pathlib import Path
+from typing import Final, NamedTuple
+
+from pkgupdate.builds.inputs import BuildInputs
+from pkgupdate.builds.usage import RepositoryFile
+from pkgupdate.document.encoding import lenient_text
+from pkgupdate.printable import clean
+from pkgupdate.regex import regex
+from pkgupdate.secrets import Mask
+
+SECONDS_PER_BUILD: Final = 60
+SECONDS_IN_TOTAL: Final = 300
+_MAX_MESSAGE: Final = 500
+_COPY: Final = "repository"
+_ENVIRONMENT: Final = {"GIT_ALLOW_PROTOCOL": "none", "KUBERC": "off"}
+"""No clone can start, and kubectl's preferences cannot add flags such as `--enable-helm`."""
+_WRAPPED: Final = regex(r"(?s).*(?:recursed accumulation of path '[^']*'|Error|error): ")
+_NEEDS_MORE: Final = regex(r"--enable-helm|external plugins disabled")
+_WORD: Final = regex(r"""[^\s"',=:\[\]{}]{4,}""")
+
+
+class BuildSkipped(Exception):
+    """The build did not run to its end. The argument says why."""
+
+
+class BuildOutput(NamedTuple):
+    """The built resources as YAML, or kustomize's message if the build failed."""
+
+    text: str = ""
+    error: str = ""
+
+    @property
+    def needs_plugins(self) -> bool:
+        """Whether the build failed because Helm or plugins are disabled."""
+        return bool(_NEEDS_MORE.search(self.error))
+
+
+class Builder:
+    """The installed kustomize. `command` is empty if there is none."""
+
+    def __init__(self) -> None:
+        commands = (("kustomize", "build"), ("kubectl", "kustomize"))
+        found = ((path, verb) for name, verb in commands if (path := shutil.which(name)))
+        self.command: tuple[str, ...] = next(found, ())
+        self._deadline = time.monotonic() + SECONDS_IN_TOTAL
+
+    def build(self, inputs: BuildInputs, *, is_unrestricted: bool) -> BuildOutput:
+        """Build a kustomization. Raises BuildSkipped."""
+        if inputs.obstacle:
+            raise BuildSkipped(inputs.obstacle)
+        if time.monotonic() > self._deadline:
+            raise BuildSkipped(f"the limit of {SECONDS_IN_TOTAL} seconds for all builds is reached")
+        options = ("--load-restrictor=LoadRestrictionsNone",) if is_unrestricted else ()
+        try:
+            output = _run((*self.command, *options), inputs.folder, tuple(inputs.files.items()))
+        except subprocess.TimeoutExpired:
+            raise BuildSkipped(f"takes more than {SECONDS_PER_BUILD} seconds") from None
+        except OSError as error:
+            raise BuildSkipped(f"cannot be run: {error.strerror}") from error
+        return BuildOutput(error=_message(output.error, inputs)) if output.error else output
+
+
+@lru_cache(maxsize=128)  # prompts, reviews and walks plan the same files repeatedly
+def _run(
+    command: Sequence[str], folder: str, files: Sequence[tuple[str, RepositoryFile]]
+) -> BuildOutput:
+    with tempfile.TemporaryDirectory(prefix="pkgupdate-") as name:
+        scratch = Path(name).resolve()
+        for path, file in sorted(files, key=lambda pair: pair[1].is_link):
+            target = scratch / _COPY / path
+            target.parent.mkdir(parents=True, exist_ok=True)
+            if file.is_link:
+                target.symlink_to(os.fsdecode(file.content))
+            else:
+                target.write_bytes(file.content)
+        # A wrapper makes kustomize name each resource's file, and leaves the user's files alone.
+        wrapper = {"resources": [f"../{_COPY}/{folder}"], "buildMetadata": ["originAnnotations"]}
+        (scratch / "wrapper").mkdir()
+        (scratch / "wrapper/kustomization.yaml").write_text(json.dumps(wrapper))
+        done = subprocess.run(
+            [*command, scratch / "wrapper"],
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            timeout=SECONDS_PER_BUILD,
+            env=os.environ | _ENVIRONMENT,
+        )
+    if not done.returncode:
+        return BuildOutput(done.stdout.decode(errors="replace"))
+    error = re.sub(
+        rf"(?:{re.escape(str(scratch))}|\.\.)/{_COPY}/?", "", done.stderr.decode(errors="replace")
+    )
+    return BuildOutput(error=error.strip() or f"exit code {done.returncode}")
+
+
+def origin_path(annotated: str) -> str:
+    """Convert the path in an origin annotation to a path in the repository."""
+    return annotated.removeprefix(f"../{_COPY}/")
+
+
+def _message(error: str, inputs: BuildInputs) -> str:
+    """Return the innermost cause on one line. Kustomize quotes its input, so secrets are masked."""
+    secrets: set[str] = set()
+    for path, file in inputs.files.items():
+        text = lenient_text(file.content)
+        shown = "" if path in inputs.secrets else Mask().text(text)
+        if shown != text:
+            secrets |= set(_WORD.findall(text)) - set(_WORD.findall(shown))
+    secrets |= {b64encode(word.encode(errors="replace")).decode() for word in secrets}
+    cause = error[found.end() :] if (found := _WRAPPED.match(error)) else error
+    message = " ".join(clean(cause, [word for word in secrets if word in cause]).split())
+    return message if len(message) <= _MAX_MESSAGE else f"{message[:150]} … {message[-340:]}"

@@ -1,0 +1,45 @@
+"""The result of one build, as reports show it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Final, NamedTuple
+
+from pkgupdate.printable import printable
+
+_WORDS: Final = {
+    "changed": "builds",
+    "unchanged": "builds, with the same output",
+    "failed": "fails after the update",
+    "broken": "fails, and did not build before the update",
+    "skipped": "skipped",
+}
+
+
+class Build(NamedTuple):
+    """One kustomization.
+
+    path: its folder, from the top of the repository.
+    status: `changed`, `unchanged`, `failed`, `broken` (before the update too) or `skipped`.
+    message: the number of changed resources, kustomize's error, or the reason for skipping.
+    """
+
+    path: str
+    status: str
+    message: str = ""
+
+    @property
+    def text(self) -> str:
+        """The line in a report. The error of a failed build is in its warning."""
+        detail = f" ({self.message})" if self.message and self.status != "failed" else ""
+        return printable(f"{self.path}: {_WORDS.get(self.status, self.status)}{detail}")
+
+
+def net_builds(steps: Iterable[Iterable[Build]]) -> tuple[Build, ...]:
+    """Return each kustomization's last result in a walk. A later step does not hide a change."""
+    found: dict[str, Build] = {}
+    for build in (build for step in steps for build in step):
+        earlier = found.get(build.path, build)
+        is_kept = (earlier.status, build.status) in (("changed", "unchanged"), ("failed", "broken"))
+        found[build.path] = earlier if is_kept else build
+    return tuple(sorted(found.values()))

@@ -1,0 +1,111 @@
+"""Match the resources of a build with their sources, and with another version of the build."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Sequence
+from functools import lru_cache
+from typing import Final
+
+from pkgupdate.builds.inputs import BuildInputs
+from pkgupdate.builds.kustomize import origin_path
+from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.stream import Part, Stream
+from pkgupdate.package.checks.context import split
+from pkgupdate.package.checks.resources import is_deployed
+from pkgupdate.package.model.identity import identity_of_part
+from pkgupdate.references.index import Manifest
+from pkgupdate.regex import regex
+
+GENERATED: Final = ""
+"""The `file` of a resource that a generator made."""
+_ORIGIN: Final = regex(r"(?m)^    config\.kubernetes\.io/origin: \|\n((?:      .*\n)+)")
+_PATH: Final = regex(r"(?m)^ {6}path: ['\"]?(.*?)['\"]?$")
+_NO_ANNOTATIONS: Final = regex(r"(?m)^  annotations:\n(?!    )")
+_HASH: Final = regex(r"-[2456789bcdfghkmt]{10}$")
+"""The suffix of a generated name, in the alphabet of kustomize's hasher."""
+
+
+def built_resources(output: str) -> list[Manifest]:
+    """Split kustomize's output. The `file` of each resource is the file that it came from."""
+    return [_built_resource(part.text.removeprefix("---\n")) for part in Stream(output).parts]
+
+
+@lru_cache(maxsize=4096)  # most resources are the same in several builds, and are parsed once
+def _built_resource(text: str) -> Manifest:
+    origin = _ORIGIN.search(text)
+    path = _PATH.search(origin[1]) if origin else None
+    text = _NO_ANNOTATIONS.sub("", _ORIGIN.sub("", text))
+    part = Part(text, origin_path(path[1]) if path else GENERATED, 1)
+    return Manifest(part, identity_of_part(part))
+
+
+def source_resources(inputs: BuildInputs) -> list[Manifest]:
+    """Return the resources that a build reads, as they are written in the files."""
+    paths = sorted(inputs.resources)
+    return [m for path in paths for m in resources_in(path, inputs.files[path].content)]
+
+
+@lru_cache(maxsize=4096)
+def resources_in(path: str, content: bytes) -> list[Manifest]:
+    """Return the resources in a file that are meant for a cluster."""
+    return list(filter(is_deployed, split(path, lenient_text(content))))
+
+
+def _stem(resource: Manifest) -> str:
+    return _HASH.sub("", resource.name) if resource.file == GENERATED else resource.name
+
+
+_KEYS: Final[Sequence[Callable[[Manifest], object]]] = (
+    lambda m: (m.file, m.namespace, _stem(m)),
+    lambda m: (m.namespace, _stem(m)),
+    lambda m: (m.file, _stem(m)),
+    _stem,
+    lambda m: m.file,
+    lambda m: None,
+)
+
+
+def predecessors(before: Iterable[Manifest], after: Iterable[Manifest]) -> dict[Manifest, Manifest]:
+    """Map resources to their earlier versions.
+
+    Heuristic: among the unmatched resources of a kind, a unique name, else a unique file, else
+    being the only one left identifies a resource. A rename is what disables most patches.
+    """
+    found: dict[Manifest, Manifest] = {}
+    sides = [list(before), list(after)]
+    for key in _KEYS:
+        groups: dict[object, tuple[list[Manifest], list[Manifest]]] = defaultdict(lambda: ([], []))
+        for number, side in enumerate(sides):
+            for resource in side:
+                groups[resource.kind, key(resource)][number].append(resource)
+        found |= {new[0]: old[0] for old, new in groups.values() if len(old) == len(new) == 1}
+        matched = set(found.values())
+        sides = [[m for m in sides[0] if m not in matched], [m for m in sides[1] if m not in found]]
+    return found
+
+
+class Layers:
+    """What a kustomization starts from: the builds of its bases, nearest first, then the files."""
+
+    def __init__(self, layers: Iterable[Sequence[Manifest]]) -> None:
+        self._by_file: dict[tuple[str, str], list[tuple[int, Manifest]]] = defaultdict(list)
+        for depth, layer in enumerate(layers):
+            for resource in layer:
+                self._by_file[resource.kind, resource.file].append((depth, resource))
+
+    @property
+    def nearest(self) -> list[Manifest]:
+        """Each resource in the first layer that has resources of its kind and file."""
+        return [m for found in self._by_file.values() for depth, m in found if depth == found[0][0]]
+
+    def source_of(self, built: Manifest) -> Manifest | None:
+        """Return the nearest input of a resource, whose name may have got a prefix or suffix."""
+        candidates = self._by_file.get((built.kind, built.file), [])
+        named = [(depth, m) for depth, m in candidates if _stem(m) in _stem(built)]
+        if not named:  # a patch renamed it
+            is_unique = len({depth for depth, _ in candidates}) == len(candidates)
+            return candidates[0][1] if candidates and is_unique and built.file else None
+        return max(
+            named, key=lambda c: (len(_stem(c[1])), -c[0], c[1].namespace == built.namespace)
+        )[1]

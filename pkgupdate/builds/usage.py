@@ -1,0 +1,110 @@
+"""Find the kustomizations that may use a package, without parsing any of them.
+
+Every update runs this module, so it imports little and starts at most one process.
+"""
+
+from __future__ import annotations
+
+import os
+import posixpath
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import cache
+from pathlib import Path
+from typing import Final, NamedTuple
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.sources import below, path_in
+from pkgupdate.package.tree import DiskTree, FileKind, Tree
+from pkgupdate.references.files import joined
+from pkgupdate.regex import regex
+
+_LINK: Final = regex(r"\x00120000 \w+ \d\t([^\x00]+)")
+_KUSTOMIZATION: Final = regex(r"ustomization(?:\.ya?ml)?\x00")
+
+
+class RepositoryFile(NamedTuple):
+    """A file's content, or a symlink's target."""
+
+    content: bytes
+    is_link: bool = False
+
+
+Reader = Callable[[str], RepositoryFile | None]
+"""One version of a repository. Returns the file at a path from the top, or None."""
+
+
+def disk_reader(top: Path) -> Reader:
+    """Read a work tree, including ignored files such as the input of a `secretGenerator`."""
+    disk = DiskTree(top)
+
+    @cache
+    def read(path: str) -> RepositoryFile | None:
+        try:
+            return RepositoryFile(disk.read(path), Path(disk.full_path(path)).is_symlink())
+        except (OSError, ValueError, PkgUpdateError):
+            return None
+
+    return read
+
+
+def with_tree(outer: Reader, directory: str, tree: Tree) -> Reader:
+    """Replace a directory of a repository with a tree."""
+
+    @cache
+    def read(path: str) -> RepositoryFile | None:
+        if not below(path, directory):
+            return outer(path)
+        inner = path.removeprefix(path_in(directory, ""))
+        entry = tree.entries.get(inner)
+        if entry is None or entry.kind is FileKind.SUBMODULE:
+            return None
+        return RepositoryFile(tree.read(inner), entry.kind is FileKind.LINK)
+
+    return read
+
+
+def listed_in(listing: bytes) -> list[str]:
+    """Return the kustomizations and symlinks in the output of `git ls-files -z --stage`."""
+    text = "\0" + os.fsdecode(listing)
+    ends = (found.end() - 1 for found in _KUSTOMIZATION.finditer(text))
+    paths = (text[text.rfind("\0", 0, end) + 1 : end].rpartition("\t")[2] for end in ends)
+    return [*filter(is_kustomization, paths), *_LINK.findall(text)]
+
+
+def possible_users(package: str, paths: Iterable[str], versions: Sequence[Reader]) -> list[str]:
+    """Return the folders of the kustomizations in the package, and of those that may reach it.
+
+    paths: the repository's kustomizations and symlinks.
+    """
+    texts: dict[str, bytes] = {}
+    links: dict[str, str] = {}
+    for path in paths:
+        folder = posixpath.dirname(path)
+        for file in filter(None, (read(path) for read in versions)):
+            if file.is_link:
+                links[path] = joined(folder, os.fsdecode(file.content))
+            if is_kustomization(path):
+                texts[folder] = texts.get(folder, b"") + file.content
+    found: set[str] = set()
+    pending = [package]
+    while pending:
+        target = pending.pop()
+        users = _mentioning(target, texts)
+        aliases = [p for p, to in links.items() if below(f"{to}/", target) or below(target, to)]
+        texts = {folder: text for folder, text in texts.items() if folder not in users}
+        links = {path: to for path, to in links.items() if path not in aliases}
+        found |= users
+        pending += (*users, *aliases)
+    return sorted(found)
+
+
+def _mentioning(target: str, texts: Mapping[str, bytes]) -> set[str]:
+    """Return the folders whose kustomization has every name that a path to `target` needs."""
+    steps = target.split("/") if target else []
+    needed = [("/".join(steps[: n + 1]) + "/", os.fsencode(step)) for n, step in enumerate(steps)]
+    return {
+        folder
+        for folder, text in texts.items()
+        if all(name in text or f"{folder}/".startswith(prefix) for prefix, name in needed)
+    }

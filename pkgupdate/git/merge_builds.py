@@ -1,0 +1,56 @@
+"""Build the kustomizations that a Git merge affects, before and after it."""
+
+from __future__ import annotations
+
+from functools import cache
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pkgupdate.builds.usage import Reader, RepositoryFile, disk_reader, possible_users, with_tree
+from pkgupdate.git.merge_state import GitTree, MergeState
+from pkgupdate.git.process import Git
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.tree import FileKind, blob_id
+from pkgupdate.settings.config import Config
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.check import BuildReport
+
+
+def check_merged_builds(
+    root: Path, state: MergeState, package: str, config: Config, known: list[MergeWarning]
+) -> BuildReport | None:
+    """Compare the builds of HEAD and of the index. Return None if nothing uses the package."""
+    disk = disk_reader(root)
+    entries = {**state.ours.entries, **state.index.entries}
+
+    def reader(tree: GitTree) -> Reader:
+        """Prefer the work tree, since every blob costs a process. Only it has ignored files."""
+
+        @cache
+        def read(path: str) -> RepositoryFile | None:
+            entry, file = tree.entries.get(path), disk(path)
+            if entry is None or entry.kind is FileKind.SUBMODULE:
+                return None if path in entries else file
+            if file and blob_id(file.content, len(entry.oid)) == entry.oid:
+                return file
+            content = Git(root).read_blobs([entry.oid])[entry.oid]
+            return RepositoryFile(content, entry.kind is FileKind.LINK)
+
+        return read
+
+    before, after = reader(state.ours), reader(state.index)
+    paths = (
+        p for p, entry in entries.items() if is_kustomization(p) or entry.kind is FileKind.LINK
+    )
+    if not (folders := possible_users(package, paths, (before, after))):
+        return None
+    from pkgupdate.builds.check import RepositoryUpdate, check_builds
+
+    files = state.ours.below(package)
+    merged = state.index.below(package).entries
+    changed = [path for path, entry in merged.items() if files.entries.get(path) != entry]
+    original = with_tree(before, package, state.base.below(package))
+    update = RepositoryUpdate(package, original, before, after, files, changed)
+    return check_builds(update, folders, config.policy(), known, is_enabled=config["build"])

@@ -1,0 +1,90 @@
+"""Report local functions that select or replace something that upstream renamed or removed."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator
+from typing import Any, Final
+
+from pkgupdate import profiles
+from pkgupdate.kptfile import is_kptfile
+from pkgupdate.merge.decisions import Place
+from pkgupdate.package.checks.context import CheckContext, Finding, split
+from pkgupdate.package.checks.resources import is_deployed
+from pkgupdate.package.model.sources import below
+from pkgupdate.paths import Path
+from pkgupdate.references.fields import get, select, values
+from pkgupdate.references.files import joined
+from pkgupdate.references.index import Manifest, ReferenceIndex, labels_at
+from pkgupdate.references.mentions import mentions
+from pkgupdate.regex import regex
+
+_ITEM_NAME: Final = regex(r"\[\w+=([\w.-]+)\]")
+"""The name of a list item in a field path, such as `containers.[name=web].image`."""
+
+
+def unmatched_functions(ctx: CheckContext) -> Iterator[Finding]:
+    """Report selectors and searched values that matched before the update and no longer do."""
+    for kptfile in sorted(filter(is_kptfile, ctx.result.paths)):
+        folder = posixpath.dirname(kptfile)
+        for file, data in _pipeline_documents(ctx, kptfile):
+            for at, selector in _matches(data, "selector"):
+                if _selects(ctx.before, folder, selector) and not _selects(
+                    ctx.result, folder, selector
+                ):
+                    what = " ".join(map(str, values(selector, "kind", "name"))) or "resource"
+                    yield Finding(Place(file), f"matches no {what} after this update", at)
+            for at, text in _matches(data, "searched"):
+                for name in _ITEM_NAME.findall(str(text)) or [str(text)]:
+                    if _is_dropped(ctx, folder, name):
+                        message = f"looks for `{name}`, which upstream renamed or removed"
+                        yield Finding(Place(file), message, at)
+
+
+def _pipeline_documents(ctx: CheckContext, kptfile: str) -> Iterator[tuple[str, Any]]:
+    """Yield a Kptfile and the function configs that it references."""
+    for manifest in split(kptfile, ctx.result.text(kptfile))[:1]:
+        yield kptfile, manifest.data
+        for name in dict.fromkeys(map(str, values(manifest.data, "pipeline.*.*.configPath"))):
+            path = joined(posixpath.dirname(kptfile), name)
+            yield from ((path, config.data) for config in ctx.result.documents(path))
+
+
+def _matches(data: Any, field: str) -> Iterator[tuple[Path, Any]]:
+    for row in profiles.rows("functions", "target"):
+        for at, owner in select(data, row.get("at", "")):
+            if row.get("image", "") in str(get(owner, "image")):
+                yield from (found for p in row.get(field, ()) for found in select(owner, p, at))
+
+
+def _selects(index: ReferenceIndex, folder: str, selector: Any) -> bool:
+    return any(below(m.file, folder) and _is_selected(m, selector) for m in index.manifests)
+
+
+def _is_selected(resource: Manifest, selector: Any) -> bool:
+    """Compare identifiers and labels. Earlier functions may set the namespace, so it is ignored."""
+    own = {"kind": resource.kind, "name": resource.name, "group": resource.group}
+    if not resource.kind or any(get(selector, k) not in (None, "", v) for k, v in own.items()):
+        return False
+    if wanted := get(selector, "apiVersion") or get(selector, "version"):
+        version = str(get(resource.data, "apiVersion"))
+        if wanted not in (version, version.rpartition("/")[2]):
+            return False
+    return all(
+        labels <= labels_at(resource.data, f"metadata.{field}")
+        for field in ("labels", "annotations")
+        if (labels := labels_at(selector, field))
+    )
+
+
+def _is_dropped(ctx: CheckContext, folder: str, name: str) -> bool:
+    """Return whether upstream's resources no longer mention a name. Local ones may be rendered."""
+    original, upstream, result = (
+        (m for m in side.manifests if below(m.file, folder) and is_deployed(m))
+        for side in (ctx.original, ctx.upstream, ctx.result)
+    )
+    return (
+        not any(mentions(m.text, name) for m in upstream)
+        and any(mentions(m.text, name) for m in original)
+        and not any(mentions(m.text, name) for m in result if m.kind != "ApplyReplacements")
+    )

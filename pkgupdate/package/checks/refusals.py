@@ -1,0 +1,66 @@
+"""Report resources that a current cluster refuses, whatever their fields hold."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from typing import Final
+
+from pkgupdate import profiles
+from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split
+from pkgupdate.references.fields import get
+from pkgupdate.references.index import Manifest
+from pkgupdate.regex import regex
+
+MAX_ANNOTATIONS: Final = 262_144
+"""The bytes that all annotations may have. Client-side apply stores the whole object in one."""
+_LAYOUT: Final = regex(r"\n *(?:#.*)?")
+_API_VERSION: Final = regex(r"""(?m)^\W*apiVersion["']?: *["']?([\w./]+beta\d)""")
+
+
+def removed_apis(ctx: CheckContext) -> Iterator[Finding]:
+    """Report resources that are added with, or switched to, an API version that was removed."""
+    for old, new in ctx.resources.written:
+        version = _API_VERSION.search(new.text) if new.is_built_in else None
+        if not version or (old and version[1] in _API_VERSION.findall(old.text)):
+            continue
+        for row in profiles.rows("removed_apis", "removed"):
+            kinds = row["versions"].get(version[1], ())
+            if new.kind in kinds and not any(
+                m.kind == new.kind and version[1] in m.text for m in ctx.resources.removed
+            ):
+                message = f"Kubernetes {row['release']} removed {new.kind} from {version[1]}"
+                yield Finding(place_of(new), message, ("apiVersion",))
+
+
+def oversized_resources(ctx: CheckContext) -> Iterator[Finding]:
+    """Report the first resources that need server-side apply. Later ones are no news."""
+    paths = [c.path for c in ctx.changes if c.path.endswith((".yaml", ".yml", ".json"))]
+    large = [p for p in paths if _may_exceed(ctx.full_text(p)) and not ctx.is_ignored(p)]
+    before = (m for p in paths if large for m in _oversized(p, ctx.sources.local.text(p) or ""))
+    if not any(before):
+        for resource in (m for path in large for m in _oversized(path, ctx.full_text(path))):
+            message = f"exceeds the {MAX_ANNOTATIONS:,} bytes that client-side apply can record"
+            yield Finding(place_of(resource), message)
+
+
+def _may_exceed(text: str) -> bool:
+    return len(text) > MAX_ANNOTATIONS * 0.6  # quotes and escapes make JSON longer than YAML
+
+
+def _oversized(path: str, text: str) -> Iterator[Manifest]:
+    for resource in split(path, text) if _may_exceed(text) else ():
+        if not resource.name or "ServerSideApply=true" in resource.text:
+            continue
+        # Parsing is slow, so the text without comments and indentation decides the clear cases.
+        words = _LAYOUT.sub(" ", resource.text) if _may_exceed(resource.text) else ""
+        is_certain = len(words) > MAX_ANNOTATIONS * 1.2
+        if is_certain or (_may_exceed(words) and _recorded_size(resource) > MAX_ANNOTATIONS):
+            yield resource
+
+
+def _recorded_size(resource: Manifest) -> int:
+    """Return the size of the annotations after `kubectl apply`. Go escapes `<`, `>` and `&`."""
+    text = json.dumps(resource.data, separators=(",", ":"), ensure_ascii=False)
+    own = len(str(get(resource.data, "metadata.annotations") or ""))
+    return len(text.encode(errors="replace")) + 5 * sum(map(text.count, "<>&")) + own

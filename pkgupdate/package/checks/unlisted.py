@@ -1,0 +1,89 @@
+"""Report files that are in the package but will not be built."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterable, Iterator, Set
+from typing import Final
+
+from pkgupdate.merge.decisions import Place
+from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations
+from pkgupdate.package.checks.resources import is_deployed
+from pkgupdate.package.model.file_types import Route, is_kustomization, route_of
+from pkgupdate.package.model.sources import ancestors
+from pkgupdate.references.files import files_named_in
+from pkgupdate.references.index import ReferenceIndex
+
+NOT_LISTED: Final = "no local kustomization lists the new file {}, so it is not built"
+
+
+def listed_by(index: ReferenceIndex) -> set[str]:
+    """Return the paths that the kustomizations of an index reference."""
+    return {name for p in kustomizations(index).paths for name in files_named_in(p, index.text(p))}
+
+
+def newly_unlisted(ctx: CheckContext) -> set[str]:
+    """Return the paths that a kustomization lists before the update, and none does after it."""
+    dropped = listed_by(ctx.local.only(ctx.changed)) - listed_by(ctx.result.only(ctx.changed))
+    return dropped and dropped - listed_by(ctx.result)
+
+
+def unlisted_files(ctx: CheckContext) -> Iterator[Finding]:
+    """Report files that exist only locally and that no kustomization lists after the update."""
+    unlisted = newly_unlisted(ctx)
+    for path in sorted(ctx.local.paths & ctx.result.paths - ctx.upstream.paths):
+        if path in unlisted or (is_kustomization(path) and path.rpartition("/")[0] in unlisted):
+            yield Finding(
+                Place(path), "no kustomization lists this file after the update, so it is not built"
+            )
+
+
+def unlisted_additions(ctx: CheckContext) -> Iterator[Finding]:
+    """Report upstream's new files that kustomizations of the fork do not list."""
+    own = kustomizations(ctx.result).paths - ctx.upstream.paths
+    if not own:
+        return
+    listed, upstreams = listed_by(ctx.result.only(own)), listed_by(ctx.upstream)
+    managed = {posixpath.dirname(path) for path in kustomizations(ctx.upstream).paths}
+    added = [
+        path
+        for path in sorted(ctx.result.paths - ctx.local.paths - listed)
+        if (folder := posixpath.dirname(path)) not in listed and _is_manifest(ctx, path)
+        if path in upstreams or folder not in managed  # otherwise upstream omits it too
+    ]
+    for path in never_listed(added, ctx.local.paths, listed):
+        yield Finding(Place(path), NOT_LISTED.format(path))
+
+
+def left_out_by_upstream(ctx: CheckContext) -> Iterator[Finding]:
+    """Report local manifests in a folder that gets its first kustomization from upstream."""
+    old, new = (
+        {posixpath.dirname(path) for path in kustomizations(side).paths}
+        for side in (ctx.local, ctx.result)
+    )
+    own = ctx.local.paths & ctx.result.paths - ctx.original.paths - ctx.upstream.paths
+    paths = {path for path in own if posixpath.dirname(path) in new - old}
+    listed = listed_by(ctx.result) if paths else set()
+    for path in never_listed(sorted(paths - listed), ctx.original.paths, listed):
+        if _is_manifest(ctx, path):
+            yield Finding(Place(path), "upstream's new kustomization does not list this file")
+
+
+def _is_manifest(ctx: CheckContext, path: str) -> bool:
+    documents = () if is_kustomization(path) or ctx.is_ignored(path) else ctx.result.documents(path)
+    return any(is_deployed(m) and m.group != "pkgupdate.dev" for m in documents)
+
+
+def never_listed(added: Iterable[str], existing: Iterable[str], listed: Set[str]) -> Iterator[str]:
+    """Yield the new files that were meant to be listed.
+
+    Heuristic: at least half of the YAML files are listed in the nearest folder that has any.
+    """
+    by_folder: dict[str, list[bool]] = {}
+    for path in existing:
+        if route_of(path) is Route.RESOURCES and not is_kustomization(path):
+            by_folder.setdefault(posixpath.dirname(path), []).append(path in listed)
+    for path in added:
+        siblings = next((by_folder[f] for f in (*ancestors(path), "") if f in by_folder), [False])
+        if 2 * sum(siblings) >= len(siblings):
+            yield path

@@ -1,0 +1,78 @@
+"""Add the checks that need more than the merged files to a plan: builds and a trial render."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+from typing import TYPE_CHECKING, NamedTuple
+
+from pkgupdate.builds.usage import disk_reader, listed_in, possible_users, with_tree
+from pkgupdate.kptfile import is_kptfile
+from pkgupdate.merge.warnings import MergeWarning, under_policy
+from pkgupdate.package.model.file_types import is_kustomization
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.planning.trees import changed_tree
+from pkgupdate.repository import find_repository, place_in_repository
+
+if TYPE_CHECKING:
+    from pkgupdate.builds.check import BuildReport
+    from pkgupdate.package.changes import FileChange
+    from pkgupdate.package.tree import Tree
+    from pkgupdate.planning.checkout import Checkout
+    from pkgupdate.planning.update_options import UpdateOptions
+
+
+class PlannedFiles(NamedTuple):
+    """A package before an update, the changes to it, and the warnings about them so far.
+
+    originals: upstream's previous version of each merged package, by directory, parents first.
+    """
+
+    before: Tree
+    changes: list[FileChange]
+    originals: Mapping[str, Tree]
+    warnings: list[MergeWarning]
+
+
+def check_deployment(
+    root: Path, checkout: Checkout, planned: PlannedFiles, options: UpdateOptions
+) -> BuildReport | None:
+    """Build the kustomizations that use the package. Return None if there are none."""
+    package, repository = place_in_repository(root), find_repository(root)
+    changed = [change.path for change in planned.changes]
+    own = filter(is_kustomization, (*planned.before.entries, *changed))
+    paths = {*listed_in(checkout.repository_listing()), *(path_in(package, p) for p in own)}
+    if not paths:
+        return None
+    disk = disk_reader(repository[0] if repository else root)
+    before = with_tree(disk, package, planned.before)
+    after = with_tree(disk, package, changed_tree(planned.before, planned.changes))
+    if not (folders := possible_users(package, paths, (before, after))):
+        return None
+    from pkgupdate.builds.check import RepositoryUpdate, check_builds
+
+    original = before
+    for directory, tree in planned.originals.items():
+        original = with_tree(original, path_in(package, directory).rstrip("/"), tree)
+    update = RepositoryUpdate(package, original, before, after, planned.before, changed)
+    return check_builds(
+        update, folders, options.policy, planned.warnings, is_enabled=bool(options.build)
+    )
+
+
+def render_warnings(
+    tree: Tree, changes: list[FileChange], warnings: list[MergeWarning], options: UpdateOptions
+) -> list[MergeWarning]:
+    """Report additions to a rendered package that its built-in functions would change."""
+    if options.render or not any(
+        b"mutators" in tree.read(path) for path in filter(is_kptfile, tree.entries)
+    ):
+        return []
+    from pkgupdate.functions.trial import unrendered_additions
+
+    known = {warning.file for warning in warnings if warning.check == "render-pending"}
+    after = changed_tree(tree, changes)
+    paths = unrendered_additions(tree, after, [c for c in changes if c.path not in known])
+    message = "the package's functions have not yet run on upstream's additions; use --render"
+    found = (MergeWarning("render-pending", path, "", (), message) for path in paths)
+    return under_policy(found, options.policy)

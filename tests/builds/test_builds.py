@@ -1,0 +1,322 @@
+"""Updates of a package that kustomizations use."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from pkgupdate.builds import check, kustomize
+from tests.support.conda_programs import program
+from tests.support.upstream_repo import git
+
+WEB = """apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: web
+  namespace: shop
+spec:
+  replicas: 1
+  selector:
+    matchLabels: {app: web}
+  template:
+    metadata:
+      labels: {app: web}
+    spec:
+      containers:
+      - name: web
+        image: example.com/web:1
+        args: [serve, URL]
+"""
+ROLE = """apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: reader
+rules:
+- {apiGroups: [""], resources: [pods], verbs: [get]}
+- {apiGroups: [""], resources: [secrets], verbs: [get]}
+"""
+ACCOUNT = "apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: web\n  namespace: shop\n"
+FILES = {"web.yaml": WEB, "role.yaml": ROLE, "account.yaml": ACCOUNT}
+LISTING = "resources: [web.yaml, role.yaml, account.yaml]\n"
+BASE = FILES | {"kustomization.yaml": LISTING}
+RENAMED = {"web.yaml": WEB.replace("name: web\n  namespace", "name: front\n  namespace")}
+NEW_TAG = {"web.yaml": WEB.replace("web:1", "web:2")}
+NEW_RULE = {
+    "role.yaml": ROLE.replace(
+        "rules:\n", 'rules:\n- {apiGroups: [""], resources: [nodes], verbs: [get]}\n'
+    )
+}
+IMAGE = "spec.template.spec.containers[name=web].image"
+MIRROR = "images: [{name: example.com/web, newName: mirror.test/web}]\n"
+SCALED = "replicas: [{name: web, count: 3}]\n"
+
+
+def overlay(text="", folder="prod", base="../base"):
+    return {f"{folder}/kustomization.yaml": f"resources: [{base}]\n{text}"}
+
+
+def patch(kind, name, *operations):
+    entry = {"target": {"kind": kind, "name": name}, "patch": json.dumps(operations)}
+    return f"patches: [{json.dumps(entry)}]\n"
+
+
+WITHOUT_SECRETS = patch("ClusterRole", "reader", {"op": "remove", "path": "/rules/1"})
+
+
+def statuses(report):
+    return {build["path"]: build["status"] for build in report["builds"]}
+
+
+def test_broken_overlay_stops_the_update(site):
+    site.prepare(BASE, RENAMED, overlay(SCALED))
+    ((name, file, _, message),) = site.warnings()
+    assert (name, file) == ("build-failed", "../prod/kustomization.yaml")
+    assert message.startswith("the build of prod now fails: resource with name web does not")
+    assert statuses(site.report()) == {"base": "changed", "prod": "failed"}
+    done = site.run("update", "base@v2", "--fail-on-warning")
+    assert (done.code, git(site.use.path, "status", "--porcelain")) == (3, "")
+    assert "build prod: fails after the update" in done.out
+    sarif = site.run("update", "base@v2", "--dry-run", "--format=sarif").out
+    assert '"prod/kustomization.yaml"' in sarif
+
+
+def test_overlay_that_was_already_broken_does_not_warn(site):
+    site.prepare(BASE, NEW_TAG, overlay(base="../base, missing.yaml"))
+    report = site.report()
+    assert (report["warnings"], statuses(report)["prod"]) == ([], "broken")
+
+
+def test_indirect_users_are_built_and_a_finding_appears_once(site):
+    local = overlay(WITHOUT_SECRETS) | overlay("namePrefix: eu-\n", "sites/eu", "../../prod")
+    site.prepare(BASE, NEW_RULE, local | overlay("", "other/base", "../../elsewhere/base"))
+    assert set(statuses(site.report())) == {"base", "prod", "sites/eu"}
+    assert site.warnings() == [
+        ("stale-override", "role.yaml", "rules[1]", "the build of prod now removes this"),
+        ("stale-override", "role.yaml", "rules[2]", "the build of prod no longer removes this"),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("upstream", "text", "path"),
+    [
+        ({"web.yaml": WEB.replace("example.com", "example.org")}, MIRROR, IMAGE),
+        (
+            {"kustomization.yaml": LISTING + MIRROR.replace("mirror.test", "example.org")},
+            MIRROR + "namePrefix: prod-\n",
+            IMAGE,
+        ),
+        (
+            RENAMED,
+            patch("Deployment", "web", {"op": "add", "path": "/spec/paused", "value": True}),
+            "spec.paused",
+        ),
+        (
+            {"web.yaml": WEB.replace("serve,", "serve, -v,")},
+            patch(
+                "Deployment",
+                "web",
+                {"op": "replace", "path": "/spec/template/spec/containers/0/args/1", "value": "x"},
+            ),
+            "spec.template.spec.containers[name=web].args[2]",
+        ),
+        (
+            RENAMED,
+            "patches:\n- target: {kind: Deployment, name: web}\n"
+            "  patch: '{$patch: delete, kind: Deployment, metadata: {name: web}}'\n",
+            "",
+        ),
+    ],
+    ids=["image", "image-of-base", "target", "argument", "deletion"],
+)
+def test_lost_override(site, upstream, text, path):
+    site.prepare(BASE, upstream, overlay(text))
+    assert ("stale-override", "web.yaml", path) in [w[:3] for w in site.warnings()]
+
+
+def test_working_overrides_do_not_warn(site):
+    generator = "configMapGenerator: [{name: settings, literals: [a=%s]}]\n"
+    site.prepare(
+        BASE | {"kustomization.yaml": LISTING + generator % 1},
+        NEW_TAG | NEW_RULE | {"kustomization.yaml": LISTING + generator % 2},
+        overlay(MIRROR + SCALED + "namespace: prod\nnameSuffix: -eu\n"),
+    )
+    report = site.report()
+    assert (report["warnings"], report["notes"]) == ([], [])
+    assert report["builds"][1]["message"] == "3 resources changed"
+
+
+@pytest.mark.parametrize("edit", ["", "commonAnnotations: {team: a}\n"])
+def test_upstream_may_drop_its_own_override(site, edit):
+    site.prepare(
+        BASE | {"kustomization.yaml": SCALED + LISTING},
+        {"kustomization.yaml": LISTING},
+        overlay() | {"base/kustomization.yaml": SCALED + LISTING + edit},
+    )
+    assert site.warnings() == []
+
+
+def test_build_replaces_the_prediction_from_the_files(site):
+    site.prepare(BASE, NEW_RULE, {"base/kustomization.yaml": LISTING + WITHOUT_SECRETS})
+    assert [w[:2] for w in site.warnings("--no-build")] == [
+        ("stale-override", "kustomization.yaml")
+    ]
+    assert [w[:2] for w in site.warnings()] == [("stale-override", "role.yaml")]
+
+
+@pytest.mark.parametrize("original", [FILES, BASE], ids=["new", "edited"])
+def test_kustomization_that_hides_a_local_edit(site, original):
+    local = {f"base/{name}": text.replace("shop", "mine") for name, text in FILES.items()}
+    site.prepare(original, {"kustomization.yaml": f"namespace: shop\n{LISTING}"}, local)
+    found = {w[1:3] for w in site.warnings() if w[0] == "stale-override"}
+    assert found == {(file, "metadata.namespace") for file in ("web.yaml", "account.yaml")}
+
+
+def test_hidden_upstream_change_is_a_note(site):
+    site.prepare(BASE, NEW_TAG, overlay("images: [{name: example.com/web, newTag: pinned}]\n"))
+    report = site.report()
+    assert (report["warnings"], statuses(report)["prod"]) == ([], "unchanged")
+    assert report["notes"] == [f"prod hides upstream's change to apps/Deployment/shop/web {IMAGE}"]
+
+
+def test_checks_run_on_built_resources_and_report_once(site):
+    job = (
+        "apiVersion: v1\nkind: Pod\nmetadata: {name: job, namespace: shop}\n"
+        "spec: {serviceAccount: web}\n"
+    )
+    upstream = {
+        "account.yaml": ACCOUNT.replace("web", "front"),
+        "web.yaml": WEB.replace("app: web", "app: front"),
+    }
+    local = overlay(base="../base, job.yaml") | overlay("namePrefix: eu-\n", "eu", "../prod")
+    site.prepare(BASE, upstream, local | {"prod/job.yaml": job})
+    assert [w[:3] for w in site.warnings() if w[1] != "../prod/job.yaml" or "dangl" in w[0]] == [
+        ("immutable-field", "web.yaml", "spec.selector"),
+        ("dangling-reference", "../prod/job.yaml", "spec.serviceAccount"),
+    ]
+
+
+def test_overlay_that_lists_files_misses_a_new_one(site):
+    listed = ", ".join(f"../base/{name}" for name in FILES)
+    site.prepare(FILES, NEW_TAG | {"new.yaml": ACCOUNT.replace("web", "new")}, overlay(base=listed))
+    assert statuses(site.report()) == {"prod": "changed"}
+    assert [w[:2] for w in site.warnings()] == [("unlisted-file", "new.yaml")]
+
+
+def test_custom_resource_of_an_overlay_meets_the_new_crd(site):
+    from tests.package.checks.test_crds import crd, database
+
+    site.prepare(
+        BASE | {"crd.yaml": crd("{size: {type: integer}}")},
+        {"crd.yaml": crd("{size: {type: integer, minimum: 2}}")},
+        overlay(base="../base, db.yaml") | {"prod/db.yaml": database("{size: 1}")},
+    )
+    assert [w[:3] for w in site.warnings()] == [
+        ("schema-violation", "../prod/db.yaml", "spec.size")
+    ]
+
+
+def test_symlinks_and_ignored_inputs_are_followed(site):
+    site.prepare(BASE, RENAMED, {".gitignore": "*.env\n", "prod/a.env": "a=b\n"})
+    Path("vendor").symlink_to("base")
+    site.use.commit(
+        overlay(SCALED + "secretGenerator: [{name: s, envs: [a.env]}]\n", base="../vendor")
+    )
+    assert statuses(site.report())["prod"] == "failed"
+
+
+PLUGIN = "{apiVersion: builtin, kind: PatchTransformer, metadata: {name: p}, path: '%s'}"
+REMOTE = "https://example.invalid/a.yaml"
+
+
+@pytest.mark.parametrize(
+    ("text", "reason"),
+    [
+        (f"components: ['{REMOTE}']", "remote"),
+        ("Components: [github.com/example/invalid]", "remote"),
+        ("bases: ['git@example.invalid:a/b']", "remote"),
+        (f"configMapGenerator: [{{name: a, files: ['key={REMOTE}?a=b']}}]", "remote"),
+        (f"transformers: [{json.dumps(PLUGIN % REMOTE)}]", "remote"),
+        ("transformers: [plugin.yaml]", "remote"),
+        ("components: [../../outside]", "outside the repository"),
+    ],
+)
+def test_build_that_leaves_the_repository_never_starts(site, monkeypatch, text, reason):
+    site.prepare(BASE, NEW_TAG, overlay(f"{text}\n") | {"prod/plugin.yaml": PLUGIN % REMOTE})
+    started = []
+    monkeypatch.setattr(
+        kustomize,
+        "_run",
+        lambda _, folder, files: started.append(folder) or kustomize.BuildOutput(),
+    )
+    report = site.report()
+    assert (set(started), statuses(report)["prod"]) == ({"base"}, "skipped")
+    (note,) = report["notes"]
+    assert note.startswith("builds were skipped: prod (") and reason in note
+
+
+def test_helm_stays_disabled(site):
+    site.prepare(BASE, NEW_TAG, overlay("helmCharts: [{name: local}]\n"))
+    assert site.report()["notes"] == ["builds were skipped: prod (needs Helm or a plugin)"]
+
+
+def test_secrets_stay_out_of_messages(site):
+    generator = "secretGenerator: [{name: s, literals: [key=hunter22, %s]}]\n"
+    site.prepare(
+        BASE | {"kustomization.yaml": LISTING + generator % "a=b"},
+        {"kustomization.yaml": LISTING + generator % "swordfish"},
+        {},
+    )
+    done = site.run("update", "base@v2", "--dry-run", "--format=json")
+    assert "invalid literal source" in done.out
+    assert "hunter22" not in done.out and "swordfish" not in done.out
+
+
+def test_limits(site, monkeypatch):
+    site.prepare(BASE, NEW_TAG, overlay() | overlay(folder="test"))
+    monkeypatch.setattr(check, "MAX_BUILDS", 2)
+    assert site.report()["notes"] == [
+        "builds were skipped: test (the limit of 2 builds is reached)"
+    ]
+    kustomize._run.cache_clear()
+    monkeypatch.setattr(kustomize, "SECONDS_PER_BUILD", 0)
+    assert set(statuses(site.report()).values()) == {"skipped"}
+
+
+def test_without_a_builder_one_note_says_so(site, programs):
+    site.prepare(BASE, RENAMED, overlay(SCALED))
+    assert site.report("--no-build")["notes"] == ["builds were skipped: `build` is off"]
+    (programs / "kustomize").unlink()
+    report = site.report()
+    assert (report["builds"], report["warnings"]) == ([], [])
+    assert report["notes"] == ["builds were skipped: neither kustomize nor kubectl is on PATH"]
+
+
+def test_kubectl_is_the_fallback(site, programs):
+    site.prepare(BASE, RENAMED, overlay(SCALED))
+    (programs / "kustomize").unlink()
+    (programs / "kubectl").symlink_to(program("kubectl"))
+    assert statuses(site.report()) == {"base": "changed", "prod": "failed"}
+
+
+def test_unused_package_has_no_builds_and_no_note(site):
+    site.prepare(FILES, NEW_TAG, overlay(base="../other"))
+    report = site.report()
+    assert (report["builds"], report["notes"]) == ([], [])
+
+
+def test_stored_plans_and_walks_have_the_builds(site):
+    site.prepare(BASE, RENAMED, overlay(SCALED))
+    assert statuses(site.report("--walk"))["prod"] == "failed"
+    assert site.run("plan", "base@v2").code == 0
+    for form in ("text", "markdown", "html"):
+        assert "prod: fails after the update" in site.run("plan", "show", f"--format={form}").out
+
+
+def test_hook_builds_a_git_merge(site):
+    site.prepare(BASE, RENAMED, {})
+    git(site.use.path, "switch", "-qc", "update")
+    assert site.run("update", "base@v2", "--commit").code == 0
+    git(site.use.path, "switch", "-q", "main")
+    site.use.commit(overlay(SCALED))
+    git(site.use.path, "merge", "-q", "--no-commit", "update")
+    assert "the build of prod now fails" in site.run("hook", "run", "pre-merge-commit").out

@@ -1,0 +1,102 @@
+"""Resources that a cluster refuses after the update."""
+
+import pytest
+
+from tests.package.checks.test_deployment import warned
+
+
+def crd(properties, more="", version="v1"):
+    return f"""apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: databases.example.com
+spec:
+  group: example.com
+  names: {{kind: Database, plural: databases}}
+  scope: Namespaced
+  versions:
+  - name: {version}
+    served: true
+    storage: true
+    schema:
+      openAPIV3Schema:
+        description: A database,
+          on two lines.
+        type: object
+        properties:
+          spec: {{type: object, properties: {properties}{more}}}
+"""
+
+
+def database(spec):
+    return f"apiVersion: example.com/v1\nkind: Database\nmetadata:\n  name: own\nspec: {spec}\n"
+
+
+OLD = crd("{size: {type: integer}, mode: {type: string}, tls: {type: boolean}}")
+SIZE = "{size: {type: integer}, mode: {type: string}}"
+SCHEMA_CASES = [
+    (crd("{size: {type: integer}}"), "{size: 1, mode: a}", "spec.mode: the CRD has no such field"),
+    (crd("{mode: {type: string, enum: [b]}}"), "{mode: a}", "spec.mode: the CRD refuses this"),
+    (crd("{mode: {type: string, pattern: '^b'}}"), "{mode: a}", "(pattern: ^b)"),
+    (crd("{size: {type: string}}"), "{size: 1}", "(type: string)"),
+    (crd(SIZE, ", required: [size]"), "{mode: a}", "'size' is a required property"),
+    (crd(SIZE, ", required: [size]"), "{size: null}", "'size' is a required property"),
+    (crd("{size: {type: integer, default: 1}}", ", required: [size]"), "{}", ""),
+    (crd("{size: {type: integer, nullable: true}}", ", required: [size]"), "{size: null}", ""),
+    (crd("{size: {x-kubernetes-int-or-string: true}}"), "{size: 1}", ""),
+    (crd("{}", ", x-kubernetes-preserve-unknown-fields: true"), "{mode: a}", ""),
+    (crd("{mode: {type: string, pattern: '^[[:alpha:]]$'}}"), "{mode: a}", ""),
+    (crd(SIZE), "{size: 1}", ""),
+]
+"""A new CRD, a spec that the old one accepts, and the warning. tests/cluster confirms each."""
+
+
+def after(new, spec):
+    return warned({"crd.yaml": OLD}, {"crd.yaml": new}, {"crd.yaml": OLD, "a.yaml": database(spec)})
+
+
+@pytest.mark.parametrize(("new", "spec", "words"), SCHEMA_CASES, ids=range(len(SCHEMA_CASES)))
+def test_narrowed_schema(new, spec, words):
+    found = after(new, spec)
+    assert [w.startswith("schema-violation") and words in w for w in found] == [True] * bool(words)
+
+
+def test_old_violations_are_not_reported():
+    assert after(crd(SIZE), "{size: large, colour: red}") == []
+
+
+def test_values_are_read_as_kubernetes_reads_them():
+    assert after(crd("{tls: {type: boolean, enum: [true]}}"), "{<<: {tls: yes}}") == []
+
+
+def test_version_that_is_no_longer_served():
+    assert "does not serve example.com/v1" in after(crd(SIZE, version="v2"), "{}")[-1]
+
+
+def test_locally_narrowed_crd_refuses_an_upstream_field():
+    original = {"crd.yaml": OLD, "a.yaml": database("{size: 1}")}
+    upstream = original | {"a.yaml": database("{size: 1, tls: true}")}
+    (warning,) = warned(original, upstream, original | {"crd.yaml": crd(SIZE)})
+    assert "spec.tls: the CRD has no such field" in warning
+
+
+BUDGET = "apiVersion: policy/v1beta1\nkind: PodDisruptionBudget\nmetadata:\n  name: web\n"
+
+
+def test_removed_api_is_reported_when_it_is_added():
+    (warning,) = warned({"a.yaml": OLD}, {"a.yaml": OLD, "b.yaml": BUDGET})
+    assert "Kubernetes 1.25 removed PodDisruptionBudget from policy/v1beta1" in warning
+    assert warned(BUDGET, BUDGET + "spec: {minAvailable: 1}\n") == []
+
+
+def padded(size):
+    return OLD.replace("on two lines.", "x" * size)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "count"), [(1, 261_000, 0), (261_000, 262_000, 1), (262_000, 400_000, 0)]
+)
+def test_crd_that_outgrows_client_side_apply(old, new, count):
+    assert [w.split()[0] for w in warned(padded(old), padded(new))] == [
+        "too-large-to-apply"
+    ] * count

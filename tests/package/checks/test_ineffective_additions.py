@@ -1,0 +1,84 @@
+"""Additions and local functions that have no effect after the update."""
+
+import pytest
+
+from tests.package.checks.test_deployment import of, pod, warned
+from tests.support.upstream_repo import kptfile
+
+WEB = of(
+    "Deployment", body="  labels: {tier: web}\nspec: {containers: [{name: app, image: a/web}]}"
+)
+FILES = {"web.yaml": WEB, "service.yaml": of("Service")}
+NEW = {"new.yaml": of("ServiceAccount")}
+
+
+def listing(*names):
+    return {"kustomization.yaml": f"resources: [{', '.join(names)}]\n"}
+
+
+@pytest.mark.parametrize("path", ["new.yaml", "rbac/new.yaml"])
+def test_new_file_that_the_local_kustomization_lacks(path):
+    (warning,) = warned(FILES, FILES | {path: NEW["new.yaml"]}, FILES | listing(*FILES))
+    assert warning.startswith("unlisted-file no local kustomization lists")
+
+
+def test_new_file_in_a_folder_that_is_not_built():
+    original = FILES | {"examples/a.yaml": of("Pod")}
+    upstream = original | {"examples/b.yaml": of("Secret")}
+    assert warned(original, upstream, original | listing(*FILES)) == []
+
+
+def test_first_kustomization_omits_a_local_file():
+    (warning,) = warned(FILES, FILES | listing(*FILES), FILES | NEW)
+    assert "upstream's new kustomization does not list" in warning
+
+
+def pipeline(entry):
+    return {"Kptfile": kptfile("a", more=f"pipeline:\n  mutators:\n  - {entry}\n")}
+
+
+def replacing(target):
+    config = of("ApplyReplacements", "r", f"replacements: [{{targets: [{target}]}}]")
+    return pipeline("{image: apply-replacements:v0.1.1, configPath: r.yaml}") | {"r.yaml": config}
+
+
+@pytest.mark.parametrize(
+    ("local", "old", "new"),
+    [
+        (pipeline("{image: f, selectors: [{name: web, kind: Deployment}]}"), "e: web", "e: shop"),
+        (pipeline("{image: f, exclude: [{labels: {tier: web}}]}"), "tier: web", "tier: shop"),
+        (pipeline("{image: set-image, configMap: {name: a/web}}"), "a/web", "b/web"),
+        (pipeline("{image: search-replace, configMap: {by-value: a/web}}"), "a/web", "b/web"),
+        (replacing("{select: {kind: Deployment, name: web}}"), "e: web", "e: shop"),
+        (replacing("{fieldPaths: ['spec.containers.[name=app].image']}"), "e: app", "e: main"),
+    ],
+)
+def test_function_that_no_longer_matches(local, old, new):
+    original = FILES | {"Kptfile": kptfile("a")}
+    (warning,) = warned(original, original | {"web.yaml": WEB.replace(old, new)}, FILES | local)
+    assert warning.startswith("stale-override")
+    assert warned(original, original | {"web.yaml": WEB + "status: {}\n"}, FILES | local) == []
+
+
+def test_deprecated_service_account_field():
+    own = {"own.yaml": pod("serviceAccount: web")}
+    (warning,) = warned(FILES | NEW, FILES, FILES | NEW | own)
+    assert "references ServiceAccount `web`" in warning
+
+
+@pytest.mark.parametrize(
+    "addition",
+    [
+        "args: [--watch-namespace=shop]",
+        "args: ['--namespaces=other,shop']",
+        "args:\n  - --namespace\n  - shop",
+        "env:\n  - name: WATCH_NAMESPACE\n    value: shop",
+        "url: http://db.shop.svc:80",
+    ],
+)
+def test_old_namespace_inside_a_new_value(addition):
+    original = of("Pod", body="  namespace: shop\nspec:\n  a: b")
+    found = warned(original, f"{original}  {addition}\n", original.replace("shop", "mine"))
+    assert [w for w in found if w.startswith("stale-namespace")] == [
+        "stale-namespace Pod/mine/web: references namespace `shop`, which is `mine` locally"
+    ]
