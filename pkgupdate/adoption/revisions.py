@@ -13,7 +13,7 @@ from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.moves import MAX_MOVES, former_name, trail
 from pkgupdate.upstream.refs import package_versions
 from pkgupdate.upstream.repository import Upstream
-from pkgupdate.upstream.versions import Version
+from pkgupdate.upstream.versions import Version, compare
 
 _IMAGE_TAG = re.compile(rb"(?:image:.*:|(?:newTag|\btag): *\W?)v?(\d+(?:\.\d+)+)(-[\w.]+)?")
 
@@ -123,6 +123,11 @@ class Releases:
         """Return the revisions that a named release contains."""
         found = (each for each in revisions if self.named and self.of(each))
         return [each for each in found if self.of(each)[0][0] in self.named]
+
+    def is_earlier(self, one: Revision, other: Revision) -> bool:
+        """Return whether both revisions are released, and the first in a lower version."""
+        first, second = self.of(one), self.of(other)
+        return bool(first and second) and compare(first[0][0], second[0][0]) < 0
 
     @cached_property
     def _by_content(self) -> dict[tuple[str, ...], list[tuple[Version, str]]]:

@@ -16,7 +16,6 @@ from pkgupdate.adoption.revisions import Releases, Revision
 from pkgupdate.adoption.scoring import Documents, Scorer, copied_files
 from pkgupdate.package.tree import blob_id
 from pkgupdate.upstream.repository import Upstream
-from pkgupdate.upstream.versions import compare
 
 MAX_EXHAUSTIVE_FILES: Final = 3000
 MAX_EXHAUSTIVE_BYTES: Final = 40 << 20
@@ -105,8 +104,13 @@ class BaseSearch:
             if parsed.explained(self._read(best[:1], parses=True)[best[0]]) >= needed:
                 scorer, versions = parsed, self._read(best, parses=True)
         best.sort(key=lambda revision: order(revision, scorer))
-        if releases:
-            best = self._named_first(best, named, releases, scorer, versions)
+        for index in (index for index, revision in enumerate(best) if revision in named):
+            assert releases
+            if not index or self._is_copied_release(
+                best[index], best[:index], releases, scorer, versions
+            ):
+                best.insert(0, best.pop(index))
+                break
         base = versions[best[0]]
         ranked = [Ranked(best[0], scorer.explained(base))] + [
             Ranked(r, scorer.explained(versions[r]), str(scorer.contrast(versions[r], base)))
@@ -114,40 +118,34 @@ class BaseSearch:
         ]
         return Ranking(ranked, files, scorer.matches_by_name(base, SAME_NAMES))
 
-    def _named_first(
+    def _is_copied_release(
         self,
-        best: list[Revision],
-        named: Collection[Revision],
+        release: Revision,
+        closer: Sequence[Revision],
         releases: Releases,
         scorer: Scorer,
         versions: Mapping[Revision, Documents],
-    ) -> list[Revision]:
-        """Prefer a release that the copy names to a slightly closer revision.
+    ) -> bool:
+        """Return whether a release that the copy names beats the revisions that are closer.
 
-        A local edit can resemble a change that upstream made later. Exception: only the image was
-        raised. Then an earlier release is closer, or the copy has lines that the release dropped.
+        It does if it is nearly as close, since a local edit can resemble another upstream commit.
+        Exception: only the image was raised. Then an earlier release is closer, or the release
+        changed lines that the copy still has.
         """
-
-        def is_earlier_release(one: Revision, other: Revision) -> bool:
-            tags = releases.of(one)
-            return bool(tags) and compare(tags[0][0], releases.of(other)[0][0]) < 0
-
-        for release in (each for each in best if each in named):
-            if release is best[0]:
-                break
-            contrast = partial(scorer.contrast, versions[release])
-            closer = best[: best.index(release)]
-            earlier = [each for each in closer if is_earlier_release(each, release)]
-            if self._upstream.merge_base(best[0].commit, release.commit) == best[0].commit:
-                dropped = contrast(versions[best[0]]).stale
-            else:
-                dropped = 0
-            is_raised = dropped or any(
-                c.stale or c.disadvantage > 0 for c in (contrast(versions[r]) for r in earlier)
-            )
-            if not is_raised and contrast(versions[best[0]]).disadvantage <= CLOSE_LINES:
-                return [release, *(each for each in best if each is not release)]
-        return best
+        contrast, best = partial(scorer.contrast, versions[release]), closer[0]
+        if contrast(versions[best]).disadvantage > CLOSE_LINES:
+            return False
+        for other in closer:
+            if releases.is_earlier(other, release):
+                found = contrast(versions[other])
+                if found.stale or found.disadvantage > 0:
+                    return False
+        if self._upstream.merge_base(best.commit, release.commit) != best.commit:
+            return True
+        # A resource that only the earlier commit has, such as a Namespace, may be the user's own.
+        keys = {d.key for documents in versions[release].values() for d in documents}
+        shared = {name: [d for d in each if d.key in keys] for name, each in versions[best].items()}
+        return not contrast(shared).stale
 
     def copied_from(self, revision: Revision) -> list[CopiedFile]:
         """Determine which files of a folder's revision were copied."""

@@ -80,12 +80,16 @@ def _only_in(ctx: CheckContext, side: str) -> list[Resource]:
     return [r for m in ctx.merged if m.unit.count(None) == 2 and (r := getattr(m.unit, side))]
 
 
+def new_resources(ctx: CheckContext, is_local: bool) -> list[Resource]:
+    """Return the resources that one side added."""
+    new = _only_in(ctx, "local" if is_local else "upstream")
+    return [*new, *(ctx.finder.added_locally() if is_local else ctx.finder.added_upstream())]
+
+
 def _added(ctx: CheckContext, is_local: bool) -> _Groups:
     """Group one side's new resources by name and by file; non-KRM YAML goes under `()`."""
-    new = _only_in(ctx, "local" if is_local else "upstream")
-    new += ctx.finder.added_locally() if is_local else ctx.finder.added_upstream()
     found: _Groups = defaultdict(list)
-    for resource in new:
+    for resource in new_resources(ctx, is_local):
         if resource.identity:
             found[resource.identity[2:]].append(resource)
             found[resource.path].append(resource)

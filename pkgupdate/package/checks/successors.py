@@ -1,0 +1,106 @@
+"""Warn about the resources that take over from one whose changes they do not have.
+
+One side replaced a resource, by one of another kind or by several, while the other side edited it.
+The collision is reported at the old resource; these warnings are at the new ones.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence, Set
+from functools import cache, partial
+from typing import Final
+
+from pkgupdate.document.values import MISSING
+from pkgupdate.matching.scores import Feature
+from pkgupdate.merge.decisions import Decision, Place, Rule
+from pkgupdate.merge.match.same_item import shares_words
+from pkgupdate.package.checks.context import CheckContext, Finding
+from pkgupdate.package.checks.possible_renames import MAX_PAIRS, new_resources
+from pkgupdate.package.load.resource import Resource
+from pkgupdate.package.similarity import string_features, value_features
+from pkgupdate.paths import format_path
+
+MIN_SHARED: Final = 3
+"""Heuristic: a successor has at least this many of the old resource's strings."""
+MIN_SHARE: Final = 0.6
+MIN_SHARE_IF_RELATED: Final = 0.25
+"""The share of a successor's strings that the old resource had, and that for related names."""
+_LOCATION: Final = ((), ("",), ("metadata",))
+
+
+def superseded(ctx: CheckContext) -> Iterator[Finding]:
+    """Name each successor of a resource, or of a part of one, that the other side edited."""
+    added = cache(partial(new_resources, ctx))
+    conflicts = [
+        (old, decision)
+        for merged in ctx.merged
+        if (old := merged.unit.original) and old.is_named
+        for decision in merged.decisions
+        if decision.rule is Rule.DELETE_EDIT
+        or (decision.rule is Rule.EDIT_DELETE and not decision.path)
+    ]
+    for old, decision in conflicts:
+        is_local = decision.rule is Rule.EDIT_DELETE
+        candidates = [
+            new
+            for new in added(is_local)
+            if new.is_named and new.identity != old.identity
+            if not ctx.finder.configure_different_packages(old, new, is_local=is_local)
+        ]
+        if len(candidates) * len(conflicts) <= MAX_PAIRS:
+            for new in _successors(old, decision, candidates):
+                yield _finding(new, decision, is_local)
+
+
+def _successors(
+    old: Resource, decision: Decision, candidates: Sequence[Resource]
+) -> list[Resource]:
+    if not decision.path:
+        return [new for new in candidates if _succeeds(old, new)]
+    # A part that moved keeps its field names, but not necessarily its position.
+    part = _by_field(string_features(value_features(decision.original)))
+    return [
+        new
+        for new in candidates
+        if _kind(new) == _kind(old)
+        if len(part & _by_field(_body(new))) >= max(MIN_SHARED, MIN_SHARE * len(part))
+    ]
+
+
+def _succeeds(old: Resource, new: Resource) -> bool:
+    """Heuristic: a workload of the same name, or a resource made mostly of the old one's strings.
+
+    Another kind needs a name that contains the other name.
+    """
+    assert old.identity and new.identity
+    names = old.identity.name, new.identity.name
+    before, after = _body(old), _body(new)
+    if names[0] == names[1] and all(any("containers" in p for p, _ in s) for s in (before, after)):
+        return True
+    if _kind(old) != _kind(new) and not shares_words(*names):
+        return False
+    is_related = not set(names[0].split("-")).isdisjoint(names[1].split("-"))
+    share = MIN_SHARE_IF_RELATED if is_related else MIN_SHARE
+    return len(before & after) >= max(MIN_SHARED, share * len(after))
+
+
+def _finding(new: Resource, decision: Decision, is_local: bool) -> Finding:
+    old = decision.resource + (f" {format_path(decision.path)}" if decision.path else "")
+    message = f"may replace {old}, but lacks {'upstream' if is_local else 'local'} changes to it"
+    hint = "If it does, repeat the changes here."
+    if decision.result is not MISSING:
+        message += "; the old one is kept, so both will be deployed"
+        hint = "If it does, repeat the changes here and delete the old one."
+    return Finding(Place(new.path, str(new.identity)), message, hint=hint)
+
+
+def _body(resource: Resource) -> Set[Feature]:
+    return {feature for feature in resource.strings if feature[0][:1] not in _LOCATION}
+
+
+def _by_field(features: Set[Feature]) -> Set[Feature]:
+    return {(path[-1:], text) for path, text in features}
+
+
+def _kind(resource: Resource) -> str:
+    return resource.identity.kind if resource.identity else ""
