@@ -10,12 +10,9 @@ import yaml
 import pkgupdate
 from pkgupdate.upstream.address import parse_address
 from tests.cli.test_schemas import checked
+from tests.support.adoption import resource
 from tests.support.example import git
 from tests.support.forks import config_map
-
-
-def resource(name, **data):
-    return config_map(name, **{f"{name}{n}": f"text{n}" for n in range(12)} | data)
 
 
 def bundle(step, **data):

@@ -1,0 +1,137 @@
+"""Choosing the base and the path of a copy."""
+
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+import yaml
+
+import pkgupdate
+from pkgupdate.operations.adopt import adopt_package
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.upstream.address import parse_address
+from tests.support.adoption import annotations, resource
+from tests.support.example import git
+
+
+def app(tag, **data):
+    return resource("a", image=f"example.com/app:{tag}", **data)
+
+
+OWN = {f"own{n}": n for n in range(6)}
+
+
+def test_a_lower_score_is_accepted_if_names_match(fork):
+    fork.release({"a.yaml": resource("a")}, "v1")
+    fork.edit({"a.yaml": resource("a", **OWN)})
+    assert "explains only 73%" in fork.ok("adopt", "p", f"{fork.address}/a.yaml", "--dry-run")
+    fork.edit({"a.yaml": resource("a", **OWN).replace("name: a", "name: z")})
+    assert "base-not-found" in fork.run("adopt", "p", f"{fork.address}/a.yaml").err
+
+
+def test_a_variant_of_the_copied_file_is_refused(fork):
+    fork.release({"a.yaml": resource("a"), "large.yaml": resource("a", **OWN)}, "v1")
+    fork.edit({"a.yaml": resource("a", **OWN)})
+    assert "/p/large.yaml fits better" in fork.run("adopt", "p", f"{fork.address}/a.yaml").err
+
+
+def test_a_named_release_beats_a_slightly_closer_commit(fork):
+    fork.release({"a.yaml": app("v1.0.0", debug="on")}, "v1.0.0")
+    fork.release({"a.yaml": app("main")})
+    fork.edit({"a.yaml": app("v1.0.0")})
+    assert pkgupdate.adopt("p", fork.address).base.tag == "v1.0.0"
+
+
+@pytest.mark.parametrize("tags", [["v1.0.0"], []])
+def test_a_raised_image_does_not_move_the_base(fork, tags):
+    copied = fork.release({"a.yaml": app("v1.0.0", step="one")}, *tags)
+    fork.release({"a.yaml": app("v1.1.0", step="two")}, "v1.1.0")
+    fork.edit({"a.yaml": app("v1.1.0", step="one")})
+    assert pkgupdate.adopt("p", fork.address).base.commit == copied
+
+
+def test_candidates_say_how_they_differ(fork):
+    for text in (app("1"), app("2"), f"# note\n{app('1')}", app("1", more="x")):
+        fork.release({"a.yaml": text})
+    fork.edit({"a.yaml": app("1")})
+    assert [each.contrast for each in pkgupdate.adopt("p", fork.address).runners_up] == [
+        "other comments or layout",
+        "other images or versions",
+        "lines: adds 1",
+    ]
+
+
+@pytest.fixture
+def repository(fork):
+    variant = resource("a", **OWN)
+    fork.release(
+        {"deploy/a.yaml": resource("a"), "deploy/b.yaml": resource("b"), "x/a.yaml": variant}
+    )
+    git(fork.upstream, "tag", "v1")
+    return fork.address.removesuffix("/p")
+
+
+@pytest.mark.parametrize(("names", "path"), [("a", "/p/deploy/a.yaml"), ("ab", "/p/deploy")])
+def test_the_path_is_found_in_the_repository(fork, repository, names, path):
+    fork.edit({f"our-{name}.yaml": resource(name, edit="mine") for name in names})
+    report = json.loads(fork.ok("adopt", "p", repository, "--format", "json"))
+    assert (report["base"]["tag"], report["base"]["path"]) == ("v1", path)
+
+
+def test_equal_paths_are_listed(fork, repository):
+    fork.release({"y/b.yaml": resource("b")}, "v2")
+    fork.edit({"b.yaml": resource("b")})
+    error = fork.run("adopt", "p", repository).err
+    assert "/p/y/b.yaml" in error and "/p/deploy/b.yaml" in error
+
+
+def test_searching_a_repository_reports_progress(fork, repository):
+    fork.edit({"b.yaml": resource("b")})
+    lines = []
+    adopt_package(Path("p"), repository, UpdateOptions(progress=lines.append))
+    assert any(line.endswith("for the copy: file 3/3") for line in lines)
+
+
+@pytest.mark.parametrize(
+    ("url", "repo"),
+    [
+        ("github.com/o/r//d/e?ref=v1", "https://github.com/o/r"),
+        ("github.com/o/r/d/e?ref=v1", "https://github.com/o/r"),
+        (
+            "https://git.example.com/g/s/r//d/e/?timeout=9&version=v1",
+            "https://git.example.com/g/s/r",
+        ),
+        ("git::https://git.example.com/r.git//d/e?ref=v1", "https://git.example.com/r"),
+        ("git@git.example.com:o/r//d/e?ref=v1", "git@git.example.com:o/r"),
+        ("ssh://git@git.example.com/o/r.git//d/e?ref=v1", "ssh://git@git.example.com/o/r"),
+    ],
+)
+def test_kustomize_urls(url, repo):
+    assert parse_address(url) == (repo, "/d/e", "v1")
+
+
+@pytest.mark.parametrize(("address", "ref"), [("/tree/main/p", "v1"), (".git/p@main", "main")])
+def test_a_pasted_branch_url_pins_the_release(fork, monkeypatch, address, ref):
+    settings = {"COUNT": "1", "KEY_0": f"url.file://{fork.upstream}.insteadOf"}
+    for key, value in (settings | {"VALUE_0": "https://github.com/o/r"}).items():
+        monkeypatch.setenv(f"GIT_CONFIG_{key}", value)
+    monkeypatch.setenv("GIT_ALLOW_PROTOCOL", "file")
+    fork.release({"a.yaml": resource("a", step="one")}, "v1")
+    fork.release({"a.yaml": resource("a", step="two")})
+    fork.edit({"a.yaml": resource("a", step="one")})
+    shown = fork.ok("adopt", "p", f"https://github.com/o/r{address}")
+    assert ("pinned to v1" in shown) == (ref == "v1")
+    assert yaml.safe_load(fork.read("Kptfile"))["upstream"]["git"]["ref"] == ref
+
+
+def test_a_sha256_upstream_is_adopted_with_an_empty_cache(fork):
+    shutil.rmtree(fork.upstream)
+    git(fork.local, "init", "-q", "-b", "main", "--object-format=sha256", str(fork.upstream))
+    commit = fork.release({"a.yaml": resource("a", step="one")}, "v1")
+    fork.release({"a.yaml": None, "b.yaml": resource("a", step="two")}, "v2")
+    fork.edit({"a.yaml": resource("a", step="one")})
+    done = fork.run("adopt", "p", f"{fork.address}/a.yaml")
+    assert (done.code, done.err, annotations()["commit"]) == (0, "", commit)
+    fork.ok("update", "p@v2", "--allow-dirty")
+    assert "two" in fork.read("a.yaml")

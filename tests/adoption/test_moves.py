@@ -1,0 +1,134 @@
+"""Following a file or folder that upstream renamed."""
+
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+import yaml
+
+import pkgupdate
+from tests.support.adoption import annotations, resource
+from tests.support.example import git
+
+
+def files(folder, step):
+    return {f"{folder}/{name}.yaml": step and resource(name, step=step) for name in "ab"}
+
+
+@pytest.fixture
+def moved(fork):
+    """The folder is `old` up to v2, `mid` in no release, and `new` from v3."""
+    fork.release(files("old", "one"), "v1")
+    fork.release(files("old", "two"), "v2")
+    fork.release(files("old", None) | files("mid", "two"), message="first move")
+    fork.release(files("mid", None) | files("new", "two"))
+    fork.release(files("new", "three"), "v3", message="after the moves")
+    fork.edit({"a.yaml": resource("a", step="one", a0="mine"), "b.yaml": resource("b", step="one")})
+    return fork
+
+
+def directories():
+    kptfile = yaml.safe_load(Path("p/Kptfile").read_text())
+    if "upstream" not in kptfile:
+        return {annotations()["path"]}
+    return {kptfile[section]["git"]["directory"] for section in ("upstream", "upstreamLock")}
+
+
+@pytest.mark.parametrize("file", ["", "/a.yaml"])
+@pytest.mark.parametrize("folder", ["old", "new"])
+def test_commands_follow_the_path(moved, folder, file):
+    assert pkgupdate.adopt("p", f"{moved.address}/{folder}{file}").base.tag == "v1"
+    moved.edit({})
+    assert "4 commits" in moved.ok("outdated", "p")
+    assert "after the moves" in moved.ok("log", "p")
+    assert "three" in moved.ok("diff", "p@v3")
+    assert "three" in moved.ok("update", "p@v3", "--dry-run", "-o", "html")
+    assert f"moved /p/old{file} to /p/new{file}" in moved.ok("update", "p@latest", "--commit")
+    assert moved.read("a.yaml") == resource("a", step="three", a0="mine")
+    assert directories() == {f"/p/new{file}"}
+    moved.ok("update", "p@v2")
+    assert "two" in moved.read("a.yaml") and directories() == {f"/p/old{file}"}
+
+
+@pytest.mark.parametrize("walk", ["--walk", "--walk=tags", "--walk=all"])
+def test_a_walk_crosses_the_move(moved, walk):
+    moved.ok("adopt", "p", f"{moved.address}/old")
+    moved.edit({})
+    moved.ok("update", "p@v3", walk)
+    assert moved.read("a.yaml") == resource("a", step="three", a0="mine")
+
+
+def test_a_copy_may_be_newer_than_the_given_path(moved):
+    moved.edit({"a.yaml": resource("a", step="three")})
+    assert pkgupdate.adopt("p/a.yaml", f"{moved.address}/old/a.yaml").base.tag == "v3"
+
+
+def test_original_may_precede_the_move(moved):
+    moved.ok("adopt", "p", f"{moved.address}/new", "--original", "v1")
+    moved.edit({})
+    moved.ok("update", "p@v3", "--commit")
+    moved.ok("update", "p", "--original", "v1")
+    assert moved.read("a.yaml") == resource("a", step="three", a0="mine")
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not shutil.which("kpt"), reason="needs kpt")
+def test_kpt_follows_the_recorded_path(moved):
+    moved.ok("adopt", "p", f"{moved.address}/old")
+    moved.edit({})
+    moved.ok("update", "p@v3", "--commit")
+    moved.release(files("new", "four"), "v4")
+    subprocess.run(["kpt", "pkg", "update", "p@v4"], check=True, capture_output=True)
+    assert "four" in moved.read("a.yaml")
+
+
+def test_a_readme_that_stays_behind_does_not_hide_the_move(fork):
+    fork.release(files("old", "one"), "v1")
+    fork.release(files("old", None) | files("new", "two") | {"old/README.md": "moved\n"}, "v2")
+    fork.ok("get", f"{fork.address}/old@v1", "p")
+    fork.ok("update", "p@v2", "--allow-dirty")
+    assert "two" in fork.read("a.yaml")
+
+
+@pytest.fixture
+def single(fork):
+    fork.release({"app.yaml": resource("a", step="one"), "app-ha.yaml": resource("h")}, "v1")
+    fork.edit({"app.yaml": resource("a", step="mine")})
+    fork.ok("adopt", "p", f"{fork.address}/app.yaml")
+    fork.edit({})
+    return fork
+
+
+def test_an_ambiguous_move_lists_the_candidates(single):
+    variants = {f"{name}.yaml": resource("a", step=name) for name in ("red", "tan")}
+    single.release({"app.yaml": None} | variants, "v2")
+    error = single.run("update", "p@v2").err
+    assert "/p/tan.yaml (" in error and "--moved /p/app.yaml=/p/red.yaml" in error
+    assert (
+        "no file /p/typo.yaml" in single.run("update", "p@v2", "--moved=p/app.yaml=p/typo.yaml").err
+    )
+    single.ok("update", "p@v2", "--moved", "/p/app.yaml=/p/tan.yaml")
+    assert "tan" in single.read("app.yaml") and directories() == {"/p/tan.yaml"}
+    assert "tan" in single.ok("choose", "p")
+
+
+def test_the_successor_of_another_file_is_no_candidate(single):
+    same = resource("a", step="two")
+    removed = dict.fromkeys(["app.yaml", "app-ha.yaml"])
+    single.release(removed | {"new/app-ha.yaml": same, "new/plain.yaml": same}, "v2")
+    single.ok("update", "p@v2")
+    assert directories() == {"/p/new/plain.yaml"}
+
+
+def test_a_file_may_be_copied_first_and_removed_later(single):
+    single.release({"new/app.yaml": resource("a", step="one")})
+    single.release({"app.yaml": None}, "v2")
+    single.ok("update", "p@v2")
+    assert directories() == {"/p/new/app.yaml"}
+
+
+def test_a_deleted_path_has_no_successor(single):
+    single.release({"app.yaml": None, "other.yaml": "other: content\n"}, "v2")
+    assert "no file /p/app.yaml" in single.run("update", "p@v2").err
+    assert not git(single.local, "status", "--short")

@@ -1,0 +1,177 @@
+"""Copies that took a few files of a large folder, or joined a folder into one file."""
+
+from pathlib import Path
+
+import pytest
+import yaml
+
+import pkgupdate
+from tests.cli.test_schemas import checked
+from tests.support.adoption import annotations, resource
+from tests.support.example import git
+
+POD = (
+    "apiVersion: v1\nkind: Pod\nmetadata:\n  name: pod\n"
+    "spec:\n  containers:\n  - name: main\n    image: app\n"
+)
+
+
+def examples(step, names="abcdef"):
+    return {f"{name}.yaml": resource(name, step=step) for name in names}
+
+
+@pytest.fixture
+def catalog(fork):
+    for number, step in enumerate(("one", "two", "three"), 1):
+        fork.release(examples(step) | {f"new{number}.yaml": resource(f"n{number}")}, f"v{number}")
+    return fork
+
+
+def test_only_copied_files_are_tracked(catalog):
+    mine = resource("b", step="two", b0="mine")
+    catalog.edit({"a.yaml": resource("a", step="two"), "ours.yaml": mine, "own.yaml": POD})
+    report = checked(catalog.ok("adopt", "p", catalog.address, "--format", "json"))
+    assert (report["base"]["tag"], report["files"]) == ("v2", ["a.yaml", "ours.yaml"])
+    assert "2 of the folder's 8 files" in report["notes"][0]
+    catalog.edit({})
+    assert "1 difference" in catalog.ok("status", "p")
+    assert "three" in catalog.ok("diff", "p@v3")
+    assert "not added: new3.yaml" in catalog.ok("update", "p@v3", "--commit")
+    assert {f.name for f in Path("p").iterdir()} == {"Kptfile", "a.yaml", "ours.yaml", "own.yaml"}
+    assert catalog.read("ours.yaml") == resource("b", step="three", b0="mine")
+    assert "upstream" in catalog.ok("blame", "p", "ours.yaml:data.step")
+
+
+def test_omitted_files_do_not_count_against_a_newer_version(fork):
+    fork.release(examples("one", "abc"), "v1")
+    fork.release({"a.yaml": resource("a", step="two")} | examples("one", "defghijklmnopqrstuvwxyz"))
+    git(fork.upstream, "tag", "v2")
+    fork.edit({"a.yaml": resource("a", step="two")})
+    assert pkgupdate.adopt("p", fork.address).base.tag == "v2"
+
+
+def test_whole_folder_overrides_the_selection(catalog):
+    catalog.edit(examples("two", "ab"))
+    catalog.ok("adopt", "p", catalog.address, "--whole-folder")
+    catalog.ok("update", "p@v3", "--allow-dirty")
+    assert Path("p/new3.yaml").exists()
+
+
+def test_files_copied_at_different_versions_get_their_own_base(catalog):
+    catalog.edit(examples("two", "ab") | examples("one", "c"))
+    assert "c.yaml has its own base" in catalog.ok("adopt", "p", catalog.address)
+    catalog.edit({})
+    catalog.ok("update", "p@v3", "--on-conflict", "fail")
+    assert {name: catalog.read(name) for name in examples("", "abc")} == examples("three", "abc")
+    assert annotations()["paths"].split("\n")[2] == "c.yaml /p/c.yaml"
+
+
+@pytest.mark.parametrize(("first", "second"), [("one", "two"), ("two", "one"), ("three", "one")])
+def test_another_file_joins_the_package(catalog, first, second):
+    catalog.edit({"a.yaml": resource("a", step=first), "my b.yaml": resource("b", step=second)})
+    catalog.ok("adopt", "p/a.yaml", f"{catalog.address}/a.yaml")
+    assert "Local changes: none" in catalog.ok("adopt", "p/my b.yaml", f"{catalog.address}/b.yaml")
+    assert "already-tracked" in catalog.run("adopt", "p/a.yaml", f"{catalog.address}/a.yaml").err
+    catalog.edit({})
+    assert "up to date" not in catalog.ok("outdated", "p")
+    assert "2 commits" in catalog.ok("log", "p")
+    catalog.ok("update", "p@v3", "--on-conflict", "fail", "--commit")
+    assert catalog.read("a.yaml") == resource("a", step="three")
+    assert catalog.read("my b.yaml") == resource("b", step="three")
+    assert "up to date" in catalog.ok("outdated", "p")
+
+
+def test_a_newer_file_is_not_downgraded(catalog):
+    catalog.edit(examples("one", "a") | examples("three", "b"))
+    for name in "ab":
+        catalog.ok("adopt", f"p/{name}.yaml", f"{catalog.address}/{name}.yaml")
+    catalog.edit({})
+    assert "b.yaml is unchanged" in catalog.ok("update", "p@v2", "--commit")
+    assert "two" in catalog.read("a.yaml") and "three" in catalog.read("b.yaml")
+    catalog.release(examples("four"), "v4")
+    catalog.ok("update", "p@v4", "--on-conflict", "fail")
+    assert "four" in catalog.read("b.yaml")
+
+
+def test_a_file_added_on_a_branch_keeps_its_base(catalog):
+    catalog.edit(examples("one", "abc"))
+    for name in "ab":
+        catalog.ok("adopt", f"p/{name}.yaml", f"{catalog.address}/{name}.yaml")
+    catalog.edit({})
+    catalog.ok("update", "p@v2", "--commit")
+    git(catalog.local, "switch", "-qc", "more")
+    catalog.ok("adopt", "p/c.yaml", f"{catalog.address}/c.yaml")
+    catalog.edit({})
+    git(catalog.local, "switch", "-q", "main")
+    catalog.ok("update", "p@v3", "--commit")
+    git(catalog.local, "merge", "-q", "--no-edit", "more")
+    catalog.ok("update", "p", "--on-conflict", "fail")
+    assert catalog.read("c.yaml") == resource("c", step="three")
+
+
+def test_a_second_upstream_is_refused(catalog):
+    catalog.edit(examples("one", "ab"))
+    catalog.ok("adopt", "p/a.yaml", f"{catalog.address}/a.yaml")
+    other = f"file://{catalog.local}/.git/p/b.yaml"
+    assert "already-tracked" in catalog.run("adopt", "p/b.yaml", other).err
+
+
+@pytest.fixture
+def pod(catalog):
+    catalog.release({"pod.yaml": POD, "a.yaml": f"{resource('a')}---\n{resource('z')}"}, "v4")
+    catalog.edit(
+        {name: (catalog.upstream / "p" / name).read_text() for name in ("pod.yaml", "a.yaml")}
+    )
+    catalog.ok("adopt", "p", catalog.address)
+    catalog.edit({})
+    return catalog
+
+
+@pytest.mark.parametrize(("name", "is_added"), [("settings", True), ("b", False)])
+def test_a_needed_file_is_reported(pod, name, is_added):
+    uses = f"{POD}  volumes:\n  - name: data\n    configMap:\n      name: {name}\n"
+    pod.release({"pod.yaml": uses, "settings.yaml": resource("settings")}, "v5")
+    (warning,) = (w for w in pkgupdate.update("p", "v5").warnings if w.check != "immutable-field")
+    assert f"ConfigMap `{name}`; upstream's {name}.yaml is" in warning.message
+    assert (
+        Path(f"p/{name}.yaml").exists()
+        == is_added
+        == (f"{name}.yaml" in annotations()["files"].split())
+    )
+
+
+def test_a_resource_that_moves_to_a_new_file_is_kept(pod):
+    pod.release({"a.yaml": resource("a"), "z.yaml": resource("z", z0="new")}, "v5")
+    assert "moved out of this file" in pod.ok("update", "p@v5")
+    assert "z0: new" in pod.read("a.yaml") + "".join(f.read_text() for f in Path("p").glob("z*"))
+
+
+def test_renamed_and_deleted_files_are_followed(pod):
+    pod.release({"pod.yaml": None, "pods/main.yaml": POD.replace("app", "app:2")}, "v5")
+    pod.release({"a.yaml": None}, "v6")
+    pod.ok("update", "p@v6")
+    assert "app:2" in pod.read("pod.yaml") and not Path("p/a.yaml").exists()
+    assert annotations()["paths"] == "pod.yaml /p/pods/main.yaml"
+
+
+@pytest.mark.parametrize("line", ["../x.yaml /p/a.yaml", "a.yaml", "a.yaml /p/a.yaml --all", "'"])
+def test_an_invalid_selection_is_refused(pod, line):
+    pod.edit({"Kptfile": pod.read("Kptfile").replace("a.yaml /p/a.yaml", line)})
+    done = pod.run("update", "p@v3")
+    assert done.code == 3 and ("kptfile-broken" in done.err or "unsafe-path" in done.err)
+
+
+def test_one_file_follows_a_folder(fork):
+    listing = {"kustomization.yaml": "resources: [a.yaml, b.yaml]\n", "README.md": "text\n"}
+    fork.release(examples("one", "ab") | listing, "v1")
+    fork.release(examples("two", "abc"), "v2")
+    fork.edit(
+        {"all.yaml": f"{resource('b', step='one', b0='mine')}---\n{resource('a', step='one')}"}
+    )
+    assert "1 difference" in fork.ok("adopt", "p/all.yaml", fork.address)
+    fork.edit({"other.yaml": POD})
+    fork.ok("update", "p/all.yaml@latest", "--on-conflict", "fail")
+    merged = {d["metadata"]["name"]: d["data"] for d in yaml.safe_load_all(fork.read("all.yaml"))}
+    assert {name: data["step"] for name, data in merged.items()} == dict.fromkeys("abc", "two")
+    assert merged["b"]["b0"] == "mine"
+    assert {f.name for f in Path("p").iterdir()} == {"Kptfile", "all.yaml", "other.yaml"}
