@@ -7,16 +7,14 @@ file has often changed too much to be recognized. The thresholds are heuristics.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import PurePosixPath
 from shlex import quote
-from typing import TYPE_CHECKING, Final
+from typing import Final, Protocol
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.printable import printable
-
-if TYPE_CHECKING:
-    from pkgupdate.upstream.repository import Upstream
+from pkgupdate.upstream.objects import TreeEntry
 
 MIN_LISTED: Final = 30
 MIN_FOLLOWED: Final = 50
@@ -28,6 +26,18 @@ MAX_COMPARED: Final = 300
 """Compare at most this many files per side; those that keep their name come first."""
 _SHOWN = 5
 _YAML = (".yaml", ".yml")
+
+
+class _History(Protocol):
+    """The methods of `Upstream` that following a path needs."""
+
+    def content_id(self, commit: str, path: str) -> str: ...
+    def is_file(self, commit: str, path: str) -> bool: ...
+    def tree(self, commit: str, directory: str) -> Mapping[str, TreeEntry]: ...
+    def parents(self, ids: Sequence[str]) -> dict[str, list[str]]: ...
+    def query(self, *args: str) -> str: ...
+    def ensure_all(self, places: Iterable[tuple[str, str]]) -> None: ...
+    def ensure_history(self, commits: Iterable[str]) -> None: ...
 
 
 class AmbiguousMove(UpstreamError):
@@ -45,7 +55,7 @@ class AmbiguousMove(UpstreamError):
 
 
 def trail(
-    upstream: Upstream, path: str, known: str, target: str, chosen: Mapping[str, str] | None = None
+    upstream: _History, path: str, known: str, target: str, chosen: Mapping[str, str] | None = None
 ) -> list[str]:
     """List the names of a path from the commit `known` to `target`, which may be the older one.
 
@@ -68,7 +78,7 @@ def trail(
     return names
 
 
-def former_name(upstream: Upstream, path: str, commit: str) -> str:
+def former_name(upstream: _History, path: str, commit: str) -> str:
     """Return the name that a path had before the commit that introduced it; empty if unknown."""
     parents = upstream.parents([commit]).get(commit)
     if not parents or upstream.content_id(parents[0], path):
@@ -76,7 +86,7 @@ def former_name(upstream: Upstream, path: str, commit: str) -> str:
     return _choose(path, _candidates(upstream, path, commit, parents[0]))
 
 
-def _is_gone(upstream: Upstream, path: str, known: str, target: str) -> bool:
+def _is_gone(upstream: _History, path: str, known: str, target: str) -> bool:
     """Return whether a path is missing, or is a folder that lost all its YAML, as to a README."""
     if not (content := upstream.content_id(target, path)):
         return True
@@ -89,7 +99,7 @@ def _is_gone(upstream: Upstream, path: str, known: str, target: str) -> bool:
     return before and not after
 
 
-def _next_name(upstream: Upstream, path: str, known: str, target: str) -> tuple[str, str]:
+def _next_name(upstream: _History, path: str, known: str, target: str) -> tuple[str, str]:
     """Return the path's next name towards `target`, and a commit that has this name."""
     for old, new in _crossings(upstream, path, known, target):
         if scores := _candidates(upstream, path, old, new):
@@ -99,7 +109,7 @@ def _next_name(upstream: Upstream, path: str, known: str, target: str) -> tuple[
     return "", known
 
 
-def _crossings(upstream: Upstream, path: str, known: str, target: str) -> Iterator[tuple[str, str]]:
+def _crossings(upstream: _History, path: str, known: str, target: str) -> Iterator[tuple[str, str]]:
     """Yield pairs of a commit with the path and a commit without it, the closest pair first."""
     is_known = bool(upstream.content_id(known, path))
     files = list(_files(upstream, known, path)) if is_known else [path[1:]]
@@ -113,7 +123,7 @@ def _crossings(upstream: Upstream, path: str, known: str, target: str) -> Iterat
         yield known, target
 
 
-def _files(upstream: Upstream, commit: str, path: str) -> dict[str, int]:
+def _files(upstream: _History, commit: str, path: str) -> dict[str, int]:
     """Map the files that identify a path to their depth below it. YAML takes precedence."""
     if upstream.is_file(commit, path):
         return {path[1:]: 0}
@@ -122,7 +132,7 @@ def _files(upstream: Upstream, commit: str, path: str) -> dict[str, int]:
     return {f"{path[1:]}/{name}": 1 + name.count("/") for name in names[:MAX_COMPARED]}
 
 
-def _candidates(upstream: Upstream, path: str, old: str, new: str) -> dict[str, float]:
+def _candidates(upstream: _History, path: str, old: str, new: str) -> dict[str, float]:
     """Score the paths of `new` that may replace a path of `old` by their mean similarity."""
     sources = _files(upstream, old, path)
     added = _added_files(upstream, old, new, sources)
@@ -142,7 +152,7 @@ def _candidates(upstream: Upstream, path: str, old: str, new: str) -> dict[str, 
     return {name: mean for name, mean in means.items() if mean >= MIN_LISTED and name != path}
 
 
-def _added_files(upstream: Upstream, old: str, new: str, sources: Collection[str]) -> list[str]:
+def _added_files(upstream: _History, old: str, new: str, sources: Collection[str]) -> list[str]:
     """List the new files that may come from the sources.
 
     A file with the name of a different removed file is that file's successor, however similar.

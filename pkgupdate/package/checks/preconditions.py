@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.package.checks.context import CheckContext, kustomizations
 from pkgupdate.package.checks.excerpts import excerpt
 
@@ -93,6 +93,11 @@ def changes_kustomization(ctx: CheckContext) -> bool:
 def merges_resources(ctx: CheckContext) -> bool:
     """Require a resource that differs in all three versions."""
     return any(len({r.core for r in merged.unit if r}) == 3 for merged in ctx.merged)
+
+
+def has_deleted_edits(ctx: CheckContext) -> bool:
+    """Require something that one side deleted and the other edited."""
+    return any(d.rule in (Rule.DELETE_EDIT, Rule.EDIT_DELETE) for d in ctx.decisions)
 
 
 def has_collisions(ctx: CheckContext) -> bool:

@@ -25,6 +25,7 @@ from pkgupdate.package.checks import (
     permissions,
     possible_renames,
     refusals,
+    successors,
     syntax,
     unlisted,
     versions,
@@ -115,6 +116,7 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
     "possible-rename": [
         Probe(possible_renames.renamed_on_both_sides, when.has_unmatched_resources, _RENAME),
         Probe(possible_renames.possible_successors, when.has_unmatched_resources),
+        Probe(successors.superseded, when.has_deleted_edits),
     ],
     "possible-duplicate": [],  # the merge itself reports these
     "stale-copy": [Probe(files.stale_copies, when.has_local_files, _COPY)],

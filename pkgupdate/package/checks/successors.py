@@ -86,7 +86,8 @@ def _succeeds(old: Resource, new: Resource) -> bool:
 
 def _finding(new: Resource, decision: Decision, is_local: bool) -> Finding:
     old = decision.resource + (f" {format_path(decision.path)}" if decision.path else "")
-    message = f"may replace {old}, but lacks {'upstream' if is_local else 'local'} changes to it"
+    whose = "upstream's" if is_local else "local"
+    message = f"may replace {old}, but lacks {whose} changes to it"
     hint = "If it does, repeat the changes here."
     if decision.result is not MISSING:
         message += "; the old one is kept, so both will be deployed"

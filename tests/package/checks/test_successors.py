@@ -28,7 +28,9 @@ def rules(name, *groups):
 
 
 def warned(*sides, **policy):
-    merged = pkgupdate.merge(*({"a.yaml": "---\n".join(s)} for s in sides), policy=Policy(**policy))
+    merged = pkgupdate.merge_package(
+        *({"a.yaml": "---\n".join(s)} for s in sides), policy=Policy(**policy)
+    )
     return {w.resource: w.message for w in merged.warnings if w.check == "possible-rename"}
 
 
