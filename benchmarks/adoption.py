@@ -22,7 +22,8 @@ from tempfile import TemporaryDirectory
 
 import yaml
 
-from pkgupdate.adoption.revisions import Releases, named_releases, revisions_of
+from pkgupdate.adoption.releases import Releases, named_releases
+from pkgupdate.adoption.revisions import revisions_of
 from pkgupdate.adoption.search import BaseSearch
 from pkgupdate.operations.adopt import MIN_EXPLAINED
 from pkgupdate.upstream.address import parse_address

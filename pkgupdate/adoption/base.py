@@ -9,11 +9,10 @@ from typing import Final, NamedTuple
 
 from pkgupdate.adoption.features import is_manifest
 from pkgupdate.adoption.origins import CopiedFile, common_folder, is_small_part, total_fit
+from pkgupdate.adoption.releases import Releases, named_releases
 from pkgupdate.adoption.revisions import (
-    Releases,
     Revision,
     limited_to,
-    named_releases,
     revision_at,
     revisions_of,
 )

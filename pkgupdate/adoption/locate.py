@@ -14,7 +14,8 @@ from pkgupdate.adoption.features import (
     split_documents,
 )
 from pkgupdate.adoption.origins import CopiedFile, common_folder, copied_from, stem, total_fit
-from pkgupdate.adoption.revisions import default_branch_at, named_releases, revision_at
+from pkgupdate.adoption.releases import named_releases
+from pkgupdate.adoption.revisions import default_branch_at, revision_at
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.refs import package_versions
 from pkgupdate.upstream.repository import Upstream

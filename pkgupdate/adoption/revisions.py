@@ -1,21 +1,14 @@
-"""List the distinct contents that an upstream path has had, under any name, and their releases."""
+"""List the distinct contents that an upstream path has had, under any of its names."""
 
 from __future__ import annotations
 
-import re
-from collections import defaultdict
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable
 from contextlib import suppress
 from dataclasses import dataclass
-from functools import cached_property
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.moves import MAX_MOVES, former_name, trail
-from pkgupdate.upstream.refs import package_versions
 from pkgupdate.upstream.repository import Upstream
-from pkgupdate.upstream.versions import Version, compare
-
-_IMAGE_TAG = re.compile(rb"(?:image:.*:|(?:newTag|\btag): *\W?)v?(\d+(?:\.\d+)+)(-[\w.]+)?")
 
 
 @dataclass(eq=False, slots=True)
@@ -87,57 +80,3 @@ def limited_to(revisions: Iterable[Revision], names: Collection[str]) -> list[Re
             part = Revision(each.commit, each.time, blobs, each.path, only)
             found.setdefault(tuple(map(blobs.get, only)), part)
     return list(found.values())
-
-
-def named_releases(
-    upstream: Upstream, path: str, contents: Iterable[bytes], ref: str = ""
-) -> list[Version]:
-    """Return the releases that an image tag in the copy names, or the `ref` of the address."""
-    tags = {match for content in contents for match in _IMAGE_TAG.findall(content)}
-    numbers = {text.decode() for number, suffix in tags for text in (number, number + suffix)}
-    return [
-        version
-        for version in package_versions(upstream.refs(), path, "")
-        if version.tag == ref or version.tag.removeprefix(version.family).lstrip("v") in numbers
-    ]
-
-
-class Releases:
-    """The releases that contain some revisions. named: see `named_releases`."""
-
-    def __init__(
-        self, upstream: Upstream, revisions: Sequence[Revision], named: Collection[Version]
-    ) -> None:
-        self._upstream, self.named = upstream, named
-        self._paths = list(dict.fromkeys(each.path for each in reversed(revisions)))
-        self._only = revisions[-1].only
-
-    def of(self, revision: Revision) -> list[tuple[Version, str]]:
-        """Return the releases with this content, and its path in each.
-
-        A named release comes first, and prereleases come last.
-        """
-        return self._by_content.get(self._content(revision.commit, revision.path), [])
-
-    def named_among(self, revisions: Iterable[Revision]) -> list[Revision]:
-        """Return the revisions that a named release contains."""
-        found = (each for each in revisions if self.named and self.of(each))
-        return [each for each in found if self.of(each)[0][0] in self.named]
-
-    def is_earlier(self, one: Revision, other: Revision) -> bool:
-        """Return whether both revisions are released, and the first in a lower version."""
-        first, second = self.of(one), self.of(other)
-        return bool(first and second) and compare(first[0][0], second[0][0]) < 0
-
-    @cached_property
-    def _by_content(self) -> dict[tuple[str, ...], list[tuple[Version, str]]]:
-        refs, found = self._upstream.refs(), defaultdict(list)
-        versions = package_versions(refs, self._paths[0], "")
-        for version in sorted(versions, key=lambda v: (v not in self.named, v.is_prerelease)):
-            for path in self._paths:
-                found[self._content(refs.tags[version.tag], path)].append((version, path))
-        return found
-
-    def _content(self, commit: str, path: str) -> tuple[str, ...]:
-        paths = [f"{path.rstrip('/')}/{name}" for name in self._only] or [path]
-        return tuple(self._upstream.content_id(commit, each) for each in paths)

@@ -18,6 +18,8 @@ OMISSION_COST: Final = 0.1
 """Cost of content that only upstream has. It is low because copies often omit parts."""
 MIN_MATCHED_SHARE: Final = 0.5
 """Compare by document if this share of either side matches by name; otherwise pool all lines."""
+MIN_SAME_NAMES: Final = 0.8
+MIN_SAME_LINES: Final = 0.7
 
 
 class Contrast(NamedTuple):
@@ -40,6 +42,11 @@ class Contrast(NamedTuple):
         """How many more lines separate the copy from the version than from the base."""
         return self.missed + self.added - self.found - self.removed
 
+    @property
+    def has_other_lines(self) -> bool:
+        """Whether the two differ in more than images and version numbers."""
+        return bool(self.found or self.missed or self.added or self.removed)
+
     def __str__(self) -> str:
         texts = ("has {} more of yours", "lacks {} of yours", "adds {}", "drops {}")
         if parts := [text.format(n) for text, n in zip(texts, self, strict=False) if n]:
@@ -55,10 +62,22 @@ class Scorer:
         self._difference = cache(_difference)
         self._pooled = _pool(local)
 
-    def matches_by_name(self, version: Documents, share: float = MIN_MATCHED_SHARE) -> bool:
+    def matches_by_name(self, version: Documents) -> bool:
         """Return whether enough resources have the same kind and name on both sides."""
         ours, theirs = _keys(self._local), _keys(version)
-        return len(ours & theirs) >= share * min(len(ours), len(theirs)) > 0
+        return len(ours & theirs) >= MIN_MATCHED_SHARE * min(len(ours), len(theirs)) > 0
+
+    def has_same_resources(self, version: Documents) -> bool:
+        """Return whether kinds and names match, and those resources are mostly upstream's.
+
+        Resources that either side has in addition do not count; renamed ones do.
+        """
+        ours, theirs = _keys(self._local), _keys(version)
+        kinds = Counter(kind for kind, _ in ours) & Counter(kind for kind, _ in theirs)
+        shared = ours & theirs
+        matched = {p: [d for d in each if d.key in shared] for p, each in self._local.items()}
+        has_names = len(shared) >= MIN_SAME_NAMES * kinds.total() > 0
+        return has_names and Scorer(matched).explained(version) >= MIN_SAME_LINES
 
     def distance(self, version: Documents, *, by_name: bool) -> tuple[float, ...]:
         """Return the distance with versions masked, then unmasked, then in comments.

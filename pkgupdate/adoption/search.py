@@ -7,12 +7,13 @@ reverts, and they would never be applied.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from functools import cache, partial
+from functools import cache
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.features import FeatureReader, Features
 from pkgupdate.adoption.origins import CopiedFile, copied_from
-from pkgupdate.adoption.revisions import Releases, Revision
+from pkgupdate.adoption.releases import Releases
+from pkgupdate.adoption.revisions import Revision
 from pkgupdate.adoption.scoring import Documents, Scorer, copied_files
 from pkgupdate.package.tree import blob_id
 from pkgupdate.upstream.repository import Upstream
@@ -27,9 +28,6 @@ MAX_ROUNDS: Final = 8
 SHOWN: Final = 4
 REFORMATTED_GAIN: Final = 0.02
 """Rank by parsed values if they explain this much more of the copy than lines do."""
-CLOSE_LINES: Final = 10
-"""A release that the copy names wins if it is at most this many lines further from the copy."""
-SAME_NAMES: Final = 0.8
 
 
 class Ranked(NamedTuple):
@@ -44,7 +42,7 @@ class Ranking(NamedTuple):
     """The best revisions.
 
     files: the local files that came from upstream, if that is a single file.
-    has_same_names: nearly all resources of the copy or of the best revision are in both.
+    has_same_names: see `Scorer.has_same_resources`.
     """
 
     best: list[Ranked]
@@ -104,48 +102,14 @@ class BaseSearch:
             if parsed.explained(self._read(best[:1], parses=True)[best[0]]) >= needed:
                 scorer, versions = parsed, self._read(best, parses=True)
         best.sort(key=lambda revision: order(revision, scorer))
-        for index in (index for index, revision in enumerate(best) if revision in named):
-            assert releases
-            if not index or self._is_copied_release(
-                best[index], best[:index], releases, scorer, versions
-            ):
-                best.insert(0, best.pop(index))
-                break
+        if releases:
+            best.insert(0, best.pop(releases.preferred(best, scorer, versions)))
         base = versions[best[0]]
         ranked = [Ranked(best[0], scorer.explained(base))] + [
             Ranked(r, scorer.explained(versions[r]), str(scorer.contrast(versions[r], base)))
             for r in best[1:SHOWN]
         ]
-        return Ranking(ranked, files, scorer.matches_by_name(base, SAME_NAMES))
-
-    def _is_copied_release(
-        self,
-        release: Revision,
-        closer: Sequence[Revision],
-        releases: Releases,
-        scorer: Scorer,
-        versions: Mapping[Revision, Documents],
-    ) -> bool:
-        """Return whether a release that the copy names beats the revisions that are closer.
-
-        It does if it is nearly as close, since a local edit can resemble another upstream commit.
-        Exception: only the image was raised. Then an earlier release is closer, or the release
-        changed lines that the copy still has.
-        """
-        contrast, best = partial(scorer.contrast, versions[release]), closer[0]
-        if contrast(versions[best]).disadvantage > CLOSE_LINES:
-            return False
-        for other in closer:
-            if releases.is_earlier(other, release):
-                found = contrast(versions[other])
-                if found.stale or found.disadvantage > 0:
-                    return False
-        if self._upstream.merge_base(best.commit, release.commit) != best.commit:
-            return True
-        # A resource that only the earlier commit has, such as a Namespace, may be the user's own.
-        keys = {d.key for documents in versions[release].values() for d in documents}
-        shared = {name: [d for d in each if d.key in keys] for name, each in versions[best].items()}
-        return not contrast(shared).stale
+        return Ranking(ranked, files, scorer.has_same_resources(base))
 
     def copied_from(self, revision: Revision) -> list[CopiedFile]:
         """Determine which files of a folder's revision were copied."""

@@ -73,7 +73,7 @@ from pkgupdate.upstream.versions import parse_version
 
 MIN_EXPLAINED: Final = 0.85
 """Heuristic: below this share of the copy's lines, the user has to name the base."""
-MIN_EXPLAINED_BY_NAME: Final = 0.7
+MIN_EXPLAINED_BY_NAME: Final = 0.4
 """The same share for a copy whose resources have upstream's kinds and names."""
 
 

@@ -13,6 +13,7 @@ from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.upstream.address import parse_address
 from tests.support.adoption import annotations, resource
 from tests.support.example import git
+from tests.support.forks import config_map
 
 
 def app(tag, **data):
@@ -28,6 +29,20 @@ def test_a_lower_score_is_accepted_if_names_match(fork):
     assert "explains only 73%" in fork.ok("adopt", "p", f"{fork.address}/a.yaml", "--dry-run")
     fork.edit({"a.yaml": resource("a", **OWN).replace("name: a", "name: z")})
     assert "base-not-found" in fork.run("adopt", "p", f"{fork.address}/a.yaml").err
+
+
+def test_own_resources_do_not_count_against_the_base(fork):
+    fork.release({"a.yaml": resource("a"), "tiny.yaml": config_map("tiny")}, "v1")
+    fork.edit({"a.yaml": "---\n".join([resource("a"), resource("own"), config_map("tiny")])})
+    assert pkgupdate.adopt("p", f"{fork.address}/a.yaml", dry_run=True).base.explained < 0.7
+    assert "base-not-found" in fork.run("adopt", "p", f"{fork.address}/tiny.yaml").err
+
+
+def test_an_own_resource_does_not_favour_an_untagged_commit(fork):
+    fork.release({"a.yaml": f"{resource('n')}---\n{resource('a', step='one')}"})
+    fork.release({"a.yaml": resource("a", step="two")}, "v1")
+    fork.edit({"a.yaml": f"{resource('n')}---\n{resource('a', step='two')}"})
+    assert pkgupdate.adopt("p", fork.address).base.tag == "v1"
 
 
 def test_a_variant_of_the_copied_file_is_refused(fork):

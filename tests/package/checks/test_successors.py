@@ -29,7 +29,7 @@ def rules(name, *groups):
 
 def warned(*sides, **policy):
     merged = pkgupdate.merge_package(
-        *({"a.yaml": "---\n".join(s)} for s in sides), policy=Policy(**policy)
+        *({"a.yaml": "---\n".join(s).encode()} for s in sides), policy=Policy(**policy)
     )
     return {w.resource: w.message for w in merged.warnings if w.check == "possible-rename"}
 
