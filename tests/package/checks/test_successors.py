@@ -24,7 +24,7 @@ def group(name, wait="5m"):
 
 
 def rules(name, *groups):
-    return document("PrometheusRule", name, {"groups": groups}, "monitoring.coreos.com/v1")
+    return document("PrometheusRule", name, {"groups": list(groups)}, "monitoring.coreos.com/v1")
 
 
 def warned(*sides, **policy):
