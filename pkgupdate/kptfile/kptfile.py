@@ -58,7 +58,7 @@ NEW_KPTFILE: Final = b"apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name:
 TRACKING_PREFIX: Final = "pkgupdate.dev/"
 SOURCE_KEYS: Final = ("type", "source", "path", "version", "commit", "digest", "base", "helm")
 """Annotations that replace `upstream` and `upstreamLock`, where kpt accepts only Git folders."""
-TRACKING_KEYS: Final = (*SOURCE_KEYS, "file", "files", "paths", "policy-file", "where")
+TRACKING_KEYS: Final = (*SOURCE_KEYS, "file", "files", "paths", "pending", "policy-file", "where")
 """All annotations that belong to the local package and are never merged from upstream."""
 GIT_FILE: Final = "git-file"
 GIT_FILES: Final = "git-files"

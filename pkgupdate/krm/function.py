@@ -10,6 +10,8 @@ from pkgupdate.document.encoding import decode, lenient_text
 from pkgupdate.document.stream import Stream
 from pkgupdate.errors import DocumentError, Location, PackageError, PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.kptfile import NEW_KPTFILE, read_kptfile
+from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.krm.annotations import KUSTOMIZE_ID, PATHS, SET, annotations_of
 from pkgupdate.krm.function_config import MERGE, Mode, read_config
 from pkgupdate.krm.hidden_policy import check_policies_are_visible
@@ -35,7 +37,7 @@ from pkgupdate.krm.write_back import write_back
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.identity import Identity, identity_of_part
-from pkgupdate.package.model.sources import below
+from pkgupdate.package.model.sources import below, path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.report.report import Report, make_report, report_plan, summary
@@ -193,8 +195,25 @@ class _FunctionRun:
 
         options = UpdateOptions.of(settings, self._config.ref)
         plan = plan_tree(self._local, options, self._item_trees)
+        plan.changes = self._with_pending(plan.changes)
         report = report_plan("fn", plan, dry_run=dry_run)
         return _Merged(report, plan.changes, self._item_trees.left_out)
+
+    def _with_pending(self, changes: list[FileChange]) -> list[FileChange]:
+        """Record the skipped files in each Kptfile, so that `pkgupdate update` merges them."""
+        from pkgupdate.planning.pending_files import PENDING, pending_annotation
+        from pkgupdate.planning.trees import Workspace
+
+        workspace = Workspace(self._local)
+        workspace.take("", changes)
+        for directory, skipped in self._item_trees.skipped.items():
+            path = path_in(directory, KPTFILE)
+            if skipped and path in workspace:
+                after = read_kptfile(workspace.read(path), path)
+                before = read_kptfile(workspace.on_disk(path) or NEW_KPTFILE, path)
+                annotation = {PENDING: pending_annotation(before, skipped)}
+                workspace.rewrite(path, set_tracking(after, after.tracking | annotation))
+        return workspace.changes()
 
     def _merge_sets(self, settings: Config, dry_run: bool) -> _Merged:
         from pkgupdate.package.package_merge import merge_trees
@@ -266,7 +285,7 @@ def _refused(error: OSError) -> PkgUpdateError:
 def _left_out(path: str) -> Result:
     return result(
         f"{path}: changed upstream, but a function cannot update this file; "
-        "`pkgupdate update` merges all files",
+        "the next `pkgupdate update` merges it",
         WARNING,
         file=path,
     )

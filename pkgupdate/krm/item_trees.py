@@ -39,12 +39,14 @@ class ItemTrees:
     """Adapts the trees of each package in an update.
 
     left_out: files that upstream changed but that cannot be items.
+    skipped: the same files by package directory, if the result is written back to files.
     restored: the formatting restored to each item, by index.
     """
 
     def __init__(self, package: ItemPackage) -> None:
         self._package = package
         self.left_out: list[str] = []
+        self.skipped: dict[str, set[str]] = {}
         self.restored: dict[int, Restored] = {}
 
     def __call__(self, directory: str, sides: Sides[Tree]) -> Sides[Tree]:
@@ -70,6 +72,7 @@ class ItemTrees:
             )
         }
         self.left_out += (prefix + path for path in sorted(hidden))
+        self.skipped[directory] = hidden
         contents = self._restore_all(prefix, _documents(original, changed), local)
         visible = [
             FilteredTree(tree, lambda path: path not in hidden) for tree in (original, upstream)

@@ -149,6 +149,7 @@ class Planner:
             strategy=plan.strategy if self._options.save_strategy else follows.strategy,
         )
         has_work = has_own_bases(kptfile) or request.path in self._options.moved
+        has_work = has_work or "pending" in kptfile.tracking
         if lock and _is_fetched(follows, lock, resolved) and not has_work:
             plan.newer = self._newer(upstream, wanted, request.path, lock, resolved)
             if plan.strategy not in RESETTING:
@@ -170,9 +171,9 @@ class Planner:
         self.notes += (place + note for note in version.notes)
         policy = policy_in(self._options.policy, plan.directory)
         plan.warnings += under_policy(version.warnings, policy)
-        if version.tracking:
-            kptfile = self.kptfile(plan.directory)
-            content = set_tracking(kptfile, kptfile.tracking | version.tracking)
+        kptfile = self.kptfile(plan.directory)
+        if version.tracking or "pending" in kptfile.tracking:
+            content = set_tracking(kptfile, kptfile.tracking | version.tracking | {"pending": ""})
             self.workspace.rewrite(path_in(plan.directory, KPTFILE), content)
 
     def _resolve(self, directory: str, kptfile: Kptfile, ref: str | None) -> _Request:
@@ -366,6 +367,10 @@ class Planner:
         if lock is not None:
             holder, lock = self._fetch_base(lock, request)
             original = locked_tree(holder, lock, kptfile)
+            if "pending" in kptfile.tracking and not self._has_explicit_original(directory):
+                from pkgupdate.planning.pending_files import with_pending_bases
+
+                original = with_pending_bases(original, holder, lock, kptfile)
         chosen = self._options.moved
         version = next_version(upstream, kptfile, lock, resolved, chosen, (original, local))
         sides = Sides(original, version.tree, local)

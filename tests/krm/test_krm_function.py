@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 import yaml
 
+from pkgupdate.cli import main
 from pkgupdate.krm.function import FunctionOutput, run_function
 from pkgupdate.krm.function_config import reference
 from tests.krm.krm_package import (
@@ -404,3 +405,11 @@ def test_change_comes_with_a_note_about_parent_policies(shop: Shop) -> None:
     for ref, has_note in ("v2", True), ("v1", False):
         outcome, _ = call(with_config(listed(shop.root), update_config(ref=ref)))
         assert any("parent folder" in found["message"] for found in outcome.results) is has_note
+
+
+@pytest.mark.parametrize("text", ["[", "[1]", '[{"commit": "--help", "path": "/", "files": []}]'])
+def test_damaged_pending_annotation_is_refused(shop: Shop, text: str, capsys) -> None:
+    annotation = f"metadata:\n  annotations:\n    pkgupdate.dev/pending: '{text}'\n"
+    edit(shop.root / "Kptfile", "metadata:\n", annotation)
+    assert main(["update", str(shop.root)]) == 3
+    assert "pkgupdate.dev/pending is invalid" in capsys.readouterr().err

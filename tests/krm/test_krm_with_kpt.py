@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import shutil
 from pathlib import Path
 from typing import Any
@@ -229,3 +230,26 @@ def test_adopted_package_that_cannot_be_found_on_disk_is_refused(adopted, monkey
     monkeypatch.chdir(elsewhere)
     (result,) = evaluate(adopted, "--", "ref=v2", code=1)
     assert "package's repository" in result["message"]
+
+
+def test_update_delivers_the_files_that_the_function_skipped(shop: Shop) -> None:
+    lines = "title: {}\n\n# a\n# b\n\nend: {}\n".format
+    common = version(2) | {"same.txt": "1\n"}
+    shop.publish(common | {"notes.txt": lines(1, 1), "gone.txt": "1\n", "late.txt": "1\n"}, "v3")
+    shop.publish(common | {"notes.txt": lines(2, 1), "new.txt": "1\n", "late.txt": "1\n"}, "v4")
+    shop.publish(common | {"notes.txt": lines(2, 1), "new.txt": "2\n", "late.txt": "2\n"}, "v5")
+    program("update", f"{shop.root}@v3")
+    edit(shop.root / "notes.txt", "end: 1", "end: 9")
+    expected = shop.copy("by-command")
+    program("update", f"{expected}@v5")
+    for ref in ("v4", "v5", "v5"):
+        evaluate(shop.root, "--", f"ref={ref}")
+    pending = values(shop.root)["Kptfile"][0]["metadata"]["annotations"]["pkgupdate.dev/pending"]
+    assert sorted(entry["files"] for entry in json.loads(pending)) == [
+        ["gone.txt", "new.txt", "notes.txt"],
+        ["late.txt"],
+    ]
+    evaluate(shop.root, "--", "mode=check")  # nothing is due that the function could do
+    program("update", str(shop.root))
+    assert values(shop.root) == values(expected)
+    assert (shop.root / "notes.txt").read_text() == lines(2, 9)
