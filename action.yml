@@ -44,6 +44,17 @@ runs:
       env:
         WANTED: ${{ inputs.version }}
       run: python -m pip install --quiet -- "${WANTED:-$GITHUB_ACTION_PATH}"
+    - name: Find the programs that the packages need
+      id: missing
+      shell: bash
+      run: |
+        need() { if ! command -v "$1" && git grep -qE "$2" -- '*Kptfile'; then echo "$1=true" >>"$GITHUB_OUTPUT"; fi; }
+        need helm 'pkgupdate.dev/type: .?helm'
+        need oras 'pkgupdate.dev/source: .?oci://'
+    - uses: azure/setup-helm@v4
+      if: steps.missing.outputs.helm
+    - uses: oras-project/setup-oras@v1
+      if: steps.missing.outputs.oras
     - name: Update packages
       id: update
       shell: bash

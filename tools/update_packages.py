@@ -21,7 +21,10 @@ from hashlib import sha256
 from pathlib import Path, PurePosixPath
 from typing import Any
 
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.operations.target import split_at
+from pkgupdate.sources.base_file import parse_base
 from pkgupdate.upstream.refs import may_be_locked_as
 from pkgupdate.upstream.versions import parse_version
 
@@ -151,6 +154,11 @@ def _is_selected(status: dict[str, Any], versions: str) -> bool:
     if versions != "kptfile" or not status["lock"]:
         return status["repo"] is not None
     ref, locked = status["ref"], status["lock"]["ref"]
+    # Outside `upstream`, one annotation is both the ref and the lock's ref.
+    if "commit" in read_kptfile(Path(status["directory"], KPTFILE).read_bytes()).tracking:
+        return parse_version(ref) is not None  # the update does nothing at the locked commit
+    if (base := Path(status["directory"], BASE_FILE)).is_file():
+        return bool(ref != parse_base(base.read_text(encoding="utf-8")).version)
     return bool(ref) and not may_be_locked_as(ref, locked, status["upstreamDirectory"])
 
 

@@ -75,7 +75,14 @@ class Command(_WithShared, TyperCommand):
             f"{word}=true" if word in _WITHOUT_VALUE.get(ctx.info_name, ()) else word
             for word in args[:end]
         ]
-        return super().parse_args(ctx, words + args[end:])
+        try:
+            return super().parse_args(ctx, words + args[end:])
+        except Exception as error:  # Typer does not export the class for an unknown option
+            from pkgupdate.cli.source_options import explain_helm_flag
+
+            if any(parameter.name == "kube_version" for parameter in self.params):
+                explain_helm_flag(getattr(error, "option_name", ""))
+            raise
 
     def invoke(self, ctx: Any) -> Any:
         """Run the command. Raises Interrupted."""

@@ -18,6 +18,12 @@ _HELM = {
     "kube_version": "kubeVersion",
     "api_versions": "apiVersions",
 }
+_HELM_FLAGS = {
+    "--set": "write Helm values into a file, and pass it with --values FILE",
+    "--version": "append the version: --chart REPOSITORY_URL/CHART@VERSION, or update PKG@VERSION",
+    "--repo": "write the repository before the chart: --chart REPOSITORY_URL/CHART@VERSION",
+    "-f": "for Helm values, write --values FILE",
+}
 
 ChartOption = Annotated[
     str | None, typer.Option(metavar="ADDRESS@VERSION", help="Render this Helm chart.")
@@ -60,6 +66,12 @@ def source_options(
     ] = False,
 ) -> None:
     """Generators, URLs, charts and OCI artifacts."""
+
+
+def explain_helm_flag(unknown: str) -> None:
+    """Raise UsageError with the equivalent, if an unknown option is one of helm's."""
+    if hint := _HELM_FLAGS.get("--set" if unknown.startswith("--set-") else unknown):
+        raise UsageError("usage", f"No such option: {unknown}", hint=hint)
 
 
 def source_input(context: typer.Context) -> "SourceInput":

@@ -20,6 +20,8 @@ from pkgupdate.git.host_markup import (
 from pkgupdate.git.merge_state import is_present
 from pkgupdate.git.process import PATHS_FROM_STDIN, Git, top_level
 from pkgupdate.journal.journal import last_changes, last_contents, undo
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.planning.policies import makes_policy
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
@@ -116,14 +118,15 @@ def commit_updates(
 
     written: the changes by package folder. date: the author date; by default, now.
 
-    Ignored files are included, as is the schema that a new policy file references. On failure, the
-    files and index are restored and ApplyError `commit-failed` is raised.
+    Ignored files are included, as are Helm values and the schema that a new policy file references.
+    On failure, the files and index are restored and ApplyError `commit-failed` is raised.
     """
     git = Git(top_level(next(iter(written))))
     index = _git_path(git, "index")
     before = index.read_bytes() if index.exists() else None
     paths = [root.resolve() / change.path for root in written for change in written[root]]
     paths += [schema_place(root).resolve() for root in written if makes_policy(written[root])]
+    paths += [path for root in written for path in _values_files(git, root, written[root])]
     # Prefer a full commit: after `--only`, the index lacks changes that a hook staged.
     staged = ("diff", "--cached", "--quiet", "--no-ext-diff", "--ignore-submodules=none")
     is_whole = git.run(*staged).status == 0
@@ -155,6 +158,26 @@ def commit_updates(
             + (f"\nhooks that can refuse a commit here: {hooks}" if hooks else ""),
         ) from error
     return git.need("rev-parse", "HEAD").text
+
+
+def _values_files(git: Git, root: Path, changes: Sequence[FileChange]) -> list[Path]:
+    """Return the edited or new Helm values files that an update rendered, unless Git ignores them.
+
+    Without them, the next update in a different clone would revert their effect.
+    """
+    if all(change.path != BASE_FILE for change in changes):
+        return []
+    from pkgupdate.sources.helm import parse_options
+
+    options = parse_options(read_kptfile((root / KPTFILE).read_bytes()).tracking.get("helm", ""))
+    top = top_level(root).resolve()
+    paths = ((root / str(name)).resolve() for name in options.get("valuesFiles", ()))
+    inside = [f":(literal){path}" for path in paths if path.is_relative_to(top) and path.is_file()]
+    if not inside:
+        return []
+    edited = git.run("diff", "--no-renames", "--name-only", "-z", "HEAD", "--", *inside).names
+    new = git.run("ls-files", "--others", "--exclude-standard", "-z", "--", *inside).names
+    return [top / name for name in (*edited, *new)]
 
 
 def undo_update(root: Path, *, whole_walk: bool = False) -> list[str]:

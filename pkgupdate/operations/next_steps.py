@@ -15,6 +15,7 @@ from pkgupdate.planning.policies import makes_policy
 from pkgupdate.report.report import PackageReport, short_ref
 from pkgupdate.repository import find_repository
 from pkgupdate.settings.policy_file import schema_place
+from pkgupdate.upstream.remote import is_source
 
 FEW = 4
 """Maximum number of packages that a suggested command lists individually."""
@@ -96,7 +97,7 @@ def with_real_run(done: Sequence[PackageReport], words: Sequence[str]) -> Sequen
 
 
 def after_get(plan: Plan) -> Iterator[str]:
-    """Suggest how to commit a new package and check it for updates."""
+    """Suggest how to commit a new package, deploy it and check it for updates."""
     here, root = Path.cwd(), plan.root
     folder = shlex.quote(str(root.relative_to(here) if root.is_relative_to(here) else root))
     if find_repository(root):
@@ -104,6 +105,12 @@ def after_get(plan: Plan) -> Iterator[str]:
         hidden = Checkout(root).ignored_among(plan.changes)
         add, why = ("add --force", "   # Git ignores some of its files") if hidden else ("add", "")
         yield f"git {add} -- {folder} && git commit --message {message}{why}"
+    if is_source(plan.packages[0].repo):
+        from pkgupdate.operations.apply_command import apply_command
+
+        files = {change.path: change.after for change in plan.changes if change.after}
+        if command := apply_command(shlex.split(folder)[0], files):
+            yield f"{command}   # deploys it"
     if plan.packages[0].repo.startswith("generator::"):
         yield f"pkgupdate update {folder}@LABEL --from -   # merges the next output"
     else:

@@ -243,6 +243,7 @@ class Planner:
         versions = old.version, old.id if old.files else "", new.version, new.id
         plan = PackagePlan("", kptfile.name, public_repo(new.source), "/", strategy, *versions)
         self.notes += snapshot.notes
+        plan.warnings += snapshot.warnings
         self.workspace.rewrite(KPTFILE, set_tracking(kptfile, snapshot.tracking))
         if new != old or strategy in RESETTING:
             self.merge(plan, Sides(snapshot.original, snapshot.upstream, local), left_out)

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import decode
@@ -10,6 +11,7 @@ from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
+from pkgupdate.merge.warnings import MergeWarning, under_policy
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Tree, blob_id, state_in
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.source_adapters import fetch_source
@@ -20,7 +22,7 @@ from pkgupdate.printable import printable
 from pkgupdate.sources.addresses import VERSION, SourceAddress
 from pkgupdate.sources.base_file import Base, read_base
 from pkgupdate.sources.masking import Masker, placeholders
-from pkgupdate.sources.source import Files, bad_content
+from pkgupdate.sources.source import Download, Files, bad_content
 from pkgupdate.upstream.address import check_ref
 from pkgupdate.upstream.versions import LATEST, higher_version
 
@@ -37,6 +39,7 @@ class Snapshot(NamedTuple):
     new: Base
     tracking: dict[str, str]
     notes: list[str]
+    warnings: Sequence[MergeWarning] = ()
 
 
 def take_snapshot(
@@ -74,14 +77,54 @@ def take_snapshot(
         version = upstream.resolve(
             ref, "/", fetched=kptfile.lock, prereleases=options.prereleases
         ).ref
-    # Merging again with answers must see the same input and the same random values.
-    if (key := (options.root, version)) not in given.downloads:
-        given.downloads[key] = fetch_source(
-            tracking, version, options._replace(source=given), repositories.open
-        )
-    download = given.downloads[key]
+
+    def fetch(version: str) -> Download:
+        # Merging again with answers must see the same input and the same random values.
+        if (key := (options.root, version)) not in given.downloads:
+            given.downloads[key] = fetch_source(
+                tracking, version, options._replace(source=given), repositories.open
+            )
+        return given.downloads[key]
+
+    download = fetch(version)
+    version = download.version or version
     if (old.source, old.version) == (follows.repo, version) and not given.accept_digest:
         _check_digest(tracking.get("digest", ""), download.digest, version)
+    files, findings = _upstream_files(download, tracking, old, masker, local, rotate=given.rotate)
+    new = Base(follows.repo, version, old.salt, masker.mask(files))
+    original = masker.restore(old.files, local)
+    notes = [*findings.notes, *_cautions(old, new, given)] if new != old else []
+    warnings = findings.warnings if new != old else []
+    if kptfile.source_type == "helm":
+        from pkgupdate.sources.helm_findings import edited_hooks
+
+        warnings += edited_hooks(_files_of(local), original)
+        warnings += _check_values(download, old.version, fetch, notes)
+    tracking |= {
+        "version": version,
+        "digest": download.digest,
+        "base": new.id,
+        "helm": download.helm,
+    }
+    warnings = under_policy(warnings, options.policy)
+    return Snapshot(MemoryTree(original), MemoryTree(files), old, new, tracking, notes, warnings)
+
+
+class _Findings(NamedTuple):
+    notes: list[str]
+    warnings: list[MergeWarning]
+
+
+def _upstream_files(
+    download: Download,
+    tracking: dict[str, str],
+    old: Base,
+    masker: Masker,
+    local: Tree,
+    *,
+    rotate: bool,
+) -> tuple[Files, _Findings]:
+    """Lay a download out as `tracking` says, and keep the generated values of the base."""
     if download.is_file:
         tracking.setdefault("file", next(iter(download.files)))
     else:
@@ -91,21 +134,37 @@ def take_snapshot(
         [*download.notes],
     )
     _check_has_resources(old.files, files)
-    if download.second and download.second != download.files and not given.rotate:
-        second = _files_of(upstream_view(MemoryTree(download.second), _layout(tracking)))
-        previous = masker.restore(old.files, local) if old.files else _files_of(local)
-        files = _keep_random_values(files, second, previous, notes)
-    new = Base(follows.repo, version, old.salt, masker.mask(files))
-    notes = [*notes, *_cautions(old, new, given)] if new != old else []
-    tracking |= {
-        "version": version,
-        "digest": download.digest,
-        "base": new.id,
-        "helm": download.helm,
-    }
-    return Snapshot(
-        MemoryTree(masker.restore(old.files, local)), MemoryTree(files), old, new, tracking, notes
-    )
+    if rotate or not download.second or download.second == download.files:
+        return files, _Findings(notes, [])
+    from pkgupdate.sources.random_values import stabilize
+
+    second = _files_of(upstream_view(MemoryTree(download.second), _layout(tracking)))
+    own = _files_of(local)
+    previous = masker.restore(old.files, local) if old.files else own
+    files, kept, new, warnings = stabilize(files, second, previous, own, download.passwords)
+    if kept:
+        notes.append(f"generated values were kept (--rotate replaces them): {_listed(kept)}")
+    if new:
+        caveat = "; if they depend on kept ones, as a certificate does on its CA, use --rotate"
+        notes.append(f"newly generated values: {_listed(new)}{caveat if kept else ''}")
+    return files, _Findings(notes, warnings)
+
+
+def _check_values(
+    download: Download, locked: str, fetch: Callable[[str], Download], notes: list[str]
+) -> list[MergeWarning]:
+    """Warn about the unused values that the locked chart read, and add a note about the rest."""
+    from pkgupdate.sources.helm_findings import dropped_value, unused_value_names
+
+    dropped = []
+    if download.unused and locked not in ("", download.version):
+        unread = set()
+        with suppress(UpstreamError):  # without the old chart, every value counts as read
+            unread = {value.keys for value in fetch(locked).unused}
+        dropped = [value for value in download.unused if value.keys not in unread]
+    if others := [value for value in download.unused if value not in dropped]:
+        notes.append(f"these values have no effect: {_listed(unused_value_names(others))}")
+    return [dropped_value(value, download.version) for value in dropped]
 
 
 def record_snapshot(workspace: Workspace, snapshot: Snapshot) -> None:
@@ -177,23 +236,10 @@ def _check_has_resources(old: Files, new: Files) -> None:
         raise bad_content("the new version", "has no resources, so all would be deleted")
 
 
-def _keep_random_values(first: Files, second: Files, base: Files, notes: list[str]) -> Files:
-    from pkgupdate.sources.random_values import stabilize
-
-    def listed(names: list[str]) -> str:
-        names = list(dict.fromkeys(names))
-        more = len(names) - _LISTED
-        return ", ".join(names[:_LISTED]) + (f" and {more} more" if more > 0 else "")
-
-    files, kept, new = stabilize(first, second, base)
-    if kept:
-        notes.append(f"generated values were kept (--rotate replaces them): {listed(kept)}")
-    if any("checksum" in name for name in kept):
-        notes.append("a kept checksum does not restart Pods when their configuration changes")
-    if new:
-        caveat = "; if they depend on kept ones, as a certificate does on its CA, use --rotate"
-        notes.append(f"newly generated values: {listed(new)}{caveat if kept else ''}")
-    return files
+def _listed(names: Iterable[str]) -> str:
+    unique = list(dict.fromkeys(names))
+    more = len(unique) - _LISTED
+    return ", ".join(unique[:_LISTED]) + (f" and {more} more" if more > 0 else "")
 
 
 def _cautions(old: Base, new: Base, given: SourceInput) -> Iterator[str]:

@@ -74,16 +74,19 @@ def _adapter(
     from pkgupdate.sources.helm import HelmSource, parse_options
 
     if helm is None:
-        return HelmSource(address.source, options.timeout)
+        return HelmSource(address.source, options.timeout, note=options.note)
     given, root = options.source or SourceInput(), options.root
     render = {"releaseName": address.name, **parse_options(helm), **given.helm}
     if named := given.helm.get("valuesFiles"):
         assert root
-        values = [_read_values(Path(name)) for name in named]
+        values = {name: _read_values(Path(name)) for name in named}
         render["valuesFiles"] = [os.path.relpath(Path(n).resolve(), root.resolve()) for n in named]
     else:
         read = given.read_values or partial(_recorded_values, root)
-        values = [read(str(name)) for name in render.get("valuesFiles", ())]
+        values = {
+            os.path.relpath(root / name) if root else name: read(name)
+            for name in map(str, render.get("valuesFiles", ()))
+        }
     return HelmSource(address.source, options.timeout, render, values)
 
 

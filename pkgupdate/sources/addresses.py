@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from typing import Final, NamedTuple
+from urllib.parse import quote, unquote
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.address import parse_address
@@ -11,9 +12,9 @@ from pkgupdate.upstream.remote import bad_address
 from pkgupdate.upstream.versions import LATEST
 
 VERSION: Final = "{version}"
-_DOWNLOAD = re.compile(r"\.(?:ya?ml|json|zip|tgz|tar(?:\.\w+)?)(?:$|//|\?)")
+_DOWNLOAD = re.compile(r"\.(?:(?:ya?ml|json)(?:\.gz)?|zip|tgz|tar(?:\.\w+)?)(?:$|//|\?)")
 _GITHUB = re.compile(r"(https://github\.com/[^/]+/[^/]+)/(?:releases|archive)/")
-_RELEASE = re.compile(r"/releases/(?:latest/download|download/([^/]+))/")
+_RELEASE = re.compile(r"/releases/(?:latest/download|download/(.+?))/(?=[^/]*(?://|$))")
 _OCI = re.compile(r"(oci://[\w.:\[\]-]+/[\w./-]+?)(?::([^@/:]+))?(?:@([^@/]+))?")
 _CREDENTIAL = re.compile(
     r"[?&][\w-]*(?:token|key|sig|secret|pass|auth|credential|jwt)[\w-]*=", re.I
@@ -45,9 +46,12 @@ def parse_source(text: str) -> SourceAddress | None:
     url, version = match[1] + match[3], match[4] or ""
     if release_repository(url):
         if VERSION not in url and (release := _RELEASE.search(url)):
-            version = version or release[1] or LATEST
-            asset = url[release.end() :].replace(release[1] or VERSION, VERSION)
-            url = f"{url[: release.start()]}/releases/download/{VERSION}/{asset}"
+            tag, asset = unquote(release[1] or ""), url[release.end() :]
+            own = _version_in(tag, asset)
+            prefix = tag.removesuffix(own)
+            version = version.removeprefix(prefix) or own or LATEST
+            asset = asset.replace(own or VERSION, VERSION)
+            url = f"{url[: release.start()]}/releases/download/{quote(prefix)}{VERSION}/{asset}"
     elif VERSION not in url and (not _DOWNLOAD.search(url) or _is_git(text)):
         return None
     if _CREDENTIAL.search(url):
@@ -57,6 +61,13 @@ def parse_source(text: str) -> SourceAddress | None:
             "put the login in ~/.netrc, or download the file yourself and use --from",
         )
     return SourceAddress("url", url, version, match[2] or "")
+
+
+def _version_in(tag: str, asset: str) -> str:
+    """Return the end of a tag that an asset's name repeats, such as `2.1.0` of `v2.1.0`."""
+    last, number = tag.rpartition("/")[2], re.search(r"\d+\.\d.*", tag)
+    endings = (last, f"v{number[0]}", number[0]) if number else (last,)
+    return next((end for end in endings if tag.endswith(end) and end in asset), last)
 
 
 def parse_oci(text: str) -> SourceAddress:

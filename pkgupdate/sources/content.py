@@ -10,6 +10,7 @@ import sys
 import tarfile
 import zipfile
 from collections.abc import Iterator
+from contextlib import contextmanager
 from importlib import import_module
 from pathlib import Path
 from typing import Final
@@ -29,6 +30,11 @@ DEFAULT_NAME: Final = "manifests.yaml"
 _YAML: Final = (".yaml", ".yml")
 _HTML = re.compile(r"\s*<(?:!doctype|!--|html|head|body|\?xml)", re.IGNORECASE)
 _RESOURCE = re.compile(r"^kind: ", re.MULTILINE)
+_LOG_LINES = re.compile(
+    rb"(?:(?:[A-Z][\w ]*|warn(?:ing)?|info|debug|\w+\.go:\d+): +[^\s|>&].*\n)+"
+    rb"(?=\s*(?:---|#|apiVersion:|kind:))"
+)
+"""Heuristic: messages that are also valid YAML, such as helm's `Pulled: …`."""
 _COMPRESSIONS: Final = {b"\x1f\x8b": "gzip", b"BZh": "bz2", b"\xfd7zXZ": "lzma"}
 
 
@@ -52,11 +58,41 @@ def read_input(path: str) -> Download:
 
 def unpack(content: bytes, name: str, folder: str = "") -> Download:
     """Read a manifest, or a folder of an archive. The type is determined from the content."""
-    if content.startswith((*_COMPRESSIONS, b"PK\x03\x04")) or content[257:262] == b"ustar":
-        return Download(select(read_archive(content, name), folder, name, strip_top=True))
-    check_manifest(content, name)
-    file = name.rpartition("/")[2] if name.endswith(_YAML) else DEFAULT_NAME
-    return Download({file: FileState.whole(FileKind.FILE, content)}, is_file=True)
+    # Twice: a server may apply `Content-Encoding: gzip` to a compressed file.
+    plain = _decompressed(_decompressed(content, name), name)
+    is_old_tar = plain is not content and plain.endswith(bytes(tarfile.BLOCKSIZE))
+    if plain.startswith(b"PK\x03\x04") or plain[257:262] == b"ustar" or is_old_tar:
+        return Download(select(read_archive(plain, name), folder, name, strip_top=True))
+    notes: tuple[str, ...] = ()
+    if (log := _LOG_LINES.match(plain)) and _RESOURCE.search(decode(plain) or ""):
+        plain, count = plain[log.end() :], log[0].count(b"\n")
+        notes = (f"dropped log output before the manifests, up to line {count}",)
+    check_manifest(plain, name)
+    file = name.removesuffix(".gz").rpartition("/")[2]
+    state = FileState.whole(FileKind.FILE, plain)
+    return Download(
+        {file if file.endswith(_YAML) else DEFAULT_NAME: state}, is_file=True, notes=notes
+    )
+
+
+def _decompressed(content: bytes, name: str) -> bytes:
+    for magic, module in _COMPRESSIONS.items():
+        if content.startswith(magic):
+            with _reading(name):
+                return read_limited(import_module(module).open(io.BytesIO(content)), name)
+    return content
+
+
+@contextmanager
+def _reading(name: str) -> Iterator[None]:
+    try:
+        yield
+    except PkgUpdateError:
+        raise
+    except Exception as error:  # each decompressor has its own exception types
+        raise bad_content(
+            name, "is a damaged or truncated archive", printable(str(error))
+        ) from error
 
 
 def check_manifest(content: bytes, name: str) -> None:
@@ -82,6 +118,13 @@ def check_manifest(content: bytes, name: str) -> None:
                 ) from error
             if not isinstance(data, dict | list) and (data != NULL or len(parts) == 1):
                 raise bad_content(name, f"has no manifest at line {part.first_line}")
+            if part is parts[0] and _is_log_record(data) and _RESOURCE.search(text):
+                raise bad_content(name, "starts with a document that has no kind", "is it a log?")
+
+
+def _is_log_record(data: object) -> bool:
+    is_flat = isinstance(data, dict) and not any(isinstance(v, dict | list) for v in data.values())
+    return is_flat and isinstance(data, dict) and "kind" not in data
 
 
 def select(files: Files, folder: str, name: str, *, strip_top: bool = False) -> Files:
@@ -102,7 +145,7 @@ def read_archive(content: bytes, name: str) -> Files:
     files: Files = {}
     size = 0
     members = _zip_members if content.startswith(b"PK\x03\x04") else _tar_members
-    try:
+    with _reading(name):
         for number, (path, mode, data) in enumerate(members(content, name), 1):
             check_size(size := size + len(data), name)
             if number > LIMITS.max_entries:
@@ -117,21 +160,13 @@ def read_archive(content: bytes, name: str) -> Files:
                 files[path.removeprefix("./")] = FileState.whole(
                     FileKind.LINK if stat.S_ISLNK(mode) else kind, data
                 )
-    except PkgUpdateError:
-        raise
-    except Exception as error:  # each decompressor has its own exception types
-        raise bad_content(
-            name, "is a damaged or truncated archive", printable(str(error))
-        ) from error
     check_upstream_paths(frozenset(files))
     return files
 
 
 def _tar_members(content: bytes, name: str) -> Iterator[tuple[str, int, bytes]]:
     # Decompressing first verifies the checksum, which tarfile never reaches.
-    for magic, module in _COMPRESSIONS.items():
-        if content.startswith(magic):
-            content = read_limited(import_module(module).open(io.BytesIO(content)), name)
+    content = _decompressed(content, name)
     with tarfile.open(fileobj=io.BytesIO(content), mode="r:") as archive:
         for member in archive:
             check_size(member.size, name)

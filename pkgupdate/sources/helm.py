@@ -5,13 +5,15 @@ from __future__ import annotations
 import json
 import re
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, Final
 
+from pkgupdate.credentials import password_names
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import Location, PackageError, UpstreamError
 from pkgupdate.kptfile import KPTFILE
@@ -22,7 +24,9 @@ from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.printable import printable
 from pkgupdate.sources.addresses import SourceAddress, parse_oci
 from pkgupdate.sources.content import DEFAULT_NAME
-from pkgupdate.sources.helm_hooks import is_never_deployed
+from pkgupdate.sources.helm_chart import Chart, Keys, leaves, load_values, served_apis
+from pkgupdate.sources.helm_effects import MAX_TRIALS, Trials, given_values, unused_values
+from pkgupdate.sources.helm_hooks import is_never_deployed, is_teardown
 from pkgupdate.sources.oci import OciSource
 from pkgupdate.sources.programs import run_program
 from pkgupdate.sources.source import (
@@ -35,6 +39,8 @@ from pkgupdate.sources.source import (
 )
 from pkgupdate.upstream.remote import bad_address
 
+_ADDRESS = re.compile(r"(\w+://[^@/]+(?:/[^@]*)?|\w[^@/:]*)/([^@/]+)(?:@([^/]*))?")
+_EXACT = re.compile(r"sha\d+:|v?\d+\.\d+\.\d")
 _DOCUMENT = re.compile(r"^---[ \t]*\r?\n", re.MULTILINE)
 _SOURCE = re.compile(r"\A\s*# Source: [^/\n]+/(.+)")
 _CONTENT = re.compile(r"^[ \t]*[^#\s]", re.MULTILINE)
@@ -53,16 +59,26 @@ def parse_chart(text: str) -> SourceAddress:
     """Parse ``URL/CHART@VERSION``, ``oci://…`` or ``ALIAS/CHART``. An alias becomes its URL."""
     if text.startswith("oci://"):
         return parse_oci(text)._replace(type="helm")
-    repository, _, last = text.rpartition("/")
-    chart, _, version = last.partition("@")
-    if "://" not in repository:
-        repository = _repositories().get(repository, "")
-    if not (repository and chart) or "@" in repository:
+    # A host followed by a version looks like credentials, which errors hide.
+    if host := re.fullmatch(r"(https?://[\w.-]+(?::\d+)?)/?@(v?\d[\d.]*)", text):
+        why = f"it has the version {host[2]}, but no chart name"
+        bad_address(host[1], why, f"write {host[1]}/CHART@{host[2]}")
+    if (match := _ADDRESS.fullmatch(text)) is None:
         bad_address(
             text,
-            "it is not REPOSITORY/CHART@VERSION",
-            "add a private repository with `helm repo add`; for a local chart, pipe "
-            "`helm template` into --from -",
+            "it needs a repository and a chart name, and must not contain credentials",
+            "write https://charts.example.com/CHART@VERSION. Add a private repository with "
+            "`helm repo add`; for a local chart, pipe `helm template` into --from -",
+        )
+    repository, chart, version = match[1], match[2], match[3] or ""
+    if "://" not in repository and not (repository := _repositories().get(repository, "")):
+        bad_address(
+            text,
+            f"helm has no repository named '{printable(match[1])}'",
+            printable(
+                f"run `helm repo add {match[1]} URL`, or write "
+                f"https://charts.example.com/{chart}@{version or 'VERSION'}"
+            ),
         )
     return SourceAddress("helm", f"{repository}/{chart}", version)
 
@@ -83,23 +99,38 @@ def parse_options(text: str) -> dict[str, Any]:
 
 @dataclass
 class HelmSource:
-    """A chart with its render options. values: the content of each values file."""
+    """A chart with its render options.
+
+    values: the content of each values file, by its name for messages.
+    note: receives the deprecation of the chart while its versions are listed.
+    """
 
     source: str
     timeout: float | None = None
     options: Mapping[str, Any] = field(default_factory=dict)
-    values: Sequence[bytes] = ()
+    values: Mapping[str, bytes] = field(default_factory=dict)
+    note: Callable[[str], None] | None = None
 
     def versions(self) -> list[str]:
         """List the chart's versions. Helm cannot list a registry, so that takes `oras`."""
-        if self.source.startswith("oci://"):
-            return [
-                tag.replace("_", "+") for tag in OciSource(self.source, self.timeout).versions()
-            ]
         with TemporaryDirectory(prefix="pkgupdate-") as folder:
             chart, *flags = self._locate(folder)
+            if self.note:
+                with suppress(UpstreamError):
+                    if load_values(self._helm("show", "chart", chart, *flags)).get("deprecated"):
+                        self.note(f"the newest version of {printable(self.source)} is deprecated")
+            if self.source.startswith("oci://"):
+                return [tag.replace("_", "+") for tag in self._tags()]
             found = self._helm("search", "repo", chart, *flags, "--versions", "--devel", "-ojson")
         return [entry["version"] for entry in json.loads(found) if entry["name"] == chart]
+
+    def _tags(self) -> list[str]:
+        """List a registry with helm's login, or else with Docker's, as helm does."""
+        config = self._helm("env", "HELM_REGISTRY_CONFIG").decode().strip()
+        if Path(config).is_file():
+            with suppress(UpstreamError):
+                return OciSource(self.source, self.timeout, registry_config=config).versions()
+        return OciSource(self.source, self.timeout).versions()
 
     def fetch(self, version: str) -> Download:
         """Download the chart once and render it twice, which reveals its random values."""
@@ -108,42 +139,87 @@ class HelmSource:
             self._helm("version", "--template={{.Version}}").decode().split(".")[0]
         )
         with TemporaryDirectory(prefix="pkgupdate-") as folder:
-            self._helm("pull", *self._locate(folder), f"--version={version}", "-d", folder)
-            archive = next(Path(folder).glob("*.tgz"))
-            check_size(archive.stat().st_size, self.source)
+            archive = self._pull(folder, version)
             options["kubeVersion"] = options.get("kubeVersion") or self._default_kube_version(
                 folder
             )
-            words = [
-                f"--namespace={options['namespace']}",
-                f"--kube-version={options['kubeVersion']}",
-            ]
-            words += (f"--api-versions={name}" for name in options.get("apiVersions", ()))
-            for number, content in enumerate(self.values):
-                Path(folder, f"values-{number}.yaml").write_bytes(content)
-                words.append(f"--values={folder}/values-{number}.yaml")
-            words += ("--include-crds", "--skip-tests", "--", options["releaseName"], str(archive))
-            (first, omitted), (second, _) = (
-                split_render(self._helm("template", *words)) for _ in range(2)
-            )
-            digest = digest_of(archive.read_bytes())
-        if not first:
-            raise bad_content(self.source, "renders no resources")
-        notes = []
-        if hooks := [path for path, state in first.items() if _HOOK.search(state.content)]:
-            notes.append(f"Helm hooks become ordinary resources: {printable(', '.join(hooks))}")
-        if omitted:
-            notes.append(
-                "left out hooks that Helm runs only on delete or rollback: "
-                + printable(", ".join(omitted))
-            )
-        if self.options.get("helmVersion") not in (None, options["helmVersion"]):
-            notes.append(
-                "the base was rendered by another major version of helm; blank lines may differ"
-            )
+            render = partial(self._render, archive, options)
+            outputs = render({}, ()), render({}, ())
+            (first, omitted), (second, _) = map(split_render, outputs)
+            if not first:
+                raise bad_content(self.source, "renders no resources")
+            chart = Chart(content := archive.read_bytes(), self.source)
+            trials, given = Trials(render, *outputs), given_values(self.values)
+            apis = _missing_apis(chart, options, trials)
+            unused = tuple(unused_values(chart, given, trials))
+        hooks = [path for path, state in first.items() if _HOOK.search(state.content)]
+        notes = {
+            "this chart is deprecated": chart.metadata.get("deprecated") == "true",
+            f"Helm hooks become ordinary resources: {', '.join(hooks)}": hooks,
+            f"left out hooks that Helm runs only on delete or rollback: {', '.join(omitted)}": (
+                omitted
+            ),
+            "the chart renders differently if the cluster has other APIs; name those that yours "
+            f"has: {' '.join(f'--api-versions {api}' for api in apis)}": apis,
+            f"not every value was checked for its effect in {MAX_TRIALS} trial renders": (
+                trials.count >= MAX_TRIALS
+            ),
+            "the base was rendered by another major version of helm; blank lines may differ": (
+                self.options.get("helmVersion") not in (None, options["helmVersion"])
+            ),
+        }
+        # A digest pins the chart, and a registry's tag need not equal the version in the chart.
+        is_exact = self.source.startswith("oci://") and _EXACT.match(version)
         return Download(
-            first, digest, False, second, tuple(notes), json.dumps(options, sort_keys=True)
+            first,
+            digest_of(content),
+            second=second,
+            notes=tuple(printable(note) for note, applies in notes.items() if applies),
+            helm=json.dumps(options, sort_keys=True),
+            version=version if is_exact else str(chart.metadata.get("version", version)),
+            unused=unused,
+            passwords=_passwords(chart, given),
         )
+
+    def _pull(self, folder: str, version: str) -> Path:
+        chart, *flags = self._locate(folder)
+        words = [f"{chart}@{version}"] if ":" in version else [chart, f"--version={version}"]
+        self._helm("pull", *words, *flags, "-d", folder)
+        archive = next(Path(folder).glob("*.tgz"))
+        check_size(archive.stat().st_size, self.source)
+        return archive
+
+    def _render(
+        self,
+        archive: Path,
+        options: Mapping[str, Any],
+        overrides: Mapping[str, Any],
+        apis: Sequence[str],
+    ) -> bytes:
+        """Run `helm template`. `--skip-tests` would also drop a `pre-install,test` hook."""
+        apis = [*served_apis(options["kubeVersion"]), *options.get("apiVersions", ()), *apis]
+        words = [
+            f"--namespace={options['namespace']}",
+            f"--kube-version={options['kubeVersion']}",
+            f"--api-versions={','.join(apis)}",
+            "--include-crds",
+        ]
+        names = {}
+        files = [*self.values.items(), ("a trial value", json.dumps(overrides).encode())]
+        for number, (name, content) in enumerate(files):
+            (copy := archive.with_name(f"values-{number}.yaml")).write_bytes(content)
+            words.append(f"--values={copy}")
+            names[str(copy)] = printable(name)
+        try:
+            return self._helm("template", *words, "--", options["releaseName"], str(archive))
+        except UpstreamError as error:
+            why = re.sub("|".join(map(re.escape, names)), lambda m: names[m[0]], error.why)
+            hint = "check the chart's values; if it requires an API, add --api-versions"
+            if "requires kubeVersion" in why:
+                hint = f"pass your cluster's --kube-version instead of {options['kubeVersion']}"
+            raise UpstreamError(
+                error.code, error.what, why=why, hint=printable(hint) if why else error.hint
+            ) from None
 
     def _locate(self, folder: str) -> list[str]:
         """Return the chart's reference and flags, using a configured repository for its login."""
@@ -171,6 +247,32 @@ class HelmSource:
         return run_program("helm", *words, timeout=self.timeout)
 
 
+def _missing_apis(chart: Chart, options: Mapping[str, Any], trials: Trials) -> list[str]:
+    """List the APIs outside Kubernetes that were not given and would change the output."""
+    built_in = {api.partition("/")[0] for api in served_apis(options["kubeVersion"])}
+    asked = [api for api in chart.asked_apis if api.partition("/")[0] not in built_in]
+    inert = trials.inert(asked, partial(trials.is_same, {}))
+    return [api for api in asked if api not in inert]
+
+
+def _passwords(chart: Chart, given: Mapping[Keys, tuple[str, Any]]) -> tuple[str, ...]:
+    """List the values that a salted hash may be made from, the likeliest first."""
+    own = [leaf for keys, (_, value) in given.items() for leaf in _scalars(keys, value)]
+    named = [
+        leaf
+        for leaf in (*own, *chart.defaults.items())
+        if re.search(password_names(), ".".join(leaf[0]), re.I)
+    ]
+    return tuple(str(v) for _, v in (*named, *own) if v and type(v) in (str, int))
+
+
+def _scalars(keys: Keys, value: Any) -> Iterator[tuple[Keys, Any]]:
+    for item in value if isinstance(value, list) else ():
+        for leaf in leaves(item, keys):
+            yield from _scalars(*leaf)
+    yield keys, value
+
+
 def split_render(output: bytes) -> tuple[Files, list[str]]:
     """Write each template's documents to one file: `charts/db/templates/a.yaml` to `db/a.yaml`.
 
@@ -185,9 +287,9 @@ def split_render(output: bytes) -> tuple[Files, list[str]]:
                 p for p in source[1].strip().split("/") if p not in ("charts", "templates")
             )
             path += "" if path.endswith((".yaml", ".yml")) else ".yaml"
-        if is_never_deployed(text):
+        if is_teardown(text):
             omitted.append(str(identity_of_part(Part(text, path, 1))))
-        elif _CONTENT.search(text):
+        elif _CONTENT.search(text) and not is_never_deployed(text):
             documents[path].append(text)
     check_upstream_paths(frozenset(documents))
     files = {

@@ -10,6 +10,7 @@ from pkgupdate.references.fields import values
 
 HOOK: Final = "helm.sh/hook"
 DEPLOY_EVENTS: Final = frozenset({"pre-install", "post-install", "pre-upgrade", "post-upgrade"})
+TEARDOWN_EVENTS: Final = frozenset({"pre-delete", "post-delete", "pre-rollback", "post-rollback"})
 
 
 def hook_events(document: str) -> frozenset[str]:
@@ -32,3 +33,8 @@ def is_never_deployed(document: str) -> bool:
     """Return whether a document is a hook that Helm runs on neither install nor upgrade."""
     events = hook_events(document)
     return bool(events) and not events & DEPLOY_EVENTS
+
+
+def is_teardown(document: str) -> bool:
+    """Return whether Helm runs a hook on delete or rollback, and on neither install nor upgrade."""
+    return is_never_deployed(document) and not hook_events(document).isdisjoint(TEARDOWN_EVENTS)

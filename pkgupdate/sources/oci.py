@@ -21,24 +21,29 @@ _UNPACK: Final = "io.deis.oras.content.unpack"
 
 
 class OciSource:
-    """An artifact that Flux or oras pushed."""
+    """An artifact that Flux or oras pushed. registry_config: a file of logins, not Docker's."""
 
-    def __init__(self, source: str, timeout: float | None = None) -> None:
+    def __init__(
+        self, source: str, timeout: float | None = None, *, registry_config: str = ""
+    ) -> None:
         self._url, self._folder = split_folder(parse_oci(source).source)
         self._timeout = timeout
+        self._flags = ["--plain-http"] if is_loopback(self._url) else []
+        self._flags += [f"--registry-config={registry_config}"] if registry_config else []
 
     def versions(self) -> list[str]:
         """List the repository's tags."""
         return self._oras("", "repo", "tags").decode(errors="replace").split()
 
     def fetch(self, version: str) -> Download:
-        """Download all layers of a tag or digest."""
-        manifest = self._oras(
-            f"{'@' if ':' in version else ':'}{version}", "manifest", "fetch", "--output=-"
-        )
+        """Download all layers of a tag or digest; of an index, those of its first manifest."""
+        manifest = self._manifest(version)
         files: Files = {}
         try:
-            layers = json.loads(manifest)["layers"]
+            data = json.loads(manifest)
+            if data.get("manifests"):
+                data = json.loads(self._manifest(data["manifests"][0]["digest"]))
+            layers = data["layers"]
             check_size(sum(layer["size"] for layer in layers), self._url)
             for layer in layers:
                 files |= self._read_layer(layer)
@@ -46,10 +51,16 @@ class OciSource:
         except (ValueError, KeyError, TypeError, AttributeError) as error:
             raise bad_content(self._url, "is not a Flux or oras artifact") from error
         check_upstream_paths(frozenset(files))
-        is_folder = all(_UNPACK in layer.get("annotations", {}) for layer in layers)
+        # oras packs a folder under its own name, but `.` under none.
+        annotations = [layer.get("annotations", {}) for layer in layers]
+        is_folder = all(_UNPACK in a and a.get(_TITLE) not in (".", "./") for a in annotations)
         return Download(
             select(files, self._folder, self._url, strip_top=is_folder), digest_of(manifest)
         )
+
+    def _manifest(self, version: str) -> bytes:
+        separator = "@" if ":" in version else ":"
+        return self._oras(f"{separator}{version}", "manifest", "fetch", "--output=-")
 
     def _read_layer(self, layer: dict[str, Any]) -> Files:
         annotations, media_type = layer.get("annotations", {}), layer["mediaType"]
@@ -59,19 +70,18 @@ class OciSource:
                 f"{self._url} is a Helm chart",
                 hint="render it with: pkgupdate get --chart ADDRESS@VERSION",
             )
-        is_archive = media_type == _FLUX or annotations.get(_UNPACK) == "true"
-        title = "" if is_archive else annotations[_TITLE]
+        title = annotations.get(_TITLE, "")
+        is_archive = not title or media_type == _FLUX or annotations.get(_UNPACK) == "true"
         content = self._oras(f"@{layer['digest']}", "blob", "fetch", "--output=-")
         if is_archive or title.endswith((".tgz", ".tar.gz", ".tar")):
             return read_archive(content, self._url)
         return {title.removeprefix("./"): FileState.whole(FileKind.FILE, content)}
 
     def _oras(self, suffix: str, *words: str) -> bytes:
-        plain = ["--plain-http"] if is_loopback(self._url) else []
         return run_program(
             "oras",
             *words,
-            *plain,
+            *self._flags,
             "--",
             self._url.removeprefix("oci://") + suffix,
             timeout=self._timeout,

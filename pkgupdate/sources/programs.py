@@ -31,11 +31,7 @@ def run_program(*words: str, timeout: float | None) -> bytes:
         ) from None
     if done.returncode:
         why = clean(done.stderr.decode(errors="replace").strip())
-        hint = (
-            "check the chart's values"
-            if words[1] == "template"
-            else "check the address, the version and your login"
-        )
+        hint = "check the address, the version and your login"
         raise UpstreamError("source-failed", f"`{command}` failed", why=why, hint=hint)
     check_size(len(done.stdout), command)
     return done.stdout

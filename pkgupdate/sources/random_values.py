@@ -1,7 +1,8 @@
 """Keep generated passwords and certificates stable across renders.
 
-A value that differs between two renders is random, and gets the value that the base has at the
-same location. Replacement is by value, so a new webhook receives the existing CA too.
+The parts of a value that differ between two renders are generated. They get their previous
+content, and the rest of the value follows upstream. Replacement is also by value, so a new webhook
+receives the existing CA too.
 """
 
 from __future__ import annotations
@@ -10,16 +11,31 @@ import base64
 import json
 import re
 import textwrap
-from collections.abc import Iterator, Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import dataclass, field
 from itertools import groupby
 from typing import Final, NamedTuple
 
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.errors import DocumentError
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.model.identity import Identity, identity_of_part
 from pkgupdate.printable import printable
 from pkgupdate.sources.masking import PLACEHOLDER
+from pkgupdate.sources.previous_values import PreviousResources, matching_scalars, resources_in
+from pkgupdate.sources.random_spans import (
+    SALTED_HASH,
+    WORD,
+    Span,
+    filled,
+    has_fixed_text,
+    previous_parts,
+    random_spans,
+)
+from pkgupdate.sources.salted_hashes import current_hash
 from pkgupdate.sources.scalars import (
     Steps,
     from_base64,
@@ -31,58 +47,140 @@ from pkgupdate.sources.scalars import (
 )
 from pkgupdate.sources.source import Files
 
-_TOKEN = re.compile(r"(-----BEGIN [A-Z ]+-----[^-]+-----END [A-Z ]+-----|[\w+/$-]+)")
 MIN_WORD: Final = 6
-"""Heuristic: shorter random values are replaced only where they are an entire value."""
-_CONTEXT: Final = 3
-"""Heuristic: a random word in a longer text is located by this many preceding pieces."""
+"""Heuristic: shorter generated parts are not replaced inside other generated parts."""
+MIN_PART: Final = 4
+"""Heuristic: shorter generated parts may be equal by chance, and are kept only in their place."""
+_CHECKSUM = re.compile(r"[0-9a-f]{40}|[0-9a-f]{64}")
+_DATA: Final = ("data", "stringData")
+_REPLACED: Final = "a generated value was replaced, because its previous place is unclear"
+_UNVERIFIED: Final = (
+    "this salted hash was kept although a Secret changed; it may be of an old password"
+)
+_FROZEN: Final = "upstream's changes to this text are not applied: its generated part was not found"
 
 
 class Stabilized(NamedTuple):
-    """The files, and the locations of random values that were kept or are new."""
+    """The files, and the locations of generated values that were kept or are new."""
 
     files: Files
     kept: list[str]
     new: list[str]
+    warnings: list[MergeWarning]
 
 
-class _Random(NamedTuple):
+@dataclass(eq=False)
+class _Random:
+    """A scalar with generated parts.
+
+    text: decoded, if the scalar is base64. parts: the previous content of each span, if known.
+    old, source: the previous scalar's text and spelling. result: the text to write.
+    """
+
     file: str
     part: int
+    identity: Identity
     document: Document
     steps: Steps
     scalar: nodes.Scalar
     other: str
+    text: str = ""
+    spans: list[Span] = field(default_factory=list)
+    parts: list[str] = field(default_factory=list)
+    old: str = ""
+    source: str = ""
+    result: str = ""
+    problem: str = ""
+
+    @property
+    def words(self) -> list[str]:
+        return [self.text[span.start : span.end] for span in self.spans]
+
+    @property
+    def is_checksum(self) -> bool:
+        return self.steps[-2:-1] == ("annotations",) and bool(_CHECKSUM.fullmatch(self.text))
+
+    def locate(self, previous: str) -> None:
+        """Split the scalar into fixed and generated parts, and look those up in `previous`."""
+        texts = [self.scalar.text, self.other, previous]
+        if all(decoded := [from_base64(text) for text in texts[:2]]):
+            texts = [*decoded, from_base64(previous)]
+        self.text, other, before = texts
+        self.spans = list(random_spans(self.text, other))
+        if sorted(WORD.findall(self.text)) == sorted(WORD.findall(other)):  # only the order varies
+            is_same = sorted(WORD.findall(self.text)) == sorted(WORD.findall(before))
+            self.spans, self.parts = [Span(0, len(self.text))], [before if is_same else self.text]
+        elif has_fixed_text(self.text, self.spans):
+            spans, self.parts = map(
+                list, zip(*previous_parts(self.text, self.spans, before), strict=True)
+            )
+            if spans != self.spans and not PLACEHOLDER.search(before):
+                self.problem = _FROZEN
+            self.spans = spans
+            for number, word in enumerate(self.words):
+                # Between two parts with punctuation, the span may cover fixed words.
+                fixed = set(re.findall(r"\w{4,}", word)) & set(re.findall(r"\w{4,}", other))
+                if not self.spans[number].is_word and any(
+                    w not in self.parts[number] for w in fixed
+                ):
+                    self.parts[number] = ""
+        else:
+            self.text = self.text if before or not previous else self.scalar.text
+            self.spans, self.parts = [Span(0, len(self.text))], [before or previous]
+
+    def fill(self, values: Mapping[str, str]) -> None:
+        """Compute `result` from the kept values."""
+        parts = [
+            values.get(word) or part or _substitute(word, values)
+            for word, part in zip(self.words, self.parts, strict=True)
+        ]
+        self.result = filled(self.text, self.spans, parts)
+        if self.text != self.scalar.text:
+            self.result = _encoded(self.result)
+        is_unknown = any(a == b for a, b in zip(parts, self.words, strict=True))
+        if is_unknown and PLACEHOLDER.fullmatch(self.old):  # changed or removed locally
+            self.result = self.old
 
 
-def stabilize(first: Files, second: Files, base: Files) -> Stabilized:
-    """Replace the random values of `first` by those of the base."""
+def stabilize(
+    first: Files, second: Files, base: Files, local: Files, passwords: Iterable[str] = ()
+) -> Stabilized:
+    """Replace the generated values of `first` by those of the base.
+
+    local: supplies the generated parts of an edited secret, of which the base has only a digest.
+    passwords: inputs of the render, which a salted hash may be made from.
+    """
     found = list(_random_values(first, second))
-    previous = _Previous(base, found)
+    previous = PreviousResources(base, first)
+    edited = _counterparts(found, PreviousResources(local, first))
     values: dict[str, str] = {}
-    spellings: dict[str, str] = {}
-    masked: dict[nodes.Scalar, str] = {}
+    for each, (text, source) in _counterparts(found, previous).items():
+        each.old, each.source = text, source
     for each in found:
-        text, source = previous.at(each) or ("", "")
-        if PLACEHOLDER.fullmatch(text):  # changed or removed locally, so it cannot be reused
-            masked[each.scalar] = text
-        elif text:
-            spellings[text] = source
-            values = _replacements(each.scalar.text, each.other, text) | values
-    result = Stabilized(dict(first), [], [])
-    for file, in_file in groupby(found, lambda each: each.file):
-        texts = [part.text for part in parts_of(first[file])]
-        for part, in_part in groupby(in_file, lambda each: each.part):
-            edits = {}
-            for each in in_part:
-                text = masked.get(each.scalar) or _substitute(each.scalar.text, values)
-                name = printable(" ".join((*_identity(each.document)[:2], *each.steps[-1:])))
-                (result.new if text == each.scalar.text else result.kept).append(name)
-                if text != each.scalar.text:
-                    edits[each.scalar] = _respell(each, text, spellings)
-            texts[part] = replaced(each.document, edits)
-        result.files[file] = with_texts(first[file], texts)
-    return result
+        is_masked = PLACEHOLDER.fullmatch(each.old)
+        each.locate("" if is_masked else each.old)
+        if is_masked and each in edited and has_fixed_text(each.text, each.spans):
+            each.locate(edited[each][0])
+            each.problem = each.problem if all(each.parts) else _FROZEN
+        pairs = zip(each.words, each.parts, strict=True)
+        values = {a: b for a, b in pairs if b and len(a) >= MIN_PART} | values
+    unverified = _renew_hashes(found, values, [*passwords, *_secret_texts(first)])
+    for each in found:
+        each.fill(values)
+    if base is not local:  # an adopted copy has edits, so differences prove no change
+        _follow_changes(found, unverified, previous, _written(first, found))
+    files = _written(first, found)
+    _find_replaced(found, base, files)
+    names: dict[bool, list[str]] = defaultdict(list)
+    for each in found:
+        name = " ".join((each.identity.kind, each.identity.name, *each.steps[-1:]))
+        names[each.result == each.scalar.text].append(printable(name))
+    warnings = [
+        MergeWarning("generated-value", each.file, str(each.identity), each.steps, each.problem)
+        for each in found
+        if each.problem
+    ]
+    return Stabilized(files, names[False], names[True], warnings)
 
 
 def _random_values(first: Files, second: Files) -> Iterator[_Random]:
@@ -99,76 +197,135 @@ def _random_values(first: Files, second: Files) -> Iterator[_Random]:
                 if sorted(s.text for _, s in ours) == sorted(s.text for _, s in theirs):
                     continue  # only the order varies
                 twins = dict(theirs)
+                place = file, number, identity_of_part(one) or Identity("", ""), one.document
                 for steps, scalar in dict(ours).items():
                     if steps in twins and twins[steps].text != scalar.text:
-                        yield _Random(file, number, one.document, steps, scalar, twins[steps].text)
+                        yield _Random(*place, steps, scalar, twins[steps].text)
 
 
-class _Previous:
-    """Looks up values in the base by resource and path."""
-
-    def __init__(self, base: Files, found: Sequence[_Random]) -> None:
-        self._parts = [(file, part) for file in base if found for part in parts_of(base[file])]
-        self._unnamed = {id(each.document) for each in found if each.steps == ("metadata", "name")}
-
-    def at(self, value: _Random) -> tuple[str, str] | None:
-        """Return the text and source of a value. A randomly named resource is found by its file."""
-        kind, name, namespace = _identity(value.document)
-        is_unnamed = id(value.document) in self._unnamed
-        matches = []
-        for file, part in self._parts:
-            if kind in part.text and (file == value.file if is_unnamed else name in part.text):
-                with suppress(DocumentError):
-                    other = _identity(part.document)
-                    if other[0] == kind and (is_unnamed or other[1] == name):
-                        matches.append(part.document)
-        matches = [each for each in matches if _identity(each)[2] == namespace] or matches
-        scalar = dict(scalars(matches[0].root)).get(value.steps) if len(matches) == 1 else None
-        return (scalar.text, spelling(matches[0], scalar)) if scalar and scalar.text else None
+def _counterparts(
+    found: Sequence[_Random], previous: PreviousResources
+) -> dict[_Random, tuple[str, str]]:
+    """Return the text and spelling that each value has in another version."""
+    result = {}
+    for _, group in groupby(found, lambda each: (each.file, each.part)):
+        wanted = {each.scalar: each for each in group}
+        some = next(iter(wanted.values()))
+        if document := previous.find(some.file, some.identity):
+            for new, old in matching_scalars(some.document.root, document.root, list(wanted)):
+                result[wanted[new]] = old.text, spelling(document, old)
+    return result
 
 
-def _identity(document: Document) -> tuple[str, str, str]:
-    data = document.data if isinstance(document.data, dict) else {}
-    metadata = data.get("metadata")
-    names = metadata if isinstance(metadata, dict) else {}
-    return str(data.get("kind", "")), str(names.get("name", "")), str(names.get("namespace", ""))
+def _secret_texts(files: Files) -> Iterator[str]:
+    for _, identity, part in resources_in(files):
+        if identity.kind == "Secret":
+            with suppress(DocumentError):
+                texts = _data(part.document).values()
+                yield from (text for text in texts if "\n" not in text.strip())
 
 
-def _replacements(new: str, other: str, old: str) -> dict[str, str]:
-    """Map the random words of a value to the old ones, so that changes around them still apply.
+def _data(document: Document) -> dict[str, str]:
+    """Return the decoded entries of a Secret or ConfigMap."""
+    return {
+        steps[-1]: from_base64(scalar.text) or scalar.text
+        for steps, scalar in scalars(document.root)
+        if steps and steps[0] in _DATA
+    }
 
-    If the words cannot be located, the entire value is mapped.
-    """
-    decoded = [from_base64(text) for text in (new, other, old)]
-    if all(decoded):
-        new, other, old = decoded
-    ours, theirs, before = (_TOKEN.split(text) for text in (new, other, old))
-    if ours[::2] != theirs[::2]:
-        return {new: old}
-    found: dict[str, str] = {}
-    for index in range(1, len(ours), 2):
-        if ours[index] != theirs[index] and ours[index] not in found:
-            context = [found.get(piece, piece) for piece in ours[max(0, index - _CONTEXT) : index]]
-            words = {
-                before[i]
-                for i in range(1, len(before), 2)
-                if before[max(0, i - _CONTEXT) : i] == context
+
+def _renew_hashes(
+    found: Sequence[_Random], values: dict[str, str], passwords: Sequence[str]
+) -> list[_Random]:
+    """Correct the hashes in `values` whose password changed. Return those that are unverified."""
+    generated = [word for each in found for word in each.words if len(word) >= MIN_WORD]
+    unverified: list[_Random] = []
+    for word in dict.fromkeys(generated):
+        if word in values and re.fullmatch(SALTED_HASH, word):
+            candidates = [*passwords, *generated]
+            if now := current_hash(
+                word, values[word], candidates, lambda p: _substitute(p, values)
+            ):
+                values[word] = now
+            else:
+                unverified += (each for each in found if word in each.words)
+    return unverified
+
+
+def _follow_changes(
+    found: Sequence[_Random], hashes: Sequence[_Random], previous: PreviousResources, files: Files
+) -> None:
+    """Renew checksums and doubt unverified hashes if the data that they may cover has changed."""
+    has_generated = {(each.file, each.identity.kind) for each in found}
+    for file, identity, part in resources_in(files):
+        if identity.kind not in ("Secret", "ConfigMap") or not (
+            old := previous.find(file, identity)
+        ):
+            continue
+        with suppress(DocumentError):
+            before, after = _data(old), _data(part.document)
+            changed = {
+                key
+                for key in before.keys() | after.keys()
+                if before.get(key) != after.get(key) and not PLACEHOLDER.search(before.get(key, ""))
             }
-            # Short words may be fragments of one password, and could occur elsewhere by chance.
-            if len(words) != 1 or len(ours[index]) < MIN_WORD or len(min(words)) < MIN_WORD:
-                return {new: old}
-            found[ours[index]] = words.pop()
-    has_fixed_words = any(a == b for a, b in zip(ours[1::2], theirs[1::2], strict=True))
-    return found if has_fixed_words else {new: old}
+            for each in found if changed and (file, identity.kind) in has_generated else ():
+                each.result = each.scalar.text if each.is_checksum else each.result
+            if identity.kind == "Secret" and changed & before.keys() & after.keys():
+                for each in hashes:
+                    each.problem = _UNVERIFIED
+
+
+def _find_replaced(found: Sequence[_Random], base: Files, files: Files) -> None:
+    """Flag new generated words if a word of the same shape vanished from that kind of resource."""
+
+    def shape(word: str) -> object:
+        return word[:30] if word.startswith("-----") else (len(word), word == word.lower())
+
+    def words_in(side: Files, kind: str) -> set[str]:
+        words = set()
+        for _, identity, part in resources_in(side):
+            with suppress(DocumentError):
+                for steps, scalar in scalars(part.document.root) if identity.kind == kind else ():
+                    if steps[:1] != ("metadata",):
+                        text = from_base64(scalar.text) or scalar.text
+                        words |= {*WORD.findall(text), *re.split(r"[\s\"']+", text), text}
+        return words
+
+    gone: dict[str, set[object]] = {}
+    for each in found:
+        result, kind = from_base64(each.result) or each.result, each.identity.kind
+        pairs = zip(each.words, each.parts, strict=True)
+        new = [w for w, part in pairs if not part and w in result and len(w) >= MIN_WORD]
+        if new and not each.is_checksum:
+            if kind not in gone:
+                gone[kind] = set(map(shape, words_in(base, kind) - words_in(files, kind)))
+            each.problem = each.problem if gone[kind].isdisjoint(map(shape, new)) else _REPLACED
+
+
+def _written(first: Files, found: Sequence[_Random]) -> Files:
+    files, spellings = dict(first), {each.old: each.source for each in found if each.old}
+    for file, in_file in groupby(found, lambda each: each.file):
+        texts = [part.text for part in parts_of(first[file])]
+        for part, in_part in groupby(in_file, lambda each: each.part):
+            edited = [each for each in in_part if each.result != each.scalar.text]
+            if edits := {each.scalar: _respell(each, each.result, spellings) for each in edited}:
+                texts[part] = replaced(edited[0].document, edits)
+        files[file] = with_texts(first[file], texts)
+    return files
+
+
+def _encoded(text: str) -> str:
+    """Encode as base64, except a placeholder, which `record_snapshot` must be able to see."""
+    masked = PLACEHOLDER.search(text)
+    return masked[0] if masked else base64.b64encode(text.encode()).decode()
 
 
 def _substitute(text: str, values: Mapping[str, str]) -> str:
     if text in values:
         return values[text]
     if (plain := from_base64(text)) and (kept := _substitute(plain, values)) != plain:
-        if masked := PLACEHOLDER.search(kept):  # encoding would hide it from `record_snapshot`
-            return masked[0]
-        return base64.b64encode(kept.encode()).decode()
+        return _encoded(kept)
     for new in sorted(values, key=len, reverse=True):
         if len(new) >= MIN_WORD:
             text = text.replace(new, values[new])

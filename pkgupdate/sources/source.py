@@ -16,12 +16,21 @@ from pkgupdate.upstream.remote import bad_address
 Files = dict[str, FileState]
 
 
+class UnusedValue(NamedTuple):
+    """A Helm value that has no effect. successor: the most similar key of the chart, if any."""
+
+    file: str
+    keys: tuple[str, ...]
+    successor: tuple[str, ...] = ()
+
+
 class Download(NamedTuple):
     """One version of a source.
 
     digest: identifies what was downloaded. is_file: the source is a single file, not a folder.
     second: another run of the generator; values that differ from `files` are random.
-    helm: the render options to record.
+    helm: the render options to record. version: the exact version, if the source resolved it.
+    unused: the Helm values that have no effect. passwords: inputs that it may have hashed.
     """
 
     files: Files
@@ -30,6 +39,9 @@ class Download(NamedTuple):
     second: Files | None = None
     notes: tuple[str, ...] = ()
     helm: str = ""
+    version: str = ""
+    unused: tuple[UnusedValue, ...] = ()
+    passwords: tuple[str, ...] = ()
 
 
 class Source(Protocol):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import math
 import os
 import re
@@ -9,15 +10,16 @@ import ssl
 import string
 import time
 from base64 import b64encode
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from http.client import HTTPException
 from netrc import NetrcParseError, netrc
+from pathlib import Path
 from typing import Any, Final
 from urllib.error import HTTPError
 from urllib.parse import quote, unquote, urljoin, urlsplit
-from urllib.request import HTTPRedirectHandler, Request, build_opener
+from urllib.request import HTTPRedirectHandler, HTTPSHandler, Request, build_opener
 
 from pkgupdate.errors import UpstreamError
 from pkgupdate.limits import LIMITS, check_size
@@ -32,6 +34,9 @@ from pkgupdate.sources.source import (
 )
 
 MAX_REDIRECTS: Final = 10
+GITHUB_API = "https://api.github.com"
+_TAG_PREFIX = re.compile(r"/(?:download|archive(?:/refs/tags)?)/(.*?)\{version\}")
+_ASSET = re.compile(r"https://github\.com/([^/]+/[^/]+)/releases/download/(.+)/([^/?]+)")
 
 
 @dataclass
@@ -46,7 +51,7 @@ class UrlSource:
     def versions(self) -> list[str]:
         """List the repository's tags for a GitHub asset, as the URL spells them."""
         url = self.address.source
-        spelling = re.search(r"/(?:download|archive(?:/refs/tags)?)/(.*?)\{version\}", url)
+        spelling = _TAG_PREFIX.search(url)
         if not (spelling and (repository := release_repository(url))):
             return []
         prefix = unquote(spelling[1])
@@ -54,10 +59,14 @@ class UrlSource:
 
     def fetch(self, version: str) -> Download:
         """Download and unpack one version."""
+        if release_repository(self.address.source) and (
+            spelling := _TAG_PREFIX.search(self.address.source)
+        ):
+            version = version.removeprefix(unquote(spelling[1]))  # the entire tag was given
         url, folder = split_folder(self.address.source.replace(VERSION, quote(version)))
         name = redact(url.partition("?")[0])
         try:
-            content = self._download(url, name)
+            content = self._download_asset(url, name)
         except (OSError, HTTPException, ValueError) as error:
             status = error.code if isinstance(error, HTTPError) else 0
             cause = getattr(error, "reason", error)
@@ -65,14 +74,34 @@ class UrlSource:
                 "source-failed",
                 f"cannot download {printable(name)}",
                 why=f"HTTP status {status}" if status else clean(str(cause).partition("?")[0]),
-                hint=_hint(status, cause),
+                hint=_hint(url, status, cause),
             ) from None
-        return unpack(content, name, folder)._replace(digest=digest_of(content))
+        download = unpack(content, name, folder)
+        if download.is_file and not download.notes:  # the same with and without compression
+            content = next(iter(download.files.values())).content
+        return download._replace(digest=digest_of(content), version=version)
 
-    def _download(self, url: str, name: str) -> bytes:
+    def _download_asset(self, url: str, name: str) -> bytes:
+        """Download a URL. GitHub serves the assets of a private repository only by its API."""
+        try:
+            return self._download(url, name)
+        except HTTPError as error:
+            token = os.environ.get("GH_TOKEN") or os.environ.get("GITHUB_TOKEN")
+            if error.code != 404 or not token or not (asset := _ASSET.fullmatch(url)):
+                raise
+            releases = f"{GITHUB_API}/repos/{asset[1]}/releases"
+            headers = {"Authorization": f"Bearer {token}"}
+            release = json.loads(self._download(f"{releases}/tags/{asset[2]}", name, headers))
+            for entry in release.get("assets", ()):
+                if entry["name"] == unquote(asset[3]):
+                    headers["Accept"] = "application/octet-stream"
+                    return self._download(f"{releases}/assets/{entry['id']}", name, headers)
+            raise
+
+    def _download(self, url: str, name: str, headers: Mapping[str, str] | None = None) -> bytes:
         deadline = time.monotonic() + (self.timeout or math.inf)
         content = bytearray()
-        with self._open(url) as response:
+        with self._open(url, headers or self._authorization(url)) as response:
             while chunk := response.read1(1 << 16):
                 content += chunk
                 check_size(len(content) + (response.length or 0), name)
@@ -84,9 +113,12 @@ class UrlSource:
                 raise HTTPException(f"truncated: {response.length:,} bytes are missing")
         return bytes(content)
 
-    def _open(self, first: str) -> Any:
+    def _open(self, first: str, private: Mapping[str, str]) -> Any:
         """Follow redirects, sending credentials only to the original scheme, host and port."""
-        url, opener = first, build_opener(_NoRedirects)
+        context = ssl.create_default_context()
+        # Python 3.13 added this flag. It refuses private CAs that curl, helm and Git accept.
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        url, opener = first, build_opener(_NoRedirects, HTTPSHandler(context=context))
         for _ in range(MAX_REDIRECTS + 1):
             check_transport(url)
             if is_loopback(url) and not is_loopback(first):
@@ -94,8 +126,8 @@ class UrlSource:
             if urlsplit(url).username:
                 raise HTTPException("a stored or redirected URL must not contain credentials")
             headers = {"User-Agent": "pkgupdate"}
-            if urlsplit(url)[:2] == urlsplit(first)[:2] and (login := self._login(url)):
-                headers["Authorization"] = f"Basic {b64encode(login.encode()).decode()}"
+            if urlsplit(url)[:2] == urlsplit(first)[:2]:
+                headers |= private
             request = Request(quote(url, safe=string.punctuation), headers=headers)
             try:
                 return opener.open(
@@ -108,18 +140,35 @@ class UrlSource:
                 url = urljoin(url, error.headers.get("Location", ""))
         raise HTTPException(f"more than {MAX_REDIRECTS} redirects")
 
+    def _authorization(self, url: str) -> dict[str, str]:
+        login = self._login(url)
+        return {"Authorization": f"Basic {b64encode(login.encode()).decode()}"} if login else {}
+
     def _login(self, url: str) -> str:
         if userinfo := self.address.userinfo:
             return unquote(userinfo if ":" in userinfo else f"{userinfo}:")
         # The `default` entry is ignored: a cloned Kptfile may name any host.
         with suppress(OSError, NetrcParseError, KeyError):
-            user, _, password = netrc(os.environ.get("NETRC")).hosts[urlsplit(url).hostname or ""]
+            user, _, password = _netrc().hosts[urlsplit(url).hostname or ""]
             return f"{user}:{password}"
         return ""
 
 
-def _hint(status: int, cause: object) -> str:
+def _netrc() -> netrc:
+    """Read the logins. Given a path, Python accepts any file mode, as curl does."""
+    return netrc(os.environ.get("NETRC") or str(Path("~/.netrc").expanduser()))
+
+
+def _hint(url: str, status: int, cause: object) -> str:
+    if status in (401, 403, 404) and _ASSET.match(url):
+        return "check the version and the asset's name; for a private repository, set GH_TOKEN"
     if status in (401, 403):
+        try:
+            _netrc()
+        except NetrcParseError as error:  # its message may quote a password
+            return f"fix the syntax of ~/.netrc near line {error.lineno}"
+        except (OSError, ValueError):
+            pass
         return "put the login in ~/.netrc"
     if isinstance(cause, ssl.SSLCertVerificationError):
         return "check the host name; for a private CA, set SSL_CERT_FILE"

@@ -38,7 +38,7 @@ class ApiServer:
         headers = {"Authorization": f"Bearer {self._token}", "Content-Type": f"application/{media}"}
         self.connection.request(method, path, body and json.dumps(body), headers)
         response = self.connection.getresponse()
-        answer = json.loads(response.read())
+        self.answer = answer = json.loads(response.read())
         return "" if response.status < 300 else answer["message"]
 
     def validate(self, resource):

@@ -19,7 +19,7 @@ def blocks(language: str) -> list[str]:
     return re.findall(rf"^```{language}\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL)
 
 
-(MANAGER,) = json.loads(*blocks("json"))["customManagers"]
+MANAGER, SOURCE_MANAGER = json.loads(*blocks("json"))["customManagers"]
 
 
 def compiled(pattern: str) -> re.Pattern[str]:
@@ -65,6 +65,33 @@ def test_renovate_reads_every_layout(layout: str) -> None:
     found = found_by_renovate(LAYOUTS[layout])
     expected = {"packageName": "https://example.com/catalog.git", "currentValue": "v1.0.0"}
     assert found == expected | ({} if layout == "no directory" else {"depName": "shop"})
+
+
+@pytest.mark.parametrize(
+    ("kind", "source", "expected"),
+    [
+        ("helm", "https://example.com/a/app", ["helm", "https://example.com/a", "app"]),
+        ("helm", "oci://example.com/a/app", ["docker", "example.com/a/app"]),
+        ("oci", "oci://example.com/app//deploy", ["docker", "example.com/app"]),
+        (
+            "url",
+            "https://github.com/o/r/releases/download/v{version}/a.yaml",
+            ["github-tags", "o/r", "^v(?<version>.+)"],
+        ),
+        ("url", "https://example.com/{version}/a.yaml", None),
+        ("git-file", "https://example.com/r", ["git-tags", "https://example.com/r"]),
+        ("generator", None, None),
+    ],
+)
+def test_renovate_reads_every_source_with_versions(kind, source, expected):
+    tracking = {"type": kind, "version": "1.0.0"} | ({"source": source} if source else {})
+    tracking |= {"commit": "1111111"} if kind == "git-file" else {}
+    annotations = {f"pkgupdate.dev/{key}": value for key, value in tracking.items()}
+    kptfile = [{"metadata": {"annotations": annotations}}]
+    found = (Jsonata(query).evaluate(kptfile) for query in SOURCE_MANAGER["matchStrings"])
+    assert [[*each.values()] for each in found if each] == (
+        [[*expected, "1.0.0"]] if expected else []
+    )
 
 
 @pytest.mark.skipif(

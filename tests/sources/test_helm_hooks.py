@@ -21,10 +21,15 @@ def test_delete_and_rollback_hooks_are_omitted_and_named(events):
     assert split_render(JOB.format(events=events).encode()) == ({}, ["batch/Job/hook"])
 
 
-@pytest.mark.parametrize("events", ["pre-install", "post-upgrade,pre-delete"])
+@pytest.mark.parametrize("events", ["pre-install", "post-upgrade,pre-delete", "pre-install,test"])
 def test_install_and_upgrade_hooks_are_written(events):
     files, omitted = split_render(JOB.format(events=events).encode())
     assert (list(files), omitted) == (["job.yaml"], [])
+
+
+@pytest.mark.parametrize("events", ["test", "test-success"])
+def test_tests_are_omitted_silently(events):
+    assert split_render(JOB.format(events=events).encode()) == ({}, [])
 
 
 def test_hook_annotation_inside_a_string_is_not_a_hook():

@@ -4,17 +4,21 @@ from __future__ import annotations
 
 from base64 import b64encode
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, Final
 
 from pkgupdate import profiles
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.excerpts import excerpt
 from pkgupdate.package.checks.patches import is_patch
+from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.paths import Path, covers, parse_pattern
 from pkgupdate.profiles import Row
 from pkgupdate.references.fields import get, holds, select, values
 from pkgupdate.references.index import Manifest
 from pkgupdate.schema.quantity import quantity
+
+MAX_EXPIRED_TTL: Final = 3600
+"""Heuristic: a Job with at most this `ttlSecondsAfterFinished` is gone by the next update."""
 
 
 def immutable_fields(ctx: CheckContext) -> Iterator[Finding]:
@@ -24,7 +28,23 @@ def immutable_fields(ctx: CheckContext) -> Iterator[Finding]:
         for row in (*(built_in if new.is_built_in else ()), *custom):
             if new.kind in row["kinds"] and old.may_satisfy(row):
                 for path, message in _violations(old, new, row):
-                    yield Finding(place_of(new), message, path, hint=row.get("hint", ""))
+                    if not _is_recreated(ctx, old, new):
+                        yield Finding(place_of(new), message, path, hint=row.get("hint", ""))
+
+
+def _is_recreated(ctx: CheckContext, old: Manifest, new: Manifest) -> bool:
+    """Return whether the next rollout creates a new object instead of changing the old one."""
+
+    def has(table: str) -> bool:
+        return any(holds(new.data, condition) for condition in profiles.names("lifecycle", table))
+
+    ttl = get(old.data, "spec.ttlSecondsAfterFinished") if old.kind == "Job" else None
+    if has("recreated") or (isinstance(ttl, int) and ttl <= MAX_EXPIRED_TTL):
+        return True
+    if has("helm_hook"):  # Helm runs the hooks of a chart, but not those of rendered manifests
+        folders = ("", *ancestors(new.file))
+        return any(path_in(folder, "Chart.yaml") in ctx.result.paths for folder in folders)
+    return has("argo_hook")
 
 
 def _violations(old: Manifest, new: Manifest, row: Row) -> Iterator[tuple[Path, str]]:
@@ -53,7 +73,6 @@ def _applies(old: Manifest, new: Manifest, row: Row) -> bool:
         and all(holds(old.data, condition) for condition in row.get("when", ()))
         and all(holds(new.data, condition) for condition in row.get("becomes", ()))
         and not any(holds(side.data, c) for side in (old, new) for c in row.get("unless", ()))
-        and not any(holds(new.data, c) for c in profiles.names("lifecycle", "recreated"))
     )
 
 

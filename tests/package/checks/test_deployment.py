@@ -82,12 +82,24 @@ def test_immutable_field_in_any_style(text, kpt_compat):
     "text",
     [
         SELECTOR.replace("v1", "example.com/v1"),
-        of("Job", body="  annotations: {helm.sh/hook: pre-install}\nspec: {template: {a: old}}"),
+        of(
+            "Job", body="  annotations: {argocd.argoproj.io/hook: Sync}\nspec: {template: {a: old}}"
+        ),
+        of("Job", body="spec: {ttlSecondsAfterFinished: 0, template: {a: old}}"),
         of("ConfigMap", body="data: {immutable: old}"),
     ],
 )
 def test_mutable_lookalikes(text):
     assert not warned(text, text.replace("old", "new"))
+
+
+@pytest.mark.parametrize("ttl", ["", "ttlSecondsAfterFinished: 86400, "])
+def test_helm_hook_job_is_immutable_unless_it_is_in_a_chart(ttl):
+    body = f"  annotations: {{helm.sh/hook: pre-install}}\nspec: {{{ttl}template: {{a: old}}}}"
+    old, new = (of("Job", body=body.replace("old", word)) for word in ("old", "new"))
+    (warning,) = warned(old, new)
+    assert warning.startswith("immutable-field Job/web spec.template")
+    assert not warned(*({"Chart.yaml": "name: a\n", "templates/a.yaml": t} for t in (old, new)))
 
 
 def test_secret_values_are_not_shown():

@@ -1,0 +1,107 @@
+"""Read a chart archive: its metadata, its default values, and what its templates mention."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from functools import cached_property
+from typing import Any, Final
+
+import yaml
+
+from pkgupdate import profiles
+from pkgupdate.document.encoding import decode
+from pkgupdate.sources.content import read_archive
+
+Keys = tuple[str, ...]
+_PATH: Final = r"\$?\.Values((?:\.\w+)+)"
+_WHOLE: Final = (
+    rf"(?:toYaml|toJson|range [^}}]*:=) \(?{_PATH}",
+    rf"{_PATH} \| (?:toYaml|toJson)",
+    rf"with {_PATH} -?\}}\}}[^{{]*\{{\{{-? (?:tpl \()?toYaml \.[ )]",
+)
+"""The ways in which a template copies a map with all its keys."""
+_ASKED = re.compile(r"""(?:APIVersions\.Has|apiVersions\.has" \(dict "version") +"([\w./-]+)\"""")
+
+
+def load_values(content: bytes) -> dict[Any, Any]:
+    """Parse a values file, or return no values: helm itself reports invalid YAML."""
+    merged: dict[Any, Any] = {}
+    with suppress(yaml.YAMLError, ValueError, RecursionError):
+        for data in yaml.load_all(content, getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
+            merged |= data if isinstance(data, dict) else {}
+    return merged
+
+
+def leaves(data: Any, path: Keys = ()) -> Iterator[tuple[Keys, Any]]:
+    """Yield every value that is not a map with entries. Helm replaces lists as a whole."""
+    if isinstance(data, dict) and data:
+        for key, value in data.items():
+            yield from leaves(value, (*path, str(key)))
+    elif path:
+        yield path, data
+
+
+def served_apis(kube_version: str) -> list[str]:
+    """List the built-in APIs of a Kubernetes version, as `GROUP/VERSION` and with `/KIND`."""
+    match = re.match(r"v?1\.(\d+)", kube_version)
+    minor = int(match[1]) if match else -1
+    found = (
+        name
+        for row in profiles.rows("served_apis", "served")[0]["apis"]
+        if row.get("since", 0) <= minor < row.get("until", minor + 1)
+        for name in (row["api"], *(f"{row['api']}/{kind}" for kind in row["kinds"].split()))
+    )
+    return list(dict.fromkeys(found))
+
+
+class Chart:
+    """A chart archive with its subcharts, whose values are below the subchart's name."""
+
+    def __init__(self, archive: bytes, name: str) -> None:
+        self.metadata: dict[Any, Any] = {}
+        self._defaults: list[tuple[Keys, bytes]] = []
+        self._templates: list[tuple[Keys, str]] = []
+        self._read(archive, name, ())
+
+    def _read(self, archive: bytes, name: str, above: Keys) -> None:
+        for path, state in read_archive(archive, name).items():
+            steps, prefix = path.split("/")[1:], above
+            while len(steps) > 2 and steps[0] == "charts":
+                steps, prefix = steps[2:], (*prefix, steps[1])
+            if steps == ["Chart.yaml"] and not prefix:
+                # Without type resolution, `version: 1.10` stays as written.
+                self.metadata = yaml.load(state.content, yaml.BaseLoader)
+            elif steps == ["values.yaml"]:
+                self._defaults.append((prefix, state.content))
+            elif steps[:1] == ["templates"] and steps[-1] != "NOTES.txt":
+                self._templates.append((prefix, decode(state.content) or ""))
+
+    @cached_property
+    def defaults(self) -> dict[Keys, Any]:
+        """The default values. A parent chart overrides its subcharts."""
+        files = sorted(self._defaults, key=lambda file: -len(file[0]))
+        return dict(leaf for prefix, text in files for leaf in leaves(load_values(text), prefix))
+
+    def mentions(self, keys: Keys) -> bool:
+        """Return whether a template visibly reads a value. It may also do so through a variable."""
+        exact, whole = self._uses
+        return keys in exact or any(keys[:n] in whole for n in range(1, len(keys)))
+
+    @cached_property
+    def _uses(self) -> tuple[set[Keys], set[Keys]]:
+        def find(*patterns: str) -> set[Keys]:
+            return {
+                (*(() if path.startswith(".global") else prefix), *path.split(".")[1:])
+                for prefix, text in self._templates
+                for pattern in patterns
+                for path in re.findall(pattern, text)
+            }
+
+        return find(_PATH), find(*_WHOLE)
+
+    @property
+    def asked_apis(self) -> list[str]:
+        """The APIs that templates look up in `.Capabilities.APIVersions`."""
+        return sorted({api for _, text in self._templates for api in _ASKED.findall(text)})

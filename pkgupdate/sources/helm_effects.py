@@ -1,0 +1,138 @@
+"""Find out by trial renders which of the user's values and which APIs affect a chart's output."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from difflib import SequenceMatcher
+from typing import Any, Final, TypeVar
+
+from pkgupdate.errors import UpstreamError
+from pkgupdate.sources.helm_chart import Chart, Keys, leaves, load_values
+from pkgupdate.sources.source import UnusedValue
+
+MAX_TRIALS: Final = 100
+"""Stop looking for unused values after this many renders, and say so."""
+MIN_SUCCESSOR_SCORE: Final = 0.7
+"""Heuristic: the similarity from which two keys, or two paths, may mean the same."""
+_Item = TypeVar("_Item")
+Render = Callable[[Mapping[str, Any], Sequence[str]], bytes]
+"""Renders with overriding values and additional APIs."""
+
+
+class Trials:
+    """Compares trial renders with two ordinary ones, ignoring the lines that are random."""
+
+    def __init__(self, render: Render, first: bytes, second: bytes) -> None:
+        self._render = render
+        one, other = (Counter(output.splitlines()) for output in (first, second))
+        self._stable = one & other
+        self._random = max((one - other).total(), (other - one).total())
+        self.count = 0
+
+    def is_same(self, values: Mapping[str, Any], apis: Sequence[str] = ()) -> bool:
+        """Return whether the output is unchanged. A chart that refuses a value reads it."""
+        self.count += 1
+        try:
+            lines = Counter(self._render(values, apis).splitlines())
+        except UpstreamError:
+            return False
+        return self._stable <= lines and (lines - self._stable).total() <= self._random
+
+    def inert(self, items: Sequence[_Item], test: Callable[[Sequence[_Item]], bool]) -> list[_Item]:
+        """Return the items that pass a test, trying whole groups first to save renders."""
+        if not items or self.count >= MAX_TRIALS:
+            return []
+        if test(items):
+            return list(items)
+        half = len(items) // 2
+        return self.inert(items[:half], test) + self.inert(items[half:], test) if half else []
+
+
+def given_values(files: Mapping[str, bytes]) -> dict[Keys, tuple[str, Any]]:
+    """Return each value with the last file that sets it."""
+    return {
+        keys: (name, value)
+        for name, content in files.items()
+        for keys, value in leaves(load_values(content))
+    }
+
+
+def unused_values(
+    chart: Chart, given: Mapping[Keys, tuple[str, Any]], trials: Trials
+) -> Iterator[UnusedValue]:
+    """Yield the values that no template mentions, and whose change leaves the output the same."""
+    suspects = [
+        keys
+        for keys, (_, value) in given.items()
+        if value not in (None, "", [], {})
+        and not chart.mentions(keys)
+        and chart.defaults.get(keys) != value
+    ]
+
+    def has_no_effect(group: Sequence[Keys]) -> bool:
+        # Either change alone can be invisible: `x | default 1` hides removal, `if x` an edit.
+        return all(
+            trials.is_same(_nested({keys: change(given[keys][1]) for keys in group}))
+            for change in (_altered, _emptied)
+        )
+
+    for is_known in (False, True):
+        group = [keys for keys in suspects if (keys in chart.defaults) == is_known]
+        for keys in trials.inert(group, has_no_effect):
+            yield UnusedValue(given[keys][0], keys, _successor(keys, chart))
+
+
+def _emptied(value: Any) -> Any:
+    return type(value)() if isinstance(value, bool | int | float | str) else None
+
+
+def _altered(value: Any) -> Any:
+    if isinstance(value, bool):
+        return not value
+    if isinstance(value, int | float):
+        return value + 1
+    return [] if isinstance(value, list) else f"{value}x"
+
+
+def _nested(values: Mapping[Keys, Any]) -> dict[str, Any]:
+    tree: dict[str, Any] = {}
+    for keys, value in values.items():
+        node = tree
+        for key in keys[:-1]:
+            if not isinstance(node.get(key), dict):
+                node[key] = {}
+            node = node[key]
+        node[keys[-1]] = value
+    return tree
+
+
+def _successor(old: Keys, chart: Chart) -> Keys:
+    """Return the only key of the chart that ends like `old`, or the one with a similar path."""
+
+    def ratio(a: str, b: str) -> float:
+        return SequenceMatcher(None, a.lower(), b.lower()).ratio()
+
+    stem = old[-1].lower().removesuffix("s")
+    similar = [
+        keys
+        for keys in chart.defaults
+        if keys != old
+        and (stem in keys[-1].lower() or ratio(keys[-1], old[-1]) >= MIN_SUCCESSOR_SCORE)
+    ]
+
+    def is_close(keys: Keys) -> bool:
+        """Compare the keys that only one path has. If one has none, the value only moved."""
+        gone, added = (".".join(k for k in a if k not in b) for a, b in ((old, keys), (keys, old)))
+        is_extended = gone.lower().removesuffix("s") in added.lower()
+        return is_extended or not added or ratio(gone, added) >= MIN_SUCCESSOR_SCORE
+
+    # `hosts` more likely became `hostname` than `extraHosts`.
+    return max(
+        similar if len(similar) == 1 else filter(is_close, similar),
+        key=lambda k: (
+            k[:-1] == old[:-1] and k[-1].lower().startswith(stem),
+            ratio(".".join(k), ".".join(old)),
+        ),
+        default=(),
+    )

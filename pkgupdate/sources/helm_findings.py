@@ -1,0 +1,44 @@
+"""Word the warnings and notes about a chart's values and hooks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+
+from pkgupdate.errors import DocumentError
+from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.paths import format_path
+from pkgupdate.printable import printable
+from pkgupdate.sources.helm_hooks import is_teardown
+from pkgupdate.sources.previous_values import resources_in
+from pkgupdate.sources.source import Files, UnusedValue
+
+
+def dropped_value(value: UnusedValue, version: str) -> MergeWarning:
+    """Warn about a value that the previous chart read."""
+    successor = f"; its successor may be `{format_path(value.successor)}`" * bool(value.successor)
+    message = f"version {version} of the chart no longer reads this value{successor}"
+    hint = "Move the value to its new key, and update again."
+    return MergeWarning("stale-override", value.file, "", value.keys, message, hint)
+
+
+def unused_value_names(values: Iterable[UnusedValue]) -> Iterator[str]:
+    """Name values for a note, each with its file and the key that was probably meant."""
+    for value in values:
+        meant = f" (did you mean {format_path(value.successor)}?)" * bool(value.successor)
+        yield printable(f"{format_path(value.keys)} in {value.file}{meant}")
+
+
+def edited_hooks(local: Files, original: Files) -> Iterator[MergeWarning]:
+    """Warn about delete and rollback hooks that are not simply removed as upstream's files."""
+    unedited = {identity: part for _, identity, part in resources_in(original)}
+    for file, identity, part in resources_in(local):
+        if is_teardown(part.text):
+            with suppress(DocumentError):
+                if identity in unedited and unedited[identity].document.data == part.document.data:
+                    continue
+            message = (
+                "was edited or added locally. Helm runs this hook only on delete or rollback, "
+                "but `kubectl apply` would create it at once"
+            )
+            yield MergeWarning("delete-hook", file, str(identity), (), message)

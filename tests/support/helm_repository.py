@@ -1,0 +1,31 @@
+"""A Helm repository on loopback, with versions of one chart named `app`."""
+
+import subprocess
+from contextlib import contextmanager
+
+from tests.support.conda_programs import program
+from tests.support.web_server import web_server
+
+
+class HelmRepository:
+    def __init__(self, web, chart):
+        self.url, self._folder, self._chart = web.url, web.folder, chart
+        (chart / "templates").mkdir(parents=True)
+
+    def publish(self, version, template, values="", metadata=""):
+        """Add a version with a single template, and return its archive."""
+        chart, helm = self._chart, program("helm")
+        (chart / "Chart.yaml").write_text(
+            f"apiVersion: v2\nname: app\nversion: {version}\n{metadata}"
+        )
+        (chart / "values.yaml").write_text(values)
+        (chart / "templates/manifests.yaml").write_text(template)
+        subprocess.run([helm, "package", chart, "-d", self._folder], check=True)
+        subprocess.run([helm, "repo", "index", self._folder], check=True)
+        return self._folder / f"app-{version}.tgz"
+
+
+@contextmanager
+def helm_repository(folder):
+    with web_server(folder / "web") as web:
+        yield HelmRepository(web, folder / "app")
