@@ -7,7 +7,7 @@ The first of these that applies picks the winner:
 3. the scope, outside of which it is also withheld;
 4. policy rules, for which 2, 3 and 5 are shorthands;
 5. `prefer_newer`, then `on_conflict`, if both sides changed the value;
-6. the merge rules.
+6. the merge rules, under which a local template expression beats a literal.
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ from collections.abc import Iterator
 from enum import Enum
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from pkgupdate.document.template_tags import has_own_expression
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.merge.decisions import (
     WHOLES,
@@ -262,7 +263,8 @@ def winner_of(outcome: Outcome, policy: Policy, case: Case) -> Winner:
         return "upstream" if on_conflict is OnConflict.UPSTREAM else "local"
     if case.subject is Subject.VALUE and not policy.refinements.spares_edits:
         return "upstream"
-    return outcome.winner
+    is_templated = not policy.kpt_compat and has_own_expression(*case.values)
+    return "local" if is_templated else outcome.winner
 
 
 def choice_for(policy: Policy, case: Case) -> Choice | None:

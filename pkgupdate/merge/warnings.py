@@ -24,6 +24,7 @@ HINTS: Final = {
     "stale-override": "Adapt the override to the new version.",
     "deleted-returns": "Delete it again if you do not want it.",
     "broken-file": "Fix the file before you deploy it.",
+    "local-template": "Edit the line if the template should render it differently.",
     "permissions": "Review the merged rules and subjects.",
     "heuristic-match": (
         "Check that they are the same thing. `--matching exact` makes this collide."

@@ -35,9 +35,9 @@ from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.crds import PackageSchemas
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import resources_of
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.load.templates import LocalVersion
+from pkgupdate.package.model.file_types import Route
 from pkgupdate.package.model.krmignore import Ignore
-from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.package.tree import DiskTree, FileKind, Tree
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.paths import Wildcard, format_path, matches, parse_pattern, positions_in
@@ -100,14 +100,14 @@ class NamedPlaces:
         with readable(package):
             own = None if tree else read_policy_file(package)
             tree = tree or DiskTree(package)
-            files, ignore = PackageVersion(tree, Stats()), Ignore(tree)
+            files, ignore = LocalVersion(tree, Stats()), Ignore(tree)
             entries = own.schema if own else ()
             self._schemas = PackageSchemas(Sides(files, files, files), (), ignore, entries)
             self._text = files.text
             self._entries = [_NamedEntry(path) for path in sorted(files.paths)]
             for path, *_ in self._entries.copy():
                 is_link = tree.entries[path].kind is FileKind.LINK
-                if not (is_link or route_of(path) is Route.PLAIN or ignore.covers(path)):
+                if not (is_link or files.route(path) is Route.PLAIN or ignore.covers(path)):
                     self._entries += (
                         _NamedEntry(path, str(resource.identity or ""), resource)
                         for resource in resources_of(files, path)

@@ -65,7 +65,8 @@ def merge_trees(
 
 def check_result(sides: Sides[Tree], result: Tree, policy: Policy) -> list[MergeWarning]:
     """Run only the checks, on a result that Git or a whole-file strategy produced."""
-    loaded = Loaded(sides, policy, MergeOptions((), True, False, True, None, Sides({}, {}, {})))
+    options = MergeOptions((), True, False, True, None, Sides({}, {}, {}), reads_templates=False)
+    loaded = Loaded(sides, policy, options)
     files = {
         path: state_in(result, path)
         for path in {*sides.local.entries, *result.entries}
@@ -73,7 +74,8 @@ def check_result(sides: Sides[Tree], result: Tree, policy: Policy) -> list[Merge
         if entries[0] != entries[1] and all(entry.kind.is_file for entry in entries if entry)
     }
     in_local = Successors(loaded, loaded.sources.local)
-    return _check(loaded, in_local, Draft(files, [], [], {}), []).warnings
+    draft = Draft(files, [], [], {})
+    return _check(loaded, in_local, draft, draft, []).warnings
 
 
 def _run_stages(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> PackageMerge:
@@ -84,25 +86,30 @@ def _run_stages(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Pa
         try:
             matched = match(loaded)
             combined = combine(loaded, matched)
-            result = assemble(loaded, matched, combined)
+            written = result = assemble(loaded, matched, combined)
+            if loaded.local.templates:
+                from pkgupdate.package.assemble.templates import restore_templates
+
+                written = restore_templates(loaded, result)
         except NotMergeable as error:
             assert error.reasons.keys() - loaded.as_text.keys(), "a file was split again"
-            loaded.as_text |= error.reasons
+            loaded.merge_as_text(error.reasons)
             continue
         if not (settled := settle_clashes(loaded, result.files)):
-            return _check(loaded, matched.in_local, result, clashes)
+            return _check(loaded, matched.in_local, result, written, clashes)
         clashes += settled
 
 
 def _check(
-    loaded: Loaded, in_local: Successors, result: Draft, clashes: list[Decision]
+    loaded: Loaded, in_local: Successors, result: Draft, written: Draft, clashes: list[Decision]
 ) -> PackageMerge:
+    """Check `result`, in which templates are still YAML. `written` has the final files."""
     context = CheckContext(
         sources=loaded.sources,
         policy=loaded.policy,
         results=result.files,
-        changes=file_changes(loaded.sources, result),
-        decisions=[*loaded.decisions, *result.decisions, *clashes],
+        changes=file_changes(loaded.sources, written),
+        decisions=[*loaded.decisions, *written.decisions, *clashes],
         merged=result.resources,
         finder=loaded.finder,
         renamed_folders=loaded.options.folders,

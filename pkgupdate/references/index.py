@@ -14,6 +14,7 @@ from typing import Any, NamedTuple, TypeAlias
 
 from pkgupdate import profiles
 from pkgupdate.document.stream import Part
+from pkgupdate.document.template_tags import without_template_suffix
 from pkgupdate.document.values import NULL, Value, to_plain
 from pkgupdate.errors import DocumentError
 from pkgupdate.paths import Path, parse_pattern
@@ -133,8 +134,12 @@ class ReferenceIndex:
         return self._split(path, self.text(path)) if self._has_documents(path) else ()
 
     def _has_documents(self, path: str) -> bool:
-        return path in self.paths and (
-            path.endswith(_YAML) or (path.endswith(".json") and '"apiVersion"' in self.text(path))
+        if path not in self.paths:
+            return False
+        if without_template_suffix(path) != path:
+            return "apiVersion:" in self.text(path)
+        return path.endswith(_YAML) or (
+            path.endswith(".json") and '"apiVersion"' in self.text(path)
         )
 
     def only(self, paths: Iterable[str]) -> ReferenceIndex:

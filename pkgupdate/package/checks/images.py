@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Set
 from functools import cache
 from typing import Any, Final, NamedTuple, Self
 
+from pkgupdate.document.template_tags import without_template_suffix
 from pkgupdate.document.values import Missing
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations, place_of
@@ -75,7 +76,7 @@ def _unmatched(
 
 
 def _running(index: ReferenceIndex) -> Set[str]:
-    return container_images(index.text(p) for p in index.paths if route_of(p) is Route.RESOURCES)
+    return container_images(index.text(p) for p in index.paths if _route(p) is Route.RESOURCES)
 
 
 def _overrides(index: ReferenceIndex) -> Mapping[tuple[Place, str], Any]:
@@ -127,7 +128,7 @@ def _may_mirror(ctx: CheckContext, path: str, referenced: Callable[[str, str], S
     """Return whether the local edits to a file may change the name of an image."""
     if is_kustomization(path):
         return "newName" in ctx.original.text(path) + ctx.local.text(path)
-    return route_of(path) in _ROUTES and (
+    return _route(path) in _ROUTES and (
         referenced(path, ctx.original.text(path)) != referenced(path, ctx.local.text(path))
     )
 
@@ -182,15 +183,15 @@ class _Mirror(NamedTuple):
 
 def _referenced(path: str, text: str) -> Set[str]:
     """Return a file's images, except short function names, which kpt resolves itself."""
-    images = referenced_images(text) if route_of(path) in _ROUTES else set()
-    return {i for i in images if route_of(path) is not Route.KPTFILE or not is_official(i)}
+    images = referenced_images(text) if _route(path) in _ROUTES else set()
+    return {i for i in images if _route(path) is not Route.KPTFILE or not is_official(i)}
 
 
 def _images(
     index: ReferenceIndex, route: Route, referenced: Callable[[str, str], Set[str]]
 ) -> Set[str]:
     """Return the images of one type of file, after kustomize's `newName` overrides."""
-    paths = [path for path in index.paths if route_of(path) is route]
+    paths = [path for path in index.paths if _route(path) is route]
     images = {i for p in paths if not is_kustomization(p) for i in referenced(p, index.text(p))}
     renamed: dict[str, str] = {}
     renaming = index.only(path for path in paths if "newName" in index.text(path))
@@ -218,3 +219,7 @@ def _registry(image: str) -> str:
 
 def _base_name(image: str) -> str:
     return image.rpartition("/")[2]
+
+
+def _route(path: str) -> Route:
+    return route_of(without_template_suffix(path))

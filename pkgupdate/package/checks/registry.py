@@ -111,6 +111,7 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe(syntax.duplicate_keys, when.changes_files),
         Probe(syntax.unbalanced_templates, when.changes("{{")),
     ],
+    "local-template": [],  # restoring the template reports these
     "permissions": [Probe(permissions.changed_permissions, when.merges_resources, _ACCESS)],
     "heuristic-match": [Probe(guesses.heuristic_matches, when.has_guesses)],
     "possible-rename": [

@@ -42,7 +42,6 @@ def resource_changes(before: Iterable[Manifest], after: Iterable[Manifest]) -> R
 
 
 def is_deployed(manifest: Manifest) -> bool:
-    """Return whether a document is a named resource, and neither a template nor function config."""
-    return (
-        bool(manifest.name) and "{{" not in manifest.id and not _LOCAL_CONFIG.search(manifest.text)
-    )
+    """Return whether a document is a named resource, and neither unparsable nor function config."""
+    is_unreadable = "{{" in manifest.id and not manifest.data
+    return bool(manifest.name) and not is_unreadable and not _LOCAL_CONFIG.search(manifest.text)

@@ -8,7 +8,7 @@ from functools import cached_property
 
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.load.resource import Resource
-from pkgupdate.package.model.file_types import Route, route_of
+from pkgupdate.package.model.file_types import Route
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions, ancestors, path_in
@@ -130,7 +130,8 @@ class LocalFinder:
         return directories
 
     def _holds_resources(self, path: str) -> bool:
-        return route_of(path) in (Route.RESOURCES, Route.JSON) and not self._ignore.covers(path)
+        route = self._sources.local.route(path)
+        return route in (Route.RESOURCES, Route.JSON) and not self._ignore.covers(path)
 
     def _index_of(self, directory: str | None) -> dict[Identity, list[Resource]]:
         if directory not in self._index:

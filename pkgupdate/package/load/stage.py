@@ -7,6 +7,7 @@ from functools import cached_property
 from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
+from pkgupdate.document.template_tags import without_template_suffix
 from pkgupdate.merge.decisions import MatchedBy
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.secrets import is_encrypted
@@ -15,6 +16,7 @@ from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.headers import align_headers
 from pkgupdate.package.load.links import leave_submodules
 from pkgupdate.package.load.resource_index import LocalFinder, resources_of
+from pkgupdate.package.load.templates import LocalVersion
 from pkgupdate.package.model.file_types import Reason, Route, route_of, why_template
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.model.sources import PackageVersion, PackageVersions
@@ -48,6 +50,7 @@ class MergeOptions(NamedTuple):
     subpackages: Sides[dict[str, str]]
     folders: Mapping[str, str] = MappingProxyType({})
     guesses: Mapping[str, MatchedBy] = MappingProxyType({})
+    reads_templates: bool = True
 
 
 class Loaded:
@@ -65,9 +68,10 @@ class Loaded:
         original, upstream = (
             PackageVersion(tree, self.stats, options.folders) for tree in trees[:2]
         )
-        self.sources: PackageVersions = Sides(
-            original, upstream, PackageVersion(trees.local, self.stats)
-        )
+        self.local = LocalVersion(trees.local, self.stats, (original, upstream))
+        reads_templates = options.reads_templates and not policy.kpt_compat
+        local = self.local if reads_templates else PackageVersion(trees.local, self.stats)
+        self.sources: PackageVersions = Sides(original, upstream, local)
         self.ignore = Ignore(trees.upstream, trees.local)
         self.finder = LocalFinder(self.sources, self.ignore)
         self.changed: list[str] = []
@@ -78,9 +82,9 @@ class Loaded:
 
     def route(self, path: str) -> Route:
         """Classify a file. It is split into documents only if all its versions are text."""
-        route = route_of(path)
         if path in self.as_text or self.ignore.covers(path):
             return Route.PLAIN
+        route = self.sources.local.route(path)
         if route is Route.KPTFILE or route is Route.PLAIN:
             return route
         for source in self.sources:
@@ -91,7 +95,13 @@ class Loaded:
 
     def is_plain(self, path: str) -> bool:
         """Return whether a file's name or `.krmignore` excludes it from being read as data."""
-        return route_of(path) is Route.PLAIN or self.ignore.covers(path)
+        return self.ignore.covers(path) or self.sources.local.route(path) is Route.PLAIN
+
+    def merge_as_text(self, reasons: Mapping[str, Reason]) -> None:
+        """Record files that cannot be merged as data."""
+        self.as_text |= reasons
+        for path in reasons:
+            self.local.read_as_text(path)
 
     def merges_by_lines(self, path: str) -> bool:
         """Return whether a file is plain, or is YAML that fell back to a line merge."""
@@ -103,7 +113,8 @@ class Loaded:
         policy, local = self.policy, self.sources.local
         if not (policy.protected or policy.rules) or path not in local.paths:
             return []
-        if route_of(path) not in (Route.RESOURCES, Route.JSON):
+        is_template = without_template_suffix(path) != path
+        if route_of(path) not in (Route.RESOURCES, Route.JSON) and not is_template:
             return []
         from pkgupdate.package.load.enforcement import protections_in
 
@@ -150,8 +161,8 @@ def load(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Loaded:
         from pkgupdate.package.load.resource_lists import align_lists
 
         align_lists(sources, converted)
-    align_headers(sources, (p for p in loaded.changed if route_of(p) is Route.RESOURCES))
-    loaded.as_text |= {path: why for path in loaded.changed if (why := _why_text(path, loaded))}
+    align_headers(sources, (p for p in loaded.changed if sources.local.route(p) is Route.RESOURCES))
+    loaded.merge_as_text({path: why for path in loaded.changed if (why := _why_text(path, loaded))})
     return loaded
 
 

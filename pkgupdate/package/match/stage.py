@@ -10,6 +10,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.load.resource_index import resources_of, unnamed_in
 from pkgupdate.package.load.stage import Loaded, load
+from pkgupdate.package.load.templates import suffixed_files
 from pkgupdate.package.match.directories import Successors, find_local_renames
 from pkgupdate.package.match.files import Move, find_moves, refusal
 from pkgupdate.package.match.subpackages import (
@@ -153,7 +154,7 @@ def align_subpackages(
 
 
 def align_directories(loaded: Loaded) -> Loaded:
-    """Reload original and upstream under the local names of directories that local renamed."""
+    """Reload original and upstream under the local names of renamed directories and templates."""
     trees, policy = loaded.trees, loaded.policy
     if not policy.refinements.follows_files:
         return loaded
@@ -161,6 +162,7 @@ def align_directories(loaded: Loaded) -> Loaded:
     if guesses and not policy.guesses:
         loaded.decisions += (d for path, guess in guesses.items() for d in refusal(path, guess))
         return loaded
+    folders = {**folders, **suffixed_files(loaded.sources, folders)}
     if not folders:
         return loaded
     original, upstream = (RenamedTree(tree, folders) for tree in trees[:2])

@@ -14,6 +14,7 @@ from pkgupdate.document.stream import Stream, cut_header
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import Stats
+from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.tree import Entries, FileEntry, FileState, Tree
 from pkgupdate.regex import regex
 
@@ -49,6 +50,10 @@ class PackageVersion:
     def entry(self, path: str) -> FileEntry | None:
         """Return a file's entry, or None if it is absent."""
         return self._tree.entries[path] if path in self.paths else None
+
+    def route(self, path: str) -> Route:
+        """Classify a file by its name."""
+        return route_of(path)
 
     def read(self, path: str) -> bytes:
         """Return a file's content or a link's target."""
