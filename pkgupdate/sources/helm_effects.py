@@ -129,7 +129,7 @@ def _successor(old: Keys, chart: Chart) -> Keys:
 
     # `hosts` more likely became `hostname` than `extraHosts`.
     return max(
-        similar if len(similar) == 1 else filter(is_close, similar),
+        similar if [k[-1] for k in similar] == [old[-1]] else filter(is_close, similar),
         key=lambda k: (
             k[:-1] == old[:-1] and k[-1].lower().startswith(stem),
             ratio(".".join(k), ".".join(old)),
