@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from os import PathLike
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.merge.decisions import Decision
@@ -22,6 +22,7 @@ from pkgupdate.package.tree import EMPTY_TREE, DiskTree, MemoryTree, Tree, state
 
 if TYPE_CHECKING:
     from pkgupdate.operations.adopt import Adoption
+    from pkgupdate.operations.frontend import Frontend
     from pkgupdate.planning.plan import Plan
     from pkgupdate.schema.entries import SchemaEntry
 
@@ -94,6 +95,7 @@ def plan(
     original: str | None = None,
     accept_upstream: bool = False,
     allow_dirty: bool = False,
+    **options: Any,
 ) -> Plan:
     """Compute an update to `ref` (default: the ref in the Kptfile) without writing anything.
 
@@ -101,23 +103,19 @@ def plan(
         policy file and the user config, as on the command line.
     original: the merge base; defaults to the locked commit.
     accept_upstream: if the base is unknown, let upstream win wherever files differ.
-    Raises PkgUpdateError as `plan_update` and `load_config` do.
+    options: further options of `pkgupdate update`, such as `values` or `offline`.
+    Raises PkgUpdateError, but not for collisions or warnings: they are in the plan.
     """
-    from pkgupdate.planning.plan import plan_update
-    from pkgupdate.planning.update_options import UpdateOptions
-    from pkgupdate.settings.config import load_config
+    from pkgupdate.operations.keyword_frontend import KeywordFrontend
 
-    options = UpdateOptions.of(load_config(Path(package)), ref)
-    return plan_update(
-        Path(package),
-        options._replace(
-            policy=policy or options.policy,
-            strategy=strategy or options.strategy,
-            original=original,
-            accept_upstream=accept_upstream,
-            allow_dirty=allow_dirty or options.allow_dirty,
-        ),
+    ui = KeywordFrontend(
+        options | {"allow_dirty": allow_dirty or None},
+        policy,
+        strategy=strategy,
+        original=original,
+        accept_upstream=accept_upstream,
     )
+    return _run_update(ui, Path(package), ref, dry_run=True)
 
 
 def update(
@@ -129,35 +127,40 @@ def update(
     original: str | None = None,
     accept_upstream: bool = False,
     allow_dirty: bool = False,
+    commit: bool = False,
+    **options: Any,
 ) -> Plan:
-    """Plan an update, apply it atomically, and return the plan.
+    """Plan an update, apply it atomically, and return the plan. `commit` also commits it.
 
-    Without a policy, collisions are refused (PkgUpdateError `collisions`) where the settings say
-    `fail` or `ask`. Raises what `plan` raises, and ApplyError.
+    Collisions are refused (PkgUpdateError `collisions`) where the settings or a rule say `fail` or
+    `ask`. Raises what `plan` raises, and ApplyError.
     """
-    from pkgupdate.planning.refusals import check_package, refused_for
-    from pkgupdate.planning.update import run_update
-    from pkgupdate.settings.config import load_config
+    from pkgupdate.operations.keyword_frontend import KeywordFrontend
 
-    def merge(_choices: object) -> Plan:
-        return plan(
-            root,
-            ref,
-            policy=policy,
-            strategy=strategy,
-            original=original,
-            accept_upstream=accept_upstream,
-            allow_dirty=allow_dirty,
-        )
+    ui = KeywordFrontend(
+        options | {"allow_dirty": allow_dirty or None},
+        policy,
+        strategy=strategy,
+        original=original,
+        accept_upstream=accept_upstream,
+    )
+    return _run_update(ui, Path(package), ref, commit=commit)
 
-    root = Path(package)
+
+def _run_update(
+    ui: Frontend, root: Path, ref: str | None, *, dry_run: bool = False, commit: bool = False
+) -> Plan:
+    from pkgupdate.operations.target import PackageTarget, Targets
+    from pkgupdate.operations.update import PackageUpdates
+    from pkgupdate.planning.refusals import check_package
+
     check_package(root)
-    config = load_config(root)
-    refuses = policy is None and config["on_conflict"] in ("fail", "ask")
-    done = run_update(root, config, merge, on_collisions=refused_for if refuses else lambda _: None)
-    if done.error:
+    targets = Targets((PackageTarget(root, ref),), are_many=False)
+    updates = PackageUpdates(ui, targets, dry_run, commit)
+    (done,) = updates.run()
+    if done.error and not dry_run:
         raise done.error
-    return done.plan
+    return updates.plans[root]
 
 
 def adopt(
@@ -166,17 +169,27 @@ def adopt(
     *,
     original: str | None = None,
     dry_run: bool = False,
+    chart: str | None = None,
+    whole_folder: bool = False,
+    **options: Any,
 ) -> Adoption:
     """Find the upstream version that a copy came from, and record it in a Kptfile.
 
-    original: use this ref instead of searching. Raises PkgUpdateError, such as `base-not-found`.
+    original: use this ref instead of searching. chart, whole_folder, options: as for
+    `pkgupdate adopt`. Raises PkgUpdateError, such as `base-not-found`.
     """
     from pkgupdate.operations.adopt import adopt_package
-    from pkgupdate.planning.update_options import UpdateOptions
-    from pkgupdate.settings.config import load_config
+    from pkgupdate.operations.keyword_frontend import KeywordFrontend
+    from pkgupdate.operations.source_input import source_address
 
-    options = UpdateOptions.of(load_config())._replace(original=original)
-    return adopt_package(Path(package), address, options, dry_run=dry_run)
+    ui = KeywordFrontend(options, original=original)
+    return adopt_package(
+        Path(package),
+        source_address(address, chart, ui.source) or address,
+        ui.options(ui.config(None)),
+        dry_run=dry_run,
+        whole_folder=whole_folder,
+    )
 
 
 def _tree(files: Files) -> Tree:

@@ -32,7 +32,10 @@ if TYPE_CHECKING:
 
 @dataclass
 class PackageUpdates:
-    """One run of `update`. resume, skip, max_commits: control a walk."""
+    """One run of `update`. resume, skip, max_commits: control a walk.
+
+    plans: the plan of each package that was updated in one step, whether or not it was written.
+    """
 
     ui: Frontend
     targets: Targets
@@ -42,6 +45,7 @@ class PackageUpdates:
     resume: bool = False
     skip: bool = False
     max_commits: int | None = None
+    plans: dict[Path, Plan] = field(default_factory=dict)
     _written: dict[str, tuple[Plan, UpdateOptions]] = field(default_factory=dict)
     _outdated: list[Path] = field(default_factory=list)
 
@@ -119,6 +123,7 @@ class PackageUpdates:
             root, config, merge, ask=ask, commit=commit, dry_run=self.dry_run
         )
         plan.notes += _unused_protections(plan)
+        self.plans[root] = plan
         if plan.is_empty and plan.packages[0].newer:
             self._outdated.append(root)
         if is_written := not (self.dry_run or error or plan.is_empty):

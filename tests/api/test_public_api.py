@@ -14,6 +14,8 @@ import pkgupdate
 from pkgupdate import OnConflict, PkgUpdateError, Policy, Target, merge_package, merge_yaml
 from pkgupdate.planning.get import get_package
 from pkgupdate.upstream.address import parse_address
+from tests.support.example import git
+from tests.support.upstream_repo import GIT_ENVIRONMENT
 
 PAGE = Path(__file__).parents[2] / "docs" / "api.md"
 CONFIG = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: cm\ndata:\n  color: {}\n  level: {}\n"
@@ -120,3 +122,47 @@ def test_what_the_merges_raise() -> None:
         with pytest.raises(PkgUpdateError) as caught:
             merge_package(None, files, None)  # type: ignore[arg-type]
         assert caught.value.code == code
+
+
+def test_policy_rule_that_says_fail_stops_an_update(shop: Path) -> None:
+    pytest.importorskip("cel_expr_python")
+    rule = "rules:\n- {when: 'true', then: fail}\n"
+    (shop / "pkgupdate.yaml").write_text(POLICY.replace("onConflict: fail\n", rule))
+    assert pkgupdate.plan(shop, "v2").collisions
+    with pytest.raises(PkgUpdateError, match="collisions"):
+        pkgupdate.update(shop, "v2")
+    assert "debug" in (shop / "cm.yaml").read_text()
+
+
+def test_generated_package_is_adopted_and_updated(shop: Path) -> None:
+    (copy := Path("copy")).mkdir()
+    (copy / "cm.yaml").write_text(CONFIG.format("red", "debug"))
+    for name, color in ("old", "red"), ("new", "blue"):
+        Path(name).mkdir()
+        Path(name, "cm.yaml").write_text(CONFIG.format(color, "info"))
+    pkgupdate.adopt(copy, from_="old")
+    pkgupdate.update(copy, from_=[Path("new")])
+    assert (copy / "cm.yaml").read_text() == CONFIG.format("blue", "debug")
+
+
+def test_update_protects_and_commits(shop: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    for name, value in GIT_ENVIRONMENT.items():
+        monkeypatch.setenv(name, value)
+    for words in ("init", "-q"), ("add", "-A"), ("commit", "-qm", "copy"):
+        git(shop, *words)
+    pkgupdate.update(shop, "v2", protect="ConfigMap/cm:data.color", commit=True)
+    assert "color: red\n  level: warn" in git(shop, "show", "HEAD:cm.yaml")
+
+
+@pytest.mark.parametrize(
+    ("keywords", "error"),
+    [
+        ({"ofline": True}, TypeError),
+        ({"protect": "ConfigMap/cm", "policy": Policy()}, TypeError),
+        ({"on_conflict": "mine"}, PkgUpdateError),
+        ({"values": "values.yaml"}, PkgUpdateError),
+    ],
+)
+def test_keyword_that_would_be_ignored_is_refused(shop: Path, keywords, error) -> None:
+    with pytest.raises(error):
+        pkgupdate.plan(shop, "v2", **keywords)

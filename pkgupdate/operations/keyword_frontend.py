@@ -1,0 +1,96 @@
+"""Run operations for the Python API: settings come from keywords, and nobody can be asked."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any, Final
+
+from pkgupdate.errors import Location
+from pkgupdate.merge.decisions import Choices
+from pkgupdate.merge.policy import Policy, Target
+from pkgupdate.operations.source_input import SOURCE_OPTIONS, source_input_of
+from pkgupdate.planning.plan import Plan
+from pkgupdate.planning.update import Merge
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.report.report import PackageReport, Report
+from pkgupdate.settings.config import Config, load_config
+from pkgupdate.settings.table import SETTINGS, checked
+from pkgupdate.upstream.address import parse_moves
+
+_SETTINGS: Final = {setting.name: setting for setting in SETTINGS if setting.name != "walk"}
+_FILTERS: Final = ("protect", "scope", "where", "keep_local")
+_REPEATABLE: Final = ("paths", "values", "api_versions", "protect", "scope", "moved")
+
+
+class KeywordFrontend:
+    """Implements `Frontend`. Raises TypeError for an unknown keyword, PolicyError for a bad value.
+
+    keywords: command-line options by their Python names. `from_` is `--from`.
+    policy: replaces the policy of the settings.
+    overrides: fields of `UpdateOptions`.
+    """
+
+    is_interactive = is_tracing = False
+
+    def __init__(
+        self, keywords: Mapping[str, Any], policy: Policy | None = None, **overrides: Any
+    ) -> None:
+        given = {"paths" if name == "from_" else name: value for name, value in keywords.items()}
+        if unknown := given.keys() - {*_SETTINGS, *_FILTERS, *SOURCE_OPTIONS, "moved"}:
+            raise TypeError(f"unexpected keyword argument {min(unknown)!r}")
+        given = {name: _plain(name, value) for name, value in given.items() if value is not None}
+        self.flags: dict[str, Any] = {
+            name: checked(_SETTINGS[name], value, Location(name))
+            for name, value in given.items()
+            if name in _SETTINGS
+        } | {"walk": "false"}
+        self._filters = {name: given[name] for name in _FILTERS if name in given}
+        self._overrides = {name: value for name, value in overrides.items() if value}
+        self._overrides["moved"] = parse_moves(given.get("moved", ()))
+        self._overrides["source"] = self.source = source_input_of(given)
+        if policy:
+            if self._filters:
+                raise TypeError(f"{min(self._filters)!r} cannot be combined with 'policy'")
+            self._overrides["policy"] = policy
+            self.flags.setdefault("on_conflict", "rules")  # instead of the file's `fail`
+
+    def config(self, root: Path | None, flags: Mapping[str, Any] | None = None) -> Config:
+        """Load the settings of a package. Without a prompt, `ask` means `fail`."""
+        flags = self.flags if flags is None else flags
+        config = load_config(root, flags, **self._filters)
+        if config["on_conflict"] == "ask":
+            return self.config(root, {**flags, "on_conflict": "fail"})
+        return config
+
+    def options(
+        self, config: Config, ref: str | None = None, choices: Choices | None = None
+    ) -> UpdateOptions:
+        """Convert settings to planner options."""
+        return UpdateOptions.of(config, ref, choices)._replace(**self._overrides)
+
+    def ask(self, config: Config, root: Path, merge: Merge, protected: list[Target]) -> Plan:
+        """Merge without prompting."""
+        return merge({})
+
+    def enrich(self, report: Report, plan: Plan, options: UpdateOptions) -> Report:
+        """Return the report as it is, since the caller receives the plan."""
+        return report
+
+    def task(self, text: str) -> None:
+        """Show no progress."""
+
+    def note(self, text: str) -> None:
+        """Show no messages. The plan has its own notes."""
+
+    def interrupted(self, done: Sequence[PackageReport]) -> None:
+        """Show nothing, since a call updates only one package."""
+
+
+def _plain(name: str, value: Any) -> Any:
+    """Convert paths to strings, and a single value of a repeatable option to a list."""
+    is_single = isinstance(value, str | os.PathLike)
+    if name in _REPEATABLE:
+        return [os.fspath(item) for item in ([value] if is_single else value)]
+    return os.fspath(value) if is_single else value
