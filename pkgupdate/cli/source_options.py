@@ -8,16 +8,8 @@ from pkgupdate.errors import UsageError
 
 if TYPE_CHECKING:
     from pkgupdate.planning.update_options import SourceInput
-    from pkgupdate.sources.addresses import SourceAddress
 
 _KEY = "pkgupdate.source"
-_HELM = {
-    "release": "releaseName",
-    "namespace": "namespace",
-    "values": "valuesFiles",
-    "kube_version": "kubeVersion",
-    "api_versions": "apiVersions",
-}
 _HELM_FLAGS = {
     "--set": "write Helm values into a file, and pass it with --values FILE",
     "--version": "append the version: --chart REPOSITORY_URL/CHART@VERSION, or update PKG@VERSION",
@@ -76,28 +68,6 @@ def explain_helm_flag(unknown: str) -> None:
 
 def source_input(context: typer.Context) -> "SourceInput":
     """Collect the options of `source_options`."""
-    from pkgupdate.planning.update_options import SourceInput
+    from pkgupdate.operations.source_input import source_input_of
 
-    flags, given = context.meta.get(_KEY, {}), SourceInput()
-    given.paths = flags.get("paths", ())
-    given.helm = {key: flags[name] for name, key in _HELM.items() if name in flags}
-    given.rotate, given.accept_digest = "rotate" in flags, "accept_digest" in flags
-    return given
-
-
-def source_address(
-    text: str | None, chart: str | None, given: "SourceInput"
-) -> "SourceAddress | None":
-    """Determine the source of a new package; return None if it is Git."""
-    from pkgupdate.sources.addresses import SourceAddress, parse_source
-
-    if sum(map(bool, (text, chart, given.paths))) > 1:
-        raise UsageError("usage", "give only one of an address, --from and --chart")
-    address = SourceAddress("generator") if given.paths else parse_source(text or "")
-    if chart:
-        from pkgupdate.sources.helm import parse_chart
-
-        address = parse_chart(chart)
-    given.check(address.type if address else "")
-    given.userinfo = address.userinfo if address else ""
-    return address
+    return source_input_of(context.meta.get(_KEY, {}))

@@ -9,9 +9,10 @@ import typer
 
 from pkgupdate.cli import console, output
 from pkgupdate.cli.options import Format, FormatOption, Strategy, load, update_settings
-from pkgupdate.cli.source_options import ChartOption, source_address, source_input
+from pkgupdate.cli.source_options import ChartOption, source_input
 from pkgupdate.errors import UsageError
 from pkgupdate.operations.next_steps import after_get
+from pkgupdate.operations.source_input import source_address
 from pkgupdate.operations.target import split_at
 from pkgupdate.planning.get import get_package, get_snapshot
 from pkgupdate.report.report import report_plan
