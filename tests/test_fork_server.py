@@ -34,7 +34,9 @@ def _folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.parametrize("command", COMMANDS.values(), ids=COMMANDS)
 @pytest.mark.slow
-def test_both_ends_are_the_same(command: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_fork_server_and_subprocess_give_the_same_result(
+    command: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def end() -> tuple[int, str, str]:
         done = subprocess.run(["sh", "-c", command], capture_output=True, text=True)
         subprocess.run(["rm", "-rf", "d", "y"], check=True)
@@ -45,7 +47,7 @@ def test_both_ends_are_the_same(command: str, monkeypatch: pytest.MonkeyPatch) -
     assert end() == here
 
 
-def test_signals_arrive() -> None:
+def test_signals_reach_the_forked_command() -> None:
     waiting = [sys.executable, "-m", "pkgupdate", "fn"]  # reads stdin
     for number in (signal.SIGTERM, signal.SIGKILL):
         with subprocess.Popen(waiting, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as program:
@@ -57,7 +59,7 @@ def test_signals_arrive() -> None:
             assert program.wait(20) == -number
 
 
-def test_one_that_asks_and_is_killed_harms_no_other() -> None:
+def test_killed_client_does_not_affect_others() -> None:
     for sent in (b"", b"\x01", b"\x09\x00\x00\x00half"):
         with socket.socket(socket.AF_UNIX) as connection:
             connection.connect(os.environ["TESTS_FORK_SERVER"])

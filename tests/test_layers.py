@@ -84,7 +84,7 @@ def imported_modules(file: Path, known: Mapping[str, Path]) -> set[str]:
 
 
 @pytest.mark.slow
-def test_no_modules_import_each_other_in_a_circle() -> None:
+def test_there_are_no_import_cycles() -> None:
     known = modules()
     assert "pkgupdate.merge.walk" in imported_modules(
         PROGRAM / "package/combine/resources.py", known
@@ -97,18 +97,18 @@ def test_no_modules_import_each_other_in_a_circle() -> None:
 
 
 @pytest.mark.parametrize("part", RANK)
-def test_a_part_imports_only_from_those_before_it(part: str) -> None:
+def test_layer_imports_only_from_lower_layers(part: str) -> None:
     for file in (PROGRAM / part).rglob("*.py") if part in FOLDERS else [PROGRAM / f"{part}.py"]:
         for other in imported_parts(file) - {part}:
             assert RANK[other] < RANK[part], f"{file.relative_to(PROGRAM)} imports {other}"
 
 
-def test_the_merge_knows_nothing_of_git() -> None:
+def test_merge_does_not_import_git_code() -> None:
     for file in (PROGRAM / "merge").rglob("*.py"):
         assert "upstream" not in imported_parts(file)
 
 
-def test_reading_documents_needs_nothing_of_writing_them() -> None:
+def test_document_reader_does_not_import_the_writer() -> None:
     known = modules()
     for file in (PROGRAM / "document").glob("*.py"):
         assert not [name for name in imported_modules(file, known) if ".document.write" in name]
@@ -132,7 +132,7 @@ def test_a_stage_imports_only_from_earlier_stages(folder: str) -> None:
     assert not backwards
 
 
-def test_the_page_says_which_folder_a_command_calls() -> None:
+def test_architecture_page_maps_commands_to_folders() -> None:
     page = (PROGRAM.parent / "docs" / "architecture.md").read_text()
     table = page.partition("| commands | call |")[2].partition("\n\n")[0]
     commands = {file.stem: file for file in (PROGRAM / "cli" / "commands").glob("[!_]*.py")}
@@ -143,7 +143,7 @@ def test_the_page_says_which_folder_a_command_calls() -> None:
     assert not commands
 
 
-def test_every_part_has_its_place() -> None:
+def test_every_module_belongs_to_a_layer() -> None:
     modules = {path.stem for path in PROGRAM.glob("[!_]*.py")}
     assert FOLDERS | modules == set(RANK)
 

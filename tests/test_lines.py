@@ -17,7 +17,7 @@ def test_a_line_ends_at_a_line_feed_alone() -> None:
     assert lines_of("") == bare_lines("") == []
 
 
-def test_lines_that_end_in_two_ways_stay_where_the_other_text_has_both() -> None:
+def test_mixed_line_endings_are_kept_if_the_reference_text_is_mixed() -> None:
     mixed = "a\r\nb\n"
     assert with_line_ends_of(mixed, mixed) == mixed
     assert with_line_ends_of("x\n", mixed) == "a\nb\n"
@@ -25,7 +25,7 @@ def test_lines_that_end_in_two_ways_stay_where_the_other_text_has_both() -> None
 
 
 @pytest.mark.slow
-def test_nothing_splits_lines_in_another_way() -> None:
+def test_no_module_splits_lines_differently() -> None:
     for file in PROGRAM.rglob("*.py"):
         names = {
             n.attr for n in ast.walk(ast.parse(file.read_text())) if isinstance(n, ast.Attribute)

@@ -47,7 +47,7 @@ TEXTS = [
 
 
 @pytest.mark.parametrize(("text", "path"), TEXTS)
-def test_parse(text: str, path: Pattern) -> None:
+def test_path_patterns_are_parsed(text: str, path: Pattern) -> None:
     assert parse_pattern(text) == path
 
 
@@ -76,7 +76,7 @@ segments = st.one_of(
 
 @given(st.lists(segments, max_size=6).map(tuple))
 @pytest.mark.slow
-def test_what_is_written_is_read_back(path: Pattern) -> None:
+def test_formatted_paths_parse_back(path: Pattern) -> None:
     assert parse_pattern(format_path(path)) == path
 
 
@@ -102,7 +102,9 @@ def test_a_path_matches_itself_and_its_wildcards(path: Path) -> None:
         ("**", "anything.at[0].all", True),
     ],
 )
-def test_covers(pattern: str, path: str, result: bool) -> None:
+def test_pattern_covers_matching_paths_and_their_children(
+    pattern: str, path: str, result: bool
+) -> None:
     assert covers(parse_pattern(pattern), parse_pattern(path)) is result  # type: ignore[arg-type]
 
 
@@ -116,6 +118,6 @@ def test_covers(pattern: str, path: str, result: bool) -> None:
         ("*.image", "spec", True),
     ],
 )
-def test_may_cover_below(pattern: str, path: str, result: bool) -> None:
+def test_pattern_may_cover_descendants_of_a_path(pattern: str, path: str, result: bool) -> None:
     found = may_cover_below(parse_pattern(pattern), parse_pattern(path))  # type: ignore[arg-type]
     assert found is result

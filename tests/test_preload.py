@@ -34,7 +34,7 @@ def made(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Made]:
         del sys.modules[name]
 
 
-def test_what_is_named_last_is_loaded_first(made: Made) -> None:
+def test_last_requested_module_is_loaded_first(made: Made) -> None:
     preload("report")
     preload("merge")
     assert made == []
@@ -42,7 +42,7 @@ def test_what_is_named_last_is_loaded_first(made: Made) -> None:
     assert made == ["preloaded_first", "preloaded_second", "preloaded_third"]
 
 
-def test_loading_stops_when_the_wait_is_over_and_goes_on_in_the_next(made: Made) -> None:
+def test_preloading_pauses_and_resumes_between_waits(made: Made) -> None:
     preload("report")
     preload("merge")
     import_until(lambda: len(made) == 1)
@@ -54,7 +54,7 @@ def test_loading_stops_when_the_wait_is_over_and_goes_on_in_the_next(made: Made)
 
 
 @pytest.mark.parametrize("name", [name for names in MODULES.values() for name in names])
-def test_every_module_is_there(name: str) -> None:
+def test_every_preloaded_module_exists(name: str) -> None:
     import_module(name)
 
 

@@ -25,7 +25,7 @@ def test_an_expression_is_compiled_when_it_is_used() -> None:
     assert word.fullmatch("ab")
 
 
-def test_all_expressions_of_the_program_are_right() -> None:
+def test_every_lazy_expression_compiles() -> None:
     for path in PROGRAM.rglob("*.py"):
         if path.name != "__main__.py":
             import_module(".".join(path.relative_to(PROGRAM.parent).with_suffix("").parts))

@@ -40,7 +40,7 @@ LAYOUTS = {
 
 @pytest.mark.parametrize("path", ["", "/all.yaml"])
 @pytest.mark.parametrize("layout", LAYOUTS)
-def test_adopt_then_update(fork, base, layout, path):
+def test_adopted_copy_can_be_updated(fork, base, layout, path):
     fork.edit(LAYOUTS[layout])
     report = checked(fork.ok("adopt", "p", fork.address + path, "--format", "json"))
     assert (report["base"]["commit"], report["base"]["nearestTag"]) == (base, "v1.0.0")
@@ -53,7 +53,7 @@ def test_adopt_then_update(fork, base, layout, path):
     assert Path("p/sibling.yaml").exists() == (not path)
 
 
-def test_dry_run_and_undo(fork, base):
+def test_adopt_supports_dry_run_and_undo(fork, base):
     fork.edit(LAYOUTS["edited"])
     assert pkgupdate.adopt("p", fork.address, dry_run=True).base.commit == base
     assert "pkgupdate adopt" in fork.run("update", "p").err
@@ -63,7 +63,7 @@ def test_dry_run_and_undo(fork, base):
     assert not git(fork.local, "status", "--short")
 
 
-def test_a_tie_goes_to_the_oldest(fork, base):
+def test_oldest_of_equally_good_base_versions_wins(fork, base):
     fork.edit({"all.yaml": bundle("mine")})
     assert pkgupdate.adopt("p", fork.address).base.tag == "v1.0.0"
 
@@ -75,7 +75,7 @@ def test_versions_newer_than_the_copy_are_ignored(fork, base, monkeypatch):
     assert pkgupdate.adopt("p", fork.address).base.commit == base
 
 
-def test_a_large_history_is_narrowed(fork, monkeypatch):
+def test_base_search_narrows_a_large_history(fork, monkeypatch):
     monkeypatch.setattr("pkgupdate.adoption.search.MAX_EXHAUSTIVE_BYTES", 0)
     monkeypatch.setattr("pkgupdate.adoption.search.SHORTLIST", 3)
     files = [(f"{n}.yaml", resource(f"r{n}")) for n in range(12)]
@@ -84,7 +84,7 @@ def test_a_large_history_is_narrowed(fork, monkeypatch):
     assert pkgupdate.adopt("p", fork.address).base.commit == commits[8]
 
 
-def test_a_poor_match_needs_original(fork, base):
+def test_poor_match_requires_the_original_option(fork, base):
     fork.edit({"other.yaml": resource("z")})
     done = fork.run("adopt", "p", fork.address)
     assert done.code == 3 and "v1.0.0  explains" in done.err
@@ -142,14 +142,14 @@ def test_commands_on_a_single_file(single, base):
     single.ok("choose", "p")
 
 
-def test_a_resource_moved_after_adoption(single):
+def test_resource_moved_after_adoption_still_gets_updates(single):
     first, second = EDITED.split("---\n")
     single.edit({"ours.yaml": first, "b.yaml": second})
     single.ok("update", "p@latest")
     assert single.read("b.yaml") == resource("b", step="three")
 
 
-def test_get_a_file(fork, base):
+def test_get_fetches_a_single_file_as_a_package(fork, base):
     fork.ok("get", f"{fork.address}/all.yaml@v1.0.0")
     fork.ok("update", "all@latest", "--allow-dirty")
     assert {file.name for file in Path("all").iterdir()} == {"Kptfile", "all.yaml"}
@@ -183,11 +183,11 @@ def test_upstream_cannot_set_tracking_annotations(fork):
         ("git.example.com/g/sub/r/-/raw/v1/d/a%20b.yaml?ref_type=tags", "git.example.com/g/sub/r"),
     ],
 )
-def test_web_urls(url, repo):
+def test_web_urls_are_parsed_into_repository_path_and_ref(url, repo):
     assert parse_address(f"https://{url}") == (f"https://{repo}", "/d/a b.yaml", "v1")
 
 
-def test_protection_fails_closed(single):
+def test_protection_of_an_adopted_package_fails_closed(single):
     from pkgupdate.krm.function import run_function
 
     single.ok("protect", "-p", "p", "ConfigMap/b")

@@ -59,7 +59,7 @@ def test_a_named_release_beats_a_slightly_closer_commit(fork):
 
 
 @pytest.mark.parametrize("tags", [["v1.0.0"], []])
-def test_a_raised_image_does_not_move_the_base(fork, tags):
+def test_locally_bumped_image_does_not_change_the_base(fork, tags):
     copied = fork.release({"a.yaml": app("v1.0.0", step="one")}, *tags)
     fork.release({"a.yaml": app("v1.1.0", step="two")}, "v1.1.0")
     fork.edit({"a.yaml": app("v1.1.0", step="one")})
@@ -122,7 +122,7 @@ def test_searching_a_repository_reports_progress(fork, repository):
         ("ssh://git@git.example.com/o/r.git//d/e?ref=v1", "ssh://git@git.example.com/o/r"),
     ],
 )
-def test_kustomize_urls(url, repo):
+def test_kustomize_urls_are_parsed_into_repository_path_and_ref(url, repo):
     assert parse_address(url) == (repo, "/d/e", "v1")
 
 

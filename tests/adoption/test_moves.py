@@ -37,7 +37,7 @@ def directories():
 
 @pytest.mark.parametrize("file", ["", "/a.yaml"])
 @pytest.mark.parametrize("folder", ["old", "new"])
-def test_commands_follow_the_path(moved, folder, file):
+def test_commands_follow_a_path_that_upstream_moved(moved, folder, file):
     assert pkgupdate.adopt("p", f"{moved.address}/{folder}{file}").base.tag == "v1"
     moved.edit({})
     assert "4 commits" in moved.ok("outdated", "p")
@@ -52,7 +52,7 @@ def test_commands_follow_the_path(moved, folder, file):
 
 
 @pytest.mark.parametrize("walk", ["--walk", "--walk=tags", "--walk=all"])
-def test_a_walk_crosses_the_move(moved, walk):
+def test_walk_follows_an_upstream_move(moved, walk):
     moved.ok("adopt", "p", f"{moved.address}/old")
     moved.edit({})
     moved.ok("update", "p@v3", walk)
@@ -64,7 +64,7 @@ def test_a_copy_may_be_newer_than_the_given_path(moved):
     assert pkgupdate.adopt("p/a.yaml", f"{moved.address}/old/a.yaml").base.tag == "v3"
 
 
-def test_original_may_precede_the_move(moved):
+def test_original_version_may_precede_the_move(moved):
     moved.ok("adopt", "p", f"{moved.address}/new", "--original", "v1")
     moved.edit({})
     moved.ok("update", "p@v3", "--commit")

@@ -128,7 +128,7 @@ def pod(catalog):
 
 
 @pytest.mark.parametrize(("name", "is_added"), [("settings", True), ("b", False)])
-def test_a_needed_file_is_reported(pod, name, is_added):
+def test_untracked_upstream_file_is_reported_if_needed(pod, name, is_added):
     uses = f"{POD}  volumes:\n  - name: data\n    configMap:\n      name: {name}\n"
     pod.release({"pod.yaml": uses, "settings.yaml": resource("settings")}, "v5")
     (warning,) = (w for w in pkgupdate.update("p", "v5").warnings if w.check != "immutable-field")
@@ -161,7 +161,7 @@ def test_an_invalid_selection_is_refused(pod, line):
     assert done.code == 3 and ("kptfile-broken" in done.err or "unsafe-path" in done.err)
 
 
-def test_one_file_follows_a_folder(fork):
+def test_joined_file_tracks_an_upstream_folder(fork):
     listing = {"kustomization.yaml": "resources: [a.yaml, b.yaml]\n", "README.md": "text\n"}
     fork.release(examples("one", "ab") | listing, "v1")
     fork.release(examples("two", "abc"), "v2")

@@ -46,7 +46,7 @@ def shop(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 @pytest.mark.parametrize(("name", "least"), [("api.md", 20), ("patches.md", 5)])
-def test_the_examples_of_the_pages_run(shop: Path, name: str, least: int) -> None:
+def test_documented_python_examples_run(shop: Path, name: str, least: int) -> None:
     page = PAGE.with_name(name)
     text = page.read_text().replace("```\n", "\n")
     examples = doctest.DocTestParser().get_doctest(text, {}, name, str(page), 0)
@@ -55,7 +55,7 @@ def test_the_examples_of_the_pages_run(shop: Path, name: str, least: int) -> Non
     assert outcome.attempted > least and not outcome.failed, "".join(report)
 
 
-def test_the_page_names_everything_that_is_exported() -> None:
+def test_api_page_lists_every_exported_name() -> None:
     text = PAGE.read_text()
     assert [n for n in pkgupdate.__all__ if n[0] != "_" and n not in text] == [
         "MergeResult",
@@ -78,7 +78,7 @@ def test_no_module_hides_a_public_name() -> None:
 
 
 @pytest.mark.parametrize("side", ["upstream", "local"])
-def test_a_word_is_the_side_that_it_names(side: str) -> None:
+def test_on_conflict_accepts_a_string(side: str) -> None:
     sides = ("a: 1\n", "a: upstream\n", "a: local\n")
     policy = Policy(on_conflict=side)  # type: ignore[arg-type]
     assert policy == Policy(on_conflict=OnConflict(side))
@@ -98,13 +98,13 @@ def test_a_word_is_the_side_that_it_names(side: str) -> None:
         {"choices": {("f", "", "a", "value"): "mine"}},
     ],
 )
-def test_a_policy_refuses_what_would_mean_nothing(arguments: dict[str, object]) -> None:
+def test_policy_rejects_invalid_arguments(arguments: dict[str, object]) -> None:
     with pytest.raises(PkgUpdateError) as caught:
         Policy(**arguments)  # type: ignore[arg-type]
     assert caught.value.code == "bad-setting" and next(iter(arguments)) in caught.value.what
 
 
-def test_collisions_are_refused_where_the_package_says_so(shop: Path) -> None:
+def test_collisions_fail_the_update_if_the_package_policy_says_so(shop: Path) -> None:
     (shop / "pkgupdate.yaml").write_text(POLICY)
     before = (shop / "cm.yaml").read_text()
     with pytest.raises(PkgUpdateError) as caught:
@@ -114,7 +114,7 @@ def test_collisions_are_refused_where_the_package_says_so(shop: Path) -> None:
     assert pkgupdate.update(shop, "v2", policy=Policy()).collisions
 
 
-def test_what_the_merges_raise() -> None:
+def test_merge_functions_raise_errors_with_codes() -> None:
     for name in ("Kptfile", "a.yaml"):
         merged = merge_yaml("a: 1\n", "a: 2\n", "a: [\n", name=name)
         assert merged.text == "a: [\n" and merged.decisions

@@ -128,7 +128,7 @@ def test_indirect_users_are_built_and_a_finding_appears_once(site):
     ],
     ids=["image", "image-of-base", "target", "argument", "deletion"],
 )
-def test_lost_override(site, upstream, text, path):
+def test_override_that_stops_matching_is_reported(site, upstream, text, path):
     site.prepare(BASE, upstream, overlay(text))
     assert ("stale-override", "web.yaml", path) in [w[:3] for w in site.warnings()]
 
@@ -164,7 +164,7 @@ def test_build_replaces_the_prediction_from_the_files(site):
 
 
 @pytest.mark.parametrize("original", [FILES, BASE], ids=["new", "edited"])
-def test_kustomization_that_hides_a_local_edit(site, original):
+def test_kustomization_that_hides_a_local_edit_is_reported(site, original):
     local = {f"base/{name}": text.replace("shop", "mine") for name, text in FILES.items()}
     site.prepare(original, {"kustomization.yaml": f"namespace: shop\n{LISTING}"}, local)
     found = {w[1:3] for w in site.warnings() if w[0] == "stale-override"}
@@ -195,14 +195,14 @@ def test_checks_run_on_built_resources_and_report_once(site):
     ]
 
 
-def test_overlay_that_lists_files_misses_a_new_one(site):
+def test_overlay_that_omits_a_new_file_is_reported(site):
     listed = ", ".join(f"../base/{name}" for name in FILES)
     site.prepare(FILES, NEW_TAG | {"new.yaml": ACCOUNT.replace("web", "new")}, overlay(base=listed))
     assert statuses(site.report()) == {"prod": "changed"}
     assert [w[:2] for w in site.warnings()] == [("unlisted-file", "new.yaml")]
 
 
-def test_custom_resource_of_an_overlay_meets_the_new_crd(site):
+def test_custom_resource_of_an_overlay_is_checked_against_the_new_crd(site):
     from tests.package.checks.test_crds import crd, database
 
     site.prepare(
@@ -271,7 +271,7 @@ def test_secrets_stay_out_of_messages(site):
     assert "hunter22" not in done.out and "swordfish" not in done.out
 
 
-def test_limits(site, monkeypatch):
+def test_builds_over_the_limit_are_skipped(site, monkeypatch):
     site.prepare(BASE, NEW_TAG, overlay() | overlay(folder="test"))
     monkeypatch.setattr(check, "MAX_BUILDS", 2)
     assert site.report()["notes"] == [

@@ -26,7 +26,7 @@ COMPLETE = {"_PKGUPDATE_COMPLETE": "complete_bash", "COMP_WORDS": "pkgupdate upd
 INTERNAL = {"merge-driver", "hook", "hook run"}
 
 
-def test_help_lists_the_commands_for_people_by_subject(run: Run) -> None:
+def test_help_groups_user_commands_by_subject(run: Run) -> None:
     out = run("--help").out
     listed = [name for names in SECTIONS.values() for name in names]
     assert all(f"\n{title}:\n" in out for title in SECTIONS)
@@ -50,17 +50,17 @@ def test_every_command_has_help(name: str, run: Run) -> None:
 
 
 @pytest.mark.parametrize("name", sorted(set(GROUPS) - {"hook"}))
-def test_a_group_has_examples_of_its_commands(name: str, run: Run) -> None:
+def test_command_group_help_has_examples(name: str, run: Run) -> None:
     assert run(name, "--help").out.count(f"\n  pkgupdate {name} ") == 2
 
 
-def test_help_names_the_variables_of_settings_alone(run: Run) -> None:
+def test_help_shows_environment_variables_only_for_settings(run: Run) -> None:
     assert "[$PKGUPDATE_ON_CONFLICT]" in run("update", "--help").out
     assert "PKGUPDATE_WALK" not in run("undo", "--help").out
 
 
 @pytest.mark.parametrize("words", [words for pair in EXAMPLES.values() for words, _ in pair])
-def test_the_command_line_of_an_example_is_understood(words: str, tmp_path: Path) -> None:
+def test_help_examples_are_valid_command_lines(words: str, tmp_path: Path) -> None:
     """Its options are there, and no argument is missing."""
     command = application()
     context = command.make_context("pkgupdate", [], resilient_parsing=True)
@@ -74,11 +74,11 @@ def test_the_command_line_of_an_example_is_understood(words: str, tmp_path: Path
 
 
 @pytest.mark.parametrize("option", ["--version", "-V"])
-def test_version(option: str, run: Run) -> None:
+def test_version_option_prints_the_version(option: str, run: Run) -> None:
     assert run(option).out == f"pkgupdate {__version__}\n"
 
 
-def test_explain_tells_what_the_documentation_tells(run: Run) -> None:
+def test_explain_matches_the_documentation(run: Run) -> None:
     assert run("explain", "ref-unknown").out.startswith(
         "ref-unknown\n\nThe upstream repository has no such branch, tag or commit.\n\n"
         "What to do: check the suggested names.\n"
@@ -159,7 +159,7 @@ def raised(error: BaseException) -> int:
     return exit_codes.guarded(fail)
 
 
-def test_error_blocks_are_harmless(capsys: pytest.CaptureFixture[str]) -> None:
+def test_error_output_escapes_control_characters(capsys: pytest.CaptureFixture[str]) -> None:
     error = PackageError(
         "some-code",
         "no \x1b[2J",
@@ -178,7 +178,7 @@ def test_error_blocks_are_harmless(capsys: pytest.CaptureFixture[str]) -> None:
     ("variables", "is_coloured"),
     [({}, False), ({"FORCE_COLOR": "1"}, True), ({"FORCE_COLOR": "1", "NO_COLOR": "1"}, False)],
 )
-def test_colour(
+def test_environment_variables_control_color(
     variables: dict[str, str],
     is_coloured: bool,
     monkeypatch: pytest.MonkeyPatch,
@@ -190,7 +190,7 @@ def test_colour(
     assert ("\x1b[" in capsys.readouterr().err) is is_coloured
 
 
-def test_colour_by_option(run: Run, tmp_path: Path) -> None:
+def test_color_option_controls_color(run: Run, tmp_path: Path) -> None:
     assert "\x1b[" in run("update", tmp_path, "--color", "always").err
     assert "\x1b[" not in run("update", tmp_path, "--color", "never").err
 
@@ -202,14 +202,14 @@ def test_interruption_exits_130(capsys: pytest.CaptureFixture[str]) -> None:
     assert capsys.readouterr().err == "interrupted; run: pkgupdate recover\n"
 
 
-def test_what_the_system_refuses_is_no_fault(capsys: pytest.CaptureFixture[str]) -> None:
+def test_os_error_is_not_reported_as_a_crash(capsys: pytest.CaptureFixture[str]) -> None:
     assert raised(PermissionError(errno.EACCES, "Permission denied", "web.yaml")) == 3
     err = capsys.readouterr().err
     assert err.startswith("error[system-refused]: ")
     assert "  at: web.yaml\n  why: Permission denied\n" in err
 
 
-def test_a_fault_leaves_a_log_that_is_safe_to_paste(capsys: pytest.CaptureFixture[str]) -> None:
+def test_crash_writes_a_log_that_is_safe_to_share(capsys: pytest.CaptureFixture[str]) -> None:
     assert raised(ValueError("bad pearl at https://u:pearl@example.com")) == 4
     err = capsys.readouterr().err
     assert "ValueError" in err
@@ -222,23 +222,23 @@ def test_a_fault_leaves_a_log_that_is_safe_to_paste(capsys: pytest.CaptureFixtur
     assert log.stat().st_mode & 0o077 == 0
 
 
-def test_a_log_holds_no_values_of_the_command_line() -> None:
+def test_crash_log_has_no_command_line_values() -> None:
     text = crash_text(ValueError("pearl"), ["update", "pearl", "--protect=pearl", "-v"])
     assert "arguments: … … --protect -v" in text
     assert "pearl" not in text
 
 
-def test_module_runs() -> None:
+def test_package_runs_as_a_python_module() -> None:
     outcome = run_alone("--version")
     assert (outcome.code, outcome.out) == (0, f"pkgupdate {__version__}\n")
 
 
-def test_a_closed_pipe_is_no_fault() -> None:
+def test_closed_pipe_is_not_a_crash() -> None:
     assert in_shell("program config show | head -c 1").stderr == ""
 
 
 @pytest.mark.parametrize("words", ["--version", "config show", "update --help"])
-def test_the_reader_has_gone_before_the_first_byte(words: str) -> None:
+def test_pipe_closed_before_the_first_byte_is_handled(words: str) -> None:
     done = in_shell(f"{{ sleep 0.1; program {words}; }} | true; exit ${{PIPESTATUS[0]}}")
     assert (done.returncode, done.stderr) == (141, "")
 
@@ -256,7 +256,7 @@ def test_closed_streams_change_nothing_else(words: str, code: int, streams: str)
 
 @pytest.mark.skipif(not Path("/dev/full").is_char_device(), reason="there is no full device")
 @pytest.mark.parametrize("words", ["--version", "update nowhere"])
-def test_a_failure_that_cannot_be_told_keeps_its_code(words: str) -> None:
+def test_exit_code_survives_an_unwritable_stderr(words: str) -> None:
     assert in_shell(f"program {words} >/dev/full 2>/dev/full").returncode == 3
 
 

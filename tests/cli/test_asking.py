@@ -130,7 +130,7 @@ def test_decisions_about_files_can_be_changed(name: str) -> None:
     assert any("[e]dit" in line for line in talk.shown) == name.startswith("lines")
 
 
-def test_a_decision_that_was_changed_is_told_as_chosen() -> None:
+def test_changed_decision_is_reported_as_chosen() -> None:
     talk = Talk("1", "l", "1", "e", "")
     talk.dialog = Dialog(talk._read, talk.shown.append, lambda text: "7\n")
     flip({"a.yaml": (A, CONFIG.format("a", 2, 1), A)}, talk)
@@ -142,7 +142,7 @@ def test_a_decision_that_was_changed_is_told_as_chosen() -> None:
     ]
 
 
-def test_only_what_a_change_concerns_is_listed_again() -> None:
+def test_only_the_changed_decision_is_listed_again() -> None:
     talk = Talk("2", "l", "x", "?", "")
     versions = {"a.yaml": (A, CONFIG.format("a", 2, 3), A)}
     flip(versions, talk)
@@ -151,7 +151,7 @@ def test_only_what_a_change_concerns_is_listed_again() -> None:
     assert any("there is no decision 'x'" in line for line in talk.shown)
 
 
-def test_many_collisions_have_their_values_beside_each_other() -> None:
+def test_many_collisions_show_their_values_side_by_side() -> None:
     talk = Talk("")
     sides = (1, 2, 3)
     flip({f"{n}.yaml": tuple(CONFIG.format(n, side, 1) for side in sides) for n in "abcdefg"}, talk)
@@ -170,7 +170,7 @@ def test_a_search_that_finds_nothing_says_so() -> None:
     assert "data.b 1 → 2" in found
 
 
-def test_a_lost_function_comes_back_or_is_written_anew() -> None:
+def test_lost_function_can_be_restored_or_rewritten() -> None:
     sides = tuple(FUNCTIONS.format(n) for n in (1, 2, 3))
     number = "1"  # collisions come first
     kept = flip({"Kptfile": sides}, Talk(number, "l", ""))["Kptfile"]
@@ -185,7 +185,7 @@ def collisions(files: dict[str, tuple[str | None, str | None, str | None]]) -> l
     return [d for d in merged.decisions if d.kind is Kind.COLLISION]
 
 
-def test_each_stretch_of_a_text_is_asked_about() -> None:
+def test_each_conflicting_hunk_gets_its_own_prompt() -> None:
     """One that is written begins with its own lines."""
 
     def text(value: str) -> str:
@@ -210,7 +210,7 @@ def test_each_stretch_of_a_text_is_asked_about() -> None:
     assert drafts == ["here2", "here2"]
 
 
-def test_one_answer_for_all_of_a_kind() -> None:
+def test_one_answer_applies_to_all_similar_collisions() -> None:
     versions = (A, CONFIG.format("a", 2, 2), CONFIG.format("a", 3, 3))
     found = collisions({"a.yaml": versions, "x.txt": ("a\n", "b\n", "c\n")})
     talk = Talk("L", "u")
@@ -218,14 +218,14 @@ def test_one_answer_for_all_of_a_kind() -> None:
     assert [answers[d.key] for d in found] == ["local", "local", "upstream"]
 
 
-def test_a_wrong_value_is_asked_for_again() -> None:
+def test_invalid_value_prompts_again() -> None:
     found = collisions({"a.yaml": (A, CONFIG.format("a", 2, 1), CONFIG.format("a", 3, 1))})
     talk = Talk("e", "l", edited="{a: ")
     assert ask.ask(found, talk.dialog) == {found[0].key: "local"}
     assert any("this is not valid YAML" in line for line in talk.shown)
 
 
-def test_going_back_skipping_and_looking_closer() -> None:
+def test_prompt_supports_back_skip_and_details() -> None:
     found = collisions({"a.yaml": (A, CONFIG.format("a", 2, 2), CONFIG.format("a", 3, 3))})
     talk = Talk("b", "u", "b", "d", "l", "s")
     assert ask.ask(found, talk.dialog) == {found[0].key: "local"}
@@ -236,7 +236,7 @@ def test_going_back_skipping_and_looking_closer() -> None:
     )
 
 
-def test_an_answer_has_the_kind_of_a_side() -> None:
+def test_custom_value_must_have_the_type_of_one_side() -> None:
     found = collisions({"a.yaml": (A, CONFIG.format("a", 2, 1), CONFIG.format("a", 3, 1))})
     talk = Talk("e", "u", edited="{x: 1}\n")
     assert ask.ask(found, talk.dialog) == {found[0].key: "upstream"}
@@ -250,7 +250,7 @@ def test_an_answer_has_the_kind_of_a_side() -> None:
         ("# mine\n{x: 1}\n", "# this is a map, but the field needs a single value"),
     ],
 )
-def test_after_a_slip_the_editor_opens_with_what_was_written(slip: str, fault: str) -> None:
+def test_editor_reopens_with_the_invalid_draft(slip: str, fault: str) -> None:
     (found,) = collisions({"a.yaml": (A, CONFIG.format("a", 2, 1), CONFIG.format("a", 3, 1))})
     drafts: list[str] = []
 
@@ -278,7 +278,7 @@ def test_after_a_slip_the_editor_opens_with_what_was_written(slip: str, fault: s
     }
 
 
-def test_who_only_looks_at_a_value_has_not_answered() -> None:
+def test_unchanged_editor_text_is_not_an_answer() -> None:
     found = collisions({"a.yaml": (A, CONFIG.format("a", 2, 1), CONFIG.format("a", 3, 1))})
     talk = Talk("e", "u")
     dialog = Dialog(talk.dialog.read, talk.dialog.write, lambda text: text)
@@ -287,7 +287,7 @@ def test_who_only_looks_at_a_value_has_not_answered() -> None:
 
 
 @pytest.mark.parametrize(("editor", "is_answer"), [("true", False), ("touch -d 2000-01-01", True)])
-def test_what_an_editor_does_not_save_is_no_answer(
+def test_unsaved_editor_text_is_not_an_answer(
     monkeypatch: pytest.MonkeyPatch, editor: str, is_answer: bool
 ) -> None:
     """What one wrote before can be saved as it is."""
@@ -301,7 +301,7 @@ def test_what_an_editor_does_not_save_is_no_answer(
     assert answers == {found.key: FreeValue(Typed("int", 4), "4\n") if is_answer else "upstream"}
 
 
-def test_who_writes_a_value_again_goes_on_with_what_was_written() -> None:
+def test_editing_again_starts_from_the_previous_draft() -> None:
     found = collisions({"a.yaml": (A, CONFIG.format("a", 2, 2), CONFIG.format("a", 3, 3))})
     drafts: list[str] = []
 
@@ -314,7 +314,7 @@ def test_who_writes_a_value_again_goes_on_with_what_was_written() -> None:
     assert drafts == ["3", "4 # mine"]
 
 
-def test_all_three_versions_are_there_to_be_read() -> None:
+def test_all_three_versions_can_be_viewed() -> None:
     found = collisions({"a.yaml": (A, CONFIG.format("a", 2, 1), CONFIG.format("a", 3, 1))})
     texts: list[str] = []
 
@@ -337,7 +337,9 @@ def test_all_three_versions_are_there_to_be_read() -> None:
         ("1", " '3' # why", "'3' # why"),
     ],
 )
-def test_a_value_is_edited_as_it_stands_in_the_file(value: str, changed: str, shown: str) -> None:
+def test_editor_shows_the_value_with_its_original_formatting(
+    value: str, changed: str, shown: str
+) -> None:
     text = "apiVersion: v1\nkind: Odd\nmetadata: {name: a}\nspec:\n  b:"
     mine = f"{text}{changed}\n"
     (found, *_) = collisions({"a.yaml": (f"{text} {value}\n", f"{text} 2\n", mine)})
@@ -347,7 +349,7 @@ def test_a_value_is_edited_as_it_stands_in_the_file(value: str, changed: str, sh
     assert any(text.startswith(f"{shown}\n# ---") for text in texts)
 
 
-def test_a_place_can_be_protected_for_good(
+def test_field_can_be_protected_permanently(
     run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     talk = Talk("p", "p")
@@ -369,7 +371,7 @@ def test_a_place_can_be_protected_for_good(
     assert git(shop, "status", "--porcelain", ".") == ""
 
 
-def test_an_item_is_protected_for_good_by_what_tells_it() -> None:
+def test_list_item_is_protected_by_its_identifying_field() -> None:
     alerts = "rules:\n- {{alert: X, for: {0}}}\n- {{alert: Y, for: {0}}}\n- {{alert: Y, for: 1}}\n"
     original, upstream, local = map(alerts.format, "234")
     sides = trees({"a.yaml": (original, upstream, local)})
@@ -390,7 +392,7 @@ def test_an_item_is_protected_for_good_by_what_tells_it() -> None:
         ((A, CONFIG.format("a", 2, 1), CONFIG.format("a", 3, 1)), "", ("data", "a")),
     ],
 )
-def test_who_protects_more_than_was_asked_about_hears_of_it(
+def test_protection_wider_than_the_collision_is_announced(
     versions: tuple[str, str | None, str], said: str, path: tuple[str, ...]
 ) -> None:
     talk = Talk("1", "p", "")
@@ -420,7 +422,7 @@ IN_TEXTS = {
 
 
 @pytest.mark.parametrize("name", IN_TEXTS)
-def test_what_is_protected_for_good_stays_whole_in_this_update_too(name: str) -> None:
+def test_new_protection_applies_to_the_current_update(name: str) -> None:
     file, text = IN_TEXTS[name]
     versions = (text.format(1, 1), text.format(2, 2), text.format(3, 1))
     talk, protected = Talk("p"), list[Target]()
@@ -430,7 +432,7 @@ def test_what_is_protected_for_good_stays_whole_in_this_update_too(name: str) ->
     assert merged.changes == []
 
 
-def test_a_text_that_is_protected_after_the_update_keeps_what_else_is_in_it() -> None:
+def test_protecting_a_string_after_the_update_keeps_its_other_changes() -> None:
     file, text = IN_TEXTS["a text in a resource"]
     versions = (text.format(1, 1), text.format(2, 2), text.format(3, 1))
     found = collisions({file: versions})
@@ -438,7 +440,7 @@ def test_a_text_that_is_protected_after_the_update_keeps_what_else_is_in_it() ->
     assert answers == {line.key: "local" for line in found[0].questions}
 
 
-def test_protecting_a_text_takes_answers_in_it_back_and_says_so() -> None:
+def test_protecting_a_string_reverts_its_answers_with_a_notice() -> None:
     file, text = IN_TEXTS["a text in a resource"]
     versions = (text.format(1, 1), text.format(2, 2), text.format(3, 1))
     talk = Talk("u", "p")
@@ -449,7 +451,7 @@ def test_protecting_a_text_takes_answers_in_it_back_and_says_so() -> None:
 
 @pytest.mark.parametrize("form", ["text", "json"])
 @pytest.mark.slow
-def test_an_option_decides_anew_without_a_terminal(run: Run, shop: Path, form: str) -> None:
+def test_option_redecides_collisions_without_a_terminal(run: Run, shop: Path, form: str) -> None:
     web = shop / "web.yaml"
     assert run("update", "shop@v2").code == 0
     updated = web.read_text()
@@ -479,7 +481,7 @@ def test_without_a_terminal_the_collisions_are_listed_with_options_that_decide_t
     assert "1Gi" not in (shop / "web.yaml").read_text(), "upstream wins everywhere"
 
 
-def test_what_upstream_deleted_and_you_edited_is_told_as_it_stands(
+def test_prompt_shows_the_current_winner_of_a_delete_edit_collision(
     run: Run, shop: Path, upstream: str
 ) -> None:
     assert run("get", f"{upstream}@v2", "newer").code == 0
@@ -495,9 +497,7 @@ def test_what_upstream_deleted_and_you_edited_is_told_as_it_stands(
             assert f"pdb.yaml: deleted upstream, changed locally; {wins} wins" in told
 
 
-def test_what_moved_is_not_decided_anew_with_the_collisions(
-    run: Run, shop: Path, upstream: str
-) -> None:
+def test_choose_does_not_repeat_applied_moves(run: Run, shop: Path, upstream: str) -> None:
     repo = Path(upstream.removeprefix("file://")).parents[1]
     git(repo, "mv", "shop/cache.yaml", "shop/redis.yaml")
     git(repo, "commit", "-qm", "moved")
@@ -507,16 +507,14 @@ def test_what_moved_is_not_decided_anew_with_the_collisions(
     assert "collided" in outcome.out and "Applied" not in outcome.out
 
 
-def test_nobody_is_asked_about_an_empty_plan(
-    run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_empty_plan_does_not_prompt(run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(ask, "terminal_dialog", lambda: Talk().dialog)  # which answers nothing
     outcome = run("plan", "shop", "--edit", "-o", "p.json")
     assert outcome.code == 0 and "Nothing to do" in outcome.out
     assert "p.json holds a plan that changes nothing" in outcome.err
 
 
-def test_an_option_decides_anew_within_a_text(run: Run, shop: Path) -> None:
+def test_option_redecides_collisions_within_a_string(run: Run, shop: Path) -> None:
     config = shop / "config.yaml"
     config.write_text(config.read_text().replace("page.size=20", "page.size=7"))
     git(shop, "commit", "-qam", "fewer")
@@ -529,7 +527,7 @@ def test_an_option_decides_anew_within_a_text(run: Run, shop: Path) -> None:
         assert "reviews.enabled=true" in config.read_text()
 
 
-def test_an_option_that_turns_something_off_decides_anew(run: Run, shop: Path) -> None:
+def test_negative_option_redecides_collisions(run: Run, shop: Path) -> None:
     secret = shop / "secret.yaml"
     secret.write_text(re.sub("key: .*", "key: mine", secret.read_text()))
     git(shop, "commit", "-qam", "own password")
@@ -540,7 +538,7 @@ def test_an_option_that_turns_something_off_decides_anew(run: Run, shop: Path) -
 
 
 @pytest.mark.slow
-def test_what_collided_in_the_last_update_is_decided_anew(
+def test_choose_redecides_the_collisions_of_the_last_update(
     run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def choose(answer: str, *, can_undo: bool = True) -> str:
@@ -570,7 +568,7 @@ def test_what_collided_in_the_last_update_is_decided_anew(
     assert git(shop, "status", "--porcelain", ".") == ""
 
 
-def test_what_is_decided_anew_is_told_and_edited_as_it_stands(
+def test_choose_shows_and_edits_the_current_value(
     run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert run("update", "shop@v2", "--on-conflict", "local").code == 0
@@ -607,7 +605,7 @@ def test_undo_after_choose_leaves_nothing_in_the_index(
     assert git(top, "status", "--porcelain") == before
 
 
-def test_undo_leaves_in_the_index_what_is_not_of_the_update(run: Run, shop: Path) -> None:
+def test_undo_keeps_unrelated_staged_changes(run: Run, shop: Path) -> None:
     assert run("update", "shop@v2").code == 0
     web = shop / "web.yaml"
     updated = web.read_text()
@@ -619,7 +617,7 @@ def test_undo_leaves_in_the_index_what_is_not_of_the_update(run: Run, shop: Path
     assert "# mine" in git(shop.parent, *look.split())
 
 
-def test_a_choice_can_be_made_for_good(
+def test_choice_can_be_saved_as_a_protection(
     run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert "error[nothing-to-choose]" in run("choose", "shop").err
@@ -635,7 +633,7 @@ def test_a_choice_can_be_made_for_good(
 
 
 @pytest.mark.parametrize("answers", [["q"], []])
-def test_quitting(answers: list[str]) -> None:
+def test_quitting_a_prompt_writes_nothing(answers: list[str]) -> None:
     found = collisions({"a.yaml": (A, CONFIG.format("a", 2, 1), CONFIG.format("a", 3, 1))})
     with pytest.raises(PkgUpdateError, match="nothing was written") as caught:
         ask.ask(found, Talk(*answers).dialog)
@@ -643,7 +641,7 @@ def test_quitting(answers: list[str]) -> None:
 
 
 @pytest.mark.slow
-def test_what_was_written_by_hand_is_edited_with_its_comments(
+def test_custom_value_is_edited_with_its_comments(
     run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     web = shop / "web.yaml"
@@ -669,7 +667,7 @@ def unpainted(text: str) -> str:
     return re.sub(r"\x1b\[[0-9;]*m", "", text)
 
 
-def test_at_a_terminal(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_prompts_work_in_a_real_terminal(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("TERM", "xterm")
     for name, value in (("original", 1), ("upstream", 2), ("local", 3)):
         (tmp_path / f"{name}.yaml").write_text(CONFIG.format("a", value, 1))
@@ -693,7 +691,7 @@ def test_at_a_terminal(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: {}\n"
 
 
-def test_a_prompt_names_no_value_of_a_secret(tmp_path: Path) -> None:
+def test_prompt_shows_no_secret_values(tmp_path: Path) -> None:
     sides = []
     for side, value in (("original", "before"), ("upstream", "theirs"), ("local", "mine")):
         file = tmp_path / f"{side}.yaml"
@@ -736,7 +734,7 @@ def nested(tmp_path: Path, run: Run, monkeypatch: pytest.MonkeyPatch) -> Path:
     return yours / "app"
 
 
-def test_answers_reach_the_packages_inside(
+def test_answers_apply_to_subpackages(
     nested: Path, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # each package has two fields and a line of text that collide
@@ -762,7 +760,7 @@ def test_answers_reach_the_packages_inside(
 
 @pytest.mark.parametrize("first", ["rules", "upstream", "local"])
 @pytest.mark.slow
-def test_deciding_anew_goes_back_and_forth_and_leaves_alone_what_did_not_collide(
+def test_choose_is_reversible_and_leaves_other_changes_alone(
     run: Run, nested: Path, first: str
 ) -> None:
     """What was deleted here collides only where the update brings it back."""
@@ -787,7 +785,7 @@ def test_deciding_anew_goes_back_and_forth_and_leaves_alone_what_did_not_collide
 
 
 @pytest.mark.slow
-def test_an_edited_plan_counts_as_others_do(
+def test_edited_plan_has_the_same_counts_as_an_unedited_plan(
     shop: Path, run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     plan = tmp_path / "plan.json"
@@ -808,7 +806,7 @@ def test_an_edited_plan_counts_as_others_do(
     assert "metrics=:9090" not in web and "9090" in web
 
 
-def test_an_edited_plan_is_made_anew_for_no_single_answer(
+def test_editing_a_plan_does_not_replan_after_each_answer(
     shop: Path, run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A large package takes a while; only the files that an answer concerns are merged again."""
@@ -831,7 +829,7 @@ def test_an_edited_plan_is_made_anew_for_no_single_answer(
     assert numbers == [2, 3]
 
 
-def test_a_plan_is_not_stored_under_the_name_of_a_format(run: Run, shop: Path) -> None:
+def test_plan_output_path_cannot_be_a_format_name(run: Run, shop: Path) -> None:
     refused = run("plan", "shop@v2", "-o", "markdown")
     assert refused.code != 0 and "--format markdown" in refused.err
     assert not (shop.parent / "markdown").exists()
@@ -848,7 +846,7 @@ def test_an_answer_changes_no_other_file(shop: Path) -> None:
         assert next(others) == next(others)
 
 
-def test_an_edited_plan_takes_what_nobody_decided_with_its_layout(
+def test_edited_plan_keeps_upstream_formatting_of_other_changes(
     shop: Path, upstream: str, run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     repo = Path(upstream.removeprefix("file://")).parents[1]

@@ -20,7 +20,7 @@ def entry(shop: Path) -> Path:
     return found
 
 
-def test_what_nobody_used_for_long_goes(entry: Path, run: Run) -> None:
+def test_prune_removes_unused_repositories(entry: Path, run: Run) -> None:
     theirs = entry.with_name("notes.txt")
     theirs.write_text("mine")
     assert entry.name in run("cache", "info").out
@@ -32,13 +32,13 @@ def test_what_nobody_used_for_long_goes(entry: Path, run: Run) -> None:
     assert [path.name for path in entry.parent.iterdir()] == [theirs.name]
 
 
-def test_a_use_counts(entry: Path, shop: Path, run: Run) -> None:
+def test_prune_keeps_a_recently_used_repository(entry: Path, shop: Path, run: Run) -> None:
     os.utime(entry, (0, 0))
     assert run("status", shop).code == 0
     assert run("cache", "prune").out == "removed 0 repositories, 0 KiB\n"
 
 
-def test_clear_leaves_what_is_in_use(entry: Path, shop: Path, run: Run) -> None:
+def test_clear_keeps_repositories_in_use(entry: Path, shop: Path, run: Run) -> None:
     held, release = threading.Event(), threading.Event()
 
     def hold() -> None:

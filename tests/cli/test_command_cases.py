@@ -42,7 +42,7 @@ def difference(output: Path, expected: Path) -> str:
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_case(name: str, run: Run, tmp_path: Path) -> None:
+def test_recorded_case_gives_the_expected_output(name: str, run: Run, tmp_path: Path) -> None:
     folder = CASES / name
     end = end_of(folder)
     case = json.loads((folder / "case.json").read_text())
@@ -59,7 +59,9 @@ def test_case(name: str, run: Run, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_laws(name: str, run: Run, tmp_path: Path) -> None:
+def test_unchanged_upstream_and_repeated_merge_change_nothing(
+    name: str, run: Run, tmp_path: Path
+) -> None:
     """Nothing new upstream, and a second merge of the same version, change nothing."""
     folder = CASES / name
     end = end_of(folder)

@@ -31,7 +31,7 @@ def test_short_format_option_exists_wherever_it_is_free():
 
 
 @pytest.mark.parametrize("command", ["diff", "status", "tree"])
-def test_short_format_option(edited, command):
+def test_short_format_option_equals_the_long_one(edited, command):
     assert edited.ok(command, "p", "-o", "json") == edited.ok(command, "p", "--format", "json")
 
 
@@ -46,7 +46,7 @@ def test_blame_and_protect_accept_the_same_locations(edited, location):
     assert edited.ok("protect", "-p", "p", "--list").strip().replace(" ", ":") == location
 
 
-def test_diff_stat(edited):
+def test_diff_stat_counts_changes_per_file(edited):
     done = edited.run("diff", "p", "--stat", "--exit-code")
     assert done.code == 1
     assert "  cm.yaml | 1 added, 1 changed\n" in done.out

@@ -13,14 +13,14 @@ def blocks(document: str, language: str) -> list[str]:
     return re.findall(rf"```{language}\n(.*?)```", (ROOT / document).read_text(), re.DOTALL)
 
 
-def test_python_of_the_readme_runs() -> None:
+def test_python_example_in_the_readme_runs() -> None:
     examples = blocks("README.md", "python")
     assert examples
     for block in examples:
         exec(compile(block, "README.md", "exec"), {})
 
 
-def test_policy_of_the_documentation_is_read(tmp_path: Path) -> None:
+def test_documented_policy_example_is_valid(tmp_path: Path) -> None:
     text, rules = blocks("docs/policy.md", "yaml")
     (tmp_path / "pkgupdate.yaml").write_text(text + rules)
     policy = read_policy_file(tmp_path)

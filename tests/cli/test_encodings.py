@@ -34,7 +34,7 @@ def test_driver_keeps_utf_16(fork):
     assert Path("A").read_text("utf-16") == config_map(a="y", b="z")
 
 
-def test_fleet_inventory_in_utf_16(tmp_path):
+def test_fleet_inventory_may_be_utf_16(tmp_path):
     text = "apiVersion: pkgupdate.dev/v1alpha1\nkind: Fleet\n"
     (tmp_path / "f").write_text(text + "repositories:\n- url: https://a.example/b\n", "utf-16")
     assert "a.example/b" in repr(read_fleet(tmp_path / "f"))
@@ -60,7 +60,7 @@ CASES = sorted((Path(__file__).parents[2] / "testdata/cases/files").iterdir())
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
-def test_case(case, run, tmp_path):
+def test_encoding_case_gives_the_expected_bytes(case, run, tmp_path):
     sides = (f"--{side}={case / side}" for side in ("original", "upstream", "local"))
     assert run("merge", *sides, f"--output={tmp_path / 'out'}").code == 0
     for file in (case / "expected").iterdir():

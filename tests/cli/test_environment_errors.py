@@ -30,7 +30,7 @@ main()
 @pytest.mark.parametrize(
     "command", ["config show", "get file:///nowhere.git/web@v1", "update", "git enable --global"]
 )
-def test_nobody_without_a_home(tmp_path: Path, command: str) -> None:
+def test_missing_home_directory_is_an_error(tmp_path: Path, command: str) -> None:
     (tmp_path / "Kptfile").write_text(KPTFILE)
     done = subprocess.run(
         [sys.executable, "-c", NOBODY, *command.split()],
@@ -45,7 +45,7 @@ def test_nobody_without_a_home(tmp_path: Path, command: str) -> None:
 
 
 @pytest.mark.parametrize("command", ["status", "update", "check", "get file:///nowhere.git/web"])
-def test_a_working_directory_that_is_gone(tmp_path: Path, command: str) -> None:
+def test_deleted_working_directory_is_an_error(tmp_path: Path, command: str) -> None:
     (tmp_path / "gone").mkdir()
     script = 'cd gone && rmdir ../gone && exec "$@"'
     done = subprocess.run(
@@ -60,7 +60,7 @@ def test_a_working_directory_that_is_gone(tmp_path: Path, command: str) -> None:
 
 
 @pytest.mark.parametrize("command", ["update", "diff", "log", "status", "undo", "recover"])
-def test_a_package_that_is_a_file(
+def test_file_given_as_a_package_is_an_error(
     tmp_path: Path, run: Run, monkeypatch: pytest.MonkeyPatch, command: str
 ) -> None:
     monkeypatch.chdir(tmp_path)
@@ -70,7 +70,7 @@ def test_a_package_that_is_a_file(
     assert "error[package-missing]: web.yaml is a file, not a folder" in outcome.err
 
 
-def test_a_package_in_a_submodule(shop: Path, run: Run, tmp_path: Path) -> None:
+def test_package_in_a_submodule_can_be_updated(shop: Path, run: Run, tmp_path: Path) -> None:
     outer = tmp_path / "outer"
     git(tmp_path, "init", "-q", "-b", "main", str(outer))
     allowed = ("-c", "protocol.file.allow=always", "submodule")
@@ -87,7 +87,7 @@ def test_a_package_in_a_submodule(shop: Path, run: Run, tmp_path: Path) -> None:
     assert outcome.code == 3 and "git submodule update --init sub" in outcome.err
 
 
-def test_names_in_a_locale_of_ascii(tmp_path: Path) -> None:
+def test_non_ascii_names_work_in_an_ascii_locale(tmp_path: Path) -> None:
     up, yours = tmp_path / "up", tmp_path / "yours"
     for folder in (up, yours):
         git(tmp_path, "init", "-q", "-b", "main", str(folder))
@@ -121,7 +121,7 @@ def test_names_in_a_locale_of_ascii(tmp_path: Path) -> None:
         ("false", "false exited with 1", "e\nu\n"),
     ],
 )
-def test_editors_that_fail(
+def test_failing_editor_keeps_the_previous_answer(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, editor: str, words: str, answers: str
 ) -> None:
     """The answer that was given before is kept."""
@@ -139,6 +139,6 @@ def test_editors_that_fail(
     assert output.read_text() == CONFIG.format(3) + f"  b: {value}\n"
 
 
-def test_a_folder_that_is_not_there_when_a_commit_is_wanted(tmp_path: Path) -> None:
+def test_commit_in_a_missing_folder_is_an_error(tmp_path: Path) -> None:
     outcome = run_alone("update", "nope@v2", "--commit", cwd=tmp_path)
     assert outcome.code == 3 and "there is no folder nope" in outcome.err

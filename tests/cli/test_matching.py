@@ -37,7 +37,9 @@ def test_exact_matching_fails_the_merge(run) -> None:
 
 
 @pytest.mark.parametrize(("mode", "status"), [("heuristic", 0), ("exact", 1)])
-def test_the_driver(mode: str, status: int, monkeypatch: pytest.MonkeyPatch, capsys) -> None:
+def test_merge_driver_honours_the_matching_mode(
+    mode: str, status: int, monkeypatch: pytest.MonkeyPatch, capsys
+) -> None:
     monkeypatch.setenv("PKGUPDATE_MATCHING", mode)
     assert main(["original/a.yaml", "local/a.yaml", "upstream/a.yaml", "a.yaml"]) == status
     assert ("heuristic-match" in capsys.readouterr().err) is (status == 0)

@@ -22,7 +22,7 @@ def _told(report: str) -> str:
     return report.partition("next: ")[0]
 
 
-def test_quiet_says_the_result_in_one_line(run: Run, shop: Path) -> None:
+def test_quiet_prints_a_one_line_result(run: Run, shop: Path) -> None:
     outcome = run(*UPDATE, "-q")
     assert re.fullmatch(r"6 files would change: [^\n]*\.\n", outcome.out)
     assert outcome.err == ""
@@ -39,13 +39,11 @@ def test_quiet_says_the_result_in_one_line(run: Run, shop: Path) -> None:
         (["log", "shop@v2"], r"shop v1\.\.v2: \d+ commits?"),
     ],
 )
-def test_quiet_says_in_one_line_where_a_package_stands(
-    words: list[str], line: str, run: Run, shop: Path
-) -> None:
+def test_quiet_prints_a_one_line_status(words: list[str], line: str, run: Run, shop: Path) -> None:
     assert re.fullmatch(f"{line}\n", run("-q", *words).out), run("-q", *words).out
 
 
-def test_very_quiet_says_nothing(run: Run, shop: Path) -> None:
+def test_very_quiet_prints_nothing(run: Run, shop: Path) -> None:
     outcome = run(*UPDATE, "-qq", "--exit-code")
     assert (outcome.code, outcome.out, outcome.err) == (1, "", "")
     for words in (("-qq", "update", "--nonsense"), ("update", "--nonsense", "-qq")):
@@ -55,7 +53,7 @@ def test_very_quiet_says_nothing(run: Run, shop: Path) -> None:
     assert (refused.code, refused.out, refused.err) == (3, "", "")
 
 
-def test_verbose_explains_and_very_verbose_tells_of_git(run: Run, shop: Path) -> None:
+def test_verbose_explains_and_very_verbose_logs_git_commands(run: Run, shop: Path) -> None:
     once, twice = run(*UPDATE, "-v"), run("-v", *UPDATE, "-v")
     place = "spec.template.spec.containers[name=web].resources.limits.memory"
     assert place in once.out and "[edit-edit]" in once.out
@@ -65,7 +63,7 @@ def test_verbose_explains_and_very_verbose_tells_of_git(run: Run, shop: Path) ->
     assert re.search(r"^git fetch file:\S+ refs.* \(\d+\.\d\d s\)$", twice.err, re.MULTILINE)
 
 
-def test_options_count_before_the_command_and_after_it(run: Run, shop: Path) -> None:
+def test_output_options_work_before_and_after_the_command(run: Run, shop: Path) -> None:
     painted = run("--color", "always", *UPDATE).out
     assert "\x1b[" in painted
     assert _told(painted) == _told(run(*UPDATE, "--color=always").out)
@@ -82,7 +80,7 @@ def test_a_report_into_a_pipe_does_not_load_rich(shop: Path) -> None:
         assert done.stdout.split()[-1] == "False", done.stdout + done.stderr
 
 
-def test_long_errors_go_on_indented_and_leave_commands_whole(
+def test_long_errors_wrap_without_splitting_commands(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
@@ -100,7 +98,7 @@ def test_long_errors_go_on_indented_and_leave_commands_whole(
 
 
 @pytest.mark.slow
-def test_progress_names_what_takes_its_time(
+def test_progress_names_the_slow_step(
     shop: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     slow = tmp_path / "bin" / "git"
@@ -118,7 +116,7 @@ def test_progress_names_what_takes_its_time(
     assert "fetching" not in at_a_terminal([*UPDATE, "--no-pager", "-q"])[1]
 
 
-def test_work_beside_something_else_draws_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_background_thread_draws_no_progress(monkeypatch: pytest.MonkeyPatch) -> None:
     """As the rest of a large update is worked out while its first files are reviewed."""
     monkeypatch.setattr(console, "_can_draw", lambda stream: True)
     with ThreadPoolExecutor(1) as pool:
@@ -134,7 +132,7 @@ def test_a_narrow_line_of_progress_keeps_its_numbers() -> None:
     assert len(console.progress_line(text, 20)) == 20
 
 
-def test_progress_of_a_fetch_tells_objects_and_bytes(tmp_path: Path) -> None:
+def test_fetch_progress_shows_objects_and_bytes(tmp_path: Path) -> None:
     from pkgupdate.upstream.gateway import Gateway
 
     told: list[str] = []

@@ -31,7 +31,7 @@ def test_long_results_go_through_the_pager(sides: list[str]) -> None:
     assert (code, "paged" in shown, "line 100" in shown) == (0, True, False)
 
 
-def test_what_to_type_next_is_there_when_the_pager_has_gone(sides: list[str], shop: Path) -> None:
+def test_next_steps_are_printed_after_the_pager_exits(sides: list[str], shop: Path) -> None:
     command = ["update", "shop@v2", "--verbose"]
     shown = at_a_terminal(command)[1].replace("\r", "")
     steps = shown.partition("paged\n")[2].splitlines()
@@ -39,11 +39,11 @@ def test_what_to_type_next_is_there_when_the_pager_has_gone(sides: list[str], sh
     assert all(step.startswith("next: ") for step in steps)
 
 
-def test_short_results_do_not(sides: list[str]) -> None:
+def test_short_results_skip_the_pager(sides: list[str]) -> None:
     assert "paged" not in at_a_terminal([*sides[:-1], "--format=text"])[1]
 
 
-def test_nor_does_what_follows_a_question(sides: list[str], tmp_path: Path) -> None:
+def test_output_after_a_prompt_skips_the_pager(sides: list[str], tmp_path: Path) -> None:
     """It would hide what was asked and answered."""
     (tmp_path / "original.txt").write_text("a\n")
     (tmp_path / "upstream.txt").write_text(f"b\n{MANY}")
@@ -54,14 +54,14 @@ def test_nor_does_what_follows_a_question(sides: list[str], tmp_path: Path) -> N
     assert "paged" not in shown
 
 
-def test_no_pager(sides: list[str]) -> None:
+def test_no_pager_option_disables_paging(sides: list[str]) -> None:
     shown = at_a_terminal([*sides, "--no-pager"])[1]
     assert "line 100" in shown
     assert "paged" not in shown
 
 
 @pytest.mark.parametrize("is_job", [True, False])
-def test_nobody_has_to_leave_a_pager_where_nobody_is(
+def test_unattended_terminal_skips_the_pager(
     is_job: bool, sides: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A job of a CI may have a terminal for its output."""
@@ -81,7 +81,7 @@ def test_without_a_pager_all_is_printed(
     assert (code, "line 199" in shown) == (0, True)
 
 
-def test_leaving_the_pager_early_is_no_fault(
+def test_quitting_the_pager_early_is_not_an_error(
     sides: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("PKGUPDATE_PAGER", "head -c 1")
@@ -90,7 +90,7 @@ def test_leaving_the_pager_early_is_no_fault(
     assert "Traceback" not in shown
 
 
-def test_pager_of_the_system_is_the_second_choice(
+def test_system_pager_is_the_fallback(
     sides: list[str], monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     monkeypatch.delenv("PKGUPDATE_PAGER")
@@ -102,7 +102,7 @@ def test_a_diff_is_coloured_at_a_terminal(sides: list[str]) -> None:
     assert "\x1b[32m+line 3\x1b[0m" in at_a_terminal([*sides, "--no-pager"])[1]
 
 
-def test_what_collides_is_shown_whole_in_the_width_of_the_terminal(
+def test_collisions_are_shown_in_full_within_the_terminal_width(
     tmp_path: Path, sides: list[str]
 ) -> None:
     for name, letter in (("original", "o"), ("upstream", "u"), ("local", "l")):

@@ -28,7 +28,7 @@ def checked(text: str) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("kind", SCHEMAS)
-def test_schemas_are_sound_and_listed(kind: str) -> None:
+def test_schemas_are_valid_and_listed(kind: str) -> None:
     schema = SCHEMAS[kind]
     jsonschema.Draft202012Validator.check_schema(schema)
     assert schema["title"] == schema["properties"]["kind"]["const"] == kind
@@ -59,7 +59,7 @@ FORMS = [
 
 @pytest.mark.parametrize(("kind", "command"), FORMS)
 @pytest.mark.slow
-def test_json_of_a_command(kind: str, command: str, run: Run, shop: Path) -> None:
+def test_command_json_matches_its_schema(kind: str, command: str, run: Run, shop: Path) -> None:
     (shop / "broken.yaml").write_text("a: [\n<<<<<<< x\n")
     git(shop, "add", "-A")
     git(shop, "commit", "-qm", "broken")
@@ -68,20 +68,20 @@ def test_json_of_a_command(kind: str, command: str, run: Run, shop: Path) -> Non
     assert checked(outcome.out)["kind"] == kind
 
 
-def test_json_of_get(run: Run, upstream: str, tmp_path: Path) -> None:
+def test_get_json_matches_its_schema(run: Run, upstream: str, tmp_path: Path) -> None:
     report = checked(run("get", f"{upstream}@v1", tmp_path / "new", "--format=json").out)
     assert report["command"] == "get"
     assert report["packages"][0]["from"] is None
 
 
-def test_json_of_a_status_that_is_not_known(run: Run, shop: Path, tmp_path: Path) -> None:
+def test_json_of_an_unknown_status_matches_its_schema(run: Run, shop: Path, tmp_path: Path) -> None:
     (shop.parents[1] / "upstream").rename(tmp_path / "elsewhere")
     outcome = run("status", "shop", "--format=json")
     assert outcome.code == 3
     assert checked(outcome.out)["packages"][0]["error"]["code"]
 
 
-def test_json_of_a_stored_plan(run: Run, shop: Path, tmp_path: Path) -> None:
+def test_stored_plan_matches_its_schema(run: Run, shop: Path, tmp_path: Path) -> None:
     (shop / "logo.png").write_bytes(b"\x89PNG\0")
     git(shop, "add", "-A")
     git(shop, "commit", "-qm", "binary")
@@ -91,7 +91,7 @@ def test_json_of_a_stored_plan(run: Run, shop: Path, tmp_path: Path) -> None:
     assert checked(run("apply", plan, "--format=json").out)["command"] == "apply"
 
 
-def test_json_of_a_merge(run: Run, tmp_path: Path) -> None:
+def test_merge_json_matches_its_schema(run: Run, tmp_path: Path) -> None:
     for name, value in (("original", 1), ("upstream", 2), ("local", 3)):
         (tmp_path / f"{name}.yaml").write_text(f"a: {value}\nb: [1, {value}]\n")
     sides = [f"--{n}={tmp_path / n}.yaml" for n in ("original", "upstream", "local")]
@@ -100,7 +100,7 @@ def test_json_of_a_merge(run: Run, tmp_path: Path) -> None:
     assert report["decisions"][0]["changedBy"] == ["upstream", "local"]
 
 
-def test_json_of_a_match(run: Run, tmp_path: Path) -> None:
+def test_match_json_matches_its_schema(run: Run, tmp_path: Path) -> None:
     text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: n}\ndata: {k: v}\n"
     (tmp_path / "a.yaml").write_text(text)
     live = tmp_path / "live"

@@ -39,18 +39,18 @@ def case_data(folder: Path) -> dict[str, Any]:
     return json.loads((folder / "case.json").read_text())
 
 
-def test_there_are_cases_of_every_group() -> None:
+def test_every_group_has_cases() -> None:
     groups = Counter(name[0] for name in CASES)
     assert set(groups) == set("CFGKLMPT")
     assert sum(groups.values()) == len(GIT) + len(MERGES)
 
 
 @pytest.mark.parametrize("name", MERGES)
-def test_merge_case(name: str, run: Run, tmp_path: Path) -> None:
+def test_merge_case_gives_the_expected_result(name: str, run: Run, tmp_path: Path) -> None:
     check_merge(CASES[name], run, tmp_path)
 
 
-def test_case_that_the_oracle_saved(run: Run, tmp_path: Path) -> None:
+def test_saved_oracle_case_gives_the_expected_result(run: Run, tmp_path: Path) -> None:
     folder = tmp_path / "M1-saved"
     save(case_of("recipes", (), 1), folder)
     check_merge(folder, run, tmp_path)
@@ -191,7 +191,7 @@ def test_every_git_case_is_run() -> None:
     ("workshop", "name"), [(name, name) for name in PLAIN_UPDATES], indirect=["workshop"]
 )
 @pytest.mark.slow
-def test_git_case(name: str, workshop: Path) -> None:
+def test_git_case_passes_its_check_script(name: str, workshop: Path) -> None:
     outcome = update(workshop, PLAIN_UPDATES[name])
     check(name, workshop)
     if name.startswith("G13"):
@@ -217,7 +217,7 @@ def test_new_commits_and_tags_are_seen(workshop: Path) -> None:
 
 
 @pytest.mark.parametrize("workshop", ["G06-private-repository-without-credentials"], indirect=True)
-def test_private_repository_without_credentials(workshop: Path) -> None:
+def test_private_repository_without_credentials_fails(workshop: Path) -> None:
     server = subprocess.Popen([sys.executable, workshop / "server.py"])
     try:
         outcome = update(workshop, "shop@v2")
@@ -235,7 +235,7 @@ def test_private_repository_without_credentials(workshop: Path) -> None:
 
 @pytest.mark.parametrize("workshop", ["G08-uncommitted-local-work"], indirect=True)
 @pytest.mark.parametrize("where", ["in Git", "outside Git"])
-def test_uncommitted_local_work(workshop: Path, where: str) -> None:
+def test_uncommitted_local_work_is_never_lost(workshop: Path, where: str) -> None:
     if where == "outside Git":
         shutil.rmtree(workshop / "use" / ".git")
         assert update(workshop, "shop@v2").code == 0
@@ -250,7 +250,7 @@ def test_uncommitted_local_work(workshop: Path, where: str) -> None:
 
 
 @pytest.mark.parametrize("workshop", ["G10-merge-driver-clean-and-add-add"], indirect=True)
-def test_merge_driver(workshop: Path) -> None:
+def test_merge_driver_case_passes_its_check_script(workshop: Path) -> None:
     if "merge-driver" not in COMMANDS:
         pytest.skip("there is no command merge-driver")
     path = os.pathsep.join([str(Path(sys.executable).parent), os.environ["PATH"]])

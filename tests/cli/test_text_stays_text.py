@@ -11,7 +11,7 @@ MARKERS = ["[skip ci]", "[CI SKIP]", "[no ci]", "[skip actions]", "[actions skip
 
 
 @pytest.mark.parametrize("option", ["--commit", "--walk"])
-def test_commit_message(fork, option, monkeypatch):
+def test_commit_message_escapes_upstream_text(fork, option, monkeypatch):
     monkeypatch.setenv("GIT_AUTHOR_EMAIL", "name[bot]@example.org")
     fork.release({"cm.yaml": config_map(a="x", b="x")}, "v1")
     files = {"cm.yaml": config_map(a='"#123456"', b="x [skip ci]")}
@@ -24,7 +24,7 @@ def test_commit_message(fork, option, monkeypatch):
     assert ("Upstream-Author: tester <name[bot]@example.org>" in message) == (option == "--walk")
 
 
-def test_folder_name_in_a_summary_element(fork):
+def test_folder_name_is_escaped_in_an_html_summary(fork):
     fork.release({"cm.yaml": config_map(a="x")}, "v1")
     fork.release({"cm.yaml": config_map(a="z")}, "v2")
     fork.ok("get", f"{fork.address}@v1", "<u class=zz>p")

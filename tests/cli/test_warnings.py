@@ -83,7 +83,7 @@ def test_a_stopped_walk_can_accept_the_warning(stale):
         ("warnings: [{resource: own.yaml, then: warn}, {then: fail}]", [], 0, True),
     ],
 )
-def test_policy(stale, policy, flags, code, shown):
+def test_policy_controls_whether_a_warning_fails_or_is_shown(stale, policy, flags, code, shown):
     stale.edit({"pkgupdate.yaml": f"{POLICY}{policy}\n"})
     done = stale.run("update", "p@v2", *flags)
     assert (done.code, "own" in done.out) == (code, shown)
@@ -100,7 +100,7 @@ def test_policy(stale, policy, flags, code, shown):
         ("immutable: [{kind: A, path: 'spec.a[0]'}]", "use `*`"),
     ],
 )
-def test_invalid_policy_entries(stale, policy, hint):
+def test_invalid_warning_entries_in_a_policy_are_rejected(stale, policy, hint):
     stale.edit({"pkgupdate.yaml": f"{POLICY}{policy}\n"})
     done = stale.run("update", "p@v2")
     assert done.code and "pkgupdate.yaml:5" in done.err and hint in done.err
@@ -113,7 +113,7 @@ def test_a_stored_plan_keeps_its_warnings(stale, tmp_path):
     assert CHECK in stale.ok("apply", plan)
 
 
-def test_python_results(stale):
+def test_python_api_returns_warnings(stale):
     assert [warning.check for warning in pkgupdate.plan("p", "v2").warnings] == [CHECK]
     assert pkgupdate.merge_yaml(POD, RENAMED, f"{POD}---\n{SERVICE}").warnings[0].check == CHECK
     with pytest.raises(pkgupdate.PkgUpdateError, match="1 warning"):
@@ -146,7 +146,7 @@ def test_check_warns_without_failing(stale):
 
 
 @pytest.mark.parametrize(("fail", "severity"), [(False, "warning"), (True, "error")])
-def test_krm_results(stale, fail, severity):
+def test_krm_function_reports_warnings_as_results(stale, fail, severity):
     plan = pkgupdate.plan("p", "v2", policy=pkgupdate.Policy(fail_on_warning=fail))
     first, *_ = report_results(report_plan("fn", plan), lambda *_: None, collisions_fail=False)
     assert (first["severity"], first["tags"]) == (severity, {"check": CHECK})

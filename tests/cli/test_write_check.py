@@ -72,21 +72,27 @@ def sides(tmp_path: Path) -> Path:
 
 
 @pytest.mark.parametrize("command", ["update", "plan"])
-def test_an_update(command: str, shop: Path, run: Run, broken: Callable[[], None]) -> None:
+def test_corrupt_output_blocks_update_and_plan(
+    command: str, shop: Path, run: Run, broken: Callable[[], None]
+) -> None:
     before = content(shop.parent)
     broken()
     assert is_refused(run(command, "shop@v2"), ".yaml")
     assert content(shop.parent) == before
 
 
-def test_a_first_fetch(upstream: str, tmp_path: Path, run: Run, broken: Callable[[], None]) -> None:
+def test_corrupt_output_blocks_get(
+    upstream: str, tmp_path: Path, run: Run, broken: Callable[[], None]
+) -> None:
     broken()
     assert is_refused(run("get", f"{upstream}@v1", tmp_path / "new"), ".yaml")
     assert not (tmp_path / "new").exists()
 
 
 @pytest.mark.parametrize("file", ["", "m.yaml"])
-def test_a_merge_and_a_patch(file: str, sides: Path, run: Run, broken: Callable[[], None]) -> None:
+def test_corrupt_output_blocks_merge_and_patch(
+    file: str, sides: Path, run: Run, broken: Callable[[], None]
+) -> None:
     before = content(sides)
     patch = sides.parent / "patch.yaml"
     patch.write_text("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: m}\ndata: {a: x}\n")
@@ -98,7 +104,7 @@ def test_a_merge_and_a_patch(file: str, sides: Path, run: Run, broken: Callable[
     assert content(sides) == before
 
 
-def test_a_pipeline(sides: Path, run: Run, broken: Callable[[], None]) -> None:
+def test_corrupt_output_blocks_render(sides: Path, run: Run, broken: Callable[[], None]) -> None:
     function = "{image: gcr.io/kpt-fn/set-labels:v0.2.0, configMap: {a: b}}"
     (sides / "local" / "Kptfile").write_text(f"{KPTFILE}pipeline:\n  mutators:\n  - {function}\n")
     before = content(sides)
@@ -107,7 +113,7 @@ def test_a_pipeline(sides: Path, run: Run, broken: Callable[[], None]) -> None:
     assert content(sides) == before
 
 
-def test_a_function(broken: Callable[[], None]) -> None:
+def test_corrupt_output_blocks_the_krm_function(broken: Callable[[], None]) -> None:
     items = [("", KPTFILE, "Kptfile"), ("", LOCAL, "m.yaml")]
     items += [("original", CONFIG, "m.yaml"), ("upstream", UPSTREAM, "m.yaml")]
     text = "apiVersion: config.kubernetes.io/v1\nkind: ResourceList\nitems:\n"
@@ -146,7 +152,9 @@ def merging(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return root
 
 
-def test_a_hook_that_merges_again(merging: Path, run: Run, broken: Callable[[], None]) -> None:
+def test_corrupt_output_blocks_the_hook_fix(
+    merging: Path, run: Run, broken: Callable[[], None]
+) -> None:
     git(merging, "merge", "-q", "--no-commit", "theirs")
     (merging / "m.yaml").write_text("<<<<<<< a\nk: 1\n=======\nk: 2\n>>>>>>> b\n")
     git(merging, "add", "-A")
@@ -156,14 +164,16 @@ def test_a_hook_that_merges_again(merging: Path, run: Run, broken: Callable[[], 
     assert content(merging) == before
 
 
-def test_a_merge_driver_leaves_what_git_merged(sides: Path, broken: Callable[[], None]) -> None:
+def test_corrupt_output_makes_the_driver_keep_the_git_merge(
+    sides: Path, broken: Callable[[], None]
+) -> None:
     files = [str(sides / name / "m.yaml") for name in ("original", "local", "upstream")]
     broken()
     assert driver.main([*files, "7", "m.yaml"]) == driver.CLEAN
     assert Path(files[1]).read_text() == LOCAL.replace("a: '1'", "a: '2'")
 
 
-def test_the_answers_to_conflicts(merging: Path, broken: Callable[[], None]) -> None:
+def test_corrupt_output_blocks_resolve(merging: Path, broken: Callable[[], None]) -> None:
     git(merging, "commit", "-q", "--allow-empty", "-m", "x")
     (merging / "a.yaml").write_text("<<<<<<< a\nk: 1\n=======\nk: 2\n>>>>>>> b\n")
     (merging / "m.yaml").write_text(CONFIG + "<<<<<<< a\nk: 1\n=======\nk: 2\n>>>>>>> b\n")
@@ -179,7 +189,7 @@ def test_the_answers_to_conflicts(merging: Path, broken: Callable[[], None]) -> 
     assert content(merging) == before
 
 
-def test_what_a_merge_left_for_the_next_one() -> None:
+def test_corrupt_output_blocks_a_following_merge() -> None:
     wrong = FileState(FileKind.FILE, b"a: 1b: 2\n", ("a: 1\n", "b: 2\n"))
     tree = changed_tree(MemoryTree({}), [FileChange("m.yaml", None, wrong)])
     with pytest.raises(WriteCheckError):
@@ -226,7 +236,7 @@ def writes(node: ast.AST) -> bool:
 
 
 @pytest.mark.slow
-def test_nothing_else_writes() -> None:
+def test_only_known_modules_write_files() -> None:
     package = Path(pkgupdate.__file__).parent
     found = {
         path.relative_to(package).as_posix()
@@ -237,7 +247,9 @@ def test_nothing_else_writes() -> None:
     assert found == set(WRITERS)
 
 
-def test_a_protection(shop: Path, run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_policy_file_is_verified_before_protect_writes_it(
+    shop: Path, run: Run, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """A policy file is one document, and its text is read again before it is written."""
     apply = Splices.apply
     monkeypatch.setattr(Splices, "apply", lambda splices: spoiled(apply(splices)))

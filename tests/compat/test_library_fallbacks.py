@@ -13,7 +13,7 @@ def test_typer_validates_when_its_internals_differ():
     assert skip_validation(parameter).process_value(None, "x") == "validated"
 
 
-def test_gitpython_is_imported_whole_when_its_layout_differs(tmp_path):
+def test_gitpython_is_fully_imported_when_its_layout_differs(tmp_path):
     (tmp_path / "git").mkdir()
     (tmp_path / "git/__init__.py").write_text("Git, GitCommandNotFound = 'public', OSError\n")
     code = "from pkgupdate.upstream.gateway import _gitpython; print(_gitpython()[0])"

@@ -42,14 +42,14 @@ def sh(folder, command, code=0):
     return done.stdout + done.stderr
 
 
-def test_undo_record(top):
+def test_old_undo_record_can_be_undone(top):
     sh(top / "updated", "pkgupdate choose shop --on-conflict local")
     assert "color: c2\n  level: ours" in (top / "updated/shop/cm.yaml").read_text()
     sh(top / "updated", "pkgupdate undo shop")
     assert sh(top / "updated", "git status --short") == ""
 
 
-def test_journal(top):
+def test_old_journal_can_be_recovered(top):
     assert "M shop/cm.yaml" in sh(top / "interrupted", "git status --short")
     sh(top / "interrupted", "pkgupdate recover shop")
     assert sh(top / "interrupted", "git status --short") == ""
@@ -64,29 +64,29 @@ def test_an_unreadable_record_is_named(top, format_, error):
     assert str(record) in output
 
 
-def test_plan(top):
+def test_old_plan_can_be_shown_and_applied(top):
     sh(top / "planned", "pkgupdate plan show out/plan.json && pkgupdate apply out/plan.json")
     assert sh(top, "diff -r planned/shop updated/shop") == ""
 
 
-def test_plan_of_a_newer_release(top):
+def test_plan_from_a_newer_release_is_rejected(top):
     command = "sed s/v1alpha1/v9/ out/plan.json >new.json; pkgupdate apply new.json"
     assert "format-too-new" in sh(top / "planned", command, 3)
 
 
 @pytest.mark.parametrize(("folder", "config"), [("protected", "none"), ("fork", "user-config")])
-def test_policy_and_user_config(top, folder, config):
+def test_old_policy_and_user_config_are_read(top, folder, config):
     sh(top / folder, f"PKGUPDATE_CONFIG=../{config}.yaml pkgupdate update shop@v2")
     assert "color: c2\n  level: ours" in (top / folder / "shop/cm.yaml").read_text()
 
 
-def test_upstream_cache(top):
+def test_old_upstream_cache_works_offline(top):
     commit = sh(top / "catalog", "git rev-parse v2").strip()
     assert "damaged" not in sh(top / "fork", f"pkgupdate update shop@{commit} --offline")
 
 
 @pytest.mark.parametrize("upgrade", [False, True])
-def test_hooks_and_driver(top, upgrade):
+def test_old_hooks_and_driver_are_recognised_and_removable(top, upgrade):
     repository = top / "enabled"
     assert "pre-commit: installed" in sh(repository, "pkgupdate git status")
     if upgrade:
@@ -100,7 +100,7 @@ def test_hooks_and_driver(top, upgrade):
     assert "pkgupdate" not in (repository / ".git/config").read_text()
 
 
-def test_report_function_config_and_annotation(top):
+def test_old_report_function_config_and_annotation_are_read(top):
     schema = json.loads(sh(top, "pkgupdate config schema UpdateReport"))
     jsonschema.validate(json.loads((top / "report.json").read_text()), schema)
     assert "color: c2" in sh(top, "pkgupdate fn <function.yaml")
@@ -109,13 +109,13 @@ def test_report_function_config_and_annotation(top):
 
 
 @later_formats
-def test_plan_list(top):
+def test_old_plan_list_can_be_applied(top):
     sh(top / "listed", "pkgupdate apply plans.json")
     assert sh(top, "diff -r listed/shop updated/shop") == ""
 
 
 @later_formats
-def test_stopped_walk_trailers_and_blame_cache(top):
+def test_old_stopped_walk_trailers_and_blame_cache_are_read(top):
     assert "v2" in sh(top / "walking", "pkgupdate blame shop ConfigMap/cm")
     sh(top / "walking", "pkgupdate update shop --continue")
     refs = sh(top / "walking", "git log --format='%(trailers:key=Upstream-Ref,valueonly)'")
@@ -132,7 +132,7 @@ def test_fleet_recognises_its_branches(top):
     assert sh(top, refs) == before
 
 
-def test_stored_base(tmp_path):
+def test_old_stored_base_is_used_for_an_update(tmp_path):
     shutil.copytree(RELEASES.parent / "stored-base-1", tmp_path / "p")
     manifests = tmp_path / "p/manifests.yaml"
     new = manifests.read_text().replace("one", "two").replace("hunter2-first", "second")
@@ -143,7 +143,7 @@ def test_stored_base(tmp_path):
 
 
 @with_sources
-def test_generated_package_with_its_policy(top):
+def test_old_generated_package_keeps_its_policy(top):
     sh(top / "generated", "pkgupdate check && pkgupdate update app@2 --from ../generated-2.yaml")
     [manifests] = (top / "generated/app").glob("*.yaml")
     assert "Invented-Key-2" in manifests.read_text()
@@ -153,6 +153,6 @@ def test_generated_package_with_its_policy(top):
 
 
 @with_sources
-def test_adopted_package(top):
+def test_old_adopted_package_can_be_updated(top):
     sh(top / "adopted", "pkgupdate update copy@v2 --on-conflict fail")
     assert "color: c2" in (top / "adopted/copy/cm.yaml").read_text()

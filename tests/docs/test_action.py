@@ -124,14 +124,14 @@ RANGES = (
 
 
 @pytest.mark.parametrize(("versions", "present", "ref"), RANGES)
-def test_packages_stay_within_a_range(versions: str, present: str, ref: str) -> None:
+def test_packages_stay_within_a_version_range(versions: str, present: str, ref: str) -> None:
     assert ref_within(versions, present) == ref
     assert not ref or is_constraint(ref)
     if ref:
         assert parse_constraint(ref)
 
 
-def test_without_a_branch_it_reports(job: Job) -> None:
+def test_action_only_reports_without_a_branch(job: Job) -> None:
     assert job.act() == PINNED
     assert f"Would update shop {OLD}" in (job.home / "summary").read_text()
     assert job.act(packages=f"shop\n\napps/cart@{NEW}\n", range="^2") == ["apps/cart"]
@@ -140,13 +140,13 @@ def test_without_a_branch_it_reports(job: Job) -> None:
 
 
 @pytest.mark.parametrize("folder", ["./shop", "shop/", ".", "apps"])
-def test_a_ref_counts_for_the_folder_however_it_is_written(job: Job, folder: str) -> None:
+def test_ref_applies_to_any_spelling_of_the_folder_path(job: Job, folder: str) -> None:
     assert job.act(packages=f"{folder}@{OLD}", branch="updates") == (
         ["web"] if folder == "." else []
     )
 
 
-def test_a_folder_with_an_at_sign(job: Job) -> None:
+def test_folder_name_may_contain_an_at_sign(job: Job) -> None:
     job.run("git", "mv", "shop", "apps/a@b")
     job.run("git", "commit", "--quiet", "--message=Move")
     assert job.act(packages="apps/a@b") == ["apps/a@b"]
@@ -164,7 +164,7 @@ def test_a_tag_that_moves_is_followed(job: Job) -> None:
     assert "Would update shop shop/v1 → shop/v1 (" in (job.home / "summary").read_text()
 
 
-def test_a_ref_that_another_robot_has_moved(job: Job) -> None:
+def test_ref_changed_by_another_bot_is_followed(job: Job) -> None:
     """Only that package is merged on its branch, also where others have something to follow."""
     (job.home / ".upstream" / "shop" / "new.yaml").write_text("a: 1\n")
     job.run("git", "-C", "../.upstream", "add", "--all")
@@ -178,7 +178,7 @@ def test_a_ref_that_another_robot_has_moved(job: Job) -> None:
         assert job.subjects("renovate/shop") == [subject("shop"), "Move"]
 
 
-def test_one_pull_request_for_all(job: Job) -> None:
+def test_one_pull_request_covers_all_packages(job: Job) -> None:
     for _ in range(2):
         job.run("git", "switch", "--quiet", "main")
         assert job.act(branch="updates", pull_requests="one") == PINNED
@@ -188,7 +188,7 @@ def test_one_pull_request_for_all(job: Job) -> None:
     assert requests.endswith("edited: 7\n") and requests.count("head: ") == 1
 
 
-def test_a_pull_request_for_each(job: Job) -> None:
+def test_each_package_gets_its_own_pull_request(job: Job) -> None:
     assert job.act(branch="updates", pull_requests="each") == PINNED
     assert job.subjects("updates-apps-cart") == [subject("cart")]
     assert job.subjects("updates-shop") == [subject("shop")]
@@ -210,7 +210,7 @@ def test_requests_target_the_current_branch_and_a_rerun_pushes_nothing(job: Job)
     assert (job.home / "requests").read_text().count("--base release-1\n") == 2
 
 
-def test_one_that_fails_does_not_stop_the_others(job: Job) -> None:
+def test_failing_package_does_not_stop_the_others(job: Job) -> None:
     web = job.folder / "apps" / "cart" / "web.yaml"
     web.write_text(web.read_text().replace("memory: 256Mi", "memory: 1Gi"))
     kptfile = job.folder / "web" / "Kptfile"
@@ -223,7 +223,9 @@ def test_one_that_fails_does_not_stop_the_others(job: Job) -> None:
     assert job.subjects("updates") == [subject("shop"), "Our own"]
 
 
-def test_a_long_body_is_cut_and_says_where_the_rest_is(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_long_pull_request_body_is_truncated_with_a_pointer(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     for name, value in (
         ("SERVER_URL", "https://github.com"),
         ("REPOSITORY", "a/b"),
@@ -268,7 +270,7 @@ def gitlab() -> Iterator[tuple[str, list[tuple[str, str, dict[str, str]]]]]:
         server.shutdown()
 
 
-def test_merge_requests_on_gitlab(
+def test_merge_requests_are_opened_on_gitlab(
     job: Job, gitlab: tuple[str, list[tuple[str, str, dict[str, str]]]]
 ) -> None:
     url, seen = gitlab

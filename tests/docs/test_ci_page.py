@@ -142,9 +142,7 @@ def test_renovate_itself_offers_the_next_version(tmp_path: Path) -> None:
         ("", "2026-01-31", ["2026", "01", "31"]),
     ],
 )
-def test_renovate_keeps_to_tags_that_are_named_alike(
-    before: str, version: str, numbers: list[str]
-) -> None:
+def test_renovate_stays_within_a_tag_family(before: str, version: str, numbers: list[str]) -> None:
     pattern = compiled(MANAGER["versioningTemplate"].removeprefix("regex:"))
     match = pattern.search(before + version)
     assert match and match["compatibility"] == before
@@ -177,7 +175,7 @@ def test_renovate_moves_the_ref_and_an_update_follows(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("recipe", blocks("yaml"))
-def test_recipes_are_yaml_and_use_what_there_is(recipe: str) -> None:
+def test_ci_recipes_are_valid_yaml_and_use_existing_options(recipe: str) -> None:
     data = yaml.load(recipe, yaml.BaseLoader)
     action = yaml.safe_load((ROOT / "action.yml").read_text())
     jobs = data.get("jobs", {}).values()

@@ -12,7 +12,7 @@ from tests.docs.console_blocks import ROOT
 
 @pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed")
 @pytest.mark.slow
-def test_page_holds_the_present_comparison() -> None:
+def test_comparison_page_has_the_current_figures() -> None:
     done = subprocess.run(
         [sys.executable, ROOT / "tools" / "compare_with_kpt.py"],
         capture_output=True,

@@ -30,7 +30,9 @@ def test_commands_print_what_the_page_shows(page: Path, tmp_path: Path) -> None:
             assert output == step.shown, f"$ {step.command}"
 
 
-def test_a_person_can_type_them(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_documented_commands_run_in_the_sandbox_shell(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     """In the shell that `scripts/try --shell` opens."""
     page = ROOT / "docs" / "git.md"
     main(["--sandbox", str(tmp_path), str(page)])
@@ -46,12 +48,12 @@ def test_a_person_can_type_them(tmp_path: Path, capsys: pytest.CaptureFixture[st
     assert done.stdout.startswith("  update\nGet new v1 (b1ac695, resource-merge)\n")
 
 
-def test_a_page_that_is_not_there(tmp_path: Path) -> None:
+def test_missing_page_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(SystemExit, match=r"there is no page docs/nope\.md"):
         main(["--sandbox", str(tmp_path), "docs/nope.md"])
 
 
-def test_there_are_such_pages() -> None:
+def test_docs_contain_console_blocks() -> None:
     assert len(PAGES) > 3
 
 
@@ -65,5 +67,5 @@ def test_there_are_such_pages() -> None:
         ("…\nd\n", "a\nb\n", False),
     ],
 )
-def test_an_ellipsis_stands_for_any_lines(shown: str, output: str, expected: bool) -> None:
+def test_ellipsis_matches_any_lines(shown: str, output: str, expected: bool) -> None:
     assert fits(shown, output) is expected

@@ -20,7 +20,7 @@ AREAS = PAGE.split("\n## ")[2:]
 
 
 @pytest.mark.slow
-def test_codes_are_read_from_every_kind_of_place() -> None:
+def test_error_codes_are_collected_from_every_syntax() -> None:
     codes = codes_in_program()
     assert {"usage", "too-large", "auth-failed", "policy-shape", "patch-order"} <= codes
     assert all(re.fullmatch(r"[a-z]+(-[a-z0-9]+)*", code) for code in codes)

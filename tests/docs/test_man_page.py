@@ -12,7 +12,7 @@ from tests.docs.console_blocks import ROOT
 PAGE = ROOT / "docs" / "pkgupdate.1"
 
 
-def test_page_is_in_step_with_the_commands(tmp_path_factory: pytest.TempPathFactory) -> None:
+def test_man_page_matches_the_commands(tmp_path_factory: pytest.TempPathFactory) -> None:
     made = tmp_path_factory.mktemp("man") / "pkgupdate.1"
     subprocess.run([sys.executable, ROOT / "tools" / "make_man_page.py", made], check=True)
     assert PAGE.read_text() == made.read_text(), "run tools/make_man_page.py docs/pkgupdate.1"

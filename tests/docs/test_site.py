@@ -36,7 +36,7 @@ def anchors(page: Path) -> set[str]:
 
 
 @pytest.mark.parametrize("page", [ROOT / "README.md", *PAGES], ids=lambda page: page.stem)
-def test_links_lead_somewhere(page: Path) -> None:
+def test_every_link_and_anchor_exists(page: Path) -> None:
     for link in LINK.findall(FENCE.sub("", page.read_text())):
         if not link.startswith(("http:", "https:")):
             name, _, anchor = link.partition("#")
@@ -45,7 +45,7 @@ def test_links_lead_somewhere(page: Path) -> None:
             assert not anchor or anchor in anchors(target), link
 
 
-def test_a_change_of_a_page_is_served_at_once(tmp_path: Path) -> None:
+def test_edited_page_is_served_immediately(tmp_path: Path) -> None:
     if not (ROOT / ".venv" / "bin" / "mkdocs").exists():
         pytest.skip("mkdocs is not installed (scripts/docs installs it)")
     page = tmp_path / "docs" / "index.md"

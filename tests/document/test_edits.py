@@ -217,7 +217,7 @@ COMMENTS = [
 @pytest.mark.parametrize(
     ("text", "make", "result"), VALUES + DELETIONS + INSERTIONS + ORDERS + COMMENTS
 )
-def test_edit(text: str, make: Make, result: str) -> None:
+def test_edit_gives_the_expected_text(text: str, make: Make, result: str) -> None:
     document = Document(text)
     assert edited(document, *make(document)) == result
 
@@ -255,7 +255,7 @@ TRANSPLANTS = [
 
 
 @pytest.mark.parametrize(("text", "path", "after", "source", "entry", "result"), TRANSPLANTS)
-def test_transplanted_entry(
+def test_entry_is_copied_from_another_document(
     text: str, path: tuple[str, ...], after: int, source: str, entry: tuple[str, ...], result: str
 ) -> None:
     local, other = Document(text), Document(source)
@@ -265,7 +265,7 @@ def test_transplanted_entry(
     assert edited(local, edit) == result
 
 
-def test_an_anchor_and_its_alias_arrive_apart() -> None:
+def test_anchor_and_alias_can_be_inserted_by_separate_edits() -> None:
     local, other = Document("a: 1\n"), Document("b: &n\n  x: 1\nk: *n\n")
     edits = [
         InsertEntry(inside(local), 0, key, FromEntry(other, *at(other, key))) for key in ("b", "k")
@@ -280,7 +280,7 @@ def test_an_empty_list_is_filled_in_the_style_of_the_source() -> None:
     assert edited(local, edit) == "l:\n  - a\n"
 
 
-def test_a_replaced_scalar_has_the_spelling_of_its_source() -> None:
+def test_replaced_scalar_keeps_the_style_of_its_source() -> None:
     local, other = Document("a: 'x'   # c\n"), Document('a: "y"\n')
     assert edited(local, SetValue(*at(local, "a"), FromEntry(other, *at(other, "a")))) == (
         'a: "y"   # c\n'
@@ -308,11 +308,11 @@ ROOTS = [
 
 
 @pytest.mark.parametrize(("text", "other", "result"), ROOTS)
-def test_set_root(text: str, other: str, result: str) -> None:
+def test_root_node_can_be_replaced(text: str, other: str, result: str) -> None:
     assert edited(Document(text), SetRoot(FromRoot(Document(other)))) == result
 
 
-def test_comments_of_entries() -> None:
+def test_comments_are_attached_to_their_entries() -> None:
     document = Document(
         "# top\na: 1 # one\n\n# stray\n\n# head\nb: # key\n  # inner\n  c: 2\n  # foot\n"
         "d: [x] # d\n"
@@ -338,13 +338,13 @@ HEADS = {
 
 
 @pytest.mark.parametrize("name", HEADS)
-def test_comments_above(name: str) -> None:
+def test_head_comments_are_found(name: str) -> None:
     text, head = HEADS[name]
     document = Document(text)
     assert document.comments(*at(document, "b")).head == head
 
 
-def test_intended_data_without_text() -> None:
+def test_edits_apply_to_data_without_text() -> None:
     document = Document("a: 1\nb: {c: 2}\n")
     edits = [DeleteEntry(*at(document, "a")), SetValue(*at(document, "b", "c"), FromData(NULL))]
     assert apply_to_data(document, edits) == {"b": {"c": Typed("null", None)}}
@@ -369,7 +369,7 @@ def test_rare_line_breaks_are_never_spliced(text: str) -> None:
 
 
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
-def test_half_a_line_end_at_the_end_stays(newline: str) -> None:
+def test_incomplete_line_ending_at_end_of_file_is_kept(newline: str) -> None:
     text = f"a: 1 # one{newline}b:   2{newline}c: 3\r"
     local, other = Document(text), Document("c: 3\nd: 4\r")
     assert edited(local, SetValue(inside(local), 0, FromData("x"))) == text.replace("a: 1", "a: x")

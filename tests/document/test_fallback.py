@@ -44,7 +44,7 @@ def edits_of(document: Document) -> list[Edit]:
 
 
 @pytest.mark.parametrize("text", [TEXT, TEXT.replace("\n", "\r\n"), TEXT.rstrip("\n")])
-def test_round_trip_of_ruamel_yaml(text: str) -> None:
+def test_ruamel_fallback_round_trips(text: str) -> None:
     document = Document(text)
     edits = edits_of(document)
     written = round_trip(Intent(document, group_edits(edits)))
@@ -54,14 +54,14 @@ def test_round_trip_of_ruamel_yaml(text: str) -> None:
     assert "# top" in written
 
 
-def test_round_trip_gives_up_on_what_it_cannot_load() -> None:
+def test_ruamel_fallback_declines_unloadable_input() -> None:
     document = Document("a: !!int x\nb: 1\n")
     changes = group_edits([DeleteEntry(*at(document, "b"))])
     written = round_trip(Intent(document, changes))
     assert written is None or "b" not in written
 
 
-def test_written_otherwise_keeps_comments_and_value() -> None:
+def test_fallback_writer_keeps_comments_and_value() -> None:
     document = Document(TEXT)
     source = Document("map:\n  n: 1 # c\n")
     edits: list[Edit] = [
@@ -76,7 +76,7 @@ def test_written_otherwise_keeps_comments_and_value() -> None:
     assert written.startswith(TEXT[: TEXT.index("map:")])
 
 
-def test_an_expectation_notices_a_lost_comment_and_a_changed_order() -> None:
+def test_verification_detects_a_lost_comment_and_a_changed_order() -> None:
     document = Document(TEXT)
     edits: list[Edit] = [DeleteEntry(*at(document, "map", "k"))]
     intent = Intent(document, group_edits(edits))

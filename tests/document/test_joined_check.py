@@ -66,7 +66,7 @@ def test_a_line_between_documents_that_is_lost_or_added_is_noticed(seed: int) ->
 
 
 @pytest.mark.parametrize("seed", range(8))
-def test_random_files(seed: int) -> None:
+def test_random_files_pass_unless_corrupted(seed: int) -> None:
     chance = random.Random(seed)
     for _ in range(50):
         stream = Stream(random_file(chance))
@@ -93,7 +93,7 @@ def test_random_files(seed: int) -> None:
 
 
 @pytest.mark.parametrize("text", ["a: 1\nb: 1\r\nc: 1", "a: 1\r\nb: 1\nc: 1", "a: 1\nb: 1\r"])
-def test_a_file_with_line_ends_of_both_kinds_and_none_at_its_end(text: str) -> None:
+def test_file_with_mixed_line_endings_and_no_final_newline_passes(text: str) -> None:
     changed = text.replace("a: 1", "a: 2")
     check_text(
         "f.yaml", Stream(text).render({0: changed}), documents_after([text], {0: changed}, [])

@@ -15,7 +15,7 @@ CASES = [
 
 
 @pytest.mark.parametrize(("text", "name"), CASES)
-def test_read(text: str, name: tuple[str, str] | None) -> None:
+def test_merge_comment_is_read(text: str, name: tuple[str, str] | None) -> None:
     assert read_merge_comment(text) == name
 
 
@@ -33,5 +33,5 @@ ADDED = [
 
 
 @pytest.mark.parametrize(("text", "result"), ADDED)
-def test_add(text: str, result: str) -> None:
+def test_merge_comment_is_added(text: str, result: str) -> None:
     assert add_merge_comment(text, "n", "x") == result

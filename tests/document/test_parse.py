@@ -32,7 +32,7 @@ TESTDATA = Path(__file__).parents[2] / "testdata"
         ("a: \x00\n", "yaml-syntax", 0),
     ],
 )
-def test_errors(text: str, code: str, line: int) -> None:
+def test_parse_errors_have_a_code_and_a_line(text: str, code: str, line: int) -> None:
     with pytest.raises(DocumentError) as caught:
         Document(text, name="f.yaml", first_line=1)
     assert caught.value.code == code
@@ -41,7 +41,7 @@ def test_errors(text: str, code: str, line: int) -> None:
         assert caught.value.where.file == "f.yaml"
 
 
-def test_nested_to_the_limit_is_compared_and_walked() -> None:
+def test_document_at_the_nesting_limit_can_be_compared_and_traversed() -> None:
     text = "[" * MAX_DEPTH + "]" * MAX_DEPTH
     one, other = Document(text), Document(text)
     assert one.data == other.data
@@ -49,14 +49,14 @@ def test_nested_to_the_limit_is_compared_and_walked() -> None:
     assert sum(1 for _ in walk(one.root)) == MAX_DEPTH
 
 
-def test_block_nested_beyond_the_limit() -> None:
+def test_block_nesting_beyond_the_limit_is_rejected() -> None:
     text = "\n".join("  " * i + "a:" for i in range(MAX_DEPTH + 1)) + " 1\n"
     with pytest.raises(DocumentError) as caught:
         Document(text)
     assert caught.value.code == "too-large"
 
 
-def test_alias_bomb() -> None:
+def test_alias_bomb_is_rejected() -> None:
     lines = ["a0: &a0 [x, x, x, x, x, x, x, x, x, x]"]
     for i in range(1, 12):
         lines.append(f"a{i}: &a{i} [" + ", ".join([f"*a{i - 1}"] * 10) + "]")
@@ -65,7 +65,7 @@ def test_alias_bomb() -> None:
     assert caught.value.code == "too-large"
 
 
-def test_size_limit() -> None:
+def test_oversized_document_is_rejected() -> None:
     with pytest.raises(DocumentError) as caught:
         Document("#" * (LIMITS.max_yaml_size + 1))
     assert caught.value.code == "too-large"
@@ -105,7 +105,7 @@ def test_without_libyaml_the_trees_are_the_same(monkeypatch: pytest.MonkeyPatch)
 
 
 @pytest.mark.parametrize("text", ["a: &", "a: *", "a: !<x", "%", 'a: "\\u12'])
-def test_without_libyaml_the_end_of_a_text_is_called_so(
+def test_pure_python_parser_names_the_end_of_input_in_errors(
     text: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(yaml_events, "SOURCE", yaml_events.pure())

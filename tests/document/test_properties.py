@@ -154,7 +154,7 @@ def test_several_edits_at_once_give_the_intended_value(data: st.DataObject) -> N
 
 
 @pytest.mark.slow
-def test_share_of_edits_that_need_another_writer(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_few_edits_need_a_fallback_writer(monkeypatch: pytest.MonkeyPatch) -> None:
     """Of thousands of single edits fewer than 0.3% need a fallback, and none fails."""
     needed = 0
     original = fallback.write_with_fallback

@@ -19,7 +19,7 @@ from pkgupdate.errors import DocumentError
         (b"", ""),
     ],
 )
-def test_decode(data: bytes, text: str | None) -> None:
+def test_decode_accepts_text_and_rejects_binary_data(data: bytes, text: str | None) -> None:
     assert decode(data) == text
 
 
@@ -44,7 +44,7 @@ SPLITS = [
 
 
 @pytest.mark.parametrize(("text", "parts"), SPLITS)
-def test_split(text: str, parts: list[str]) -> None:
+def test_stream_splits_into_documents_without_losing_bytes(text: str, parts: list[str]) -> None:
     stream = Stream(text)
     assert [part.text for part in stream.parts] == parts
     assert stream.render({}) == text
@@ -65,11 +65,11 @@ def test_split(text: str, parts: list[str]) -> None:
         ("null\n", False),
     ],
 )
-def test_is_empty(text: str, empty: bool) -> None:
+def test_document_with_only_comments_or_markers_is_empty(text: str, empty: bool) -> None:
     assert Stream(text).parts[0].is_empty is empty
 
 
-def test_lines_of_errors_are_lines_of_the_file() -> None:
+def test_error_lines_are_relative_to_the_file() -> None:
     parts = Stream("a: 1\n---\nb: 2\n---\nc: [\n", name="x.yaml").parts
     assert [part.first_line for part in parts] == [1, 2, 4]
     with pytest.raises(DocumentError) as caught:
@@ -130,13 +130,13 @@ def test_an_added_document_gets_a_separator(text: str, after: int, new: str, res
     assert Stream(text).render({}, [(after, new)]) == result
 
 
-def test_replace_delete_add_and_reorder_at_once() -> None:
+def test_documents_can_be_replaced_deleted_added_and_reordered_at_once() -> None:
     stream = Stream("# top\na: 1\n---\nb: 2\n---\nc: 3\n---\nd: 4\n")
     result = stream.render({1: None, 2: "---\nc: 33\n"}, [(1, "new: 1\n")], order=[3, 2, 0])
     assert result == "# top\nd: 4\n---\nc: 33\n---\na: 1\n---\nnew: 1\n"
 
 
-def test_the_work_grows_with_the_documents_not_with_their_square(
+def test_work_is_linear_in_the_number_of_documents(
     calls: Callable[[Callable[[], object]], int],
 ) -> None:
     def rendering(count: int) -> Callable[[], object]:
@@ -159,7 +159,7 @@ FITTED = [
 
 
 @pytest.mark.parametrize(("text", "replacements", "result"), FITTED)
-def test_a_replacement_fits_in_where_the_old_text_was(
+def test_replacement_document_fits_the_surrounding_stream(
     text: str, replacements: dict[int, str | None], result: str
 ) -> None:
     assert Stream(text).render(replacements) == result
@@ -169,7 +169,7 @@ DASHES = "# ------ trust ------\nca: |\n  -----BEGIN-----\n  ---\n  x\nrule: ---
 
 
 @pytest.mark.parametrize("marked", [False, True])
-def test_dashes_inside_a_document_are_no_marker(*, marked: bool) -> None:
+def test_dashes_inside_a_document_are_not_a_separator(*, marked: bool) -> None:
     marker = "---\n" if marked else ""
     file = Stream(f"{marker}{DASHES}---\nc: 3\n")
     new = DASHES.replace("b: 1", "b: 2")
@@ -180,13 +180,13 @@ def test_dashes_inside_a_document_are_no_marker(*, marked: bool) -> None:
     assert other.render({}, [(0, DASHES)]) == f"{marker}c: 3\n---\n{DASHES}"
 
 
-def test_a_document_behind_an_end_line_has_a_marker() -> None:
+def test_document_after_an_end_marker_has_a_start_marker() -> None:
     """Libyaml, and so kpt, cannot read a further document without one."""
     text = Stream("b: 1\n").render({}, [(-1, "a: 1\n...\n")])
     assert list(yaml.safe_load_all(text)) == [{"a": 1}, {"b": 1}]
 
 
-def test_a_document_that_has_no_marker_behind_an_end_line_gets_none() -> None:
+def test_bare_document_after_an_end_marker_gets_no_start_marker() -> None:
     file = Stream("a: 1\n...\nb: 1\n")
     assert file.render({1: "b: 2\n"}, [(1, "c: 1\n")]) == "a: 1\n...\nb: 2\n---\nc: 1\n"
     assert file.render({}, [(-1, "c: 1\n")]) == "c: 1\n---\na: 1\n...\nb: 1\n"

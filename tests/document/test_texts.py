@@ -24,13 +24,13 @@ CHANGES = [
 
 
 @pytest.mark.parametrize(("old", "new"), CHANGES)
-def test_changed_text(old: str, new: str) -> None:
+def test_changed_string_keeps_its_scalar_style(old: str, new: str) -> None:
     document = Document(old)
     edit = SetValue(*at(document, "k"), FromData(yaml.safe_load(new)["k"]))
     assert edited(document, edit) == new
 
 
-def test_lines_from_another_document_keep_theirs() -> None:
+def test_lines_copied_from_another_document_keep_their_style() -> None:
     old = "k: >\n  one\n  more\n\n  two\n"
     other = Document("k: >\n    one\n    more\n\n    two\n    or\n    three\n")
     document = Document(old)

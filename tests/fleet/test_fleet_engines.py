@@ -37,7 +37,7 @@ def always(number: int) -> int:
     return number
 
 
-def test_the_work_of_a_killed_process_is_done_by_another_one(tmp_path: Path) -> None:
+def test_work_of_a_killed_worker_is_retried(tmp_path: Path) -> None:
     heard: list[tuple[str, bool]] = []
     with open_engine("local", 2, lambda *event: heard.append(event)) as engine:
         found = dict(engine.each(partial(once, tmp_path / "flag"), range(5)))
@@ -50,7 +50,7 @@ def wait(number: int) -> None:
         time.sleep(60)
 
 
-def test_what_only_reads_is_given_up_at_once() -> None:
+def test_read_only_work_is_cancelled_immediately() -> None:
     with open_engine("local", 2) as engine:
         assert list(engine.each(str, [1])) == [(1, "1")]
         threading.Timer(0.5, os.kill, (os.getpid(), signal.SIGINT)).start()
@@ -67,12 +67,12 @@ def talk(number: int) -> int:
     return number
 
 
-def test_workers_say_what_they_do_though_nobody_listens() -> None:
+def test_workers_do_not_block_on_unread_progress_messages() -> None:
     with open_engine("local", 1) as engine:
         assert list(engine.each(talk, [0])) == [(0, 3000)]
 
 
-def test_an_item_that_kills_every_process_is_given_up() -> None:
+def test_item_that_kills_every_worker_is_abandoned() -> None:
     with open_engine("local", 1) as engine:
         found = dict(engine.each(always, [2]))
     assert isinstance(found[2], PkgUpdateError) and found[2].code == "worker-lost"
@@ -114,7 +114,7 @@ def dask(part: str, *words: str) -> subprocess.Popen[bytes]:
     return subprocess.Popen(command, stderr=subprocess.DEVNULL)
 
 
-def test_what_was_done_is_told_when_the_scheduler_of_dask_dies(fleet: Fleet, run: Run) -> None:
+def test_finished_work_is_reported_when_the_dask_scheduler_dies(fleet: Fleet, run: Run) -> None:
     """It dies while the first repository is handed in."""
     pytest.importorskip("distributed", reason="needs the extra `fleet`")
     from dask import config
@@ -181,7 +181,7 @@ def test_an_interruption_leaves_no_repository_half_done(
     assert f"6 packages: {left} handed in, {done} in review" in run("update").out
 
 
-def test_workers_end_with_a_program_that_is_killed(
+def test_workers_exit_when_the_parent_is_killed(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.delenv("TESTS_FORK_SERVER", raising=False)

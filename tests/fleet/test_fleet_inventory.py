@@ -9,7 +9,7 @@ from tests.support.program import Run
 PLAIN = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: plain\n"
 
 
-def test_discover_adds_what_the_inventory_lacks(fleet: Fleet, run: Run) -> None:
+def test_discover_adds_missing_repositories_to_the_inventory(fleet: Fleet, run: Run) -> None:
     text = fleet.file.read_text().partition("repositories:")[0]
     fleet.file.write_text(
         f"{text}repositories:\n# the first\n- url: {BASE}/team-0\n  packages: [apps/shop]\n"
@@ -46,7 +46,9 @@ def test_status_counts_forks_by_upstream_and_version(fleet: Fleet, run: Run) -> 
 
 
 @pytest.mark.slow
-def test_forks_inside_of_forks_count_and_come_along_or_get_a_branch(fleet: Fleet, run: Run) -> None:
+def test_nested_forks_are_counted_and_updated_with_the_parent_or_separately(
+    fleet: Fleet, run: Run
+) -> None:
     for inner, source in (("own", "shop-1"), ("alike", "shop")):
         kptfile = fleet.git("team-0", "show", f"main:apps/{source}/Kptfile")
         fleet.commit("team-0", "main", f"apps/shop/{inner}/Kptfile", kptfile)
@@ -66,7 +68,7 @@ def test_forks_inside_of_forks_count_and_come_along_or_get_a_branch(fleet: Fleet
     assert "2 in review, 3 up to date.\n" in run("update").out
 
 
-def test_an_upstream_that_is_down_is_told_once(
+def test_unreachable_upstream_is_reported_once(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(output, "_MAX_LISTED", 4)
@@ -77,7 +79,9 @@ def test_an_upstream_that_is_down_is_told_once(
     assert outcome.err.count("error[") == 1 and " and 2 more\n" in outcome.err
 
 
-def test_a_repository_without_its_default_branch_needs_another_one(fleet: Fleet, run: Run) -> None:
+def test_repository_without_its_default_branch_needs_an_explicit_branch(
+    fleet: Fleet, run: Run
+) -> None:
     fleet.git("team-0", "symbolic-ref", "HEAD", "refs/heads/gone")
     outcome = run("discover", f"{BASE}/team-0.git")
     assert outcome.code == 3
@@ -93,7 +97,7 @@ groups:
 """
 
 
-def test_groups_say_who_goes_where(fleet: Fleet, run: Run) -> None:
+def test_groups_set_the_target_version_of_their_packages(fleet: Fleet, run: Run) -> None:
     kptfile = fleet.git("team-0", "show", "main:apps/shop/Kptfile")
     labelled = kptfile.replace("  name: shop\n", "  name: shop\n  labels: {tier: web}\n", 1)
     fleet.commit("team-0", "main", "apps/shop/Kptfile", labelled)
@@ -108,7 +112,7 @@ def test_groups_say_who_goes_where(fleet: Fleet, run: Run) -> None:
     }
 
 
-def test_what_discover_found_is_in_the_fleet(fleet: Fleet, run: Run) -> None:
+def test_discovered_packages_join_the_fleet(fleet: Fleet, run: Run) -> None:
     """Also what an operator has to find: forks that follow nothing, and those that are broken."""
     kptfile = fleet.git("team-0", "show", "main:apps/shop/Kptfile")
     fleet.commit("team-0", "main", "apps/[old]/Kptfile", kptfile)
@@ -123,7 +127,7 @@ def test_what_discover_found_is_in_the_fleet(fleet: Fleet, run: Run) -> None:
     assert "in: team-0:broken" in outcome.err and "in: team-0:odd\\x1b" in outcome.err
 
 
-def test_what_the_inventory_names_and_nobody_found_is_told(fleet: Fleet, run: Run) -> None:
+def test_inventory_entry_that_matches_nothing_is_reported(fleet: Fleet, run: Run) -> None:
     text = fleet.file.read_text().partition("repositories:")[0]
     fleet.file.write_text(
         f"{text}repositories:\n- url: {BASE}/team-0\n  packages: [./apps/shop/, apps/old]\n"

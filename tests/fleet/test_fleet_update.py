@@ -23,7 +23,7 @@ SHOP, OTHER = "apps/shop-v1.1.0", "apps/shop-1-v1.1.0"
 
 
 @pytest.mark.slow
-def test_a_branch_has_what_an_update_in_a_clone_writes(
+def test_update_branch_equals_an_update_in_a_clone(
     fleet: Fleet, run: Run, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     outcome = run("update", "--log", "log.jsonl")
@@ -50,9 +50,7 @@ def test_a_branch_has_what_an_update_in_a_clone_writes(
 
 @pytest.mark.usefixtures("updated")
 @pytest.mark.slow
-def test_a_branch_is_made_anew_only_if_its_update_would_be_another_one(
-    fleet: Fleet, run: Run
-) -> None:
+def test_branch_is_rebuilt_only_if_the_update_changes(fleet: Fleet, run: Run) -> None:
     before = {team: fleet.branches(team) for team in ("team-0", "team-1", "team-2")}
     fleet.commit("team-0", "main", "README.md", "not in the package")
     fleet.commit("team-1", "main", "apps/shop/README.md", "in the package")
@@ -72,7 +70,7 @@ def test_a_branch_is_made_anew_only_if_its_update_would_be_another_one(
 
 
 @pytest.mark.slow
-def test_a_branch_that_goes_on_elsewhere_has_nothing_for_a_package(fleet: Fleet, run: Run) -> None:
+def test_upstream_commits_outside_the_package_cause_no_update(fleet: Fleet, run: Run) -> None:
     kptfile = fleet.git("team-0", "show", "main:apps/shop/Kptfile")
     following = kptfile.replace("ref: shop/v1.0.0", "ref: main")
     fleet.commit("team-0", "main", "apps/shop/Kptfile", following)
@@ -92,7 +90,7 @@ def test_a_branch_that_goes_on_elsewhere_has_nothing_for_a_package(fleet: Fleet,
 
 
 @pytest.mark.slow
-def test_attributes_of_a_repository_say_which_line_ends_are_stored(fleet: Fleet, run: Run) -> None:
+def test_gitattributes_decide_the_stored_line_endings(fleet: Fleet, run: Run) -> None:
     kept = "# as it is\r\n"
     for path in ("notes.txt", "more.txt"):
         fleet.commit("catalog", "main", f"shop/{path}", "one\r\ntwo\r\n")
@@ -110,7 +108,7 @@ def test_attributes_of_a_repository_say_which_line_ends_are_stored(fleet: Fleet,
 
 
 @pytest.mark.usefixtures("updated")
-def test_who_amends_a_commit_has_taken_it_over(fleet: Fleet, run: Run, tmp_path: Path) -> None:
+def test_amended_branch_counts_as_taken_over(fleet: Fleet, run: Run, tmp_path: Path) -> None:
     clone = tmp_path / "clone"
     words = ["git", "clone", "-q", "-b", f"pkgupdate/{SHOP}", f"{BASE}/team-0.git", str(clone)]
     subprocess.run(words, check=True)
@@ -122,7 +120,7 @@ def test_who_amends_a_commit_has_taken_it_over(fleet: Fleet, run: Run, tmp_path:
 
 
 @pytest.mark.slow
-def test_the_server_says_who_was_faster(
+def test_concurrent_push_is_detected_by_the_server(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Between the look at the repositories and the push, another run, and then a person."""
@@ -140,7 +138,7 @@ def test_the_server_says_who_was_faster(
 
 
 @pytest.mark.usefixtures("updated")
-def test_who_edits_a_commit_has_taken_it_over_whatever_its_dates(fleet: Fleet, run: Run) -> None:
+def test_edited_commit_counts_as_taken_over_regardless_of_dates(fleet: Fleet, run: Run) -> None:
     """As `git rebase --autosquash --committer-date-is-author-date` leaves it."""
     branch = f"refs/heads/pkgupdate/{SHOP}"
     ours = fleet.git("team-0", "cat-file", "commit", branch)
@@ -156,7 +154,7 @@ def test_who_edits_a_commit_has_taken_it_over_whatever_its_dates(fleet: Fleet, r
 
 @pytest.mark.usefixtures("updated")
 @pytest.mark.slow
-def test_what_comes_to_the_same_is_not_pushed_again(
+def test_identical_update_is_not_pushed_again(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Those who have approved it would have to do so again."""
@@ -169,7 +167,7 @@ def test_what_comes_to_the_same_is_not_pushed_again(
 
 
 @pytest.mark.slow
-def test_a_branch_that_a_person_made_stays_whatever_it_is_called(fleet: Fleet, run: Run) -> None:
+def test_manually_created_branch_is_kept_regardless_of_its_name(fleet: Fleet, run: Run) -> None:
     """It has no commit of its own yet."""
     fleet.git("team-0", "branch", f"pkgupdate/{SHOP}", "main")
     main = fleet.git("team-0", "rev-parse", "main").strip()
@@ -192,9 +190,7 @@ def test_a_branch_that_a_person_made_stays_whatever_it_is_called(fleet: Fleet, r
 
 
 @pytest.mark.usefixtures("updated")
-def test_updates_are_in_review_whatever_the_default_branch_is_called(
-    fleet: Fleet, run: Run
-) -> None:
+def test_review_status_works_with_any_default_branch_name(fleet: Fleet, run: Run) -> None:
     before = fleet.branches("team-0")
     fleet.git("team-0", "branch", "--move", "main", "trunk")
     assert "6 packages: 6 in review.\n" in run("update", "--prune").out
@@ -206,7 +202,7 @@ def test_updates_are_in_review_whatever_the_default_branch_is_called(
 
 @pytest.mark.usefixtures("updated")
 @pytest.mark.slow
-def test_what_people_pushed_to_is_named_whatever_upstream_does(fleet: Fleet, run: Run) -> None:
+def test_branches_with_manual_commits_are_always_reported(fleet: Fleet, run: Run) -> None:
     fleet.commit("team-0", f"pkgupdate/{SHOP}", "apps/shop/README.md", "by a person")
     rewritten = fleet.git(
         "team-1", "commit-tree", "main^{tree}", "-p", "main", "-m", "Mine"
@@ -233,9 +229,7 @@ def test_what_people_pushed_to_is_named_whatever_upstream_does(fleet: Fleet, run
 
 
 @pytest.mark.usefixtures("updated")
-def test_what_landed_as_another_commit_and_was_reverted_is_handed_in_again(
-    fleet: Fleet, run: Run
-) -> None:
+def test_squashed_and_reverted_update_is_submitted_again(fleet: Fleet, run: Run) -> None:
     before = fleet.git("team-0", "rev-parse", "main^{tree}").strip()
     for tree, told in (
         (f"pkgupdate/{SHOP}^{{tree}}", "5 in review, 1 up to date"),
@@ -249,7 +243,7 @@ def test_what_landed_as_another_commit_and_was_reverted_is_handed_in_again(
 
 
 @pytest.mark.slow
-def test_what_people_added_has_landed_by_a_squash_or_a_rebase(fleet: Fleet, run: Run) -> None:
+def test_manual_commits_count_as_merged_after_a_squash_or_rebase(fleet: Fleet, run: Run) -> None:
     kptfile = fleet.git("team-0", "show", "main:apps/shop/Kptfile")
     following = kptfile.replace("ref: shop/v1.0.0", "ref: main")
     fleet.commit("team-0", "main", "apps/shop/Kptfile", following)
@@ -278,7 +272,7 @@ def test_what_people_added_has_landed_by_a_squash_or_a_rebase(fleet: Fleet, run:
 
 @pytest.mark.usefixtures("updated")
 @pytest.mark.slow
-def test_landed_branches_are_deleted_by_request(fleet: Fleet, run: Run) -> None:
+def test_merged_branches_are_deleted_on_request(fleet: Fleet, run: Run) -> None:
     fleet.git("team-0", "update-ref", "refs/heads/main", f"refs/heads/pkgupdate/{SHOP}")
     for name in (SHOP, OTHER, "apps/gone-v1"):  # whose commands have failed
         fleet.git("team-0", "update-ref", f"refs/pkgupdate/pending/{name}", "main")
@@ -352,7 +346,7 @@ def test_two_packages_may_have_one_name(fleet: Fleet, run: Run) -> None:
 
 
 @pytest.mark.slow
-def test_a_name_that_is_taken_keeps_no_other_package_from_going_on(fleet: Fleet, run: Run) -> None:
+def test_branch_name_conflict_does_not_block_other_packages(fleet: Fleet, run: Run) -> None:
     """Git has no branch beside a folder of that name."""
     kptfile = fleet.git("team-0", "show", "main:apps/shop/Kptfile")
     fleet.commit("team-0", "main", f"apps/{SHOP[5:]}/eu/Kptfile", kptfile)
@@ -370,7 +364,7 @@ def test_a_name_that_is_taken_keeps_no_other_package_from_going_on(fleet: Fleet,
     assert f"why: refs/heads/pkgupdate/{SHOP} is in the way" in outcome.err
 
 
-def test_one_broken_repository_never_stops_the_others_nor_tells_secrets(
+def test_broken_repository_neither_stops_others_nor_leaks_secrets(
     fleet: Fleet, run: Run, tmp_path: Path
 ) -> None:
     secret = "https://bob:hunter2@git.example.com"
@@ -394,7 +388,7 @@ def test_one_broken_repository_never_stops_the_others_nor_tells_secrets(
 
 
 @pytest.mark.slow
-def test_many_updates_are_handed_in_only_by_request(
+def test_submitting_many_updates_needs_confirmation(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(command, "_MAX_UNCONFIRMED", 5)
@@ -424,15 +418,13 @@ def test_a_package_may_be_in_a_hidden_folder(fleet: Fleet, run: Run) -> None:
     assert run("update").out.endswith("\n1 package: 1 in review.\n")
 
 
-def test_a_log_that_cannot_be_written_is_told_before_anything_is_done(
-    fleet: Fleet, run: Run
-) -> None:
+def test_unwritable_log_fails_before_any_work(fleet: Fleet, run: Run) -> None:
     outcome = run("update", "--log", "no/folder/log.jsonl")
     assert outcome.code == 3 and "error[write-failed]" in outcome.err
     assert fleet.branches("team-0") == {}
 
 
-def test_a_plan_tells_what_would_arrive_and_pushes_nothing(fleet: Fleet, run: Run) -> None:
+def test_plan_reports_changes_and_pushes_nothing(fleet: Fleet, run: Run) -> None:
     outcome = run("plan")
     assert outcome.code == 0
     assert outcome.out.count("+ readinessProbe") == 2  # alike packages are told together
@@ -443,7 +435,7 @@ def test_a_plan_tells_what_would_arrive_and_pushes_nothing(fleet: Fleet, run: Ru
 
 
 @pytest.mark.slow
-def test_a_terminal_shows_what_is_being_worked_on(fleet: Fleet) -> None:
+def test_terminal_shows_fleet_progress(fleet: Fleet) -> None:
     code, shown = at_a_terminal(["fleet", "update", "--no-pager"], columns=80)
     assert code == 0
     assert "\r\n  team-0:apps/shop\r\n" in shown  # below a table that fits
@@ -452,7 +444,7 @@ def test_a_terminal_shows_what_is_being_worked_on(fleet: Fleet) -> None:
     assert "0 of 3 repositories" in shown and "6 of 6 packages" in shown
 
 
-def test_a_file_that_is_not_what_was_merged_is_not_pushed(
+def test_file_that_fails_verification_is_not_pushed(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     render = Stream.render

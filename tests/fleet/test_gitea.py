@@ -100,7 +100,7 @@ def gitea(fleet: Fleet, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iter
         server.wait()
 
 
-def test_pull_requests_are_opened_replaced_and_left_to_people(
+def test_pull_requests_are_opened_replaced_and_left_alone_after_manual_commits(
     fleet: Fleet, gitea: Gitea, run: Run, tmp_path: Path
 ) -> None:
     fleet.add_to_inventory(

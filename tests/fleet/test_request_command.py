@@ -59,7 +59,7 @@ def open_request(refusals, run="one", **settings):
     return RequestCommand(hand_in, "host", run, {"branch": "b"}).open()
 
 
-def test_workers_share_one_pace(sleeps):
+def test_workers_share_one_rate_limit(sleeps):
     assert [open_request(0, interval=8) for _ in range(3)] == ["https://host/1"] * 3
     assert sleeps == [8, 8]
 

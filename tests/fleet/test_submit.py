@@ -38,7 +38,7 @@ def hook(fleet: Fleet, repository: str) -> Path:
 
 
 @pytest.mark.slow
-def test_a_command_opens_requests_until_it_succeeds(
+def test_pull_request_command_is_retried_until_it_succeeds(
     fleet: Fleet, run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     program = tmp_path / "open"
@@ -98,7 +98,7 @@ def test_a_command_opens_requests_until_it_succeeds(
 
 
 @pytest.mark.slow
-def test_two_runs_that_begin_in_one_second_open_one_request(
+def test_two_runs_in_the_same_second_open_one_pull_request(
     fleet: Fleet, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Their commits are the same ones."""
@@ -126,7 +126,7 @@ def test_two_runs_that_begin_in_one_second_open_one_request(
     ],
 )
 @pytest.mark.slow
-def test_a_server_that_takes_only_branches_loses_no_request(
+def test_server_that_accepts_only_branches_loses_no_pull_request(
     fleet: Fleet, run: Run, tmp_path: Path, name: str, rule: str
 ) -> None:
     hook = fleet.folder / "team-0.git" / "hooks" / name
@@ -143,7 +143,7 @@ def test_a_server_that_takes_only_branches_loses_no_request(
     assert Path("asked").read_text().count("asked") == 4
 
 
-def test_each_branch_is_deleted_alone_where_a_rule_refuses_them_together(fleet: Fleet) -> None:
+def test_branches_are_deleted_one_by_one_if_a_batch_is_refused(fleet: Fleet) -> None:
     main = fleet.git("team-0", "rev-parse", "main").strip()
     rule = fleet.folder / "team-0.git" / "hooks" / "pre-receive"
     rule.parent.mkdir()
@@ -160,7 +160,7 @@ def test_each_branch_is_deleted_alone_where_a_rule_refuses_them_together(fleet: 
 
 
 @pytest.mark.slow
-def test_no_update_is_lost_for_another_one_in_the_same_push(fleet: Fleet, run: Run) -> None:
+def test_rejected_update_does_not_lose_others_in_the_same_push(fleet: Fleet, run: Run) -> None:
     """A rule of one server refuses a package; at another one a person pushes at the same time."""
     branch = f"refs/heads/pkgupdate/{SHOP}"
     mine = fleet.git("team-1", "commit-tree", "main^{tree}", "-p", "main", "-m", "Mine").strip()
@@ -178,7 +178,7 @@ def test_no_update_is_lost_for_another_one_in_the_same_push(fleet: Fleet, run: R
     assert fleet.branches("team-1")[SHOP] == mine
 
 
-def test_push_options_are_filled_in(fleet: Fleet, run: Run) -> None:
+def test_push_option_placeholders_are_substituted(fleet: Fleet, run: Run) -> None:
     options = hook(fleet, "team-0")
     fleet.git("team-1", "config", "receive.advertiseAtomic", "false")  # as some hosts have it
     fleet.add_to_inventory(
@@ -192,7 +192,7 @@ def test_push_options_are_filled_in(fleet: Fleet, run: Run) -> None:
 
 
 @pytest.mark.slow
-def test_requests_that_gitlab_did_not_open_are_asked_for_again(fleet: Fleet, run: Run) -> None:
+def test_merge_requests_that_gitlab_did_not_open_are_retried(fleet: Fleet, run: Run) -> None:
     """It takes the push, tells the reason in a frame, and opens none for more than ten branches."""
     hook(fleet, "team-0")
     server = fleet.folder / "team-0.git" / "hooks" / "post-receive"
@@ -281,7 +281,7 @@ def test_a_review_is_replaced_only_if_nobody_has_pushed_to_it(fleet: Fleet) -> N
     assert fleet.git("team-0", "rev-parse", "refs/for/main").strip() == main
 
 
-def test_a_server_without_push_options_is_told_of(fleet: Fleet, run: Run) -> None:
+def test_server_without_push_options_is_reported(fleet: Fleet, run: Run) -> None:
     fleet.git("team-0", "config", "receive.advertisePushOptions", "false")
     fleet.add_to_inventory(f"{ONE}  handIn: {{refsFor: true}}\n")
     outcome = run("update")
@@ -325,7 +325,7 @@ def test_no_wave_begins_after_too_many_failures(fleet: Fleet, run: Run) -> None:
 
 
 @pytest.mark.slow
-def test_later_waves_wait_for_a_first_one_that_cannot_be_seen(fleet: Fleet, run: Run) -> None:
+def test_later_waves_wait_if_the_first_wave_is_empty_or_unreadable(fleet: Fleet, run: Run) -> None:
     wave = "{select: {labels: {canary: true}}, pause: 1h}"
     fleet.add_to_inventory(f"{ONE}  waves: [{wave}]\n")
     outcome = run("update")
@@ -344,7 +344,9 @@ def test_later_waves_wait_for_a_first_one_that_cannot_be_seen(fleet: Fleet, run:
 
 
 @pytest.mark.slow
-def test_a_wave_waits_only_for_what_may_belong_to_an_earlier_one(fleet: Fleet, run: Run) -> None:
+def test_wave_waits_only_for_packages_that_may_be_in_an_earlier_wave(
+    fleet: Fleet, run: Run
+) -> None:
     kptfile = fleet.git("team-2", "show", "main:apps/shop/Kptfile")
     labelled = kptfile.replace("  name: shop\n", "  name: shop\n  labels: {stage: canary}\n", 1)
     fleet.commit("team-2", "main", "apps/shop/Kptfile", labelled)
@@ -361,7 +363,7 @@ def test_a_wave_waits_only_for_what_may_belong_to_an_earlier_one(fleet: Fleet, r
 
 
 @pytest.mark.slow
-def test_a_walk_is_a_commit_for_each_step(fleet: Fleet, run: Run) -> None:
+def test_walk_makes_one_commit_per_step(fleet: Fleet, run: Run) -> None:
     """The request has the title of the whole; no token of upstream's messages gets anywhere."""
     policy = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nwalk: true\n"
     Path("walk.yaml").write_text(policy)
@@ -394,7 +396,7 @@ def test_a_walk_is_a_commit_for_each_step(fleet: Fleet, run: Run) -> None:
 
 
 @pytest.mark.slow
-def test_a_report_is_two_files(fleet: Fleet, run: Run) -> None:
+def test_report_is_written_as_two_files(fleet: Fleet, run: Run) -> None:
     pytest.importorskip("jinja2")
     lost = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: lost\n"
     fleet.commit("team-0", "main", "lost/Kptfile", lost)

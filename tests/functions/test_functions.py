@@ -326,7 +326,7 @@ def rendered(pipeline: str, text: str) -> tuple[Rendering, str]:
 
 
 @pytest.mark.parametrize("place", ["configMap", "configPath"])
-def test_setters_are_taken_as_they_are_written(place: str) -> None:
+def test_setter_values_are_used_verbatim(place: str) -> None:
     """As in kpt, where the data of a function are texts: 1.10 is not 1.1, and 0755 not 493."""
     data = "{version: 1.10, mode: 0755, on: true}"
     config = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: s}\ndata: " + data + "\n"
@@ -343,7 +343,7 @@ def test_setters_are_taken_as_they_are_written(place: str) -> None:
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_a_function_sets_what_it_is_for(name: str) -> None:
+def test_builtin_function_sets_its_target_fields(name: str) -> None:
     pipeline, diff, config = CASES[name]
     before, after = sides(diff)
     files = {"Kptfile": KPTFILE + pipeline, "file.yaml": before, "config.yaml": config}
@@ -382,7 +382,7 @@ def test_kpt_runs_other_functions_and_the_layout_stays(tmp_path: Path) -> None:
     assert change.after.content.decode() == after.replace("replicas: 1", "replicas: 2")
 
 
-def test_selectors_say_for_which_resources_a_function_is() -> None:
+def test_selectors_limit_a_function_to_matching_resources() -> None:
     diff = head("v1", "ConfigMap") + " ---\n" + head("v1", "Secret") + OWN_LABELS
     more = "      selectors: [{kind: Secret}, {name: x}]\n      exclude: [{kind: ConfigMap}]\n"
     pipeline, _, _ = case("set-labels", NEW, "", more)
@@ -409,7 +409,7 @@ def test_a_function_that_cannot_run_is_named(pipeline: str, code: str) -> None:
 
 
 @pytest.mark.parametrize("path", ["data.[name", "data.a\\"])
-def test_a_path_that_is_none_sets_no_other_field(path: str) -> None:
+def test_invalid_field_path_is_rejected(path: str) -> None:
     resource = {"kind": "ConfigMap", "metadata": {"name": "c"}, "data": {"name": "x", "a": "x"}}
     target = {"select": {"kind": "ConfigMap"}, "fieldPaths": [path]}
     config = {"replacements": [{"source": {"kind": "ConfigMap"}, "targets": [target]}]}

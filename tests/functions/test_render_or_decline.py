@@ -117,7 +117,7 @@ def test_a_mirror_and_an_exact_tag_are_accepted(monkeypatch):
 
 
 @pytest.mark.parametrize(("top_down", "expected"), [("true", "inner"), ("false", "outer")])
-def test_the_root_package_chooses_the_order(top_down, expected):
+def test_root_package_chooses_the_render_order(top_down, expected):
     root = kptfile(namespace("outer"), meta={"annotations": {"kpt.dev/bfs-rendering": top_down}})
     files = {"Kptfile": root, "s/Kptfile": kptfile(namespace("inner")), "s/a.yaml": [resource("a")]}
     assert render(files)["a"]["metadata"]["namespace"] == expected

@@ -29,7 +29,7 @@ HEAD = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n"
         ),
     ],
 )
-def test_what_both_sides_changed_is_left_to_a_person(original: str, theirs: str, ours: str) -> None:
+def test_change_on_both_branches_is_a_conflict(original: str, theirs: str, ours: str) -> None:
     merged = merge_file(Sides(HEAD + original, HEAD + theirs, HEAD + ours), "a.yaml")
     assert not merged.is_clean
     assert (merged.upstream, merged.local) == (HEAD + theirs, HEAD + ours)

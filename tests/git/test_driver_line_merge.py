@@ -75,7 +75,9 @@ def test_an_edit_follows_a_rename_that_only_git_sees(capsys: pytest.CaptureFixtu
     assert "Pod web: heuristic-match" in capsys.readouterr().err
 
 
-def test_a_guess_is_reported_with_gits_formatting(capsys: pytest.CaptureFixture[str]) -> None:
+def test_heuristic_match_is_reported_and_keeps_git_formatting(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     text = "- database: {}\n  bucket: s3://a\n  size: {}\n  every: day\n  zone:{}a\n".format
     assert drive(text("a", 1, "  "), text("b", 1, " "), text("a", 2, "  ")) == (
         0,
@@ -131,7 +133,7 @@ def test_a_resource_added_by_both_branches_appears_once() -> None:
     assert (status, text.count(new)) == (0, 1)
 
 
-def test_exclusive_fields_conflict() -> None:
+def test_mutually_exclusive_fields_conflict() -> None:
     theirs = before("        period", "        grpc: {port: 1}\n")
     assert drive(POD, theirs, before("  hostname", "        tcpSocket: {port: 1}\n"))[0] == 1
 
@@ -171,7 +173,7 @@ def test_unenforceable_protection_marks_every_incoming_change(
     assert cause in capsys.readouterr().err
 
 
-def test_a_workflow_is_not_a_policy() -> None:
+def test_workflow_file_is_not_read_as_a_policy() -> None:
     Path(".github/workflows").mkdir(parents=True)
     Path(".github/workflows/pkgupdate.yml").write_text("on: push\n")
     assert drive(POD, THEIRS, OURS, ".github/workflows/ci.yml") == (0, BOTH)
@@ -196,7 +198,9 @@ def test_on_conflict_does_not_override_protection(repository: Repository) -> Non
 
 
 @pytest.mark.parametrize("versions", [("1.9.0", "1.10.0"), ("1.10.0", "1.9.0")])
-def test_prefer_newer(repository: Repository, versions: tuple[str, str]) -> None:
+def test_prefer_newer_picks_the_higher_version_on_either_branch(
+    repository: Repository, versions: tuple[str, str]
+) -> None:
     branches(repository, *(POD.replace("1.0.0", f"{v} # {v}") for v in versions))
     done = repository.run("git", "-c", "pkgupdate.preferNewer=yes", "merge", "--no-edit", "theirs")
     assert done.returncode == 0

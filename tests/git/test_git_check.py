@@ -41,7 +41,7 @@ def found(*paths: str) -> list[tuple[str, str, int]]:
 DUPLICATE = ("duplicate-resource", "shop/a, b.yaml", 5)
 
 
-def test_folders_and_files_stand_for_packages(broken: Repository) -> None:
+def test_folder_and_file_arguments_select_their_packages(broken: Repository) -> None:
     syntax = ("yaml-syntax", "bank/Kptfile", 2)
     assert found(".") == [syntax, DUPLICATE]
     assert found("shop") == [DUPLICATE]
@@ -51,7 +51,7 @@ def test_folders_and_files_stand_for_packages(broken: Repository) -> None:
         found("nowhere")
 
 
-def test_paths_are_those_of_the_working_directory(
+def test_paths_are_relative_to_the_working_directory(
     broken: Repository, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(broken.path / "shop")
@@ -59,7 +59,7 @@ def test_paths_are_those_of_the_working_directory(
     assert found("../bank")[0][1] == "../bank/Kptfile"
 
 
-def test_text(broken: Repository) -> None:
+def test_text_output_has_location_and_hint(broken: Repository) -> None:
     done = broken.pkgupdate("check", "shop")
     assert done.returncode == 1
     assert done.stdout == (
@@ -69,7 +69,7 @@ def test_text(broken: Repository) -> None:
     assert broken.pkgupdate("check", "shop/inner").returncode == 0
 
 
-def test_forms_for_machines(broken: Repository) -> None:
+def test_machine_readable_formats_contain_the_finding(broken: Repository) -> None:
     done = broken.pkgupdate("check", "shop", "--format", "json")
     (finding,) = json.loads(done.stdout)["findings"]
     assert (finding["code"], finding["file"], finding["line"]) == DUPLICATE
@@ -92,7 +92,7 @@ def test_the_pre_commit_hook_is_declared() -> None:
     assert hook["id"] == "pkgupdate-check" and hook["entry"] == "pkgupdate check"
 
 
-def test_the_action_is_a_composite_one() -> None:
+def test_github_action_is_a_composite_action() -> None:
     action = yaml.safe_load((ROOT / "action.yml").read_text())
     assert action["runs"]["using"] == "composite"
     assert all("${{ inputs" not in step.get("run", "") for step in action["runs"]["steps"])
@@ -126,7 +126,7 @@ def test_a_lock_names_the_tag_that_was_found(
     assert codes == ([] if fits else ["lock-mismatch"])
 
 
-def test_paths_for_machines_count_from_the_top_of_the_repository(
+def test_machine_readable_paths_are_relative_to_the_repository_root(
     broken: Repository, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     script = "cd shop && exec pkgupdate check --format "
@@ -149,7 +149,7 @@ def test_findings_keep_their_fingerprints(broken: Repository) -> None:
     assert fingerprints() == before
 
 
-def test_how_much_was_looked_at(broken: Repository) -> None:
+def test_check_reports_how_much_it_checked(broken: Repository) -> None:
     assert "checked 3 packages\n" in broken.pkgupdate("check").stderr
     (broken.path / "empty").mkdir()
     for options, code in (((), 0), (("--exit-code",), 1)):

@@ -65,7 +65,7 @@ def check_out_again(repository: Repository) -> None:
 
 
 @pytest.mark.usefixtures("sha256", "fork")
-def test_repositories_with_sha256_objects(repository: Repository) -> None:
+def test_sha256_repositories_are_supported(repository: Repository) -> None:
     repository.git("config", "core.autocrlf", "true")
     check_out_again(repository)
     assert status(repository) == "notes.txt"
@@ -77,7 +77,7 @@ def test_repositories_with_sha256_objects(repository: Repository) -> None:
 
 @pytest.mark.parametrize("how", ["core.autocrlf", "core.eol", "eol=crlf", "text in the package"])
 @pytest.mark.slow
-def test_line_ends_of_the_checkout(fork: Repository, how: str) -> None:
+def test_checkout_line_endings_are_not_local_changes(fork: Repository, how: str) -> None:
     if how == "core.autocrlf":
         fork.git("config", "core.autocrlf", "true")
     elif how == "core.eol":
@@ -103,7 +103,7 @@ def test_line_ends_of_the_checkout(fork: Repository, how: str) -> None:
     assert changed[:3] == ["3", "3", "shop/Kptfile"]
 
 
-def test_a_diff_shows_what_git_stores_of_files_that_upstream_has_not(fork: Repository) -> None:
+def test_diff_shows_local_only_files_as_git_stores_them(fork: Repository) -> None:
     fork.git("config", "core.autocrlf", "true")
     fork.git("config", "filter.upper.clean", "tr a-z A-Z")
     files = {"shop/own.txt": "hello\r\n", "shop/own.up": "hello\n"}
@@ -115,14 +115,14 @@ def test_a_diff_shows_what_git_stores_of_files_that_upstream_has_not(fork: Repos
         assert f"+++ b/{path}\n@@ -0,0 +1 @@\n+{stored}" in shown
 
 
-def test_line_ends_that_git_does_not_touch_are_a_change(fork: Repository) -> None:
+def test_line_endings_that_git_does_not_convert_are_a_change(fork: Repository) -> None:
     fork.commit("ours", {"shop/notes.txt": NOTES.replace("\n", "\r\n")})
     assert status(fork) == "notes.txt"
 
 
 @pytest.mark.parametrize("name", ["ident", "a value kept out of the repository", "encrypted here"])
 @pytest.mark.slow
-def test_filters(fork: Repository, name: str) -> None:
+def test_git_filters_do_not_cause_local_changes(fork: Repository, name: str) -> None:
     """Files with merge comments, which upstream does not have, and with an edit."""
     hidden = "blue"
     if name == "ident":
@@ -152,7 +152,7 @@ def test_filters(fork: Repository, name: str) -> None:
     assert fork.git("count-objects") == objects, "only Git itself adds to the repository"
 
 
-def test_what_is_written_passes_the_filters(fork: Repository) -> None:
+def test_written_files_pass_through_git_filters(fork: Repository) -> None:
     fork.git("config", "filter.own.clean", "sed s/s3cret/blue/")
     fork.git("config", "filter.own.smudge", "sed s/blue/s3cret/")
     fork.commit("attributes", {".gitattributes": "*.txt filter=own\n"})
@@ -164,7 +164,7 @@ def test_what_is_written_passes_the_filters(fork: Repository) -> None:
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can give a repository to somebody else")
-def test_a_repository_of_somebody_else_runs_nothing(fork: Repository, tmp_path: Path) -> None:
+def test_repository_of_another_user_runs_no_programs(fork: Repository, tmp_path: Path) -> None:
     fork.git("config", "filter.evil.clean", f"tee {tmp_path / 'ran'}")
     fork.commit("attributes", {".gitattributes": "*.txt filter=evil\n"})
     notes = fork.path / "shop/notes.txt"
@@ -194,7 +194,7 @@ def test_ignored_files_are_no_local_changes(fork: Repository) -> None:
     assert fork.read("shop/node_modules/a/x.yaml") == CM
 
 
-def test_an_ignored_file_that_upstream_has_is_one_of_the_package(fork: Repository) -> None:
+def test_ignored_file_belongs_to_the_package_if_upstream_has_it(fork: Repository) -> None:
     fork.commit("ignore", {".gitignore": "notes.txt\nnew.yaml\n"})
     fork.git("rm", "-q", "--cached", "shop/notes.txt")
     fork.git("commit", "-qm", "untrack")
@@ -203,7 +203,7 @@ def test_an_ignored_file_that_upstream_has_is_one_of_the_package(fork: Repositor
     assert fork.read("shop/notes.txt") == "one\n2\nthree\nfour\nours\n"
 
 
-def test_what_to_type_commits_ignored_files_of_the_package_too(fork: Repository) -> None:
+def test_suggested_commit_command_includes_ignored_package_files(fork: Repository) -> None:
     fork.commit("ignore", {".gitignore": ".env\nn*.*\n", "shop/a": ""})
     fork.write({"shop/.env": "TOKEN=secret\n"})
     catalog = f"file://{fork.path.parent}/catalog/.git/shop@v1"
@@ -220,7 +220,7 @@ def test_what_to_type_commits_ignored_files_of_the_package_too(fork: Repository)
     assert {"new/notes.txt", "shop/new.yaml"} < set(files) and "shop/.env" not in files
 
 
-def test_files_that_a_sparse_checkout_hides(fork: Repository) -> None:
+def test_files_hidden_by_a_sparse_checkout_are_not_deletions(fork: Repository) -> None:
     fork.git("sparse-checkout", "set", "--no-cone", "/*", "!/shop/notes.txt", "!/shop/still/")
     assert not (fork.path / "shop/notes.txt").exists()
     assert not (fork.path / "shop/still").exists()
@@ -250,7 +250,7 @@ def test_files_that_a_sparse_checkout_hides(fork: Repository) -> None:
 
 
 @pytest.mark.parametrize("how", ["--skip-worktree", "--skip-worktree, gone", "--assume-unchanged"])
-def test_a_file_that_git_skips(fork: Repository, how: str) -> None:
+def test_skip_worktree_and_assume_unchanged_files_are_handled(fork: Repository, how: str) -> None:
     flag, _, is_gone = how.partition(", ")
     fork.git("update-index", flag, "shop/notes.txt", "shop/still/a.yaml")
     for path in ("notes.txt", "still/a.yaml") if is_gone else ():
@@ -261,7 +261,9 @@ def test_a_file_that_git_skips(fork: Repository, how: str) -> None:
 
 
 @pytest.mark.parametrize("command", ["commit", "commit -a", "commit --only other"])
-def test_a_hook_of_another_repository(fork: Repository, tmp_path: Path, command: str) -> None:
+def test_update_works_from_a_hook_of_another_repository(
+    fork: Repository, tmp_path: Path, command: str
+) -> None:
     caller = Repository(tmp_path / "caller")
     caller.commit("first", {"other": "1"})
     hook = caller.path / ".git/hooks/pre-commit"
@@ -278,7 +280,9 @@ def test_a_hook_of_another_repository(fork: Repository, tmp_path: Path, command:
     assert caller.git("log", "--format=%s") == "second\nfirst\n"
 
 
-def test_a_hook_that_updates_a_package_in_no_repository(fork: Repository, tmp_path: Path) -> None:
+def test_hook_cannot_commit_a_package_outside_any_repository(
+    fork: Repository, tmp_path: Path
+) -> None:
     plain, linked = tmp_path / "plain", tmp_path / "linked"
     copytree(fork.path / "shop", plain / "shop")
     fork.git("worktree", "add", "-q", str(linked), "-b", "other")
@@ -291,7 +295,7 @@ def test_a_hook_that_updates_a_package_in_no_repository(fork: Repository, tmp_pa
     assert fork.git("log", "-1", "--format=%s", "other") == "second\n"
 
 
-def test_a_hook_that_updates_in_a_linked_work_tree(fork: Repository, tmp_path: Path) -> None:
+def test_update_works_from_a_hook_in_a_linked_worktree(fork: Repository, tmp_path: Path) -> None:
     linked = tmp_path / "linked"
     fork.git("worktree", "add", "-q", str(linked), "-b", "other")
     hook = fork.path / ".git/hooks/post-commit"
@@ -307,7 +311,7 @@ def test_a_hook_that_updates_in_a_linked_work_tree(fork: Repository, tmp_path: P
     assert fork.git("log", "-1", "--format=%s") == "second\n"
 
 
-def test_upstream_deletes_a_hidden_file(fork: Repository, tmp_path: Path) -> None:
+def test_upstream_deletion_of_a_sparse_file_is_refused(fork: Repository, tmp_path: Path) -> None:
     upstream = Repository(tmp_path / "catalog")
     upstream.git("rm", "-q", "shop/still/a.yaml")
     upstream.commit("less")
@@ -321,7 +325,7 @@ def test_upstream_deletes_a_hidden_file(fork: Repository, tmp_path: Path) -> Non
     assert done.returncode == 3 and "a sparse checkout hides it" in done.stderr
 
 
-def test_a_hidden_file_to_which_a_resource_moved(fork: Repository) -> None:
+def test_move_of_a_resource_into_a_sparse_file_is_refused(fork: Repository) -> None:
     fork.git("mv", "shop/cm.yaml", "shop/moved.yaml")
     fork.commit("moved")
     before = status(fork)
@@ -351,7 +355,7 @@ def test_the_diff_of_an_update_can_be_applied(
     assert "+++ b/shop/notes.txt\n" in shown
 
 
-def test_a_diff_with_hidden_values_is_not_applied(fork: Repository, tmp_path: Path) -> None:
+def test_diff_with_redacted_values_cannot_be_applied(fork: Repository, tmp_path: Path) -> None:
     upstream = Repository(tmp_path / "catalog")
     secret = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: key\nstringData:\n  key: hunter2\n"
     upstream.commit("Key", {"shop/secret.yaml": secret})
@@ -363,7 +367,7 @@ def test_a_diff_with_hidden_values_is_not_applied(fork: Repository, tmp_path: Pa
     assert applied.returncode and fork.git("status", "--porcelain") == ""
 
 
-def test_a_diff_with_a_binary_file_can_be_taken_back(fork: Repository, tmp_path: Path) -> None:
+def test_diff_with_a_binary_file_can_be_reversed(fork: Repository, tmp_path: Path) -> None:
     fork.commit("logo", {"shop/logo": "\0one\n"})
     patch = tmp_path / "patch"
     patch.write_text(fork.pkgupdate("diff", "shop", "--format=diff").stdout)

@@ -38,7 +38,7 @@ def consumer(repository: Repository, tmp_path: Path) -> Repository:
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: shop\n"
 
 
-def test_the_commit_of_an_update(consumer: Repository) -> None:
+def test_commit_message_lists_versions_and_upstream_commits(consumer: Repository) -> None:
     consumer.write({"own": "2", "staged": "x"})
     consumer.git("add", "staged")
     done = consumer.pkgupdate("update", "shop@v2", "--commit")
@@ -127,7 +127,7 @@ def test_files_that_git_ignores_are_committed_with_the_package(consumer: Reposit
     assert consumer.git("status", "--porcelain") == ""
 
 
-def test_outside_of_a_repository_nothing_is_written(consumer: Repository, tmp_path: Path) -> None:
+def test_commit_outside_a_repository_writes_nothing(consumer: Repository, tmp_path: Path) -> None:
     copy = tmp_path / "plain"
     (consumer.path / "shop").rename(copy)
     before = {path.name: path.read_bytes() for path in copy.iterdir()}
@@ -203,7 +203,7 @@ def in_a_rebase(repository: Repository) -> dict[str, str]:
         (in_a_rebase, "rebase is in progress"),
     ],
 )
-def test_what_makes_a_commit_impossible_is_found_before_anything_is_written(
+def test_commit_preconditions_are_checked_before_writing(
     consumer: Repository, prepare: Callable[[Repository], dict[str, str]], why: str
 ) -> None:
     env = prepare(consumer)
@@ -214,7 +214,7 @@ def test_what_makes_a_commit_impossible_is_found_before_anything_is_written(
     assert state(consumer) == before
 
 
-def test_a_commit_that_a_hook_refuses_takes_the_update_back(consumer: Repository) -> None:
+def test_commit_rejected_by_a_hook_reverts_the_update(consumer: Repository) -> None:
     hook = consumer.path / ".git/hooks/pre-commit"
     hook.parent.mkdir(exist_ok=True)
     formats = "#!/bin/sh -e\nsed -i 's/green/GREEN/' shop/*.yaml\n"
@@ -269,7 +269,7 @@ def test_undo_restores_the_index(consumer: Repository, how: str) -> None:
     assert consumer.git("ls-files", "--stage", "shop") in staged
 
 
-def test_undo_where_git_does_not_work(consumer: Repository) -> None:
+def test_undo_works_when_git_fails(consumer: Repository) -> None:
     before = state(consumer)
     assert consumer.pkgupdate("update", "shop@v2").returncode == 0
     (consumer.path / ".git/index").rename(consumer.path / "index")
@@ -279,7 +279,9 @@ def test_undo_where_git_does_not_work(consumer: Repository) -> None:
     assert state(consumer) == before
 
 
-def test_the_first_commit_of_a_repository(consumer: Repository, tmp_path: Path) -> None:
+def test_update_can_be_the_first_commit_of_a_repository(
+    consumer: Repository, tmp_path: Path
+) -> None:
     new = Repository(tmp_path / "new")
     (consumer.path / "shop").rename(new.path / "shop")
     done = new.pkgupdate("update", "shop@v2", "--commit", "--allow-dirty")
@@ -287,7 +289,7 @@ def test_the_first_commit_of_a_repository(consumer: Repository, tmp_path: Path) 
     assert new.git("log", "--format=%s") == "Update shop from v1 to v2\n"
 
 
-def test_a_folder_that_is_not_there(consumer: Repository) -> None:
+def test_commit_in_a_missing_folder_is_an_error(consumer: Repository) -> None:
     done = consumer.pkgupdate("update", "nope@v2", "--commit")
     assert done.returncode == 3 and "there is no folder nope" in done.stderr
 
@@ -302,6 +304,6 @@ def test_a_folder_that_is_not_there(consumer: Repository) -> None:
         ("A subject of\ntwo lines\n\nand more", "A subject of two lines"),
     ],
 )
-def test_a_step_has_the_subject_of_upstream(message: str, subject: str) -> None:
+def test_walk_step_uses_the_upstream_commit_subject(message: str, subject: str) -> None:
     commit = commit_of(["1a2b3c4", "Ann", "ann@example.org", "2025-01-01T00:00:00Z", message])
     assert step_message(Report("update"), commit, "v2").startswith(f"{subject}\n\n")

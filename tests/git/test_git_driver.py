@@ -34,13 +34,13 @@ def branches(repository: Repository) -> Repository:
     return repository
 
 
-def test_rebase(branches: Repository) -> None:
+def test_driver_merges_during_rebase(branches: Repository) -> None:
     branches.git("checkout", "-q", "theirs")
     branches.git("rebase", "-q", "main")
     assert branches.read("x.yaml") == BOTH
 
 
-def test_rebase_with_a_collision(branches: Repository) -> None:
+def test_collision_stops_a_rebase(branches: Repository) -> None:
     branches.git("checkout", "-q", "clash")
     assert branches.run("git", "rebase", "-q", "main").returncode
     assert branches.read("x.yaml") == MARKED
@@ -48,29 +48,29 @@ def test_rebase_with_a_collision(branches: Repository) -> None:
 
 
 @pytest.mark.parametrize("backend", ["merge", "apply"])
-def test_rebase_backends(branches: Repository, backend: str) -> None:
+def test_driver_works_with_both_rebase_backends(branches: Repository, backend: str) -> None:
     branches.git("checkout", "-q", "theirs")
     branches.git("rebase", "-q", f"--{backend}", "main")
     assert branches.read("x.yaml") == BOTH
 
 
-def test_cherry_pick(branches: Repository) -> None:
+def test_driver_merges_during_cherry_pick(branches: Repository) -> None:
     branches.git("cherry-pick", "theirs")
     assert branches.read("x.yaml") == BOTH
 
 
-def test_cherry_pick_with_a_collision(branches: Repository) -> None:
+def test_collision_stops_a_cherry_pick(branches: Repository) -> None:
     assert branches.run("git", "cherry-pick", "clash").returncode
     assert branches.read("x.yaml") == MARKED
 
 
-def test_revert(branches: Repository) -> None:
+def test_driver_merges_during_revert(branches: Repository) -> None:
     branches.commit("more", {"x.yaml": "a: 2\nb: 9\nc: 1\n"})
     branches.git("revert", "--no-edit", "HEAD~1")
     assert branches.read("x.yaml") == "a: 1\nb: 9\nc: 1\n"
 
 
-def test_stash_pop(branches: Repository) -> None:
+def test_driver_merges_during_stash_pop(branches: Repository) -> None:
     branches.write({"x.yaml": BOTH})
     branches.git("stash", "-q")
     branches.commit("more", {"x.yaml": "a: 9\nb: 1\nc: 1\n"})
@@ -78,7 +78,7 @@ def test_stash_pop(branches: Repository) -> None:
     assert branches.read("x.yaml") == "a: 9\nb: 2\nc: 1\n"
 
 
-def test_stash_pop_with_a_collision(branches: Repository) -> None:
+def test_collision_stops_a_stash_pop(branches: Repository) -> None:
     branches.write({"x.yaml": CLASH})
     branches.git("stash", "-q")
     branches.commit("more", {"x.yaml": "a: 9\nb: 1\nc: 1\n"})
@@ -87,13 +87,15 @@ def test_stash_pop_with_a_collision(branches: Repository) -> None:
     assert branches.unmerged() == {"x.yaml": [1, 2, 3]}
 
 
-def test_checkout_merge(branches: Repository) -> None:
+def test_driver_merges_during_checkout_merge(branches: Repository) -> None:
     branches.write({"x.yaml": "a: 2\nb: 1\nc: 7\n"})
     branches.git("checkout", "-q", "-m", "theirs")
     assert branches.read("x.yaml") == "a: 1\nb: 2\nc: 7\n"
 
 
-def test_merge_tree_without_a_work_tree(branches: Repository, tmp_path: Path) -> None:
+def test_driver_works_in_merge_tree_without_a_work_tree(
+    branches: Repository, tmp_path: Path
+) -> None:
     before = sorted(branches.path.iterdir())
     oid = branches.git("merge-tree", "--write-tree", "main", "theirs").split("\n")[0]
     assert branches.git("show", f"{oid}:x.yaml") == BOTH
@@ -124,7 +126,7 @@ def test_merging_again_changes_nothing(branches: Repository) -> None:
     assert ours.read_text() == BOTH
 
 
-def test_a_criss_cross_merge(branches: Repository) -> None:
+def test_driver_handles_a_criss_cross_merge(branches: Repository) -> None:
     branches.git("checkout", "-q", "-b", "left", "main")
     branches.git("merge", "-q", "--no-edit", "theirs")
     branches.git("checkout", "-q", "-b", "right", "theirs")
@@ -139,7 +141,7 @@ def test_a_criss_cross_merge(branches: Repository) -> None:
 PATHS = ["with space.yaml", "it's.yaml", 'd"q.yaml', "$(touch pwned).yaml", "-n.yaml", "ü/%A.yaml"]
 
 
-def test_paths_that_a_shell_would_read_otherwise(repository: Repository) -> None:
+def test_paths_with_shell_metacharacters_are_merged(repository: Repository) -> None:
     repository.commit("base", dict.fromkeys(PATHS, BASE))
     repository.git("checkout", "-q", "-b", "theirs")
     repository.commit("theirs", dict.fromkeys(PATHS, THEIRS))
@@ -172,7 +174,7 @@ def test_modes_are_kept(branches: Repository) -> None:
     ],
     ids=["not UTF-8", "binary", "no YAML", "markers", "a key twice", "an alias of itself"],
 )
-def test_what_cannot_be_merged_is_left_to_git(
+def test_unmergeable_files_fall_back_to_git(
     repository: Repository, ours: bytes, theirs: bytes
 ) -> None:
     base = b"\0" + BASE.encode() if b"\0" in ours else BASE.encode()
@@ -198,7 +200,7 @@ def files(folder: Path, base: str, ours: str, theirs: str) -> list[str]:
     return [str(path) for path in paths]
 
 
-def test_out_of_time(
+def test_timeout_falls_back_to_a_line_merge(
     repository: Repository, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.chdir(repository.path)
@@ -210,7 +212,7 @@ def test_out_of_time(
     assert "timed out after" in capfd.readouterr().err
 
 
-def test_a_fault_of_our_own(
+def test_driver_crash_falls_back_to_a_line_merge(
     repository: Repository, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:
     def fail(*_: object, **__: object) -> None:
@@ -225,7 +227,7 @@ def test_a_fault_of_our_own(
     assert "RuntimeError" in said and "secret" not in said
 
 
-def test_killed(repository: Repository) -> None:
+def test_killed_driver_never_leaves_a_partial_file(repository: Repository) -> None:
     """At whatever moment it is killed, the file is ours, or what git left there, or merged."""
     words = files(repository.path, BASE, OURS, THEIRS)
     by_git = "<<<<<<< ours\na: 2\nb: 1\n=======\na: 1\nb: 2\n>>>>>>> theirs\nc: 1\n"
@@ -241,7 +243,7 @@ def test_killed(repository: Repository) -> None:
     assert seen <= {OURS, by_git, BOTH}
 
 
-def test_git_takes_a_killed_driver_for_a_conflict(branches: Repository) -> None:
+def test_git_treats_a_killed_driver_as_a_conflict(branches: Repository) -> None:
     script = branches.path / ".git" / "killed.sh"
     script.write_text(
         "#!/bin/sh\n"
@@ -257,7 +259,7 @@ def test_git_takes_a_killed_driver_for_a_conflict(branches: Repository) -> None:
     assert branches.read("x.yaml").startswith("<<<<<<< ours\na: 2\nb: 1\n=======")
 
 
-def test_arguments() -> None:
+def test_driver_arguments_are_parsed() -> None:
     files = Sides(Path("O"), Path("B"), Path("A"))
     assert parse_arguments(["O", "A", "B"]) == Arguments(files)
     assert parse_arguments(["O", "A", "B", "p"]) == Arguments(files, "p")
@@ -270,7 +272,7 @@ def test_arguments() -> None:
     assert main(["O"]) > 128
 
 
-def test_inherited_git_variables(branches: Repository, tmp_path: Path) -> None:
+def test_driver_works_with_inherited_git_variables(branches: Repository, tmp_path: Path) -> None:
     env = {
         "GIT_DIR": str(branches.path / ".git"),
         "GIT_WORK_TREE": str(branches.path),
@@ -280,7 +282,7 @@ def test_inherited_git_variables(branches: Repository, tmp_path: Path) -> None:
     assert branches.read("x.yaml") == BOTH
 
 
-def test_a_version_that_is_not_there_is_a_failure_of_the_driver(
+def test_missing_input_file_fails_the_driver(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     (tmp_path / "ours").write_text(OURS)
@@ -290,7 +292,7 @@ def test_a_version_that_is_not_there_is_a_failure_of_the_driver(
     assert (tmp_path / "ours").read_text() == OURS
 
 
-def test_what_is_not_a_file_is_not_replaced(tmp_path: Path) -> None:
+def test_special_file_is_not_replaced(tmp_path: Path) -> None:
     device = tmp_path / "device"
     device.symlink_to("/dev/null")
     assert main([str(device)] * 3) == 129

@@ -59,7 +59,7 @@ def merge_and_spoil(repository: Repository, files: dict[str, str | bytes]) -> li
     return [(f.code.value, f.file) for f in run_hook(directory=repository.path).findings]
 
 
-def test_a_whole_package_passes(merging: Repository) -> None:
+def test_correctly_merged_package_passes(merging: Repository) -> None:
     assert merge_and_spoil(merging, {}) == []
 
 
@@ -100,13 +100,13 @@ SPOILED = {
 
 
 @pytest.mark.parametrize(("files", "expected"), SPOILED.values(), ids=SPOILED)
-def test_what_stops_a_merge(
+def test_hook_rejects_a_badly_merged_package(
     merging: Repository, files: dict[str, str | bytes], expected: tuple[str, str]
 ) -> None:
     assert merge_and_spoil(merging, files) == [expected]
 
 
-def test_a_lock_from_two_sides(repository: Repository) -> None:
+def test_lock_mixed_from_two_branches_is_rejected(repository: Repository) -> None:
     repository.commit("base", {"Kptfile": HEAD + lock()})
     repository.git("checkout", "-q", "-b", "theirs")
     repository.commit("theirs", {"Kptfile": HEAD + lock("v2", "2" * 40)})
@@ -117,7 +117,7 @@ def test_a_lock_from_two_sides(repository: Repository) -> None:
     assert merge_and_spoil(repository, {"Kptfile": HEAD + lock("v3", "3" * 40)}) == []
 
 
-def test_what_was_wrong_before_stops_nothing(repository: Repository) -> None:
+def test_existing_problems_do_not_block_a_merge(repository: Repository) -> None:
     files = {"shop/Kptfile": KPTFILE, "shop/a.yaml": CM, "shop/b.yaml": CM, "shop/bad.yaml": "a: ["}
     repository.commit("base", dict(files))
     repository.git("checkout", "-q", "-b", "theirs")
@@ -133,12 +133,12 @@ def test_a_removed_function_is_not_lost(merging: Repository) -> None:
     assert merge_and_spoil(merging, spoiled) == []
 
 
-def test_packages_inside_packages_are_apart(merging: Repository) -> None:
+def test_nested_packages_are_checked_separately(merging: Repository) -> None:
     inner = {"shop/inner/Kptfile": HEAD, "shop/inner/cm.yaml": CM}
     assert merge_and_spoil(merging, dict(inner)) == []
 
 
-def test_templates_and_ignored_files_are_no_yaml(merging: Repository) -> None:
+def test_templates_and_ignored_files_are_not_parsed_as_yaml(merging: Repository) -> None:
     files = {
         "shop/tmpl.yaml": "{{ if .x }}\na: [\n",
         "shop/.krmignore": "raw/\n",
@@ -206,7 +206,7 @@ def test_fix_merges_again_and_stages(merging: Repository) -> None:
     assert merging.git("status", "--porcelain") == ""
 
 
-def test_fix_joins_a_resource_that_came_twice(repository: Repository) -> None:
+def test_fix_merges_a_duplicated_resource(repository: Repository) -> None:
     duplicate_on_both_sides(repository)
     repository.git("merge", "--no-commit", "theirs")
     outcome = run_hook(fix=True, directory=repository.path)
@@ -237,7 +237,7 @@ def test_fix_follows_what_the_other_side_moved_and_deleted(repository: Repositor
     assert repository.read("shop/app.yaml") == f"{new}---\n{edited}"
 
 
-def test_fix_leaves_collisions_to_a_person(merging: Repository) -> None:
+def test_fix_leaves_collisions_unresolved(merging: Repository) -> None:
     merging.git("checkout", "-q", "theirs")
     merging.commit("more", {"shop/cm.yaml": CM.replace("k: v", "k: x")})
     merging.git("checkout", "-q", "main")
@@ -247,7 +247,7 @@ def test_fix_leaves_collisions_to_a_person(merging: Repository) -> None:
     assert "<<<<<<< ours\n  k: w\n=======\n  k: x\n>>>>>>> theirs\n" in merging.read("shop/cm.yaml")
 
 
-def test_the_driver_and_the_hook_together(merging: Repository) -> None:
+def test_driver_and_hook_work_together(merging: Repository) -> None:
     merging.commit("ours", {"shop/Kptfile": HEAD + lock() + functions("a", "b", "ours")})
     setup.enable("local", merging.path)
     use_driver(merging)
@@ -255,7 +255,7 @@ def test_the_driver_and_the_hook_together(merging: Repository) -> None:
     assert merging.read("shop/Kptfile") == HEAD + lock() + functions("a", "b", "ours", "theirs")
 
 
-def test_hooks_in_a_linked_worktree(merging: Repository, tmp_path: Path) -> None:
+def test_hooks_run_in_a_linked_worktree(merging: Repository, tmp_path: Path) -> None:
     setup.enable("local", merging.path, with_hooks=True)
     merging.commit("attributes")
     other = tmp_path / "linked"
@@ -271,7 +271,7 @@ def test_hooks_in_a_linked_worktree(merging: Repository, tmp_path: Path) -> None
     merging.git("-C", str(other), "commit", "-q", "--no-edit")
 
 
-def test_several_branches_at_once(merging: Repository) -> None:
+def test_octopus_merge_is_checked_but_cannot_be_fixed(merging: Repository) -> None:
     merging.git("checkout", "-q", "-b", "third", "theirs~1")
     merging.commit("third", {"shop/third.yaml": config_map("third")})
     merging.git("checkout", "-q", "main")
@@ -286,7 +286,7 @@ def test_several_branches_at_once(merging: Repository) -> None:
 
 
 @pytest.mark.slow
-def test_updating_in_a_merge_is_asked_for_by_branch(merging: Repository, tmp_path: Path) -> None:
+def test_update_during_a_merge_is_enabled_per_branch(merging: Repository, tmp_path: Path) -> None:
     upstream = Repository(tmp_path / "upstream")
     upstream.commit("one", {"shop/cm.yaml": CM})
     first = upstream.git("rev-parse", "HEAD").strip()

@@ -96,7 +96,9 @@ def both_run(repository: Repository) -> None:
     ran.unlink(missing_ok=True)
 
 
-def test_after_a_manager(shop: Repository, manager: tuple[str, str]) -> None:
+def test_enable_works_after_a_hook_manager_is_installed(
+    shop: Repository, manager: tuple[str, str]
+) -> None:
     install(shop, manager[0])
     before = hook_files(shop)
     for _ in range(2):
@@ -112,7 +114,9 @@ def test_after_a_manager(shop: Repository, manager: tuple[str, str]) -> None:
     assert hook_files(shop) == before
 
 
-def test_before_a_manager(shop: Repository, manager: tuple[str, str]) -> None:
+def test_enable_works_before_a_hook_manager_is_installed(
+    shop: Repository, manager: tuple[str, str]
+) -> None:
     setup.enable("local", shop.path)
     install(shop, manager[0])
     setup.enable("local", shop.path)

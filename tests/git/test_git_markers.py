@@ -23,7 +23,7 @@ TEXTS = st.lists(st.sampled_from(["a", "b", "c", "", "<<<", "- d"]), max_size=8)
 
 
 @given(TEXTS, TEXTS, TEXTS, st.sampled_from(["merge", "diff3", "zdiff3"]), st.integers(4, 12))
-def test_each_side_of_the_markers_is_one_text(
+def test_taking_one_side_of_the_markers_restores_that_text(
     base: str, theirs: str, ours: str, style: str, size: int
 ) -> None:
     form = MarkerForm(style, size)  # type: ignore[arg-type]
@@ -34,7 +34,7 @@ def test_each_side_of_the_markers_is_one_text(
     assert take_side(marked, "theirs") == theirs
 
 
-def test_one_block_has_the_smallest_lines_and_the_base() -> None:
+def test_conflict_block_is_minimal_and_includes_the_base() -> None:
     base, theirs, ours = "a\nb\nc\nd\n", "a\nX\nc\nd\n", "a\nY\nZ\nc\nd\n"
     marked, _ = write_markers(Sides(base, theirs, ours), MarkerForm("diff3"))
     assert marked == ("a\n<<<<<<< ours\nY\nZ\n||||||| base\nb\n=======\nX\n>>>>>>> theirs\nc\nd\n")
@@ -53,7 +53,7 @@ def test_differences_in_a_span_are_one_block() -> None:
     )
 
 
-def test_line_ends() -> None:
+def test_markers_use_the_line_endings_of_the_file() -> None:
     marked, _ = write_markers(Sides("", "a\r\nb\r\n", "a\r\nc"), MarkerForm())
     assert marked == "a\r\n<<<<<<< ours\r\nc\r\n=======\r\nb\r\n>>>>>>> theirs\r\n"
 
@@ -72,11 +72,11 @@ def test_line_ends() -> None:
         ("<<<<<<<a\n=======\n>>>>>>> b\n", False),
     ],
 )
-def test_what_counts_as_markers(text: str, expected: bool) -> None:
+def test_only_real_conflict_markers_are_detected(text: str, expected: bool) -> None:
     assert has_markers(text) is expected
 
 
-def test_blocks_inside_blocks() -> None:
+def test_nested_conflict_blocks_are_parsed() -> None:
     text = "<<<<<<< a\n<<<<<<< c\n1\n=======\n2\n>>>>>>> d\n=======\n3\n>>>>>>> b\n"
     (conflict,) = read_conflicts(text)
     assert conflict.theirs == "3\n"
@@ -95,7 +95,9 @@ MAPS = st.dictionaries(KEYS, VALUES, min_size=1, max_size=4)
 @settings(max_examples=150, deadline=None)
 @given(MAPS, MAPS, MAPS)
 @pytest.mark.slow
-def test_any_three_versions(base: object, theirs: object, ours: object) -> None:
+def test_both_sides_of_any_marked_result_are_valid_yaml(
+    base: object, theirs: object, ours: object
+) -> None:
     """Both sides of a marked result are YAML, and swapping the sides swaps them."""
     texts = [yaml.safe_dump(data, sort_keys=False).encode() for data in (base, theirs, ours)]
     marked, merged = merge_contents(Sides(*texts), "x.yaml", MarkerForm())

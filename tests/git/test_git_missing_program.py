@@ -48,7 +48,7 @@ def contents(repository: Repository) -> dict[str, str]:
     return {path: repository.read(path) for path in FILES}
 
 
-def test_without_the_users_path(repository: Repository, program: Path) -> None:
+def test_driver_runs_when_it_is_not_on_the_path(repository: Repository, program: Path) -> None:
     fill(repository)
     repository.git("merge", "-q", "--no-edit", "theirs", **BARE)
     assert contents(repository) == dict.fromkeys(FILES, BOTH)
@@ -66,7 +66,7 @@ BROKEN = {
 
 @pytest.mark.parametrize("text", BROKEN.values(), ids=BROKEN)
 @pytest.mark.slow
-def test_lines_are_merged_if_it_cannot_start(
+def test_missing_driver_falls_back_to_a_line_merge(
     repository: Repository, program: Path, text: str | None
 ) -> None:
     fill(repository)
@@ -85,7 +85,9 @@ def test_lines_are_merged_if_it_cannot_start(
     assert repository.git("status", "--porcelain") == ""
 
 
-def test_a_file_that_has_no_lines_stays_ours(repository: Repository, program: Path) -> None:
+def test_binary_file_stays_ours_when_the_driver_is_missing(
+    repository: Repository, program: Path
+) -> None:
     repository.commit("base", {"x.yaml": b"\0base"})
     setup.enable("local", repository.path, with_hooks=False)
     repository.commit("attributes")
@@ -99,7 +101,9 @@ def test_a_file_that_has_no_lines_stays_ours(repository: Repository, program: Pa
     assert repository.unmerged() == {"x.yaml": [1, 2, 3]}
 
 
-def test_in_a_linked_work_tree(repository: Repository, program: Path, tmp_path: Path) -> None:
+def test_missing_driver_fallback_works_in_a_linked_worktree(
+    repository: Repository, program: Path, tmp_path: Path
+) -> None:
     fill(repository, FILES[1:2])
     other = tmp_path / "linked  tree"
     repository.git("worktree", "add", "-q", "--detach", str(other), "main")
@@ -111,7 +115,9 @@ def test_in_a_linked_work_tree(repository: Repository, program: Path, tmp_path: 
     assert (other / FILES[1]).read_text() == MARKED
 
 
-def test_in_a_submodule(repository: Repository, program: Path, tmp_path: Path) -> None:
+def test_missing_driver_fallback_works_in_a_submodule(
+    repository: Repository, program: Path, tmp_path: Path
+) -> None:
     outer = Repository(tmp_path / "outer")
     fill(repository, FILES[1:2])
     url = str(repository.path)

@@ -80,7 +80,7 @@ def test_half_merged_packages_are_found(
 
 
 @pytest.mark.parametrize("command", ["rebase clash", "rebase --apply clash"])
-def test_a_rebase_goes_on_without_markers_only(shop: Repository, command: str) -> None:
+def test_rebase_continues_only_without_conflict_markers(shop: Repository, command: str) -> None:
     """Git runs no pre-commit hook for `--continue`."""
     assert shop.run("git", *command.split()).returncode == 1
     shop.git("add", "-A")
@@ -106,7 +106,7 @@ def test_markers_are_found_wherever_they_come_from(shop: Repository, size: int, 
     assert stopped.returncode == 1 and "conflict-markers" in stopped.stdout + stopped.stderr
 
 
-def test_a_squashed_merge_knows_both_sides(shop: Repository) -> None:
+def test_squash_merge_is_checked_against_both_branches(shop: Repository) -> None:
     shop.git("checkout", "-q", "-b", "functions", "clash~1")
     shop.commit("functions", {"shop/Kptfile": functions("a", "theirs")})
     shop.git("checkout", "-q", "main")
@@ -120,7 +120,7 @@ def test_a_squashed_merge_knows_both_sides(shop: Repository) -> None:
     assert shop.read("shop/Kptfile") == functions("a", "ours", "theirs")
 
 
-def test_what_a_pick_removes_is_not_lost(shop: Repository) -> None:
+def test_cherry_picked_removal_is_not_reported_as_lost(shop: Repository) -> None:
     shop.commit("add", {"shop/Kptfile": functions("a", "b")})
     shop.git("revert", "-n", "HEAD")
     assert run_hook(directory=shop.path).findings == []

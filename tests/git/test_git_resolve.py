@@ -52,7 +52,7 @@ def go_through(repository: Repository, person: Person) -> list[str]:
     return resolve_files(files, ask(collisions, person.dialog(), are_lines=True), repository.path)
 
 
-def test_blocks_and_whole_files(conflicted: Repository) -> None:
+def test_resolve_handles_conflict_blocks_and_whole_files(conflicted: Repository) -> None:
     files = open_files(conflicted.path)
     assert [(f.path, len(f.collisions())) for f in files] == [
         ("gone.yaml", 1),
@@ -78,7 +78,7 @@ def test_deletions_can_be_chosen(conflicted: Repository) -> None:
     assert conflicted.unmerged() == {}
 
 
-def test_a_value_can_be_written(conflicted: Repository) -> None:
+def test_custom_value_can_be_entered(conflicted: Repository) -> None:
     assert go_through(conflicted, Person("l", "l", "l", "e", "l", value="a: 9")) == []
     assert conflicted.read("x.yaml") == "a: 9\nb: 1\nc: 2\n"
 
@@ -95,7 +95,7 @@ def test_a_question_shows_all_that_a_side_deletes(repository: Repository) -> Non
     assert sum("path: /h" in line for line in person.shown) == 2
 
 
-def test_a_secret_hides_its_own_values_alone(repository: Repository) -> None:
+def test_only_the_values_of_a_secret_are_hidden(repository: Repository) -> None:
     text = "{}---\nkind: Secret\nmetadata:\n  name: s\nstringData:\n  k: secret{}\n  same: x\n"
     for branch, value in (("main", 1), ("theirs", 2), ("main", 3)):
         repository.run("git", "checkout", "-q", "-B" if branch == "theirs" else "-q", branch)
@@ -124,7 +124,7 @@ def test_what_was_resolved_by_hand_is_left_alone(conflicted: Repository) -> None
     assert [file.path for file in open_files(conflicted.path)] == ["gone.yaml", "kept.yaml"]
 
 
-def test_markers_that_were_committed(repository: Repository) -> None:
+def test_committed_conflict_markers_can_be_resolved(repository: Repository) -> None:
     repository.write({".git/info/attributes": "*.yaml -diff\n"})
     text = "kind: Secret\ndata:\n<<<<<<< a\n  k: c2VjcmV0\n=======\n  k: b3RoZXI=\n>>>>>>> b\n"
     repository.commit("oops", {"x.yaml": text})
@@ -134,7 +134,7 @@ def test_markers_that_were_committed(repository: Repository) -> None:
     assert not any("c2VjcmV0" in line or "b3RoZXI" in line for line in person.shown)
 
 
-def test_a_result_that_is_no_yaml_is_not_staged(repository: Repository) -> None:
+def test_invalid_yaml_result_is_not_staged(repository: Repository) -> None:
     text = "a:\n<<<<<<< a\n  - 1\n=======\n  b: [\n>>>>>>> b\n"
     repository.commit("oops", {"x.yaml": text})
     assert go_through(repository, Person("u")) == ["x.yaml"]
@@ -148,7 +148,7 @@ def test_the_command_needs_a_terminal(conflicted: Repository) -> None:
     assert "nothing to resolve" in conflicted.pkgupdate("resolve").stderr
 
 
-def test_a_person_sees_what_was_changed_in_a_whole_file(conflicted: Repository) -> None:
+def test_whole_file_prompt_shows_the_changes(conflicted: Repository) -> None:
     answers = "d\nl\nd\nl\nd\nl\nL\n"
     _, shown = at_a_terminal(["resolve", str(conflicted.path)], answers)
     told = ["the incoming change", "+d: 1", "local: deleted", "upstream: deleted", "+e: 1"]
@@ -195,7 +195,7 @@ def test_resource_path_and_base_are_named(in_a_deployment: Repository) -> None:
     assert open_files(in_a_deployment.path)[0].collisions() == [decision]
 
 
-def test_the_commands_lead_out_of_a_merge(in_a_deployment: Repository) -> None:
+def test_suggested_commands_complete_the_merge(in_a_deployment: Repository) -> None:
     """Each says what to type next, whatever was staged already."""
     run = in_a_deployment.pkgupdate
     advice = "next: pkgupdate resolve"
@@ -207,7 +207,7 @@ def test_the_commands_lead_out_of_a_merge(in_a_deployment: Repository) -> None:
     assert run("hook", "run", "pre-commit").returncode == 0
 
 
-def test_an_answer_of_another_kind_is_refused(in_a_deployment: Repository) -> None:
+def test_answer_of_the_wrong_type_is_refused(in_a_deployment: Repository) -> None:
     """`3500Mi` would replace `memory: …`, and still be YAML."""
     person = Person("e", "s", value="3500Mi")
     assert go_through(in_a_deployment, person) == ["web.yaml"]
@@ -238,7 +238,9 @@ def feature(repository: Repository) -> Repository:
 @pytest.mark.parametrize("driver", [False, True])
 @pytest.mark.parametrize("command", ["rebase", "rebase --apply", "merge"])
 @pytest.mark.slow
-def test_local_is_the_own_commit(feature: Repository, command: str, driver: bool) -> None:
+def test_local_side_is_the_users_own_commit(
+    feature: Repository, command: str, driver: bool
+) -> None:
     """Git calls it theirs in a rebase."""
     if driver:
         use_driver(feature)
@@ -260,7 +262,9 @@ def test_local_is_the_own_commit(feature: Repository, command: str, driver: bool
 
 
 @pytest.mark.parametrize("command", ["cherry-pick feature", "am mail"])
-def test_local_is_the_branch_that_commits_are_brought_to(feature: Repository, command: str) -> None:
+def test_local_side_is_the_branch_that_receives_the_commits(
+    feature: Repository, command: str
+) -> None:
     feature.write({".git/mail": feature.git("format-patch", "--stdout", "-1", "feature")})
     feature.git("checkout", "-q", "main")
     feature.run("git", *command.replace("am mail", "am -3 .git/mail").split())
@@ -269,7 +273,9 @@ def test_local_is_the_branch_that_commits_are_brought_to(feature: Repository, co
     assert feature.read("web.yaml") == BASE.replace("b: 1", "b: 50")
 
 
-def test_a_pick_while_a_rebase_waits_is_a_pick(feature: Repository) -> None:
+def test_cherry_pick_during_a_paused_rebase_is_treated_as_a_cherry_pick(
+    feature: Repository,
+) -> None:
     feature.commit("next", {"more.yaml": BASE})
     feature.git("rebase", "-q", "-i", "HEAD~1", GIT_SEQUENCE_EDITOR="sed -i s/^pick/edit/")
     assert feature.run("git", "cherry-pick", "main").returncode

@@ -56,7 +56,7 @@ def configure(repository: Repository, config: Mapping[str, str]) -> None:
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_scenario(case: str, repository: Repository) -> None:
+def test_scenario_gives_the_expected_work_tree(case: str, repository: Repository) -> None:
     about = json.loads((ROOT / case / "case.json").read_text())
     fill(repository, case)
     configure(repository, about.get("config", {}))
@@ -96,7 +96,9 @@ def merged_by_git_alone(repository: Repository, case: str) -> str:
     return "right" if found == wanted else "wrong"
 
 
-def test_git_alone_fails_most(repository: Repository, capsys: pytest.CaptureFixture[str]) -> None:
+def test_git_without_the_driver_fails_most_scenarios(
+    repository: Repository, capsys: pytest.CaptureFixture[str]
+) -> None:
     outcomes = {case: merged_by_git_alone(repository, case) for case in CASES}
     counts = Counter(outcomes.values())
     wrong = ", ".join(case for case in CASES if outcomes[case] == "wrong")

@@ -32,7 +32,7 @@ def test_attributes_are_restored_exactly(text: str) -> None:
     assert remove_block(once) == text
 
 
-def test_a_file_that_we_made_goes_again() -> None:
+def test_disable_removes_a_file_that_enable_created() -> None:
     made = add_block(None)
     assert add_block(made) == made
     assert remove_block(made) is None
@@ -52,7 +52,7 @@ def snapshot(root: Path) -> dict[str, tuple[int, bytes]]:
     }
 
 
-def test_enable_twice_and_disable(repository: Repository) -> None:
+def test_enable_is_idempotent_and_disable_reverts_it(repository: Repository) -> None:
     repository.commit("base", {"a": "", ".gitattributes": "*.png binary\n"})
     before = snapshot(repository.path)
     first = setup.enable("local", repository.path)
@@ -87,7 +87,7 @@ CONFIGS = {
 
 @pytest.mark.parametrize("text", CONFIGS.values(), ids=CONFIGS)
 @pytest.mark.slow
-def test_configuration_and_folders_are_put_back(repository: Repository, text: str) -> None:
+def test_disable_restores_configuration_and_folders(repository: Repository, text: str) -> None:
     config = repository.path / ".git" / "config"
     with config.open("a") as file:
         file.write(text)
@@ -100,7 +100,7 @@ def test_configuration_and_folders_are_put_back(repository: Repository, text: st
     assert snapshot(repository.path) == before
 
 
-def test_what_is_set_meanwhile_stays(repository: Repository) -> None:
+def test_disable_keeps_settings_added_after_enable(repository: Repository) -> None:
     setup.enable("local", repository.path)
     settings = {"pkgupdate.onConflict": "ours", "include.path": "other", "remote.a.url": "b"}
     for name, value in settings.items():
@@ -112,14 +112,14 @@ def test_what_is_set_meanwhile_stays(repository: Repository) -> None:
     assert (repository.path / ".git" / "pkgupdate" / "other").exists()
 
 
-def test_a_configuration_that_is_locked(repository: Repository) -> None:
+def test_locked_git_config_is_an_error(repository: Repository) -> None:
     (repository.path / ".git" / "config.lock").touch()
     with pytest.raises(PackageError) as caught:
         setup.enable("local", repository.path, with_hooks=False)
     assert caught.value.code == "git-failed" and "config.lock" in str(caught.value.why)
 
 
-def test_attributes_that_were_committed_do_not_count_without_a_driver(
+def test_committed_attributes_have_no_effect_without_a_driver(
     repository: Repository,
 ) -> None:
     """Git reads them from the index where the file is gone."""
@@ -128,7 +128,7 @@ def test_attributes_that_were_committed_do_not_count_without_a_driver(
     assert not any(setup.disable("local", repository.path).merged_by_us.values())
 
 
-def test_the_users_own_lines_go_before_ours(repository: Repository) -> None:
+def test_user_attributes_take_precedence(repository: Repository) -> None:
     repository.write({".gitattributes": "Kptfile merge=union\n"})
     status = setup.enable("local", repository.path)
     assert status.merged_by_us == {"Kptfile": False, "*.yaml": True, "*.yml": True}
@@ -140,7 +140,7 @@ def hook(path: Path, text: str) -> None:
     path.chmod(0o755)
 
 
-def test_an_earlier_hook_is_chained_and_put_back(repository: Repository) -> None:
+def test_existing_hook_is_chained_and_restored(repository: Repository) -> None:
     path = repository.path / ".git" / "hooks" / "pre-commit"
     hook(path, "echo earlier >> ran; exit ${FAIL:-0}\n")
     earlier = path.read_bytes()
@@ -164,7 +164,7 @@ def test_a_hook_that_is_not_executable_stays_off(repository: Repository) -> None
     assert path.stat().st_mode & 0o111 == 0
 
 
-def test_ours_stays_where_pre_commit_runs_it(repository: Repository) -> None:
+def test_our_hook_stays_where_pre_commit_runs_it(repository: Repository) -> None:
     path = repository.path / ".git" / "hooks" / "pre-commit"
     hook(path, "exit 0\n")
     setup.enable("local", repository.path)
@@ -186,7 +186,7 @@ open("ran", "a").write(os.path.basename(sys.argv[0]) + helper.END)
 
 
 @pytest.mark.parametrize("kind", ["program", "link"])
-def test_a_program_runs_under_its_own_name(repository: Repository, kind: str) -> None:
+def test_chained_hook_runs_under_its_own_name(repository: Repository, kind: str) -> None:
     """Some dispatch by it, and some import what lies beside them."""
     hooks = repository.path / ".git" / "hooks"
     path = hooks / "pre-commit"
@@ -209,7 +209,7 @@ def test_a_program_runs_under_its_own_name(repository: Repository, kind: str) ->
     assert not list(hooks.glob("*before-pkgupdate*"))
 
 
-def test_two_hooks_are_never_put_on_top_of_each_other(repository: Repository) -> None:
+def test_existing_hooks_are_never_overwritten(repository: Repository) -> None:
     path = repository.path / ".git" / "hooks" / "pre-commit"
     path.parent.mkdir(exist_ok=True)
     path.symlink_to("/bin/true")
@@ -257,7 +257,7 @@ def test_bare_repositories_use_their_own_attributes(tmp_path: Path) -> None:
     assert status.attributes_file == bare / "info" / "attributes"
 
 
-def test_globally(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_global_enable_and_disable(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("GIT_CONFIG_GLOBAL", str(tmp_path / "gitconfig"))
     Path(os.environ["HOME"]).mkdir(exist_ok=True)
     status = setup.enable("global", tmp_path)
@@ -275,13 +275,13 @@ def test_globally(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     assert own.read_text() == "*.png binary\n"
 
 
-def test_outside_of_a_repository(tmp_path: Path) -> None:
+def test_enable_outside_a_repository_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(PackageError) as caught:
         setup.enable("local", tmp_path)
     assert caught.value.code == "not-a-repository"
 
 
-def test_the_commands(repository: Repository) -> None:
+def test_enable_status_and_disable_commands_report_the_setup(repository: Repository) -> None:
     assert "hook        pre-commit: installed" in repository.pkgupdate("git", "enable").stdout
     shown = json.loads(repository.pkgupdate("git", "status", "--format", "json").stdout)
     assert f"{shutil.which('pkgupdate')} merge-driver %O %A %B %L %P" in shown["driver"]

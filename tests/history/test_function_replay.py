@@ -79,7 +79,7 @@ def test_eval_is_replayed_and_blamed(fork):
         ("set-namespace:v0.4.1 -- namespace=web", "ConfigMap/old/mine"),
     ],
 )
-def test_protection_holds(fork, function, location):
+def test_replayed_function_respects_protection(fork, function, location):
     mine = config_map("mine\n  namespace: old", k="old")
     fork.edit({"mine.yaml": mine, "other.yaml": mine.replace("mine", "other")})
     record(fork, f"--image {function}")
@@ -227,6 +227,6 @@ def test_trailer_round_trips():
         "-i f -- token=***",
     ],
 )
-def test_invalid_trailer(text):
+def test_invalid_trailer_is_rejected(text):
     with pytest.raises(UsageError):
         parse_invocation(text)

@@ -41,7 +41,7 @@ def test_range_skips_updates(overwritten):
     assert overwritten.read("Kptfile") == kptfile
 
 
-def test_update_alone_is_refused(overwritten):
+def test_replaying_only_an_update_commit_is_refused(overwritten):
     assert "only fetches or updates" in overwritten.run("replay", "HEAD", "--onto", "p").err
 
 

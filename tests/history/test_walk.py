@@ -137,7 +137,7 @@ def test_each_upstream_commit_becomes_a_local_commit(yours: Path, run: Run, cata
     assert package(yours) == walked
 
 
-def test_released_versions_are_longer_steps(yours: Path, run: Run) -> None:
+def test_walk_by_tags_makes_one_step_per_release(yours: Path, run: Run) -> None:
     done = run("update", "shop@v3", "--walk=tags", "--format=json")
     assert done.code == 0, done.err
     steps = json.loads(done.out)["steps"]
@@ -146,7 +146,7 @@ def test_released_versions_are_longer_steps(yours: Path, run: Run) -> None:
 
 
 @pytest.mark.slow
-def test_commits_of_merged_branches_bring_only_what_they_changed(
+def test_merged_upstream_branches_apply_only_their_own_changes(
     yours: Path, run: Run, tmp_path: Path
 ) -> None:
     upstream = tmp_path / "branched"
@@ -215,7 +215,7 @@ def test_walk_stops_at_a_collision(yours: Path, run: Run) -> None:
 
 
 @pytest.mark.slow
-def test_what_was_edited_at_a_stop_belongs_to_the_walk(yours: Path, run: Run) -> None:
+def test_edits_at_a_stop_are_committed_with_the_walk(yours: Path, run: Run) -> None:
     edit(yours, "blue", "red")
     start, before = git(yours, "rev-parse", "HEAD"), package(yours)
     walk = ("update", "shop@v1.1", "--walk", "--on-conflict=fail")
@@ -389,7 +389,7 @@ SETTERS = (
 )
 
 
-def test_functions_reach_what_upstream_adds(tmp_path: Path, run: Run, yours: Path) -> None:
+def test_functions_are_applied_to_upstream_additions(tmp_path: Path, run: Run, yours: Path) -> None:
     upstream = tmp_path / "rendered"
     git(tmp_path, "init", "-q", "-b", "main", str(upstream))
     (upstream / "shop").mkdir()

@@ -104,7 +104,7 @@ def moved_file(config: Monorepo, run: Run) -> None:
 
 @pytest.mark.parametrize("history", [update, squashed, renamed_folder, merged, rebased, moved_file])
 @pytest.mark.slow
-def test_upstream_and_local_sources(
+def test_blame_distinguishes_upstream_and_local_sources(
     fetched: Monorepo, run: Run, history: Callable[[Monorepo, Run], None]
 ) -> None:
     history(fetched, run)
@@ -115,7 +115,7 @@ def test_upstream_and_local_sources(
     assert found["owner"] == owner
 
 
-def test_two_updates_in_one_commit(fetched: Monorepo, up: Monorepo, run: Run) -> None:
+def test_blame_handles_two_updates_in_one_commit(fetched: Monorepo, up: Monorepo, run: Run) -> None:
     """What the first one brought came with the last one, as far as the history knows."""
     update(fetched, run, "a")
     edit(up, "replicas: 4", "replicas: 4\n  paused: true", "Pause")
@@ -127,7 +127,7 @@ def test_two_updates_in_one_commit(fetched: Monorepo, up: Monorepo, run: Run) ->
     assert found["owner"] == ("local", "Own it", "")
 
 
-def test_a_package_that_was_copied_in(fetched: Monorepo, run: Run, work: Path) -> None:
+def test_blame_handles_a_copied_package(fetched: Monorepo, run: Run, work: Path) -> None:
     other = Monorepo(work / "other")
     for file in (fetched.path / "web").iterdir():
         (other.path / "web").mkdir(exist_ok=True)
@@ -151,7 +151,7 @@ def test_a_shallow_clone_says_where_its_history_ends(
     assert f"note: the history of this clone ends at {oldest}" in out
 
 
-def test_uncommitted_and_derived_values(fetched: Monorepo, run: Run) -> None:
+def test_blame_marks_uncommitted_and_derived_values(fetched: Monorepo, run: Run) -> None:
     edit(fetched, "owner: us", "owner: fn", "Update labels by kpt fn render")
     file = fetched.path / "web" / "app.yaml"
     file.write_text(file.read_text().replace("replicas: 3", "replicas: 7"))
@@ -161,7 +161,9 @@ def test_uncommitted_and_derived_values(fetched: Monorepo, run: Run) -> None:
     assert found[REPLICAS] == found["a"] == ("uncommitted", "", "")
 
 
-def test_upstream_values_with_local_setters(config: Monorepo, up: Monorepo, run: Run) -> None:
+def test_blame_attributes_upstream_values_with_local_setters(
+    config: Monorepo, up: Monorepo, run: Run
+) -> None:
     function = "{image: x/apply-setters:v1, configMap: {env: prod}}"
     kptfile = f"apiVersion: kpt.dev/v1\nkind: Kptfile\npipeline:\n  mutators:\n    - {function}\n"
     volume = "apiVersion: v1\nkind: Volume\nname: prod # kpt-set: ${env}\nemptyDir: {}\n"
@@ -189,7 +191,7 @@ def test_unavailable_upstream_is_reported(
     assert "note: upstream's v1.0.0 can no longer be fetched" in outcome.out
 
 
-def test_deep_names_upstreams_own_commit(fetched: Monorepo, up: Monorepo, run: Run) -> None:
+def test_deep_blame_names_the_upstream_commit(fetched: Monorepo, up: Monorepo, run: Run) -> None:
     update(fetched, run)
     out = run("blame", fetched.path / "web", f"*:{REPLICAS}", "--deep").out
     theirs = up.git("rev-parse", "--short=7", "v1.1.0")
@@ -197,7 +199,7 @@ def test_deep_names_upstreams_own_commit(fetched: Monorepo, up: Monorepo, run: R
     assert out.endswith(f"\nUpstream's commits\n  {theirs}  2026-03-01  Ada  Scale up\n")
 
 
-def test_unknown_name(fetched: Monorepo, run: Run) -> None:
+def test_unknown_resource_or_field_gets_a_suggestion(fetched: Monorepo, run: Run) -> None:
     outcome = run("blame", fetched.path / "web", "apps/Deployment/wep")
     assert outcome.code == 3
     assert "error[nothing-there]" in outcome.err
@@ -206,7 +208,7 @@ def test_unknown_name(fetched: Monorepo, run: Run) -> None:
     assert "did you mean 'spec.replicas'?" in outcome.err
 
 
-def test_inside_of_the_package_a_resource_is_enough(
+def test_package_argument_is_optional_inside_the_package(
     fetched: Monorepo, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(fetched.path / "web")
@@ -214,7 +216,7 @@ def test_inside_of_the_package_a_resource_is_enough(
         assert f"{REPLICAS}: 3" in run("blame", *words).out
 
 
-def test_outside_of_a_repository(up: Monorepo, run: Run, work: Path) -> None:
+def test_blame_outside_a_repository_is_an_error(up: Monorepo, run: Run, work: Path) -> None:
     assert run("get", up.address("web", "v1.0.0"), work / "web").code == 0
     assert "error[not-a-repository]" in run("blame", work / "web").err
 
@@ -248,7 +250,7 @@ def test_cached_output_depends_on_the_files(fetched: Monorepo, run: Run) -> None
     assert blame(run, package)["owner"] == ("local", "Change hands", "")
 
 
-def test_a_verbose_report_names_who_set_what_is_kept(fetched: Monorepo, run: Run) -> None:
+def test_verbose_report_names_the_author_of_kept_values(fetched: Monorepo, run: Run) -> None:
     who = f'({fetched.git("rev-parse", "--short=7", "HEAD")}, "Own it")'
     arguments = ("update", f"{fetched.path / 'web'}@v1.1.0", "--dry-run")
     assert who in run(*arguments, "-v").out
@@ -289,7 +291,9 @@ def test_diff_and_status_name_who_changed_a_value(fetched: Monorepo, run: Run) -
     assert f"~ {REPLICAS}: 3 → 4\n" in found and "1 difference in 1 resource." in found
 
 
-def test_diff_names_who_gave_an_item_another_key(config: Monorepo, up: Monorepo, run: Run) -> None:
+def test_diff_names_who_changed_the_key_of_an_item(
+    config: Monorepo, up: Monorepo, run: Run
+) -> None:
     """The port of a service is what it is known by; later changes of it have their own commit."""
     head = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec:\n  ports:\n"
     ports = (
@@ -310,7 +314,7 @@ def test_diff_names_who_gave_an_item_another_key(config: Monorepo, up: Monorepo,
     ]
 
 
-def test_files_that_were_changed_here_and_by_whom(fetched: Monorepo, run: Run) -> None:
+def test_blame_lists_locally_changed_files_and_their_authors(fetched: Monorepo, run: Run) -> None:
     """A file as upstream has it is not told of, whoever changed it in between."""
     package = fetched.path / "web"
     edit(fetched, "owner: us", "owner: you", "Change hands")
@@ -345,7 +349,9 @@ def test_updates_are_not_local_changes(
     assert [line.split("  ")[-1] for line in out.splitlines()[4:]] == ["Own it"]
 
 
-def test_a_file_that_was_edited_before_the_fetch_was_committed(fetched: Monorepo, run: Run) -> None:
+def test_blame_detects_an_edit_made_before_the_fetch_was_committed(
+    fetched: Monorepo, run: Run
+) -> None:
     fetched.git("reset", "--soft", "HEAD~2")
     fetched.git("commit", "-q", "-m", "Get web")
     assert run("blame", fetched.path / "web").out.endswith("  Ada  Get web\n")

@@ -26,7 +26,7 @@ def web(up: Monorepo, work: Path, run: Run) -> Path:
     return root
 
 
-def test_local_is_the_default(web: Path, run: Run) -> None:
+def test_local_diff_is_the_default(web: Path, run: Run) -> None:
     outcome = run("diff", "web")
     assert outcome.code == 0
     assert outcome.out.splitlines()[2:] == [
@@ -40,7 +40,7 @@ def test_local_is_the_default(web: Path, run: Run) -> None:
     ]
 
 
-def test_only_who_made_a_change_is_named(web: Path, run: Run, tmp_path: Path) -> None:
+def test_diff_names_an_author_only_if_known(web: Path, run: Run, tmp_path: Path) -> None:
     here, clone = Monorepo(tmp_path / "here"), tmp_path / "clone"
     app = (web / "app.yaml").read_text()
     files = {"web/Kptfile": (web / "Kptfile").read_text(), "web/app.yaml": app}
@@ -65,11 +65,13 @@ def test_only_who_made_a_change_is_named(web: Path, run: Run, tmp_path: Path) ->
         (("web@v1.1.0", "--diff-type=3way"), "changed on both sides (1)"),
     ],
 )
-def test_types(web: Path, run: Run, arguments: tuple[str, ...], expected: str) -> None:
+def test_diff_type_selects_the_compared_versions(
+    web: Path, run: Run, arguments: tuple[str, ...], expected: str
+) -> None:
     assert expected in run("diff", *arguments).out
 
 
-def test_three_ways_show_all_three_values(web: Path, run: Run) -> None:
+def test_three_way_diff_shows_all_three_values(web: Path, run: Run) -> None:
     data = json.loads(run("diff", "web@v1.1.0", "--diff-type=3way", "--format=json").out)
     (row,) = [d for d in data["differences"] if d["path"] == "spec.replicas"]
     assert (row["original"], row["upstream"], row["local"]) == (3, 4, 5)
@@ -78,7 +80,7 @@ def test_three_ways_show_all_three_values(web: Path, run: Run) -> None:
     assert note["changedBy"] == ["local"] and note["absent"] == ["original", "upstream"]
 
 
-def test_markdown_has_what_both_sides_changed_first(web: Path, run: Run) -> None:
+def test_markdown_lists_changes_of_both_sides_first(web: Path, run: Run) -> None:
     out = run("diff", "web@v1.1.0", "--diff-type=3way", "--format=markdown").out
     parts = [part.splitlines() for part in out.split("\n### ")]
     assert [part[0] for part in parts[1:]] == ["⚠ 1 change on both sides", "Upstream", "Local"]
@@ -92,7 +94,7 @@ def test_no_format_shows_a_secret(web: Path, run: Run, form: str) -> None:
     assert "app" in out and "bmV3" not in out and "b2xk" not in out
 
 
-def test_patches_bring_a_fresh_copy_to_the_local_values(
+def test_patches_reproduce_the_local_values_on_a_fresh_copy(
     web: Path, up: Monorepo, run: Run, tmp_path: Path
 ) -> None:
     kptfile = web / "Kptfile"
@@ -170,7 +172,7 @@ def test_git_applies_a_unified_diff(up: Monorepo, work: Path, run: Run, how: str
     assert "namespace: mine" in file.read_text() and "site: b" in kptfile_here.read_text()
 
 
-def test_exit_codes(web: Path, run: Run) -> None:
+def test_exit_code_option_signals_differences(web: Path, run: Run) -> None:
     assert run("diff", "web", "--exit-code").code == 1
     assert run("diff", "web", "--diff-type=remote", "--exit-code").code == 0
     assert run("diff", "web", "--format=diff", "--exit-code").code == 1
@@ -191,7 +193,9 @@ def test_exit_codes(web: Path, run: Run) -> None:
         (("unlocked",), 3, "lock-missing"),
     ],
 )
-def test_errors(web: Path, run: Run, arguments: tuple[str, ...], code: int, error: str) -> None:
+def test_invalid_arguments_give_specific_errors(
+    web: Path, run: Run, arguments: tuple[str, ...], code: int, error: str
+) -> None:
     head = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata: {name: x}\n"
     follows = "upstream: {type: git, git: {repo: /r, directory: /, ref: v1}}\n"
     for name, text in (("plain", head), ("unlocked", head + follows)):
@@ -213,7 +217,9 @@ def tool(folder: Path) -> Path:
     return path
 
 
-def test_a_tool_gets_the_versions_in_kpts_order(web: Path, run: Run, tmp_path: Path) -> None:
+def test_diff_tool_gets_the_versions_in_the_same_order_as_in_kpt(
+    web: Path, run: Run, tmp_path: Path
+) -> None:
     program = tool(tmp_path)
     run_tool = ("web@v1.1.0", "--diff-tool", program, "--diff-tool-opts", "-x 'a b'")
     heads = {
@@ -232,7 +238,7 @@ def test_a_tool_gets_the_versions_in_kpts_order(web: Path, run: Run, tmp_path: P
     }
 
 
-def test_a_tool_from_kpts_variables(
+def test_kpt_environment_variables_select_the_diff_tool(
     web: Path, run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("KPT_EXTERNAL_DIFF", str(tool(tmp_path)))
@@ -263,7 +269,7 @@ def test_a_subpackage_with_its_own_upstream_is_left_out(web: Path, up: Monorepo,
     assert "inner/app.yaml" not in outcome.out
 
 
-def test_tool_is_not_executable(web: Path, run: Run, tmp_path: Path) -> None:
+def test_non_executable_diff_tool_is_an_error(web: Path, run: Run, tmp_path: Path) -> None:
     program = tmp_path / "broken"
     program.write_bytes(b"\x7fELF")
     program.chmod(0o755)
@@ -299,7 +305,7 @@ def test_a_package_fetched_by_kpt_has_no_differences(up: Monorepo, work: Path, r
 
 
 @needs_kpt
-def test_the_same_places_as_kpts_diff(up: Monorepo, work: Path, run: Run) -> None:
+def test_diff_finds_the_same_changes_as_kpt(up: Monorepo, work: Path, run: Run) -> None:
     kpt("pkg", "get", f"{up.path}.git/web@v1.0.0", "web", cwd=work)
     app = work / "web/app.yaml"
     app.write_text(app.read_text().replace("replicas: 3", "replicas: 5"))

@@ -33,7 +33,7 @@ def web(up: Monorepo, work: Path, run: Run) -> Path:
         ("web@~1.1", ["Scale up"]),
     ],
 )
-def test_commits_of_the_directory_newest_first(
+def test_log_lists_commits_of_the_directory_newest_first(
     web: Path, run: Run, target: str, subjects: list[str]
 ) -> None:
     data = json.loads(run("log", target, "--format=json").out)
@@ -41,7 +41,7 @@ def test_commits_of_the_directory_newest_first(
     assert data["backward"] is False
 
 
-def test_oneline(web: Path, up: Monorepo, run: Run) -> None:
+def test_oneline_prints_one_line_per_commit(web: Path, up: Monorepo, run: Run) -> None:
     head = up.git("rev-parse", "v1.1.0")
     assert run("log", "web@v1.1.0", "--oneline").out == (
         f"web v1.0.0..v1.1.0: 1 commit\n{head[:7]} 2026-03-01 Scale up\n"
@@ -51,7 +51,7 @@ def test_oneline(web: Path, up: Monorepo, run: Run) -> None:
 @pytest.mark.parametrize(
     "options", [(), ("--oneline",), ("--format=markdown",), ("--format=json",)]
 )
-def test_nothing_of_upstream_reaches_the_terminal_raw(
+def test_upstream_control_characters_are_escaped(
     web: Path, run: Run, options: tuple[str, ...]
 ) -> None:
     out = run("log", "web", *options).out
@@ -60,7 +60,7 @@ def test_nothing_of_upstream_reaches_the_terminal_raw(
         assert "\\*subject\\*" in out
 
 
-def test_a_ref_that_lies_before_the_fetch(web: Path, up: Monorepo, run: Run) -> None:
+def test_log_accepts_a_ref_older_than_the_lock(web: Path, up: Monorepo, run: Run) -> None:
     assert run("update", "web@v1.2.0").code == 0
     outcome = run("log", "web@v1.1.0")
     assert outcome.out.startswith(
@@ -69,6 +69,6 @@ def test_a_ref_that_lies_before_the_fetch(web: Path, up: Monorepo, run: Run) -> 
     assert run("log", "web").out == "web v1.2.0..v1.2.0: no commits\n"
 
 
-def test_an_unknown_ref(web: Path, run: Run) -> None:
+def test_unknown_ref_is_an_error(web: Path, run: Run) -> None:
     outcome = run("log", "web@v7")
     assert outcome.code == 3 and "error[ref-unknown]" in outcome.err

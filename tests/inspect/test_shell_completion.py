@@ -42,7 +42,7 @@ def offered(*words: str, imports: bool = False) -> list[str]:
 
 
 @pytest.mark.parametrize("command", ["diff", "status", "log", "tree", "update", "plan", "undo"])
-def test_packages(web: Path, command: str) -> None:
+def test_completion_offers_packages(web: Path, command: str) -> None:
     assert offered(command, "w") == ["web"]
     assert offered(command, "./apps/") == ["./apps/db"]
 
@@ -66,7 +66,7 @@ def test_refs_come_from_the_cache_newest_first(
     assert offered("diff", "apps/db@") == offered("diff", "none@") == []
 
 
-def test_little_is_imported(web: Path) -> None:
+def test_completion_imports_few_modules(web: Path) -> None:
     imported = set(offered("diff", "web@", imports=True))
     assert "pkgupdate.cli.completion" in imported
     assert imported.isdisjoint({"git", "rich", "ruamel.yaml", "pkgupdate.merge.walk"})

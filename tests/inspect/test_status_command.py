@@ -23,7 +23,7 @@ def web(up: Monorepo, work: Path, run: Run) -> Path:
     return work / "web"
 
 
-def test_status_of_a_changed_package_that_is_behind(web: Path, run: Run) -> None:
+def test_status_shows_local_changes_and_newer_versions(web: Path, run: Run) -> None:
     app = web / "app.yaml"
     app.write_text(app.read_text().replace("app:1", "app:2").replace("b2xk", "bmV3"))
     outcome = run("status")
@@ -37,7 +37,7 @@ def test_status_of_a_changed_package_that_is_behind(web: Path, run: Run) -> None
     assert "bmV3" not in verbose and "b2xk" not in run("status", "--format=json").out
 
 
-def test_a_kptfile_that_the_fetch_made_is_no_change(tmp_path: Path, work: Path, run: Run) -> None:
+def test_kptfile_created_by_get_is_not_a_change(tmp_path: Path, work: Path, run: Run) -> None:
     plain = Monorepo(tmp_path / "plain")
     plain.commit({"pkg/app.yaml": APP})
     assert run("get", plain.address("pkg", "main"), "pkg").code == 0
@@ -48,7 +48,7 @@ def test_a_kptfile_that_the_fetch_made_is_no_change(tmp_path: Path, work: Path, 
     assert "pipeline" in run("diff", "pkg").out
 
 
-def test_json(web: Path, run: Run) -> None:
+def test_status_json_has_lock_and_newest_version(web: Path, run: Run) -> None:
     found = packages(run("status", "--format", "json"))["web"]
     assert found["lock"]["ref"] == found["ref"] == "v1.0.0"
     assert found["newest"]["ref"] == "v1.1.0" and found["newest"]["kind"] == "tag"
@@ -57,7 +57,7 @@ def test_json(web: Path, run: Run) -> None:
     assert (found["state"], found["error"]) == ("settled", None)
 
 
-def test_markdown(web: Path, run: Run) -> None:
+def test_status_markdown_is_a_table(web: Path, run: Run) -> None:
     head = "| package | ref | commit | newest | behind |"
     first, _, row = run("outdated", "--format=markdown").out.splitlines()
     assert first == head and row.startswith("| `web` | v1.0.0 | ")
@@ -66,14 +66,14 @@ def test_markdown(web: Path, run: Run) -> None:
     assert out.startswith("> **Warning:** web: error\\[kptfile-broken\\]")
 
 
-def test_outdated(web: Path, run: Run) -> None:
+def test_outdated_lists_only_packages_that_are_behind(web: Path, run: Run) -> None:
     assert run("outdated").out == "Update web v1.0.0 → v1.1.0 (1 commit)\n"
     assert set(packages(run("outdated", "--format=json"))) == {"web"}
     assert run("update", "web@v1.1.0").code == 0
     assert run("outdated").out == "Everything is up to date.\n"
 
 
-def test_exit_codes(web: Path, run: Run) -> None:
+def test_exit_code_option_signals_outdated_packages(web: Path, run: Run) -> None:
     assert run("status").code == run("outdated").code == 0
     assert run("status", "--exit-code").code == run("outdated", "--exit-code").code == 1
     assert run("update", "web@v1.1.0").code == 0
@@ -83,7 +83,7 @@ def test_exit_codes(web: Path, run: Run) -> None:
     assert run("outdated", "--exit-code").code == 0
 
 
-def test_one_trip_for_five_packages_of_one_repository(tmp_path: Path, work: Path, run: Run) -> None:
+def test_packages_of_one_repository_share_one_request(tmp_path: Path, work: Path, run: Run) -> None:
     up = Monorepo(tmp_path / "many")
     names = [f"p{n}" for n in range(5)]
     up.commit({f"{n}/Kptfile": kptfile(n) for n in names} | {f"{n}/app.yaml": APP for n in names})
@@ -136,7 +136,7 @@ NEWEST = [
     ("tags", "ref", "options", "expected"), [row[1:] for row in NEWEST], ids=[r[0] for r in NEWEST]
 )
 @pytest.mark.slow
-def test_newest(
+def test_status_finds_the_newest_version(
     tags: list[str],
     ref: str,
     options: tuple[str, ...],
@@ -173,7 +173,7 @@ def test_a_branch_is_behind_by_the_commits_of_its_directory(
     assert f"→ main ({head[:7]}) (1 commit)" in run("outdated").out
 
 
-def test_a_package_that_was_pointed_at_another_repository(
+def test_status_handles_a_changed_upstream_repository(
     web: Path, up: Monorepo, run: Run, tmp_path: Path
 ) -> None:
     other = Monorepo(tmp_path / "other")
@@ -186,7 +186,7 @@ def test_a_package_that_was_pointed_at_another_repository(
     assert found["commitsBehind"] is None and found["localChanges"]["paths"] == 0
 
 
-def test_a_tag_goes_before_a_branch_of_that_name(web: Path, up: Monorepo, run: Run) -> None:
+def test_tag_wins_over_a_branch_of_the_same_name(web: Path, up: Monorepo, run: Run) -> None:
     up.git("branch", "v1.0.0")
     assert packages(run("status", "--format=json"))["web"]["newest"]["ref"] == "v1.1.0"
 
@@ -216,7 +216,7 @@ def test_offline_works_from_the_cache(web: Path, up: Monorepo, run: Run, tmp_pat
     assert "error[offline-miss]" in outcome.out
 
 
-def test_what_cannot_be_reached_has_an_error_of_its_own(
+def test_unreachable_upstream_gets_its_own_error(
     web: Path, up: Monorepo, run: Run, tmp_path: Path
 ) -> None:
     other = Monorepo(tmp_path / "other")
@@ -242,7 +242,7 @@ def test_what_cannot_be_reached_has_an_error_of_its_own(
     assert "db: error[repo-unreachable]" in run("outdated").out
 
 
-def test_a_commit_that_is_gone_is_an_error_of_its_package_alone(
+def test_missing_commit_fails_only_its_package(
     web: Path, up: Monorepo, run: Run, tmp_path: Path
 ) -> None:
     assert run("get", up.address("web", "v1.0.0"), "two").code == 0
@@ -321,6 +321,6 @@ def test_a_broken_kptfile_hides_no_other_package(
     assert f"error[{error}]" in outcome.out and "1 commit" in outcome.out
 
 
-def test_no_package(work: Path, run: Run) -> None:
+def test_missing_package_is_an_error(work: Path, run: Run) -> None:
     assert "error[kptfile-missing]" in run("status").err
     assert "error[package-missing]" in run("status", "nowhere").err

@@ -143,7 +143,7 @@ def _tree(files: dict[str, str]) -> MemoryTree:
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
-def test_differences(case: Case) -> None:
+def test_differences_are_found_by_file_resource_and_path(case: Case) -> None:
     found = differences(_tree(case.before), _tree(case.after))
     shown = [
         f"{d.change} {d.place.file} {d.place.resource} {format_path(d.place.path)}" for d in found
@@ -163,7 +163,7 @@ def test_a_changed_mode_is_a_difference() -> None:
     assert found == [("a.yaml", "file", "exec"), ("run.sh", "file", "exec")]
 
 
-def test_extent_counts_each_place_once() -> None:
+def test_extent_counts_each_location_once() -> None:
     before = _tree({"a.yaml": CM.format("a"), "n.txt": "n"})
     after = _tree({"a.yaml": CM.format("a").replace("one", "1").replace("two", "2"), "n.txt": "m"})
     assert extent(differences(before, after)) == (1, 1, 3)
@@ -179,7 +179,7 @@ def test_file_changes_are_exact_and_in_order() -> None:
 SECRET = "apiVersion: v1\nkind: Secret\nmetadata: {name: s}\ndata: {token: %s}\n"
 
 
-def test_patches_are_of_the_kind_that_fits() -> None:
+def test_patch_type_matches_the_resource() -> None:
     custom = "apiVersion: example.com/v1\nkind: Thing\nmetadata: {name: t}\nspec: {a: 1, b: 2}\n"
     before = _tree({"d.yaml": LISTS, "t.yaml": custom, "gone.yaml": CM.format("gone")})
     after = _tree(

@@ -61,7 +61,7 @@ CATALOGUES = {
 
 @pytest.mark.parametrize("name", CATALOGUES)
 @pytest.mark.slow
-def test_every_command_knows_the_newest_of_the_family(
+def test_every_command_finds_the_newest_tag_of_the_family(
     up: Catalogue, work: Path, run: Run, name: str
 ) -> None:
     tags, ref, newest = CATALOGUES[name]
@@ -91,7 +91,7 @@ def test_every_command_knows_the_newest_of_the_family(
         (["db@2.0.0", "v3"], "v3"),
     ],
 )
-def test_the_latest_of_a_package_that_is_new_here(
+def test_get_resolves_latest_for_a_new_package(
     up: Catalogue, work: Path, run: Run, tags: list[str], newest: str
 ) -> None:
     for tag in tags:
@@ -119,7 +119,7 @@ def test_a_tag_that_moves_is_followed(up: Catalogue, work: Path, run: Run) -> No
     assert fetched(work / "web") == ("v1", "v1", "v1.5")
 
 
-def test_the_latest_is_no_tag_that_moves(up: Catalogue, work: Path, run: Run) -> None:
+def test_latest_ignores_floating_tags(up: Catalogue, work: Path, run: Run) -> None:
     up.release("v1", "v1.4.0")
     up.release("v2", "v2.0.1")
     assert run("get", up.address("apps/web", "v1"), "web").code == 0
@@ -128,7 +128,9 @@ def test_the_latest_is_no_tag_that_moves(up: Catalogue, work: Path, run: Run) ->
 
 
 @pytest.mark.parametrize("ref", ["R21", "1.2.3.4", "v1.2.3_1"])
-def test_forms_that_are_not_understood(up: Catalogue, work: Path, run: Run, ref: str) -> None:
+def test_unrecognised_tag_format_has_no_latest_version(
+    up: Catalogue, work: Path, run: Run, ref: str
+) -> None:
     up.release(ref)
     assert run("get", up.address("apps/web", ref), "web").code == 0
     up.release("v9")
@@ -159,7 +161,7 @@ def test_unversioned_tag_has_no_newest_version(up: Catalogue, work: Path, run: R
         assert "at release_one; this tag format is not recognized" in outcome.out
 
 
-def test_of_equal_versions_the_newer_commit(up: Catalogue, work: Path, run: Run) -> None:
+def test_newer_commit_wins_between_equal_versions(up: Catalogue, work: Path, run: Run) -> None:
     up.release("v1.2.0+b9", day=1)
     up.release("v1.2.0+b10", day=3)
     up.release("v1.2.0+b8", day=2)  # by a clock that is slow
@@ -172,7 +174,7 @@ def test_of_equal_versions_the_newer_commit(up: Catalogue, work: Path, run: Run)
     assert fetched(work / "web")[0] == "v1.2.0+b8"
 
 
-def test_a_branch_goes_on_whatever_its_dates_say(up: Catalogue, work: Path, run: Run) -> None:
+def test_branch_is_followed_regardless_of_commit_dates(up: Catalogue, work: Path, run: Run) -> None:
     up.release("v1.0.0", day=9)
     assert run("get", up.address("apps/web", "main"), "web").code == 0
     up.release("next", day=8)
@@ -182,7 +184,7 @@ def test_a_branch_goes_on_whatever_its_dates_say(up: Catalogue, work: Path, run:
 
 
 @pytest.mark.parametrize("ref", ["main", "COMMIT", "v2.0.0-rc.1"])
-def test_latest_never_goes_back(up: Catalogue, work: Path, run: Run, ref: str) -> None:
+def test_latest_never_downgrades(up: Catalogue, work: Path, run: Run, ref: str) -> None:
     up.release("v1.0.0")
     commit = up.release("v2.0.0-rc.1")
     ref = ref.replace("COMMIT", commit)
@@ -198,9 +200,7 @@ def test_latest_never_goes_back(up: Catalogue, work: Path, run: Run, ref: str) -
         assert "v1.0.0 is the highest version, but is older than" in outcome.out
 
 
-def test_the_latest_is_not_older_than_a_tag_that_moved_on(
-    up: Catalogue, work: Path, run: Run
-) -> None:
+def test_latest_does_not_downgrade_from_a_floating_tag(up: Catalogue, work: Path, run: Run) -> None:
     up.release("v1.1.0")
     up.release("v1")  # ahead of the release that is to follow
     assert run("get", up.address("apps/web", "v1"), "web").code == 0
@@ -233,7 +233,7 @@ def test_downgrade_is_reported(up: Catalogue, work: Path, run: Run, ref: str) ->
     assert forward.code == 0 and "downgrades" not in forward.out
 
 
-def test_another_numbering_does_not_go_back(up: Catalogue, work: Path, run: Run) -> None:
+def test_different_version_scheme_is_not_a_downgrade(up: Catalogue, work: Path, run: Run) -> None:
     up.release("26.03")
     up.release("v1.2.0")
     assert run("get", up.address("apps/web", "26.03"), "web").code == 0
@@ -268,7 +268,7 @@ def test_downgrade_is_reported_with_an_empty_cache(
     assert outcome.code == 0 and "downgrades" not in outcome.out
 
 
-def test_going_back_from_a_tag_that_moved_on(up: Catalogue, work: Path, run: Run) -> None:
+def test_downgrade_from_a_floating_tag_is_detected(up: Catalogue, work: Path, run: Run) -> None:
     up.release("v1.2.0")
     up.release("v1", "v1.4.0")
     assert run("get", up.address("apps/web", "v1"), "web").code == 0
@@ -276,7 +276,7 @@ def test_going_back_from_a_tag_that_moved_on(up: Catalogue, work: Path, run: Run
     assert "downgrades" not in run("update", "web@v1").out
 
 
-def test_refs_with_an_at_sign(up: Catalogue, work: Path, run: Run) -> None:
+def test_refs_may_contain_an_at_sign(up: Catalogue, work: Path, run: Run) -> None:
     up.release("web@1.0.0")
     up.release("web@1.1.0")
     assert run("get", up.address("apps/web", "web@1.0.0"), "web").code == 0

@@ -62,7 +62,7 @@ def as_kpt_names(text: str) -> list[str]:
 
 @needs_kpt
 @pytest.mark.parametrize("folder", ["top", "top/sub", "top/deep", "top/empty"])
-def test_the_same_tree_as_kpt(top: Path, run: Run, folder: str) -> None:
+def test_tree_matches_kpt(top: Path, run: Run, folder: str) -> None:
     ours = run("tree", folder)
     theirs = kpt("pkg", "tree", folder, cwd=top.parent)
     if folder == "top/empty":  # kpt prints nothing at all
@@ -92,7 +92,7 @@ def test_links_are_not_followed(top: Path, run: Run) -> None:
     assert "outside" not in run("tree", "top").out
 
 
-def test_tree_as_json(top: Path, run: Run) -> None:
+def test_tree_prints_json(top: Path, run: Run) -> None:
     data = json.loads(run("tree", "top", "--format=json").out)
     assert data["package"] and data["path"] == "top"
     assert {"file": "b.yaml", "group": "", "kind": "ConfigMap", "namespace": "", "name": "b"} in (
@@ -101,7 +101,7 @@ def test_tree_as_json(top: Path, run: Run) -> None:
     assert [d["path"] for d in data["directories"] if d["package"]] == ["far/away", "sub"]
 
 
-def test_tree_of_nothing(work: Path, run: Run) -> None:
+def test_tree_of_a_missing_folder_is_an_error(work: Path, run: Run) -> None:
     outcome = run("tree", "nowhere")
     assert outcome.code == 3 and "error[package-missing]" in outcome.err
 
@@ -115,7 +115,7 @@ def test_tree_of_nothing(work: Path, run: Run) -> None:
         ("--description", "ä 'quoted' \"text\"", "--keywords", "true", "--keywords", "1.0"),
     ],
 )
-def test_init_writes_what_kpt_does(work: Path, run: Run, options: tuple[str, ...]) -> None:
+def test_init_writes_the_same_files_as_kpt(work: Path, run: Run, options: tuple[str, ...]) -> None:
     for parent in ("ours", "theirs"):
         (work / parent / "pkg").mkdir(parents=True)
     kpt("pkg", "init", "pkg", *options, cwd=work / "theirs")
@@ -148,7 +148,7 @@ def test_init_makes_the_folder_and_never_overwrites(work: Path, run: Run) -> Non
     assert (work / "pkg/Kptfile").read_text() == "mine\n" and not outside.exists()
 
 
-def test_init_below_a_missing_folder(work: Path, run: Run) -> None:
+def test_init_below_a_missing_folder_is_an_error(work: Path, run: Run) -> None:
     outcome = run("init", "a/b")
     assert outcome.code == 3 and "error[init-failed]" in outcome.err
     assert list(work.iterdir()) == []

@@ -53,7 +53,7 @@ def expected(up: Monorepo, tag: str) -> tuple[str, str, str, str]:
 
 
 @pytest.mark.parametrize(("constraint", "tag", "options"), CASES)
-def test_get(
+def test_get_resolves_a_version_constraint(
     tagged: Monorepo,
     work: Path,
     run: Run,
@@ -67,7 +67,7 @@ def test_get(
 
 
 @pytest.mark.parametrize(("constraint", "tag", "options"), CASES)
-def test_update(
+def test_update_resolves_a_version_constraint(
     tagged: Monorepo,
     work: Path,
     run: Run,
@@ -84,7 +84,7 @@ def test_update(
 @pytest.mark.parametrize(
     ("constraint", "error"), [("^7", "version-unknown"), (">=1,<<2", "bad-constraint")]
 )
-def test_unsatisfiable_constraint(
+def test_unsatisfiable_constraint_is_an_error(
     tagged: Monorepo, work: Path, run: Run, constraint: str, error: str
 ) -> None:
     assert run("get", tagged.address("web", "v1.0.0"), "web").code == 0

@@ -157,7 +157,7 @@ def bench(
 few_alike = pytest.mark.parametrize("bench", [3], indirect=True, ids=["few-alike"])
 
 
-def test_the_package_has_40_files_and_both_states_are_as_meant(bench: Bench) -> None:
+def test_fixture_has_40_files_and_the_expected_states(bench: Bench) -> None:
     files = [p for p in bench.pristine.rglob("*") if not p.is_dir() or p.is_symlink()]
     assert len(files) == 40
     assert oct(bench.after["secret.yaml"][0]) == oct(0o100600)
@@ -169,7 +169,9 @@ def test_the_package_has_40_files_and_both_states_are_as_meant(bench: Bench) -> 
 
 
 @pytest.mark.parametrize("half", [False, True], ids=["before-the-call", "half-written"])
-def test_killed_at_every_call(bench: Bench, half: bool, record_property: Recorder) -> None:
+def test_kill_at_any_system_call_leaves_a_consistent_package(
+    bench: Bench, half: bool, record_property: Recorder
+) -> None:
     points = [i for i in states(bench.calls) if not half or bench.calls[i] == "write"]
     outcomes = {"nothing to recover": 0, Recovery.RESTORED: 0, Recovery.FINISHED: 0}
     for point in points:
@@ -192,7 +194,9 @@ def test_killed_at_every_call(bench: Bench, half: bool, record_property: Recorde
     indirect=["bench"],
     ids=["ENOSPC", "EACCES", "EIO"],
 )
-def test_refused_at_every_call(bench: Bench, number: int, record_property: Recorder) -> None:
+def test_error_at_any_system_call_leaves_a_consistent_package(
+    bench: Bench, number: int, record_property: Recorder
+) -> None:
     failed = 0
     for point, name in enumerate(bench.calls):
         bench.renew()
@@ -211,7 +215,9 @@ def test_refused_at_every_call(bench: Bench, number: int, record_property: Recor
 
 
 @few_alike
-def test_disk_stays_full_until_somebody_makes_room(bench: Bench, record_property: Recorder) -> None:
+def test_recovery_succeeds_after_a_full_disk_is_cleared(
+    bench: Bench, record_property: Recorder
+) -> None:
     later = 0
     for point, name in enumerate(bench.calls):
         bench.renew()
@@ -231,7 +237,7 @@ def test_disk_stays_full_until_somebody_makes_room(bench: Bench, record_property
 
 
 @few_alike
-def test_killed_again_while_recovering(bench: Bench, record_property: Recorder) -> None:
+def test_recovery_survives_a_second_kill(bench: Bench, record_property: Recorder) -> None:
     def recovery() -> object:
         return recover(bench.root)
 

@@ -54,14 +54,14 @@ def break_off(root: Path, at: str = "rename", which: int = 2) -> None:
     assert pending(root)
 
 
-def test_content_that_is_not_what_was_to_be_taken_is_not_written(root: Path) -> None:
+def test_content_with_a_wrong_hash_is_not_written(root: Path) -> None:
     wrong = FileState(FileKind.FILE, b"a: 2\n", "0" * 40)
     with pytest.raises(WriteCheckError):
         apply_changes(root, [FileChange("a.yaml", file("a: 1\n"), wrong)])
     assert (root / "a.yaml").read_text() == "a: 1\n"
 
 
-def test_a_file_takes_the_place_of_a_folder(root: Path) -> None:
+def test_file_can_replace_a_folder(root: Path) -> None:
     changes = [FileChange("d/b.yaml", file("b: 1\n"), None), FileChange("d", None, file("d\n"))]
     apply_changes(root, changes)
     assert (root / "d").read_text() == "d\n"
@@ -72,7 +72,7 @@ def test_nothing_to_apply_makes_no_journal(root: Path, tmp_path: Path) -> None:
     assert not (tmp_path / "state").exists()
 
 
-def test_undo_takes_the_last_update_back_once(root: Path) -> None:
+def test_undo_reverts_the_last_update_once(root: Path) -> None:
     before = snapshot(root)
     apply_changes(root, edits())
     assert undo(root) == ["Kptfile", "a.yaml", "d/b.yaml"]
@@ -82,7 +82,7 @@ def test_undo_takes_the_last_update_back_once(root: Path) -> None:
     assert caught.value.code == "nothing-to-undo"
 
 
-def test_undo_leaves_alone_what_is_as_before_already(root: Path) -> None:
+def test_undo_skips_files_that_are_already_restored(root: Path) -> None:
     before = {"a.yaml": (root / "a.yaml").read_text()}
     was = snapshot(root)
     apply_changes(root, edits())
@@ -101,7 +101,7 @@ def test_undo_refuses_when_something_changed_since(root: Path) -> None:
     assert snapshot(root) == now
 
 
-def test_the_next_update_recovers_by_itself(up: Repo, use: Repo) -> None:
+def test_next_update_recovers_automatically(up: Repo, use: Repo) -> None:
     up.commit({"Kptfile": kptfile("p"), "cm.yaml": config_map("cm", A="1")}, "v1")
     first = git(up.path, "rev-parse", "HEAD")
     up.commit({"cm.yaml": config_map("cm", A="2")}, "v2")
@@ -126,7 +126,7 @@ def test_the_next_update_recovers_by_itself(up: Repo, use: Repo) -> None:
     assert 'A: "2"' in (root / "cm.yaml").read_text()
 
 
-def test_recovery_does_not_overwrite_what_was_edited_since(root: Path) -> None:
+def test_recovery_does_not_overwrite_later_edits(root: Path) -> None:
     break_off(root)
     write_files(root, {"a.yaml": "edited after the crash\n"})
     now = snapshot(root)
@@ -139,7 +139,7 @@ def test_recovery_does_not_overwrite_what_was_edited_since(root: Path) -> None:
     assert (root / "a.yaml").read_text() == "a: 1\n"
 
 
-def test_a_broken_journal_is_said(root: Path) -> None:
+def test_corrupt_journal_is_reported(root: Path) -> None:
     break_off(root)
     journal = state_directory(root) / "pending"
     data = journal.read_bytes()
@@ -198,7 +198,7 @@ def test_mode_and_owner_are_kept(root: Path) -> None:
         assert (status.st_uid, status.st_gid) == (1234, 2345)
 
 
-def test_a_missing_or_new_file_is_a_changed_one(root: Path) -> None:
+def test_missing_or_new_file_counts_as_changed(root: Path) -> None:
     (root / "a.yaml").unlink()
     with pytest.raises(ApplyError) as caught:
         apply_changes(root, edits())
@@ -230,7 +230,7 @@ def test_a_file_saved_while_others_are_replaced_is_kept(
     assert not pending(root)
 
 
-def test_interrupt_puts_the_package_back(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_interrupt_restores_the_package(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     from pkgupdate.journal import system_calls
 
     before = snapshot(root)
@@ -248,7 +248,7 @@ def test_interrupt_puts_the_package_back(root: Path, monkeypatch: pytest.MonkeyP
     assert snapshot(root) == before and not pending(root)
 
 
-def test_interrupted_twice_it_says_how_to_go_on(
+def test_second_interrupt_prints_recovery_instructions(
     root: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     from pkgupdate.journal import system_calls
@@ -270,7 +270,7 @@ def test_interrupted_twice_it_says_how_to_go_on(
     assert snapshot(root) == before
 
 
-def test_state_folder_that_cannot_be_written(
+def test_unwritable_state_folder_is_an_error(
     root: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "not-a-folder").write_text("")
@@ -281,7 +281,7 @@ def test_state_folder_that_cannot_be_written(
     assert caught.value.code == "state-unusable" and snapshot(root) == before
 
 
-def test_second_update_waits_then_says_so(root: Path) -> None:
+def test_concurrent_update_waits_then_reports_the_lock(root: Path) -> None:
     entered, leave = threading.Event(), threading.Event()
 
     def hold() -> None:
@@ -336,13 +336,13 @@ def packages(up: Repo, use: Repo, *names: str) -> list[Path]:
     return [use.path / name for name in names]
 
 
-def test_two_updates_of_one_package_at_once(up: Repo, use: Repo) -> None:
+def test_concurrent_updates_of_one_package_are_serialised(up: Repo, use: Repo) -> None:
     (root,) = packages(up, use, "p")
     assert run_at_once([(root, "v2"), (root, "v2")]) == ["done", "nothing"]
     assert 'A: "2"' in (root / "cm.yaml").read_text()
 
 
-def test_packages_that_share_a_cache_at_once(up: Repo, use: Repo) -> None:
+def test_concurrent_packages_can_share_a_cache(up: Repo, use: Repo) -> None:
     roots = packages(up, use, "p", "q", "r")
     assert run_at_once([(root, "v2") for root in roots]) == ["done"] * 3
     for root in roots:
@@ -359,7 +359,7 @@ def test_failure_names_the_file(root: Path) -> None:
     assert caught.value.why == "No space left on device"
 
 
-def test_names_that_the_system_refuses(root: Path, tmp_path: Path) -> None:
+def test_overlong_file_name_fails_and_changes_nothing(root: Path, tmp_path: Path) -> None:
     before = snapshot(root)
     with pytest.raises(ApplyError) as caught:
         apply_changes(root, [*edits(), FileChange("x" * 300, None, file("x"))])
@@ -370,7 +370,7 @@ def test_names_that_the_system_refuses(root: Path, tmp_path: Path) -> None:
     assert caught.value.code == "apply-failed"
 
 
-def test_a_lock_says_who_holds_it_and_counts_across_machines(root: Path) -> None:
+def test_lock_names_its_holder_and_works_across_machines(root: Path) -> None:
     here, dead = os.uname().nodename, 2**22 + 1
     with locked(root) as state:
         lock = state / "lock"
@@ -398,7 +398,7 @@ def shared() -> Iterator[Path]:
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can act as another user")
-def test_the_journal_of_another_user_says_whose_it_is(shared: Path) -> None:
+def test_journal_of_another_user_names_its_owner(shared: Path) -> None:
     repository = shared / "repository"
     for name in ("one", "two"):
         (repository / name).mkdir(parents=True)

@@ -61,7 +61,9 @@ def read_tree(root: Path) -> Files:
 
 @settings(deadline=None, max_examples=150)
 @given(before=TREES, after=TREES, where=st.integers(0, 10_000))
-def test_apply_kill_recover_undo(before: Files, after: Files, where: int) -> None:
+def test_random_changes_survive_apply_kill_recover_and_undo(
+    before: Files, after: Files, where: int
+) -> None:
     changes = [
         FileChange(path, before.get(path), after.get(path))
         for path in sorted({*before, *after})

@@ -79,7 +79,7 @@ def test_sections_are_set_in_any_layout(text: str) -> None:
     assert set_upstream(again, follows, lock) == new
 
 
-def test_a_new_section_goes_where_kpt_writes_it_in_its_field_order() -> None:
+def test_new_section_follows_the_field_order_of_kpt() -> None:
     text = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: x\ninfo:\n  description: d\n"
     follows = UpstreamSection("r", "/d", "v1", "resource-merge")
     new = set_upstream(
@@ -128,7 +128,7 @@ def test_broken_kptfiles_say_where_and_why(text: bytes, line: int, why: str) -> 
     assert why in caught.value.why
 
 
-def test_missing_upstream() -> None:
+def test_missing_upstream_section_is_an_error() -> None:
     with pytest.raises(PackageError, match="has no upstream") as caught:
         read_kptfile(b"kind: Kptfile\n").require_upstream()
     assert caught.value.code == "upstream-missing"

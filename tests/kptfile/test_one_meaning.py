@@ -27,18 +27,18 @@ def tree(text: str, path: str = "Kptfile") -> MemoryTree:
 
 
 @pytest.mark.parametrize("section", ["upstream: {}\n", "upstream:\n", "upstream: ~\n", ""])
-def test_a_package_that_names_no_upstream_is_a_dependent_one(section: str) -> None:
+def test_package_without_an_upstream_is_dependent(section: str) -> None:
     assert package_dirs(tree(HEAD + section, "sub/Kptfile")) == {"sub": False}
 
 
-def test_a_name_of_digits_is_a_name() -> None:
+def test_numeric_package_name_is_accepted() -> None:
     assert package_name("sub", tree("metadata:\n  name: 2024\n", "sub/Kptfile")) == "2024"
 
 
 @pytest.mark.parametrize(
     "own", ["  namespace: mine\n", "", "  namespace: mine\n" + sections("v1", "a")]
 )
-def test_what_is_a_packages_own_is_no_change_for_anybody(own: str) -> None:
+def test_package_identity_fields_are_not_local_changes(own: str) -> None:
     original, local = tree(HEAD + TAIL), tree(HEAD.replace("shop", "web") + own + TAIL)
     assert differences(original, local) == []
     assert local_changes(Sides(original, original, local)) == []
@@ -46,7 +46,7 @@ def test_what_is_a_packages_own_is_no_change_for_anybody(own: str) -> None:
     assert texts["original"].read("Kptfile") == texts["local"].read("Kptfile")
 
 
-def test_sections_that_a_branch_added_stand_where_kpt_writes_them() -> None:
+def test_sections_added_by_a_branch_follow_the_field_order_of_kpt() -> None:
     original, theirs = HEAD + TAIL, HEAD + sections("v1", "a") + TAIL
     ours = original.replace("site: x", "site: y")
     merged = merge_file(Sides(original, theirs, ours), "Kptfile", is_ancestor=lambda *_: False)
@@ -54,7 +54,7 @@ def test_sections_that_a_branch_added_stand_where_kpt_writes_them() -> None:
     assert merged.local == theirs.replace("site: x", "site: y")
 
 
-def test_one_repository_may_be_spelled_in_two_ways() -> None:
+def test_equivalent_repository_urls_are_the_same_upstream() -> None:
     original = HEAD + sections("v1", "a")
     theirs = HEAD + sections("v3", "c", "https://example.com/c.git", "w/")
     ours = HEAD + sections("v2", "b")
@@ -62,7 +62,7 @@ def test_one_repository_may_be_spelled_in_two_ways() -> None:
     assert merged.is_clean and merged.local == theirs
 
 
-def test_the_lock_may_spell_the_repository_in_its_own_way() -> None:
+def test_lock_may_use_an_equivalent_repository_url() -> None:
     follows = sections("v1", "a", "https://example.com/c.git", "w/").partition("upstreamLock")[0]
     lock = "upstreamLock" + sections("v1", "a").partition("upstreamLock")[2]
     assert check_package(tree(HEAD + follows + lock)) == []

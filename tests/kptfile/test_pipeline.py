@@ -22,7 +22,7 @@ HEAD = "kind: Kptfile\npipeline:\n  mutators:\n"
         ("odd", ""),
     ],
 )
-def test_short_name(function, name) -> None:
+def test_short_name_comes_from_name_image_or_exec(function, name) -> None:
     assert short_name(function) == name
 
 
@@ -133,7 +133,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_pipeline(name: str) -> None:
+def test_pipeline_merge_gives_the_expected_functions(name: str) -> None:
     original, upstream, local, expected, collisions = CASES[name]
     merged = merge_kptfile(functions(*original), functions(*upstream), functions(*local))
     assert merged.text == functions(*expected)
@@ -160,7 +160,7 @@ NO_KEY = (
 )
 
 
-def test_lost_functions_are_reported_whole() -> None:
+def test_lost_functions_are_reported_in_full() -> None:
     merged = merge_kptfile(*NO_KEY)
     assert [(d.function, d.local) for d in merged.collisions] == [
         ("f", {"image": "f:1", "c": merged.collisions[0].local["c"]}),
@@ -220,7 +220,7 @@ def test_a_protected_function_is_not_lost(path: str) -> None:
     assert merged.text == NO_KEY[2].replace("f:1, c: 1", "f:1, c: 2")
 
 
-def test_local_wins_the_list() -> None:
+def test_local_side_can_win_the_whole_function_list() -> None:
     merged = merge_kptfile(*NO_KEY, on_conflict=OnConflict.LOCAL)
     assert (merged.text, len(merged.collisions)) == (NO_KEY[2], 1)
 
@@ -237,7 +237,7 @@ def test_repeated_functions_that_upstream_only_moved_replace_nothing(added: list
 @pytest.mark.parametrize(
     ("upstream", "expected"), [("k/f:2", "m.io/k/f:2"), ("new.io/x/f:2", "m.io/x/f:2")]
 )
-def test_a_function_from_a_mirror_meets_a_new_version(upstream: str, expected: str) -> None:
+def test_mirrored_function_gets_the_new_upstream_version(upstream: str, expected: str) -> None:
     def version(image: str, value: str) -> str:
         return functions(f"image: {image}, configMap: {{k: {value}}}", "image: k/g:1")
 
@@ -247,7 +247,7 @@ def test_a_function_from_a_mirror_meets_a_new_version(upstream: str, expected: s
     assert merge_kptfile(*sides, kpt_compat=True).collisions
 
 
-def test_align_loses_none() -> None:
+def test_align_strategy_loses_no_function() -> None:
     merged = merge_kptfile(*NO_KEY, pipeline_fallback="align")
     assert merged.text == functions("image: f:1, c: 3", "image: f:1, c: 2", "image: g:1")
     assert not merged.collisions
@@ -301,7 +301,7 @@ IDENTITY = "kind: Kptfile\nmetadata:\n  name: {0}\n  namespace: {0}\n  labels: {
 UPSTREAM = "upstream:\n  git: {{ref: {0}}}\nupstreamLock:\n  git: {{ref: {0}}}\n"
 
 
-def test_root_package_keeps_its_identity_without_a_word() -> None:
+def test_root_package_keeps_its_identity_silently() -> None:
     original, upstream, local = ((IDENTITY + UPSTREAM).format(x, y) for x, y in ("a1", "b2", "c1"))
     merged = merge_kptfile(original, upstream, local)
     assert merged.text == local.replace("l: 1", "l: 2")
@@ -322,7 +322,7 @@ def test_dependent_subpackage_merges_its_name() -> None:
 
 @pytest.mark.parametrize("text", ["pipeline: []", "pipeline: x", "pipeline: {mutators: {a: 1}}"])
 @pytest.mark.parametrize("other", ["pipeline: {mutators: [1, x]}", "pipeline:", "x: 1"])
-def test_odd_shapes_are_values_like_any_other(text: str, other: str) -> None:
+def test_malformed_pipelines_merge_as_ordinary_values(text: str, other: str) -> None:
     texts = [f"kind: Kptfile\n{t}\n" for t in (text, other, "pipeline: {mutators: [{}, []]}")]
     for original in texts:
         for upstream in texts:

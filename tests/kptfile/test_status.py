@@ -41,9 +41,7 @@ def tree(text: str, path: str = "Kptfile") -> MemoryTree:
         (TRUE, PLAIN, FALSE),
     ],
 )
-def test_the_local_one_stays_and_is_not_worth_a_word(
-    original: str, upstream: str, local: str, path: str
-) -> None:
+def test_local_status_is_kept_silently(original: str, upstream: str, local: str, path: str) -> None:
     old, new = KPTFILE.format("old"), KPTFILE.format("new")
     texts = (old + original, new + upstream, old + local)
     merged = merge_package(*({"Kptfile": b"kind: Kptfile", path: t.encode()} for t in texts))
@@ -56,7 +54,7 @@ READY = 'status:\n  conditions:\n    - type: Ready\n      status: "False"\n'
 
 
 @pytest.mark.parametrize("local", [PLAIN, TRUE])
-def test_a_condition_that_upstream_states_arrives(local: str) -> None:
+def test_upstream_condition_is_applied(local: str) -> None:
     old = KPTFILE.format("x")
     merged = merge_package(
         *({"Kptfile": (old + status).encode()} for status in (PLAIN, READY, local))
@@ -66,7 +64,7 @@ def test_a_condition_that_upstream_states_arrives(local: str) -> None:
 
 
 @pytest.mark.parametrize("path", ["Kptfile", "sub/Kptfile"])
-def test_fast_forward_is_not_refused(path: str) -> None:
+def test_status_does_not_block_fast_forward(path: str) -> None:
     original = tree(KPTFILE.format("x"), path)
     assert local_changes(Sides(original, original, tree(KPTFILE.format("x") + TRUE, path))) == []
     assert local_changes(Sides(original, original, tree(KPTFILE.format("y") + TRUE, path))) == [
@@ -83,7 +81,7 @@ def test_a_package_that_was_rendered_is_deleted_with_upstream() -> None:
     assert [(c.path, c.after) for c in merged.changes] == [("sub/Kptfile", None)]
 
 
-def test_it_is_no_difference() -> None:
+def test_status_is_not_a_difference() -> None:
     assert differences(tree(KPTFILE.format("x")), tree(KPTFILE.format("x") + TRUE)) == []
 
 
@@ -97,7 +95,7 @@ def test_it_is_no_difference() -> None:
         (TRUE, PLAIN, FALSE, FALSE),
     ],
 )
-def test_between_branches_it_never_conflicts(
+def test_status_never_conflicts_between_branches(
     original: str, theirs: str, ours: str, result: str
 ) -> None:
     base = KPTFILE.format("x")

@@ -128,7 +128,7 @@ def test_comments_and_layout_of_merged_items_stay(shop: Shop) -> None:
     assert "          # the port\n" in web
 
 
-def test_result_is_that_of_the_command(shop: Shop) -> None:
+def test_function_result_equals_the_command_result(shop: Shop) -> None:
     outcome, _ = call(with_config(listed(shop.root), update_config(ref="v2")))
     expected = shop.copy("by-command")
     program("update", f"{expected}@v2")
@@ -146,7 +146,7 @@ def strip(chunk: str) -> str:
     return "".join(f"{line}\n" for line in kept if line != "  annotations:")
 
 
-def test_own_annotations_and_ids_of_the_pipeline_stay(shop: Shop) -> None:
+def test_orchestrator_annotations_and_ids_are_kept(shop: Shop) -> None:
     text = listed(shop.root).replace(
         "    name: web\n    annotations:\n",
         "    name: web\n    annotations:\n      own: 'yes'\n      config.k8s.io/id: '7'\n"
@@ -160,7 +160,7 @@ def test_own_annotations_and_ids_of_the_pipeline_stay(shop: Shop) -> None:
     assert web["spec"]["replicas"] == 2
 
 
-def test_json_list(shop: Shop) -> None:
+def test_resource_list_may_be_json(shop: Shop) -> None:
     data = yaml.safe_load(with_config(listed(shop.root), update_config(ref="v2")))
     outcome, after = call(json.dumps(data))
     assert not outcome.has_failed
@@ -168,7 +168,7 @@ def test_json_list(shop: Shop) -> None:
     assert after["items"] == expected["items"]
 
 
-def test_packages_that_items_name(shop: Shop) -> None:
+def test_new_items_get_the_package_path_annotation(shop: Shop) -> None:
     def named(path: Path) -> str:
         inside = path.relative_to(shop.root)
         directory = "sub" if inside.parts[0] == "sub" else ""
@@ -187,14 +187,14 @@ def test_packages_that_items_name(shop: Shop) -> None:
     assert notes["internal.config.kubernetes.io/package-path"] == "/work/shop/sub"
 
 
-def test_nothing_to_do(shop: Shop) -> None:
+def test_up_to_date_package_is_unchanged(shop: Shop) -> None:
     before = listed(shop.root)
     outcome, _ = call(before)
     assert chunks(outcome.text) == chunks(before)
     assert [found["severity"] for found in outcome.results] == ["info", "info"]
 
 
-def test_files_that_are_no_items_are_named(shop: Shop) -> None:
+def test_skipped_non_resource_files_are_reported(shop: Shop) -> None:
     readme = {"README.md": "old\n", "values.yaml": "a: 1\n"}
     shop.publish({**version(2), **readme}, "v3")
     shop.publish({**version(2), "README.md": "new\n", "values.yaml": "a: 2\n"}, "v4")
@@ -221,7 +221,7 @@ def test_values_of_secrets_are_hidden(shop: Shop) -> None:
     assert not any(value in results for value in ("first", "second", "private"))
 
 
-def test_policy_file_of_the_package_counts(shop: Shop) -> None:
+def test_package_policy_file_applies(shop: Shop) -> None:
     (shop.root / "pkgupdate.yaml").write_text(
         "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nmetadata:\n  name: policy\n"
         "protect:\n- resource: apps/Deployment/web\n  path: spec.replicas\n"
@@ -241,7 +241,7 @@ def test_policy_file_of_the_package_counts(shop: Shop) -> None:
         ("onConflict: ask", {"web.yaml", "kept.yaml"}),
     ],
 )
-def test_what_people_have_to_decide_is_an_error(
+def test_unresolved_collision_is_an_error_result(
     policy: str, errors: set[str] | None, shop: Shop
 ) -> None:
     pytest.importorskip("cel_expr_python")
@@ -257,7 +257,7 @@ def test_what_people_have_to_decide_is_an_error(
     assert found == errors or (errors is None and found)
 
 
-def test_check_finds_what_is_half_merged(shop: Shop) -> None:
+def test_check_finds_a_partly_merged_package(shop: Shop) -> None:
     (shop.root / "again.yaml").write_text(config_map("mine", value=2))
     outcome, _ = call(with_config(listed(shop.root), update_config(mode="check")))
     (found,) = [f for f in outcome.results if f["severity"] == "error"]
@@ -276,7 +276,7 @@ def merge_list(shop: Shop, **spec: str) -> str:
     return with_config(text, {**config, "kind": "PackageMerge"})
 
 
-def test_merge_of_sets_needs_no_network(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_merge_of_item_sets_needs_no_network(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", "")
     outcome, data = call(merge_list(shop))
     assert not outcome.has_failed, outcome.results
@@ -285,7 +285,7 @@ def test_merge_of_sets_needs_no_network(shop: Shop, monkeypatch: pytest.MonkeyPa
     assert "gone" not in {name for name, _, _ in places(data)}
 
 
-def test_merge_of_sets_gives_what_an_update_gives(shop: Shop) -> None:
+def test_merge_of_item_sets_equals_an_update(shop: Shop) -> None:
     _, merged = call(merge_list(shop))
     _, updated = call(with_config(listed(shop.root), update_config(ref="v2")))
     assert places(merged) == places(updated)
@@ -296,7 +296,7 @@ def test_merge_of_sets_gives_what_an_update_gives(shop: Shop) -> None:
     ("spec", "code"),
     [({"original": "fetchd"}, "set-unknown"), ({"upstream": "none"}, "set-unknown")],
 )
-def test_sets_that_do_not_fit(shop: Shop, spec: dict[str, str], code: str) -> None:
+def test_inconsistent_item_sets_are_rejected(shop: Shop, spec: dict[str, str], code: str) -> None:
     text = merge_list(shop).replace(
         "original: fetched", "original: " + spec.get("original", "fetched")
     )
@@ -322,7 +322,9 @@ CONFIG_FAULTS: list[tuple[dict[str, Any], str, str]] = [
 
 
 @pytest.mark.parametrize(("change", "code", "named"), CONFIG_FAULTS)
-def test_bad_configuration(shop: Shop, change: dict[str, Any], code: str, named: str) -> None:
+def test_invalid_function_config_is_an_error_result(
+    shop: Shop, change: dict[str, Any], code: str, named: str
+) -> None:
     before = listed(shop.root)
     outcome, _ = call(with_config(before, update_config() | change))
     (found,) = outcome.results
@@ -336,7 +338,7 @@ def test_bad_configuration(shop: Shop, change: dict[str, Any], code: str, named:
     "end",
     ["---", "---  \n\n", "---\n---\n", "--- # end\n", "---\n# end\n", "...\n", "---\n...\n# end"],
 )
-def test_a_marker_after_the_list(shop: Shop, end: str) -> None:
+def test_trailing_document_marker_is_accepted(shop: Shop, end: str) -> None:
     plain = with_config(listed(shop.root), update_config())
     assert call(plain + end)[1] == call(plain)[1]
 
@@ -357,7 +359,7 @@ LIST_FAULTS = [
 
 
 @pytest.mark.parametrize(("text", "code"), LIST_FAULTS)
-def test_bad_list(text: str, code: str) -> None:
+def test_invalid_resource_list_is_an_error_result(text: str, code: str) -> None:
     outcome, data = call(text)
     (found,) = data["results"]
     assert outcome.has_failed
@@ -368,26 +370,26 @@ def test_bad_list(text: str, code: str) -> None:
     assert chunks(outcome.text) == came
 
 
-def test_two_kptfiles_at_one_path(shop: Shop) -> None:
+def test_two_kptfiles_at_one_path_are_rejected(shop: Shop) -> None:
     before = listed(shop.root) + item("Kptfile", (shop.root / "Kptfile").read_text(), 1)
     outcome, _ = call(before)
     assert [found["tags"]["code"] for found in outcome.results] == ["kptfile-repeated"]
     assert chunks(outcome.text) == chunks(before)
 
 
-def test_several_packages(shop: Shop) -> None:
+def test_several_root_packages_are_rejected(shop: Shop) -> None:
     kptfile = (shop.root / "Kptfile").read_text()
     outcome, _ = call(HEAD + "items:\n" + item("a/Kptfile", kptfile) + item("b/Kptfile", kptfile))
     assert [found["tags"]["code"] for found in outcome.results] == ["several-packages"]
 
 
-def test_other_parts_of_the_list_stay(shop: Shop) -> None:
+def test_other_fields_of_the_resource_list_are_kept(shop: Shop) -> None:
     config = "functionConfig:\n  # why\n  kind: ConfigMap\n  data:\n    ref: v2   # as said\n"
     outcome, _ = call(listed(shop.root) + config)
     assert config in outcome.text
 
 
-def test_the_command(shop: Shop) -> None:
+def test_fn_command_runs_the_function(shop: Shop) -> None:
     text = with_config(listed(shop.root), update_config(ref="v2"))
     assert program("fn", stdin=text) == run_function(text.encode()).text
     failed = program("fn", stdin="", code=1)

@@ -55,21 +55,21 @@ def evaluate(root: Path, *args: str, code: int = 0) -> list[dict[str, Any]]:
     return found
 
 
-def test_eval_with_a_config_gives_the_tree_of_the_command(shop: Shop, config: Path) -> None:
+def test_kpt_eval_with_a_config_equals_the_update_command(shop: Shop, config: Path) -> None:
     expected = updated(shop)
     evaluate(shop.root, "--fn-config", str(config))
     assert values(shop.root) == values(expected)
     assert "gone.yaml" not in values(shop.root)
 
 
-def test_eval_with_arguments(shop: Shop) -> None:
+def test_kpt_eval_accepts_arguments(shop: Shop) -> None:
     expected = updated(shop, "--on-conflict", "local", "--protect", "ConfigMap/edited:data.theirs")
     evaluate(shop.root, "--", "ref=v2", "onConflict=local", "protect=ConfigMap/edited:data.theirs")
     assert values(shop.root) == values(expected)
     assert values(shop.root)["edited.yaml"][0]["data"] == {"theirs": "1", "ours": "9"}
 
 
-def test_bytes_are_those_of_the_command_where_kpt_keeps_them(shop: Shop, config: Path) -> None:
+def test_bytes_equal_the_update_command_where_kpt_preserves_them(shop: Shop, config: Path) -> None:
     edit(shop.root / "web.yaml", "# Copyright of the shop\n\n", "")  # kpt drops it
     (shop.root / "gone.yaml").unlink()  # without its first comment it counts as edited
     shop.root = written_by_kpt(shop.root, shop.place / "kpt" / "shop")
@@ -78,7 +78,7 @@ def test_bytes_are_those_of_the_command_where_kpt_keeps_them(shop: Shop, config:
     assert texts(shop.root) == texts(expected)
 
 
-def test_source_and_sink(shop: Shop) -> None:
+def test_function_works_between_kpt_source_and_sink(shop: Shop) -> None:
     expected = updated(shop)
     listed = with_config(kpt("source", str(shop.root)), update_config(ref="v2"))
     target = shop.place / "sunk"
@@ -86,7 +86,7 @@ def test_source_and_sink(shop: Shop) -> None:
     assert values(target) == values(expected)
 
 
-def test_what_kpt_drops_from_items_is_no_local_change(shop: Shop) -> None:
+def test_fields_that_kpt_drops_are_not_local_changes(shop: Shop) -> None:
     head = "# Copyright of the shop\n\n"
     one, two = head + config_map("one", a=1), head + config_map("two", a="x  # y")
     lost = head + config_map("lost", a=1)
@@ -118,7 +118,7 @@ def commit(shop: Shop, tag: str) -> str:
     return git(shop.upstream, "rev-parse", tag)
 
 
-def test_source_with_a_config_of_its_own(shop: Shop, config: Path) -> None:
+def test_kpt_source_can_supply_the_function_config(shop: Shop, config: Path) -> None:
     expected = updated(shop)
     listed = kpt("source", str(shop.root), "--fn-config", str(config))
     target = shop.place / "sunk"
@@ -126,7 +126,7 @@ def test_source_with_a_config_of_its_own(shop: Shop, config: Path) -> None:
     assert values(target) == values(expected)
 
 
-def test_render_of_a_package_that_updates_itself(shop: Shop) -> None:
+def test_package_can_update_itself_through_kpt_render(shop: Shop) -> None:
     kptfile = shop.root / "Kptfile"
     function = f"  - exec: {FUNCTION}\n    name: update\n    configMap:\n      ref: v2\n"
     edit(kptfile, "pipeline:\n  mutators:\n", f"pipeline:\n  mutators:\n{function}")
@@ -143,7 +143,7 @@ def test_render_of_a_package_that_updates_itself(shop: Shop) -> None:
     assert {found["severity"] for found in ran["results"]} == {"warning", "info"}
 
 
-def test_results_name_what_collided(shop: Shop, config: Path) -> None:
+def test_results_name_the_collisions(shop: Shop, config: Path) -> None:
     results = evaluate(shop.root, "--fn-config", str(config))
     seen = [found for found in results if found["severity"] == "warning"]
     (replicas,) = [f for f in seen if f["file"]["path"] == "web.yaml"]
@@ -184,7 +184,7 @@ def test_failing_on_a_collision_leaves_the_package(shop: Shop) -> None:
     assert errors == ["kept.yaml", "web.yaml"]
 
 
-def test_a_package_without_a_kptfile(tmp_path: Path) -> None:
+def test_package_without_a_kptfile_is_an_error(tmp_path: Path) -> None:
     root = tmp_path / "pkg"
     root.mkdir()
     (root / "a.yaml").write_text(config_map("a", x=1))
@@ -194,7 +194,7 @@ def test_a_package_without_a_kptfile(tmp_path: Path) -> None:
     assert (root / "a.yaml").read_text() == config_map("a", x=1)
 
 
-def test_the_ids_of_selected_items_are_no_local_change(shop: Shop) -> None:
+def test_ids_of_selected_items_are_not_local_changes(shop: Shop) -> None:
     expected = updated(shop)
     evaluate(shop.root, "--exclude-kind", "Secret", "--", "ref=v2")
     assert values(shop.root) == values(expected)

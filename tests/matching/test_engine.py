@@ -19,7 +19,7 @@ def test_later_passes_see_only_unmatched_items_and_each_match_records_its_pass()
     assert (found.removed(), found.added()) == (["bee"], ["cat"])
 
 
-def test_a_shared_key_matches_nothing() -> None:
+def test_ambiguous_key_matches_nothing() -> None:
     assert not Matcher(["ant", "ape"], ["asp", "auk"]).run([INITIAL]).pairs
 
 

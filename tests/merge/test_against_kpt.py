@@ -153,7 +153,7 @@ def case(number: int, *, collide: bool) -> tuple[str, str, str]:
     return text(original), text(upstream), text(local)
 
 
-def test_values_equal_those_of_kpt_without_collisions(tmp_path: Path) -> None:
+def test_merged_values_equal_those_of_kpt_without_collisions(tmp_path: Path) -> None:
     cases = [case(number, collide=False) for number in range(20)]
     for sides, expected in zip(cases, kpt_merge(tmp_path, cases), strict=True):
         merged = merge(*sides)

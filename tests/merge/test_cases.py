@@ -68,7 +68,7 @@ def run(case: Case) -> tuple[str, list[Merged]]:
 
 
 @pytest.mark.parametrize("case", cases("bugs/[CFTLK]*"))
-def test_case_from_a_bug_report(case: Case) -> None:
+def test_bug_report_case_gives_the_expected_result(case: Case) -> None:
     text, merged = run(case)
     expected = case.expected()
     if case.settings["compare"] == "bytes":
@@ -107,7 +107,7 @@ def unordered(value: Any) -> Any:
 
 
 @pytest.mark.parametrize("case", cases("pipeline/*/"))
-def test_pipeline_example(case: Case) -> None:
+def test_pipeline_example_gives_the_expected_result(case: Case) -> None:
     text, _ = run(case)
     assert Document(text).data == Document(case.expected()[0]).data
 

@@ -17,7 +17,7 @@ pipeline:
 """
 
 
-def test_counts_with_and_without_each_rule(tmp_path: Path) -> None:
+def test_collisions_are_counted_with_and_without_each_rule(tmp_path: Path) -> None:
     def git(*words: str) -> None:
         who = ("-c", "user.name=a", "-c", "user.email=a@example.com")
         subprocess.run(["git", *who, *words], cwd=tmp_path, check=True, capture_output=True)

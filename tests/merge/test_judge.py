@@ -65,12 +65,12 @@ EXPECTED = {
 WHOLES = (Subject.RESOURCE, Subject.FILE, Subject.PACKAGE)
 
 
-def test_the_table_is_complete() -> None:
+def test_outcome_table_is_complete() -> None:
     assert set(EXPECTED) == set(product(POLICIES, [*SIDES, "whole"]))
 
 
 @pytest.mark.parametrize("subject", Subject)
-def test_every_outcome_under_every_policy(subject: Subject) -> None:
+def test_every_outcome_has_a_verdict_under_every_policy(subject: Subject) -> None:
     for policy, outcome in product(POLICIES, SIDES):
         is_whole_deletion = outcome == "edit-delete" and subject in WHOLES
         expected = EXPECTED[policy, "whole" if is_whole_deletion else outcome]
@@ -99,7 +99,7 @@ def test_a_custom_value_wins() -> None:
 
 
 @pytest.mark.parametrize("subject", Subject)
-def test_only_the_deletion_of_a_whole_takes_protected_parts_along(subject: Subject) -> None:
+def test_only_deleting_a_whole_resource_removes_protected_fields(subject: Subject) -> None:
     policy = Policy(protected=(Target("*", parse_pattern("data.a")),))
     for outcome, is_deletion in (("deleted", True), ("applied", False)):
         found = decide(*SIDES[outcome])
@@ -124,7 +124,7 @@ def test_only_the_judge_constructs_decisions() -> None:
                 assert not any(change.startswith("Kind.") for change in changes), where
 
 
-def test_a_place_with_nothing_in_scope_below_is_closed_as_a_whole() -> None:
+def test_resource_outside_the_scope_is_withheld_entirely() -> None:
     policy = Policy(scope=(Target("apps/Deployment/web"),))
     assert restriction_at(policy, Place("a.yaml", "apps/Deployment/web"), ()) == UNRESTRICTED
     assert (

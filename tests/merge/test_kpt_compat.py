@@ -69,12 +69,12 @@ CASES = {
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_compatible_mode(name: str) -> None:
+def test_kpt_compat_gives_the_result_of_kpt(name: str) -> None:
     *sides, expected = CASES[name]
     assert merge(*sides, kpt_compat=True).text == expected
 
 
-def test_collisions_are_reported_all_the_same() -> None:
+def test_kpt_compat_still_reports_collisions() -> None:
     merged = merge("l: [1]\n", "l: [2]\n", "l: [3]\n", kpt_compat=True)
     assert merged.told == ["collision edit-edit l"]
 
@@ -194,7 +194,7 @@ def told(sides: list[Files], *, kpt_compat: bool = False) -> list[tuple[str, obj
 
 
 @pytest.mark.parametrize("name", Refinements._fields)
-def test_each_refinement_has_a_switch(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_each_refinement_can_be_disabled(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     if name == "fills_setters":
         rule = "derived"
         function = "{image: x/apply-setters:v1, configPath: s.yaml}"

@@ -52,7 +52,9 @@ def setters_of(section: str) -> list[Setters]:
 
 
 @pytest.mark.parametrize(("example", "section"), examples())
-def test_example_on_the_page(example: dict[str, str], section: str) -> None:
+def test_documented_example_gives_the_documented_result(
+    example: dict[str, str], section: str
+) -> None:
     sides = example["original"], example["upstream"], example["local"]
     if files := re.search(r"^Files: (.+)$", section, re.MULTILINE):
         *paths, path = re.findall(r"`(.+?)`", files[1])

@@ -46,7 +46,7 @@ PROTECTED = {
 
 
 @pytest.mark.parametrize("name", PROTECTED)
-def test_protected(name: str) -> None:
+def test_protected_path_keeps_its_local_value(name: str) -> None:
     path, original, upstream, expected = PROTECTED[name]
     merged = merge(original, upstream, original, protected=target(path))
     assert merged.text.replace("x: 1\nspec:\n  b: 1\n", "spec:\n  b: 1\nx: 1\n") == expected
@@ -110,7 +110,7 @@ def test_protection_overrides_on_conflict_without_a_collision() -> None:
     assert (merged.text, merged.told) == ("a: 3\n", ["withheld protected a"])
 
 
-def test_protection_of_another_resource() -> None:
+def test_protection_of_another_resource_has_no_effect() -> None:
     merged = merge("a: 1\n", "a: 2\n", "a: 1\n", protected=target("a", "apps/*"))
     assert merged.text == "a: 2\n"
 
@@ -122,7 +122,7 @@ def test_protected_text_is_not_merged_by_lines() -> None:
     assert (merged.text, merged.told) == (local, ["withheld protected a"])
 
 
-def test_protected_exclusive_fields() -> None:
+def test_protection_withholds_mutually_exclusive_fields_together() -> None:
     pod = "apiVersion: v1\nkind: Pod\nspec:\n  volumes:\n  - name: t\n    "
     sides = [pod + source for source in ("emptyDir: {}\n", "nfs: {}\n", "secret: {}\n")]
     for path in ("spec.volumes", "spec.volumes[name=t].secret", "spec.**.nfs"):
@@ -140,7 +140,7 @@ SCOPE = {
 
 
 @pytest.mark.parametrize("name", SCOPE)
-def test_scope(name: str) -> None:
+def test_changes_outside_the_scope_are_withheld(name: str) -> None:
     path, original, upstream, expected = SCOPE[name]
     merged = merge(original, upstream, original, scope=target(path))
     text = merged.text
@@ -169,7 +169,7 @@ def test_choice_wins_over_everything(choice, expected) -> None:
     assert (merged.text, merged.told) == (expected, ["collision choice a"])
 
 
-def test_choices_are_taken_by_the_key_of_a_decision() -> None:
+def test_choices_are_looked_up_by_decision_key() -> None:
     sides = ("l: [{name: p, v: 1}]\n", "l: [{name: p, v: 2}]\n", "l: [{name: p, v: 3}]\n")
     (decision,) = merge(*sides).decisions
     assert merge(*sides, choices={decision.key: "local"}).text == sides[2]
@@ -212,7 +212,7 @@ IN_TEXTS = {
 
 
 @pytest.mark.parametrize("name", IN_TEXTS)
-def test_each_collision_in_a_text_is_decided_on_its_own(name: str) -> None:
+def test_each_collision_in_a_string_is_decided_separately(name: str) -> None:
     text, places = IN_TEXTS[name]
     sides = [dump({"text": text.format(n, n, n)}) for n in (1, 2, 3)]
     (decision,) = merge(*sides).decisions
@@ -250,7 +250,7 @@ def test_local_values_of_secrets_stay(form: str, policy: Policy, expected: str) 
     assert f"key: {expected}" in merged.text
 
 
-def test_values_of_secrets_stay_in_a_coarse_merge_if_that_is_asked_for() -> None:
+def test_secret_values_can_be_kept_in_a_coarse_merge() -> None:
     merged = merge(*_secrets(""), Policy(kpt_compat=True, keep_secrets=True))
     assert "key: local" in merged.text
 
@@ -276,7 +276,7 @@ def _secrets(indent: str) -> list[str]:
         ("*/*", "", False),
     ],
 )
-def test_a_resource_is_meant_by_its_short_name_too(
+def test_resource_can_be_selected_by_its_short_name(
     pattern: str, resource: str, is_meant: bool
 ) -> None:
     assert Target(pattern).names(resource, "web.yaml") is is_meant

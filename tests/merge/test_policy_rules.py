@@ -61,19 +61,19 @@ def rule(then: str, *paths: str, holds: bool = True) -> PolicyRule:
         ),
     ],
 )
-def test_the_result_of_each_action(then: str, text: str, told: list[str]) -> None:
+def test_each_rule_action_gives_its_result(then: str, text: str, told: list[str]) -> None:
     merged = merge(BASE, UPSTREAM, LOCAL, rules=(rule(then, ""),))
     assert (merged.text, merged.told) == (text, told)
     ruled = [d.ruling for d in merged.decisions if d.rule == "policy-rule"]
     assert ruled == [Ruling("r", Then(then))] * len(ruled)
 
 
-def test_the_first_rule_that_holds_decides() -> None:
+def test_first_matching_rule_decides() -> None:
     rules = (rule("upstream", "b"), rule("withhold", "a", "b"))
     assert merge(BASE, UPSTREAM, LOCAL, rules=rules).text == "a: 1\nb: 2\nc: 3\nd: 1\n"
 
 
-def test_a_rule_that_holds_nowhere_leaves_comments_where_lines_have_them() -> None:
+def test_rule_that_never_matches_does_not_affect_comments() -> None:
     case = Path(__file__).parents[2] / "testdata/cases/spelling"
     case /= "M271-items-at-both-sides-of-a-section-comment"
     sides = ((case / f"{side}.yaml").read_text() for side in ("original", "upstream", "local"))
@@ -81,7 +81,7 @@ def test_a_rule_that_holds_nowhere_leaves_comments_where_lines_have_them() -> No
     assert merged.text == (case / "expected.yaml").read_text()
 
 
-def test_a_condition_without_an_answer_lets_the_merge_fail() -> None:
+def test_condition_error_fails_the_merge() -> None:
     def holds(asked: Asked) -> bool:
         raise ConditionFailed("no such key")
 
@@ -89,7 +89,7 @@ def test_a_condition_without_an_answer_lets_the_merge_fail() -> None:
     assert merged.decisions[0].ruling == Ruling("r", Then.FAIL, "no such key")
 
 
-def test_the_input_of_a_condition() -> None:
+def test_condition_receives_path_rule_origin_and_values() -> None:
     found: list[Asked] = []
     ask = PolicyRule("r", lambda asked: bool(found.append(asked)), Then.SKIP)
     ann = Origin(ValueSource.LOCAL, author="Ann")
@@ -100,7 +100,7 @@ def test_the_input_of_a_condition() -> None:
 
 
 @pytest.mark.parametrize("name", PROTECTED)
-def test_protection_is_short_for_a_rule(name: str) -> None:
+def test_protect_is_shorthand_for_a_rule(name: str) -> None:
     path, original, upstream, _ = PROTECTED[name]
     protected = merge(original, upstream, original, protected=target(path))
     assert (
@@ -109,7 +109,7 @@ def test_protection_is_short_for_a_rule(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", SCOPE)
-def test_the_scope_is_short_for_a_rule(name: str) -> None:
+def test_scope_is_shorthand_for_a_rule(name: str) -> None:
     path, original, upstream, _ = SCOPE[name]
     scoped = merge(original, upstream, original, scope=target(path))
     others = rule("withhold", path, holds=False)
@@ -124,7 +124,7 @@ PATTERNS = ("", "a", "**.a", "b[*]", "spec.template", "**.image", "*.b", "**[nam
 
 @FAST
 @given(THREE, st.sampled_from(PATTERNS), st.booleans())
-def test_short_forms_and_rules_give_the_same(
+def test_shorthands_and_rules_give_the_same_result(
     three: tuple[str, str, str], pattern: str, is_scope: bool
 ) -> None:
     targets = (Target("*", parse_pattern(pattern)),)
@@ -135,7 +135,7 @@ def test_short_forms_and_rules_give_the_same(
 
 @FAST
 @given(THREE, st.sampled_from([OnConflict.UPSTREAM, OnConflict.LOCAL]))
-def test_on_conflict_is_short_for_a_rule(three: tuple[str, str, str], who: OnConflict) -> None:
+def test_on_conflict_is_shorthand_for_a_rule(three: tuple[str, str, str], who: OnConflict) -> None:
     def collides(asked: Asked) -> bool:
         return asked.rule in ("edit-edit", "delete-edit", "edit-delete")
 

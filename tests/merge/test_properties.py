@@ -103,7 +103,7 @@ def decisions_are_where_something_differs(three: Three) -> None:
 @FAST
 @given(THREE)
 @pytest.mark.slow
-def test_laws_of_three_versions(three: Three) -> None:
+def test_merge_invariants_hold_for_random_documents(three: Three) -> None:
     """All at once: to make up the versions takes longer than to merge them."""
     upstream_change_alone_arrives_whole(three)
     local_change_alone_stays_byte_for_byte(three)
@@ -187,7 +187,7 @@ def remarks(merged: Merged) -> list[str]:
 
 @pytest.mark.parametrize("rule", BY_RULE)
 @pytest.mark.slow
-def test_laws_of_each_rule(rule: str) -> None:
+def test_merge_invariants_hold_for_each_rule(rule: str) -> None:
     rules = set()
 
     @settings(FAST, max_examples=60, derandomize=True)
@@ -230,7 +230,7 @@ def by_name(items: Items) -> dict[str, Any]:
 
 @FAST
 @given(renamed_here_edited_there(), st.sampled_from([list, by_name]))
-def test_laws_of_renamed_items(
+def test_merge_invariants_hold_for_renamed_items(
     versions: tuple[Items, Items, Items, Items], form: Callable[[Items], Any]
 ) -> None:
     original, named, edited, expected = (text({"steps": form(steps)}) for steps in versions)
@@ -278,7 +278,7 @@ def items_of_both_sides(draw: st.DrawFn) -> tuple[str, Items, Items, int]:
 @FAST
 @given(items_of_both_sides())
 @pytest.mark.slow
-def test_an_edit_never_ends_on_another_item(case: tuple[str, Items, Items, int]) -> None:
+def test_edit_is_never_applied_to_a_different_item(case: tuple[str, Items, Items, int]) -> None:
     field, items, changed, touched = case
     mark = items[touched][field]
     edited = [{**item, "severity": "none"} if item[field] == mark else item for item in items]
@@ -300,7 +300,9 @@ def test_an_edit_never_ends_on_another_item(case: tuple[str, Items, Items, int])
     st.permutations("abcde") | st.just(list("abcde")),
     st.lists(st.integers(0, 7), max_size=3),
 )
-def test_laws_of_order(theirs: list[str], ours: list[str], places: list[int]) -> None:
+def test_merge_invariants_hold_for_item_order(
+    theirs: list[str], ours: list[str], places: list[int]
+) -> None:
     def steps(names: Sequence[str]) -> str:
         return text({"steps": [{"name": name} for name in names]})
 
@@ -380,7 +382,7 @@ def rewritten(draw: st.DrawFn) -> str:
 @FAST
 @given(rewritten(), rewritten())
 @pytest.mark.slow
-def test_comments_and_anchors_keep_the_laws(upstream: str, local: str) -> None:
+def test_merge_invariants_hold_with_comments_and_anchors(upstream: str, local: str) -> None:
     assert merge(WRITTEN, WRITTEN, local).text == local
     assert merge(WRITTEN, upstream, upstream).text == upstream
     assert parse(merge(WRITTEN, upstream, WRITTEN).text).data == parse(upstream).data

@@ -36,7 +36,7 @@ TEXTS = [
 
 @pytest.mark.parametrize("text", TEXTS)
 @pytest.mark.parametrize(("first", "second"), [("one", "three"), ("three", "one")])
-def test_lines_of_both_sides(text: str, first: str, second: str) -> None:
+def test_string_lines_keep_the_style_of_their_side(text: str, first: str, second: str) -> None:
     upstream, local = text.replace(first, "new 1"), text.replace(second, "new 2")
     merged = merge(text, upstream, local)
     assert merged.text == upstream.replace(second, "new 2")
@@ -44,7 +44,7 @@ def test_lines_of_both_sides(text: str, first: str, second: str) -> None:
 
 
 @pytest.mark.parametrize("header", ["|", "|-", "|+", "|2", ">"])
-def test_a_text_that_ends_with_the_file_keeps_its_header(header: str) -> None:
+def test_block_scalar_at_end_of_file_keeps_its_header(header: str) -> None:
     text = f"b: 1\nk: {header}\n  one\n\n  two\n\n  three"
     merged = merge(text, text.replace("one", "new"), text.replace("three", "last"))
     assert merged.text == text.replace("one", "new").replace("three", "last")
@@ -53,7 +53,7 @@ def test_a_text_that_ends_with_the_file_keeps_its_header(header: str) -> None:
         assert merged.text == text.replace("one", "new") + "\n"
 
 
-def test_a_text_that_upstream_cut_off_at_the_end_of_the_file_stays_a_block() -> None:
+def test_block_scalar_truncated_at_end_of_file_stays_a_block() -> None:
     text = "b: 1\nk: |\n  one\n  two"
     merged = merge(text, "b: 1\nk: |\n  one", text.replace("b: 1", "b: 2"))
     assert merged.text == "b: 2\nk: |\n  one"
@@ -62,7 +62,7 @@ def test_a_text_that_upstream_cut_off_at_the_end_of_the_file_stays_a_block() -> 
 @pytest.mark.parametrize("gap", ["\n", "\n\n", "   \n"])
 @pytest.mark.parametrize("value", ["  - x\n", "  # c\n  x: 1\n", "  x: 1\n\n  y: 1\n"])
 @pytest.mark.parametrize("end", ["", "b: 1\n"])
-def test_blank_lines_above_the_first_value_of_a_key(gap: str, value: str, end: str) -> None:
+def test_blank_lines_above_the_first_value_are_kept(gap: str, value: str, end: str) -> None:
     original = f"a: 1\nk:\n{gap}{end}"
     local = original.replace("a: 1", "a: 2")
     assert merge(original, f"a: 1\nk:\n{gap}{value}{end}", local).text == (
@@ -89,7 +89,7 @@ def random_text(chance: random.Random, style: str) -> list[str]:
 
 @pytest.mark.parametrize("style", ["|", "|-", "|2", "|+", ">", ">-", "'", '"', ""])
 @pytest.mark.slow
-def test_random_texts(style: str) -> None:
+def test_random_strings_keep_their_scalar_style(style: str) -> None:
     chance = random.Random(style)
 
     def source(lines: list[str]) -> str:
@@ -111,7 +111,7 @@ def test_random_texts(style: str) -> None:
 
 @pytest.mark.parametrize("style", ["|", "|-", "|2", "|+", "'", '"'])
 @pytest.mark.parametrize("is_deleted_here", [False, True])
-def test_a_line_less(style: str, is_deleted_here: bool) -> None:
+def test_removing_a_line_keeps_the_scalar_style(style: str, is_deleted_here: bool) -> None:
     chance, is_quoted = random.Random(style), style in ("'", '"')
 
     def source(lines: list[str]) -> str:
@@ -207,7 +207,7 @@ def test_additions_to_json_are_json(value: str) -> None:
     assert data == {"k": IN_JSON[value], "n": IN_JSON[value], "here": "x"}
 
 
-def test_a_merge_key_stays_one_in_json() -> None:
+def test_yaml_merge_key_is_preserved_in_json() -> None:
     original, value = "a: 1\nj:\n  k: v\n", "{<<: {y: 1}, z: 0x1f}"
     merged = merge(original, original + f"  n: {value}\n", 'a: 1\nj: {"k": "v", "here": "x"}\n')
     assert yaml.safe_load(merged.text)["j"]["n"] == {"y": 1, "z": 31}
@@ -225,7 +225,7 @@ FLOW = "args: [\n  # the port\n  --port=80,\n  # the mode\n  serve, # now\n]\n"
         ("  # the mode", "  # about it\n  second,\n"),
     ],
 )
-def test_a_new_item_and_the_comments_around_it(before: str, new: str) -> None:
+def test_new_item_keeps_surrounding_comments(before: str, new: str) -> None:
     upstream, local = FLOW.replace(before, new + before), FLOW.replace("serve", "run")
     assert merge(FLOW, upstream, local).text == upstream.replace("serve", "run")
 
@@ -254,7 +254,7 @@ REMARKS = "hosts: [ # all\n  a, # about a\n  # over b\n  b, # about b\n  c\n  # 
         ("  # over b\n  b, # about b\n", "  # over n\n  n, # new\n"),
     ],
 )
-def test_comments_in_a_flow_list(old: str, new: str) -> None:
+def test_comments_in_a_flow_list_are_kept(old: str, new: str) -> None:
     """Those that only upstream edited arrive, where they were; entries take theirs along."""
     changed = REMARKS.replace(old, new)
     for before, after in ((REMARKS, changed), (changed, REMARKS)):
@@ -273,13 +273,15 @@ def test_comments_in_a_flow_list(old: str, new: str) -> None:
         ("[ # old\n  a\n]", "# new\n  - a", "[ # new\n  a\n]"),
     ],
 )
-def test_a_comment_after_an_opening_bracket(original: str, upstream: str, wanted: str) -> None:
+def test_comment_after_an_opening_bracket_is_kept(
+    original: str, upstream: str, wanted: str
+) -> None:
     """It is there once, on the first line, whatever the style."""
     merged = merge(f"k: {original}\nx: 1\n", f"k: {upstream}\nx: 1\n", f"k: {original}\nx: 2\n")
     assert merged.text == f"k: {wanted}\nx: 2\n"
 
 
-def test_a_comment_without_a_line_is_reported() -> None:
+def test_comment_that_cannot_be_placed_is_reported() -> None:
     merged = merge("k: [a, b]\n", "k: [a, # on a\n  b,\n  c # on c\n]\n", "k: [a, x, b]\n")
     assert merged.text == "k: [a, x, b, c]\n"
     assert [d.path[-1] for d in merged.decisions if "does not fit" in d.note] == [
@@ -302,7 +304,7 @@ def test_an_untouched_flow_collection_gets_the_layout_of_upstream() -> None:
 BLANK = "a:\n  b:\n    t: |\n      one\n \n      two\n    \n      three\n"
 
 
-def test_lines_of_few_blanks_keep_them() -> None:
+def test_whitespace_only_lines_are_preserved() -> None:
     """Also where a text arrives, and moves with its key."""
     head = "a:\n  b:\n"
     assert merge(f"{head}    k: 1\n", f"{BLANK}    k: 1\n", f"{head}    k: 2\n").text == (
@@ -321,7 +323,7 @@ def test_an_alias_is_reported_as_it_is_written() -> None:
     assert (one_line(web.result), one_line(new.result)) == ("*base", "{cpu: *base}")
 
 
-def test_json_with_tabs_stays_so() -> None:
+def test_tab_indented_json_keeps_its_tabs() -> None:
     original, upstream, local = (
         json.dumps({"a": a, "b": b} | more, indent="\t") + "\n"
         for a, b, more in [(1, 1, {}), (2, 1, {"l": [1, {"c": "d"}]}), (1, 2, {})]
@@ -331,7 +333,7 @@ def test_json_with_tabs_stays_so() -> None:
 
 
 @pytest.mark.parametrize("quote", ["", '"', "'"])
-def test_a_text_over_several_lines_in_a_flow_list_keeps_its_lines(quote: str) -> None:
+def test_multiline_string_in_a_flow_list_keeps_its_lines(quote: str) -> None:
     text = f"args: [{quote}one two\n    three four{quote}, b]\nx: 1\n"
     upstream, local = text.replace("three", "five"), text.replace("b]", "b, c]")
     assert merge(text, upstream, local).text == upstream.replace("b]", "b, c]")

@@ -28,10 +28,12 @@ NONE = MISSING
         (NONE, 2, 3, "collision edit-edit upstream"),
     ],
 )
-def test_case_matrix(original, upstream, local, expected) -> None:
+def test_every_three_way_combination_has_the_expected_outcome(
+    original, upstream, local, expected
+) -> None:
     outcome = decide(original, upstream, local)
     assert (outcome and " ".join(outcome)) == expected
 
 
-def test_sameness_is_up_to_the_caller() -> None:
+def test_caller_can_supply_the_equality_function() -> None:
     assert decide("a", "A", "b", same=lambda x, y: x.lower() == y.lower()).kind == "kept"

@@ -180,7 +180,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_values(name: str) -> None:
+def test_field_merge_gives_the_expected_text(name: str) -> None:
     original, upstream, local, expected, kinds = CASES[name]
     merged = merge(original, upstream, local)
     assert merged.text == expected
@@ -209,7 +209,7 @@ def test_exclusive_fields_name_the_alternatives() -> None:
     assert merged.decisions[0].note == "emptyDir vs hostPath vs secret"
 
 
-def test_exclusive_fields_where_local_wins() -> None:
+def test_local_side_can_win_mutually_exclusive_fields() -> None:
     sides = [POD + member for member in UNIONS]
     assert merge(*sides, on_conflict=OnConflict.LOCAL).text == sides[2]
 
@@ -276,7 +276,7 @@ AUTOSCALER = (
         ),
     ],
 )
-def test_no_mixture_that_kubernetes_refuses(
+def test_merge_never_mixes_fields_that_kubernetes_rejects(
     head: str, original: str, upstream: str, local: str, expected: str, note: str | None
 ) -> None:
     merged = merge(*(f"{head}{side}\n" for side in (original, upstream, local)))
@@ -287,7 +287,7 @@ def test_no_mixture_that_kubernetes_refuses(
 SECRET = "apiVersion: v1\nkind: Secret\n"
 
 
-def test_no_placeholder_of_upstream_hides_the_value_of_a_secret() -> None:
+def test_upstream_placeholder_does_not_replace_a_secret_value() -> None:
     """Kubernetes takes `stringData` before `data`."""
     sides = (
         SECRET + "data:\n  p: eHh4\n",
@@ -305,14 +305,14 @@ def test_no_placeholder_of_upstream_hides_the_value_of_a_secret() -> None:
     assert yaml.safe_load(unedited.text) == yaml.safe_load(sides[1])
 
 
-def test_repeated_key_where_no_merge_is_needed() -> None:
+def test_duplicate_key_is_tolerated_where_no_merge_is_needed() -> None:
     merged = merge(
         "a: 1\nb: {c: 1, c: 2}\n", "a: 2\nb: {c: 1, c: 2}\n", "a: 1\nz: 1\nb: {c: 1, c: 2}\n"
     )
     assert merged.text == "a: 2\nz: 1\nb: {c: 1, c: 2}\n"
 
 
-def test_repeated_key_in_a_map_that_both_sides_changed() -> None:
+def test_duplicate_key_in_a_map_changed_by_both_sides_is_an_error() -> None:
     with pytest.raises(DocumentError) as caught:
         merge("b: {c: 1, c: 2}\n", "b: {c: 1, c: 3}\n", "a: 1\nb: {c: 4, c: 2}\n")
     assert caught.value.code == "duplicate-key"
@@ -320,7 +320,7 @@ def test_repeated_key_in_a_map_that_both_sides_changed() -> None:
     assert "'c'" in caught.value.what
 
 
-def test_deep_documents() -> None:
+def test_deeply_nested_documents_merge() -> None:
     def deep(value: str) -> str:
         return "{a: " * 120 + value + "}" * 120 + "\n"
 
@@ -353,7 +353,7 @@ TYPES = {  # original, upstream, local, merged, decision
 
 
 @pytest.mark.parametrize("name", TYPES)
-def test_new_type_and_new_value(name: str) -> None:
+def test_type_change_merges_with_a_value_change(name: str) -> None:
     *versions, merged, decision = TYPES[name]
     result = merge(*(f"a: {value}\n" for value in versions))
     assert (result.text, result.told) == (f"a: {merged}\n", [f"{decision} a"])

@@ -32,7 +32,7 @@ def test_reports_name_keys_and_mask_passwords(shop, format):
     assert "hunter" not in out
 
 
-def test_protect_and_choose(shop):
+def test_protect_and_choose_work_on_single_keys(shop):
     shop.ok("protect", "--package", "p", "app.properties", "mode")
     shop.ok("protect", "--package", "p", "ConfigMap/cm", 'data["app.properties"].mode')
     shop.edit({})

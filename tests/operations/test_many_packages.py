@@ -38,7 +38,7 @@ def fork(shop: Path) -> Path:
     return top
 
 
-def test_one_report_and_one_table(fork: Path, run: Run) -> None:
+def test_many_packages_give_one_report_and_one_table(fork: Path, run: Run) -> None:
     outcome = run("update", "apps@v2")
     assert outcome.code == 0
     assert "==> apps/one, apps/three, apps/two <==\n" in outcome.out
@@ -63,7 +63,7 @@ def test_undo_takes_a_folder_as_update_does(fork: Path, run: Run) -> None:
     assert "error[kptfile-missing]" in run("undo", "apps").err
 
 
-def test_side_by_side_or_one_by_one_is_the_same(
+def test_parallel_and_sequential_updates_give_the_same_result(
     fork: Path, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     command = ("update", "apps@v2", "--dry-run", "--format", "json")
@@ -83,7 +83,7 @@ def test_side_by_side_or_one_by_one_is_the_same(
     assert planned == [3]
 
 
-def test_one_that_fails_keeps_no_other_from_going_on(fork: Path, run: Run) -> None:
+def test_failing_package_does_not_stop_the_others(fork: Path, run: Run) -> None:
     (fork / "apps" / "one" / "note").write_text("mine\n")
     outcome = run("update", "--all", "@v2", "--exit-code")
     assert outcome.code == 3
@@ -97,7 +97,7 @@ def test_one_that_fails_keeps_no_other_from_going_on(fork: Path, run: Run) -> No
 
 
 @pytest.mark.slow
-def test_what_was_refused_is_not_counted_with_what_was_done(fork: Path, run: Run) -> None:
+def test_failed_package_is_excluded_from_the_totals(fork: Path, run: Run) -> None:
     done = run("update", "--all", "@v2", "--commit", "--on-conflict", "fail", "-q").out
     changed = len(git(fork, "diff", "--name-only", "HEAD~2").split())
     assert f"3 packages: 2 updated, 1 failed; {changed} files changed: " in done
@@ -121,7 +121,7 @@ def test_two_refs_for_one_package_are_refused(first: str, fork: Path, run: Run) 
 
 
 @pytest.mark.slow
-def test_exit_code_is_that_of_the_worst(fork: Path, run: Run) -> None:
+def test_worst_exit_code_wins(fork: Path, run: Run) -> None:
     command = ("update", "apps/one@v2", "apps/two@v2", "--dry-run")
     assert run(*command).code == 0
     assert run(*command, "--exit-code").code == 1
@@ -129,7 +129,7 @@ def test_exit_code_is_that_of_the_worst(fork: Path, run: Run) -> None:
 
 
 @pytest.mark.slow
-def test_a_commit_for_each_package_or_one_for_all(fork: Path, run: Run) -> None:
+def test_commits_are_per_package_or_combined(fork: Path, run: Run) -> None:
     before = git(fork, "rev-parse", "HEAD").strip()
     assert run("update", "apps@v2", "--commit").code == 0
     assert git(fork, "rev-list", "--count", f"{before}..").strip() == "3"
@@ -142,7 +142,7 @@ def test_a_commit_for_each_package_or_one_for_all(fork: Path, run: Run) -> None:
     assert message.count("readinessProbe") == 1
 
 
-def test_a_refused_commit_of_all_takes_all_back(fork: Path, run: Run) -> None:
+def test_rejected_combined_commit_reverts_all_packages(fork: Path, run: Run) -> None:
     hook = fork / ".git" / "hooks" / "pre-commit"
     hook.parent.mkdir(exist_ok=True)
     hook.write_text("#!/bin/sh\necho no commits today >&2\nexit 1\n")
@@ -154,7 +154,7 @@ def test_a_refused_commit_of_all_takes_all_back(fork: Path, run: Run) -> None:
     assert git(fork, "status", "--porcelain") == ""
 
 
-def test_a_plan_for_many_packages(fork: Path, run: Run, tmp_path: Path) -> None:
+def test_one_plan_covers_many_packages(fork: Path, run: Run, tmp_path: Path) -> None:
     file = tmp_path / "plan.json"
     report = checked(run("plan", "apps@v2", "-o", file, "--format", "json").out)
     assert [package["folder"] for package in report["packages"]] == [
@@ -168,7 +168,7 @@ def test_a_plan_for_many_packages(fork: Path, run: Run, tmp_path: Path) -> None:
     assert "384Mi" in (fork / "apps" / "two" / "web.yaml").read_text()
 
 
-def test_a_package_without_upstream_is_not_called_the_newest(fork: Path, run: Run) -> None:
+def test_package_without_upstream_is_not_reported_as_up_to_date(fork: Path, run: Run) -> None:
     assert run("-q", "status", "plain").out == "1 package: 1 without an upstream.\n"
 
 
@@ -189,7 +189,7 @@ def test_a_stored_plan_is_committed_as_an_update_is(fork: Path, run: Run, tmp_pa
     assert git(fork, "status", "--porcelain") == ""
 
 
-def test_differences_of_many_packages(fork: Path, run: Run) -> None:
+def test_diff_covers_many_packages(fork: Path, run: Run) -> None:
     out = run("diff", "--all").out
     assert "==> apps/two <==\n\n" in out
     assert "==> apps/one <==" not in out
@@ -205,7 +205,7 @@ def test_differences_of_many_packages(fork: Path, run: Run) -> None:
 
 @pytest.mark.parametrize("form", ["markdown", "diff", "mutations"])
 @pytest.mark.slow
-def test_other_forms(form: str, fork: Path, run: Run) -> None:
+def test_every_format_covers_all_packages(form: str, fork: Path, run: Run) -> None:
     out = run("update", "apps@v2", "--dry-run", "--format", form).out
     assert all(f"apps/{name}" in out for name in ("one", "two", "three"))
     if form == "markdown":
@@ -214,7 +214,9 @@ def test_other_forms(form: str, fork: Path, run: Run) -> None:
         assert out.count("readinessProbe") == out.count("<summary>Files") == 1
 
 
-def test_package_is_found_upwards(fork: Path, run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_package_is_found_in_a_parent_directory(
+    fork: Path, run: Run, monkeypatch: pytest.MonkeyPatch
+) -> None:
     inside = fork / "apps" / "two" / "a" / "b"
     inside.mkdir(parents=True)
     monkeypatch.chdir(inside)
@@ -238,7 +240,7 @@ def test_a_submodule_has_packages_of_its_own(fork: Path, run: Run) -> None:
 
 
 @pytest.mark.parametrize("number", [1, 2])
-def test_progress_names_the_package_in_work(
+def test_progress_names_the_current_package(
     number: int, fork: Path, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     told: list[str] = []
@@ -252,13 +254,13 @@ def test_progress_names_the_package_in_work(
     ("words", "line"),
     [(["diff", "apps"], r"\d of 3 packages differ"), (["status"], "4 packages: 3 behind, .*")],
 )
-def test_quiet_says_in_one_line_how_many_differ(
+def test_quiet_diff_prints_a_one_line_count(
     words: list[str], line: str, fork: Path, run: Run
 ) -> None:
     assert re.fullmatch(f"{line}\n", run("-q", *words).out)
 
 
-def test_protect_names_the_package_that_is_near(fork: Path, run: Run) -> None:
+def test_protect_suggests_the_nearest_package(fork: Path, run: Run) -> None:
     for command in (["protect", "Deployment/web", "spec.replicas"], ["protect", "--list"]):
         typed = " ".join(["pkgupdate protect --package apps/one", *command[1:]])
         assert f"hint: name the package: {typed}\n" in run(*command).err

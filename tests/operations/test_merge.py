@@ -40,7 +40,7 @@ def test_output_may_be_the_local_file(run: Run, sides: list[str], tmp_path: Path
     assert sorted(path.name for path in tmp_path.iterdir()) == ["l.yaml", "o.yaml", "u.yaml"]
 
 
-def test_output_to_stdout(run: Run, sides: list[str]) -> None:
+def test_output_can_go_to_stdout(run: Run, sides: list[str]) -> None:
     outcome = run("merge", *sides, "--output", "-", "--on-conflict", "local")
     assert outcome.out == LOCAL.replace("c: x", "c: u")
     assert "Collisions (2)" in outcome.err
@@ -55,7 +55,9 @@ def test_without_output_nothing_is_written(run: Run, sides: list[str], tmp_path:
     assert (tmp_path / "l.yaml").read_text() == LOCAL
 
 
-def test_exit_code_and_fail(run: Run, sides: list[str], tmp_path: Path) -> None:
+def test_collisions_set_the_exit_code_and_can_fail_the_merge(
+    run: Run, sides: list[str], tmp_path: Path
+) -> None:
     out = tmp_path / "out.yaml"
     assert run("merge", *sides, "--output", out, "--exit-code").code == 1
     out.unlink()
@@ -66,7 +68,7 @@ def test_exit_code_and_fail(run: Run, sides: list[str], tmp_path: Path) -> None:
     assert not out.exists()
 
 
-def test_absent_sides(run: Run, sides: list[str], tmp_path: Path) -> None:
+def test_missing_side_is_treated_as_empty(run: Run, sides: list[str], tmp_path: Path) -> None:
     out = tmp_path / "out.yaml"
     assert run("merge", sides[1], "--output", out).code == 0
     assert out.read_text() == UPSTREAM
@@ -77,13 +79,15 @@ def test_absent_sides(run: Run, sides: list[str], tmp_path: Path) -> None:
     assert run("merge", sides[0], sides[2].replace("l.yaml", "o.yaml"), "--output", out).code == 0
 
 
-def test_deleted_on_both_sides(run: Run, sides: list[str], tmp_path: Path) -> None:
+def test_file_deleted_on_both_sides_stays_deleted(
+    run: Run, sides: list[str], tmp_path: Path
+) -> None:
     (tmp_path / "out.yaml").write_text("old")
     assert run("merge", sides[0], "--output", tmp_path / "out.yaml").code == 0
     assert not (tmp_path / "out.yaml").exists()
 
 
-def test_pipes_and_links(sides: list[str], tmp_path: Path) -> None:
+def test_inputs_may_be_pipes_and_symlinks(sides: list[str], tmp_path: Path) -> None:
     local, link = tmp_path / "l.yaml", tmp_path / "link.yaml"
     link.symlink_to("l.yaml")
     script = 'exec "$0" -m pkgupdate merge --original <(cat o.yaml) --upstream <(cat u.yaml) "$@"'
@@ -93,7 +97,9 @@ def test_pipes_and_links(sides: list[str], tmp_path: Path) -> None:
     assert link.is_symlink()
 
 
-def test_a_merge_driver_of_ones_own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_merge_command_works_as_a_custom_merge_driver(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """Git names the real path apart from its temporary files."""
     monkeypatch.chdir(tmp_path)
 
@@ -139,7 +145,7 @@ def package(folder: Path, **files: str) -> Path:
     return folder
 
 
-def test_folders(run: Run, tmp_path: Path) -> None:
+def test_folders_are_merged_as_packages(run: Run, tmp_path: Path) -> None:
     kptfile = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: p\n"
     original = package(tmp_path / "o", Kptfile=kptfile, c_yaml=ORIGINAL, gone_txt="x\n")
     upstream = package(tmp_path / "u", Kptfile=kptfile, c_yaml=UPSTREAM, new_sh="#!/bin/sh\n")
@@ -165,7 +171,7 @@ def test_folders(run: Run, tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("place", ["ConfigMap c data.a", "ConfigMap/c:data.a"])
 @pytest.mark.parametrize("are_folders", [False, True])
-def test_places_are_protected_by_either_name(
+def test_locations_can_be_protected_by_either_name(
     run: Run, tmp_path: Path, place: str, are_folders: bool
 ) -> None:
     texts = {"original": ORIGINAL, "upstream": UPSTREAM, "local": LOCAL}
@@ -182,7 +188,7 @@ def test_places_are_protected_by_either_name(
     assert (unknown.code, "unknown-place" in unknown.err) == (2, True)
 
 
-def test_policy_file_of_the_local_folder_holds(run: Run, tmp_path: Path) -> None:
+def test_policy_file_of_the_local_folder_applies(run: Run, tmp_path: Path) -> None:
     policy = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nonConflict: local\n"
     sides = [
         f"--original={package(tmp_path / 'o', c_yaml=ORIGINAL)}",
@@ -231,7 +237,7 @@ def collided() -> list:
         (["e", "u", "u"], None, ["upstream", "upstream"]),
     ],
 )
-def test_answers(answers: list[str], edited: str | None, expected: list) -> None:
+def test_prompt_answers_are_parsed(answers: list[str], edited: str | None, expected: list) -> None:
     said.clear()
     given = ask.ask(collided(), dialog(*answers, edited=edited))
     assert list(given.values()) == expected
@@ -245,7 +251,7 @@ def test_quitting_and_the_end_of_input_stop(answers: list[str]) -> None:
     assert caught.value.code == "stopped"
 
 
-def test_asked_merge_takes_the_answers(
+def test_interactive_merge_applies_the_answers(
     run: Run, sides: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(ask, "terminal_dialog", lambda: dialog("e", "l", edited="mine"))
@@ -270,7 +276,7 @@ def test_any_decision_can_be_flipped() -> None:
     assert ask.flip(merge, dialog("nonsense", ""))[0].text == UPSTREAM
 
 
-def test_python_api() -> None:
+def test_python_api_merges_files_and_packages() -> None:
     assert merge_yaml(None, UPSTREAM, None).text == UPSTREAM
     assert merge_yaml(ORIGINAL, None, ORIGINAL).text is None
     assert merge_yaml(ORIGINAL, ORIGINAL, LOCAL).text == LOCAL
@@ -280,7 +286,7 @@ def test_python_api() -> None:
         merge_package("/nowhere", None, None)
 
 
-def test_asking_at_a_terminal(sides: list[str], tmp_path: Path) -> None:
+def test_merge_prompts_in_a_real_terminal(sides: list[str], tmp_path: Path) -> None:
     terminal, other_end = os.openpty()
     command = [sys.executable, "-m", "pkgupdate", "merge", *sides, f"--output={tmp_path / 'out'}"]
     with subprocess.Popen(
@@ -294,7 +300,7 @@ def test_asking_at_a_terminal(sides: list[str], tmp_path: Path) -> None:
     assert (tmp_path / "out").read_text() == HEAD + "data:\n  a: l\n  b: z\n  c: u\n"
 
 
-def test_what_is_no_ordinary_file_is_written_to_and_not_replaced(
+def test_special_output_file_is_written_to_not_replaced(
     run: Run, sides: list[str], tmp_path: Path
 ) -> None:
     pipe = tmp_path / "pipe"
@@ -305,7 +311,7 @@ def test_what_is_no_ordinary_file_is_written_to_and_not_replaced(
     assert pipe.is_fifo()
 
 
-def test_pipes_alone_are_taken_as_yaml(tmp_path: Path) -> None:
+def test_piped_inputs_are_treated_as_yaml(tmp_path: Path) -> None:
     command = (
         f"{sys.executable} -m pkgupdate merge --original <(printf 'a: 1\\nb: 1\\n')"
         " --upstream <(printf 'b: 1\\na: 2\\n') --local <(printf 'a: 1\\nb: 3\\n') --output -"

@@ -51,7 +51,7 @@ def test_skipped_changes_can_be_recovered(fork, option):
     assert "a: new\n  b: new" in fork.read("cm.yaml")
 
 
-def test_any_full_ref(fork):
+def test_update_accepts_any_full_ref(fork):
     fork.release(version("one"), "v1")
     git(fork.upstream, "update-ref", "refs/pull/7/head", fork.release(version("two")))
     git(fork.upstream, "reset", "-q", "--hard", "v1")

@@ -20,7 +20,7 @@ def changed(shop: Path) -> list[str]:
     return git(shop, "status", "--porcelain", ".").splitlines()
 
 
-def test_update_says_what_arrived_was_kept_and_collided(run: Run, shop: Path) -> None:
+def test_update_reports_applied_kept_and_colliding_changes(run: Run, shop: Path) -> None:
     outcome = run("update", "shop@v2")
     assert outcome.code == 0
     assert outcome.err == ""
@@ -85,7 +85,7 @@ def test_report_says_how_to_keep_functions_that_were_replaced(
 
 
 @pytest.mark.parametrize("target", ["@v2", ".@v2", "../shop@v2"])
-def test_forms_of_the_target(
+def test_target_argument_accepts_every_syntax(
     target: str, run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(shop)
@@ -95,7 +95,7 @@ def test_forms_of_the_target(
 
 
 @pytest.mark.parametrize("form", ["json", "markdown", "diff", "text"])
-def test_formats(form: str, run: Run, shop: Path) -> None:
+def test_no_report_format_shows_secret_values(form: str, run: Run, shop: Path) -> None:
     out = run("update", "shop@v2", "--dry-run", "--format", form).out
     assert "change-me" not in out
     assert "correct-horse" not in out
@@ -116,7 +116,7 @@ def test_a_diff_can_be_applied(run: Run, shop: Path) -> None:
     assert {path.name: path.read_text() for path in shop.iterdir()} == applied
 
 
-def test_fail_writes_nothing(run: Run, shop: Path) -> None:
+def test_on_conflict_fail_writes_nothing(run: Run, shop: Path) -> None:
     outcome = run("update", "shop@v2", "--on-conflict", "fail")
     assert outcome.code == 3
     assert "error[collisions]: 2 collisions; nothing was written" in outcome.err
@@ -124,7 +124,7 @@ def test_fail_writes_nothing(run: Run, shop: Path) -> None:
     assert changed(shop) == []
 
 
-def test_protected_and_scoped(run: Run, shop: Path) -> None:
+def test_protect_and_scope_options_withhold_changes(run: Run, shop: Path) -> None:
     memory = "**.resources"
     out = run("update", "shop@v2", f"--protect=*/web:{memory}", "--scope=web.yaml").out
     assert "Not taken from upstream (10)" in out
@@ -134,7 +134,9 @@ def test_protected_and_scoped(run: Run, shop: Path) -> None:
     assert "redis:7.0" in (shop / "cache.yaml").read_text()
 
 
-def test_asking(run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_interactive_update_applies_answers_or_quits(
+    run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     answers = iter(["l", "q"])
     dialog = Dialog(lambda _: next(answers), lambda _: None, lambda _: None)
     monkeypatch.setattr(ask, "terminal_dialog", lambda: dialog)
@@ -147,7 +149,9 @@ def test_asking(run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     assert "1.17.0" in (shop / "web.yaml").read_text()
 
 
-def test_undo_and_recover(run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_undo_and_recover_restore_the_package(
+    run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     assert run("update", "shop@v2").code == 0
     git(shop, "checkout", "-q", ".")
     assert run("undo", "shop", "-v").out == "shop: restored 1 file\n  pdb.yaml\n"
@@ -166,7 +170,7 @@ def test_undo_and_recover(run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch)
 
 
 @pytest.mark.parametrize("folder", ["", "charts"])
-def test_a_package_has_its_name_from_within(
+def test_package_is_named_correctly_from_inside_its_folder(
     run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch, folder: str
 ) -> None:
     assert run("update", "shop@v2").code == 0
@@ -176,7 +180,7 @@ def test_a_package_has_its_name_from_within(
     assert run("recover").out == "shop: nothing to recover\n"
 
 
-def test_plan_and_apply(run: Run, shop: Path, tmp_path: Path) -> None:
+def test_stored_plan_can_be_applied(run: Run, shop: Path, tmp_path: Path) -> None:
     plan = tmp_path / "plan.json"
     outcome = run("plan", "shop@v2", "-o", plan)
     assert outcome.code == 0
@@ -197,7 +201,7 @@ def test_plan_and_apply(run: Run, shop: Path, tmp_path: Path) -> None:
     assert "error[plan-outdated]: the plan was already applied" in again.err
 
 
-def test_a_plan_may_lie_in_the_package(
+def test_plan_file_may_be_stored_in_the_package(
     run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(shop)
@@ -209,7 +213,7 @@ def test_a_plan_may_lie_in_the_package(
 
 
 @pytest.mark.parametrize("named", [(), ("plan.json",)])
-def test_a_plan_made_inside_of_a_package_is_no_file_of_it(
+def test_plan_file_is_not_treated_as_a_package_file(
     run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch, named: tuple[str, ...]
 ) -> None:
     inside = shop / "inside"
@@ -227,7 +231,7 @@ def test_a_plan_made_inside_of_a_package_is_no_file_of_it(
     stored.unlink()
 
 
-def test_a_plan_knows_its_package_from_every_folder(
+def test_plan_finds_its_package_from_any_directory(
     run: Run, shop: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     plan = tmp_path / "elsewhere" / "plan.json"
@@ -245,9 +249,7 @@ def test_a_plan_may_move_with_its_packages(run: Run, shop: Path, tmp_path: Path)
     assert "384Mi" in run("apply", moved / "plan.json", "--dry-run").out
 
 
-def test_a_plan_for_a_folder_that_is_no_package_is_refused_unread(
-    run: Run, shop: Path, tmp_path: Path
-) -> None:
+def test_plan_for_a_non_package_folder_is_refused(run: Run, shop: Path, tmp_path: Path) -> None:
     plan = tmp_path / "plan.json"
     assert run("plan", "shop@v2", "-o", plan).code == 0
     (shop / "Kptfile").unlink()
@@ -257,7 +259,7 @@ def test_a_plan_for_a_folder_that_is_no_package_is_refused_unread(
 
 
 @pytest.mark.parametrize("name", ["web.yaml", "namespace.yaml", "new.yaml"])
-def test_apply_refuses_a_package_that_moved_on(
+def test_apply_refuses_a_package_changed_since_the_plan(
     name: str, run: Run, shop: Path, tmp_path: Path
 ) -> None:
     plan = tmp_path / "plan.json"
@@ -272,7 +274,7 @@ def test_apply_refuses_a_package_that_moved_on(
 
 
 @pytest.mark.parametrize("text", ["", "{}", "[]", '{"apiVersion": "v1", "kind": "x"}'])
-def test_apply_refuses_what_is_no_plan(text: str, run: Run, tmp_path: Path) -> None:
+def test_apply_refuses_an_invalid_plan_file(text: str, run: Run, tmp_path: Path) -> None:
     plan = tmp_path / "plan.json"
     plan.write_text(text)
     outcome = run("apply", plan)
@@ -296,7 +298,7 @@ def test_a_stored_plan_is_shown_as_it_was_made(run: Run, shop: Path, tmp_path: P
     assert "\nApplied (" in run("apply", plan).out
 
 
-def test_a_protection_counts_before_it_is_committed(run: Run, shop: Path) -> None:
+def test_uncommitted_protection_applies(run: Run, shop: Path) -> None:
     image, limit = ["Deployment", "web", "image"], "Deployment web resources.limits.memory"
     assert run("protect", "-p", "shop", *image).code == 0
     assert run("protect", "-p", "shop", "--anyway", "Deployment/wep").code == 0
@@ -309,7 +311,7 @@ def test_a_protection_counts_before_it_is_committed(run: Run, shop: Path) -> Non
     assert refused.code == 2 and "did you mean Deployment web image?" in refused.err
 
 
-def test_each_look_names_the_command_that_acts(run: Run, shop: Path) -> None:
+def test_read_only_commands_suggest_the_next_command(run: Run, shop: Path) -> None:
     def step(*words: str) -> list[str]:
         outcome = run(*words)
         lines = (outcome.out + outcome.err).splitlines()

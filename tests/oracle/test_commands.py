@@ -48,7 +48,7 @@ def check(package: Package, files: dict[str, bytes]) -> None:
     assert not wrong
 
 
-def test_merge_package(package: Package) -> None:
+def test_merge_package_gives_the_oracle_result(package: Package) -> None:
     local = seen(package, LOCAL)
     merged = merge_package(seen(package, ORIGINAL), seen(package, UPSTREAM), local)
     changed = {change.path: change.after.content for change in merged.changes if change.after}
@@ -70,7 +70,7 @@ def write(folder: Path, files: dict[str, bytes]) -> None:
 
 
 @pytest.mark.slow
-def test_update(package: Package, tmp_path: Path) -> None:
+def test_update_gives_the_oracle_result(package: Package, tmp_path: Path) -> None:
     upstream, mine = tmp_path / "up", tmp_path / "mine"
     run("git", "init", "-q", str(upstream), cwd=tmp_path)
     for tag, sides in (("v1", ORIGINAL), ("v2", UPSTREAM)):
@@ -108,7 +108,7 @@ def patched(old: Any, patch: Any) -> Any:
     return {key: value for key, value in (old | changed).items() if patch.get(key, 0) is not None}
 
 
-def test_patch_apply(package: Package, tmp_path: Path) -> None:
+def test_patch_apply_gives_the_oracle_result(package: Package, tmp_path: Path) -> None:
     """The values are those of RFC 7396; a patch has no spelling, so that bytes are not compared."""
     folder = tmp_path / "shop"
     write(folder, seen(package, LOCAL))

@@ -30,7 +30,7 @@ def load(folder: Path) -> MemoryTree:
 
 
 @pytest.mark.parametrize("folder", sorted(CASES.glob("P*")), ids=lambda folder: folder.name)
-def test_case(folder: Path) -> None:
+def test_bug_report_package_gives_the_expected_result(folder: Path) -> None:
     case = json.loads((folder / "case.json").read_text())
     sides = Sides(*(load(folder / side) for side in ("original", "upstream", "local")))
     result = merge_trees(sides, policy=Policy())

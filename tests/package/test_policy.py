@@ -139,7 +139,7 @@ CHANGES: dict[str, tuple[Files, Files]] = {
 
 
 @pytest.mark.parametrize("name", CHANGES)
-def test_protections_and_scope_hold_back_everything(name: str) -> None:
+def test_protection_and_scope_withhold_every_kind_of_change(name: str) -> None:
     original, upstream = CHANGES[name]
     assert after(original, merge(original, upstream, original)) == states(upstream)
     for policy in (PROTECT_ALL, ELSEWHERE):
@@ -179,7 +179,7 @@ WHOLES: dict[str, tuple[Files, Files]] = {
 
 
 @pytest.mark.parametrize("name", WHOLES)
-def test_what_was_deleted_here_stays_so_and_is_no_collision(name: str) -> None:
+def test_locally_deleted_content_stays_deleted_without_a_collision(name: str) -> None:
     original, upstream = WHOLES[name]
     for policy in (Policy(), Policy(on_conflict=OnConflict.LOCAL)):
         result = merge(original, upstream, {}, policy)
@@ -206,7 +206,7 @@ def test_mode_collides_only_if_both_sides_set_it() -> None:
     assert not collisions(result)
 
 
-def test_resources_go_with_the_folder_that_a_file_of_upstream_replaces() -> None:
+def test_folder_replaced_by_an_upstream_file_loses_its_resources() -> None:
     """Upstream keeps the resource in a file named as the folder that holds it twice here."""
     local = {"conf/d.yaml": A + "---\n" + A}
     result = merge({"conf/d.yaml": A}, {"conf": A}, local, Policy(on_conflict=OnConflict.UPSTREAM))
@@ -214,7 +214,7 @@ def test_resources_go_with_the_folder_that_a_file_of_upstream_replaces() -> None
 
 
 @pytest.mark.parametrize("path", ["old/a.yaml", "old/*.yaml", "mine/a.yaml"])
-def test_a_file_in_a_folder_renamed_here_is_protected_by_both_paths(path: str) -> None:
+def test_file_in_a_locally_renamed_folder_is_protected_by_both_paths(path: str) -> None:
     more = A.replace("name: a", "name: b")
     original = {"old/a.yaml": A, "old/b.yaml": more}
     upstream = {"old/a.yaml": A + "  c: new\n", "old/b.yaml": more}

@@ -159,7 +159,7 @@ def moved_here_edited_there(draw: st.DrawFn) -> tuple[Files, Files, Files, Files
 
 @relaxed
 @given(moved_here_edited_there())
-def test_laws_of_files_that_move(versions: tuple[Files, Files, Files, Files]) -> None:
+def test_merge_invariants_hold_for_moved_files(versions: tuple[Files, Files, Files, Files]) -> None:
     original, moved, edited, expected = versions
     for upstream, local in ((moved, edited), (edited, moved)):
         result = merge(original, upstream, local)
@@ -195,7 +195,7 @@ def a_first_merge_gives_upstream(package: Package) -> None:
     assert after({}, result) == after(upstream, PackageMerge([], []))
 
 
-def test_an_unedited_resource_goes_where_upstream_has_it() -> None:
+def test_unedited_resource_moves_to_the_upstream_location() -> None:
     """YAML in a JSON file is odd, but it is upstream's."""
     text = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  a: one\n"
     an_untouched_package_becomes_upstreams(({"a.yaml": text}, {"data.json": text}, {}))
@@ -214,7 +214,7 @@ def test_an_unedited_file_gets_upstreams_order_and_merge_comments() -> None:
 @relaxed
 @given(packages(), st.sampled_from(OnConflict), st.booleans())
 @pytest.mark.slow
-def test_laws_of_any_package(
+def test_merge_invariants_hold_for_random_packages(
     package: Package, on_conflict: OnConflict, merge_comments: bool
 ) -> None:
     """All at once: to make up a package takes longer than to merge it."""

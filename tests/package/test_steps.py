@@ -66,7 +66,9 @@ def changed(resources: Resources, wanted: Sequence[Change], value: str) -> Resou
 
 @settings(max_examples=30, deadline=None, suppress_health_check=[HealthCheck.too_slow])
 @given(history=st.lists(changes, min_size=2, max_size=6), ours=changes)
-def test_steps_end_where_one_jump_ends(history: list[list[Change]], ours: list[Change]) -> None:
+def test_stepwise_merge_equals_a_single_merge(
+    history: list[list[Change]], ours: list[Change]
+) -> None:
     first: Resources = {name: dict.fromkeys(KEYS, "v0") for name in NAMES}
     versions = [first]
     for number, wanted in enumerate(history, 1):
@@ -95,7 +97,9 @@ anything = st.dictionaries(
     local=package({"one": {"x": "a", "y": "ours"}}),
 )
 @given(versions=st.lists(anything, min_size=2, max_size=4), local=anything)
-def test_where_they_end_apart_each_file_is_named(versions: list[Tree], local: Tree) -> None:
+def test_files_that_differ_between_stepwise_and_single_merge_are_listed(
+    versions: list[Tree], local: Tree
+) -> None:
     """Where values, comments, quotes and whole files go and come back."""
     jump, _ = merged(versions[0], versions[-1], local)
     walked = local

@@ -44,7 +44,7 @@ def test_disk_tree_sees_files_and_links_only(root: Path) -> None:
     assert tree.read("odd\udcff.txt") == b"odd"
 
 
-def test_ids_are_gits(root: Path) -> None:
+def test_blob_ids_match_git(root: Path) -> None:
     output = subprocess.run(
         ["git", "hash-object", "--no-filters", "a.yaml", "dir/run.sh"],
         cwd=root,
@@ -70,12 +70,12 @@ def test_known_ids_are_not_computed(root: Path) -> None:
     assert DiskTree(root, oids={"a.yaml": "known"}).entries["a.yaml"].oid == "known"
 
 
-def test_disk_tree_of_some_paths_goes_through_no_link(root: Path) -> None:
+def test_partial_disk_tree_follows_no_symlink(root: Path) -> None:
     paths = ["a.yaml", "link/run.sh", "missing", "a.yaml/x", "sub/.git", "dir/.git/hooks/x", "dir"]
     assert list(DiskTree(root, paths=paths).entries) == ["a.yaml"]
 
 
-def test_link_swapped_in_is_not_followed(root: Path) -> None:
+def test_file_replaced_by_a_symlink_is_not_followed(root: Path) -> None:
     tree = DiskTree(root)
     tree.entries["a.yaml"]
     (root / "a.yaml").unlink()
@@ -102,7 +102,7 @@ def test_link_swapped_in_is_not_followed(root: Path) -> None:
         (["link", "LINK/x"], "cannot tell it from"),
     ],
 )
-def test_unsafe_names_from_upstream(paths: list[str], why: str) -> None:
+def test_unsafe_upstream_file_names_are_rejected(paths: list[str], why: str) -> None:
     with pytest.raises(PackageError) as error:
         check_upstream_paths(frozenset(paths))
     assert error.value.code == "unsafe-path"
@@ -110,7 +110,7 @@ def test_unsafe_names_from_upstream(paths: list[str], why: str) -> None:
     assert "\0" not in str(error.value)
 
 
-def test_usual_names_from_upstream() -> None:
+def test_ordinary_upstream_file_names_are_accepted() -> None:
     check_upstream_paths(
         frozenset([".gitignore", ".github/x.yaml", "a b/ü.yaml", "x..y", "a/x", "b/x"])
     )

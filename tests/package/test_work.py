@@ -58,14 +58,14 @@ def test_only_the_document_that_both_sides_changed_is_parsed() -> None:
     assert result.stats.files_read <= 3
 
 
-def test_no_change_reads_nothing() -> None:
+def test_unchanged_upstream_reads_no_files() -> None:
     original = package(100)
     result = merge(original, original, package(100, annotated=True))
     assert result.stats.files_read == 0
     assert not result.changes and not result.decisions
 
 
-def test_definitions_are_looked_for_only_when_a_list_changed() -> None:
+def test_crds_are_looked_up_only_when_a_list_changed() -> None:
     def widget(size: str, color: str, parts: str) -> str:
         spec = f"spec:\n  size: {size}\n  color: {color}\n  parts: [{parts}]\n"
         return resource("w", spec, kind="Widget", version="example.com/v1")
@@ -171,7 +171,7 @@ def replaced_packages(count: int) -> Versions:
     ],
 )
 @pytest.mark.slow
-def test_twice_as_much_is_twice_the_work(
+def test_work_is_linear_in_the_size_of_the_change(
     sides_of: Callable[[int], Versions], calls: Callable[[Callable[[], object]], int]
 ) -> None:
     def merging(count: int) -> Callable[[], object]:

@@ -142,7 +142,9 @@ KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: sub\n"
     )
 )
 @pytest.mark.slow
-def test_any_package_merges_alike(package: tuple[Files, Files, Files]) -> None:
+def test_workers_give_the_same_result_for_random_packages(
+    package: tuple[Files, Files, Files],
+) -> None:
     alone = merge(*package)
     with shared():
         assert_same(merge(*package), alone)
@@ -150,7 +152,7 @@ def test_any_package_merges_alike(package: tuple[Files, Files, Files]) -> None:
 
 @pytest.mark.parametrize("number", [2, 4])
 @pytest.mark.slow
-def test_a_package_edited_on_both_sides_throughout(copies: list[int], number: int) -> None:
+def test_workers_merge_a_package_edited_throughout(copies: list[int], number: int) -> None:
     package = edited(300)
     alone = merge(*package)
     assert alone.stats.documents_parsed == 900
@@ -159,7 +161,7 @@ def test_a_package_edited_on_both_sides_throughout(copies: list[int], number: in
     assert len(copies) == number - 1
 
 
-def test_files_that_are_not_mergeable(copies: list[int]) -> None:
+def test_workers_handle_unmergeable_files(copies: list[int]) -> None:
     versions = edited(20)
     for number, files in enumerate(versions):
         files["twice.yaml"] = resource("twice", f"data:\n  a: '{number}'\n  a: '{number}'\n")
@@ -172,7 +174,7 @@ def test_files_that_are_not_mergeable(copies: list[int]) -> None:
 
 
 @pytest.mark.parametrize("first_has_list", [True, False])
-def test_definitions_in_the_package_count_in_copies_too(first_has_list: bool) -> None:
+def test_package_crds_apply_in_workers(first_has_list: bool) -> None:
     package = widgets(20, first_has_list)
     alone = merge(*package)
     with shared():
@@ -199,13 +201,13 @@ def slow_program(seconds: float) -> Iterator[list[str]]:
         yield merged
 
 
-def test_definitions_are_there_before_the_work_is_shared_out() -> None:
+def test_crds_are_loaded_before_workers_start() -> None:
     with shared(), slow_program(0.02) as merged:
         merge(*widgets(60))
     assert len(merged) < 40  # most were merged by the copy, and not again here
 
 
-def test_a_definition_that_a_copy_needs_is_looked_for_here() -> None:
+def test_crd_needed_by_a_worker_is_loaded_by_the_parent() -> None:
     package = widgets(20, first_has_list=False)
     for files in package:
         for number in range(20):
@@ -231,7 +233,7 @@ def test_small_packages_are_merged_by_one_process(
     assert len(copies) == 1
 
 
-def test_what_takes_no_parsing_is_not_shared_out(copies: list[int]) -> None:
+def test_work_without_parsing_starts_no_workers(copies: list[int]) -> None:
     original, upstream, _ = edited(20)
     for one, other in ((upstream, original), (original, upstream), (upstream, upstream)):
         with shared():
@@ -239,7 +241,7 @@ def test_what_takes_no_parsing_is_not_shared_out(copies: list[int]) -> None:
         assert not copies
 
 
-def test_no_copies_beside_other_threads(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_no_workers_start_while_other_threads_run(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "sched_getaffinity", lambda pid: range(64), raising=False)
     monkeypatch.setattr(threading, "active_count", lambda: 1)
     assert processes() == 4
@@ -247,13 +249,13 @@ def test_no_copies_beside_other_threads(monkeypatch: pytest.MonkeyPatch) -> None
     assert processes() == 1
 
 
-def test_no_copies_where_nothing_tells_the_cpus(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_no_workers_start_if_the_cpu_count_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(threading, "active_count", lambda: 1)
     monkeypatch.delattr(os, "sched_getaffinity", raising=False)
     assert processes() == 1
 
 
-def test_no_copies_if_the_system_has_no_room(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_work_continues_in_the_parent_if_fork_fails(monkeypatch: pytest.MonkeyPatch) -> None:
     def fork() -> int:
         raise BlockingIOError
 
@@ -273,7 +275,7 @@ def test_every_process_works_and_every_item_is_done_once() -> None:
     assert len({pid for _, pid in done.values()}) == 3
 
 
-def test_a_copy_that_is_killed_delivers_nothing() -> None:
+def test_killed_worker_delivers_nothing() -> None:
     def work(item: int) -> int:
         if in_copy() and item > 20:
             os.kill(os.getpid(), signal.SIGKILL)
@@ -284,7 +286,7 @@ def test_a_copy_that_is_killed_delivers_nothing() -> None:
     assert all(done[item] == item * item for item in done)
 
 
-def test_a_copy_that_is_killed_while_it_sends() -> None:
+def test_results_sent_before_a_worker_is_killed_stay_intact() -> None:
     def work(item: int) -> bytes:
         if in_copy():
             signal.signal(signal.SIGALRM, signal.SIG_DFL)
@@ -299,7 +301,7 @@ def test_a_copy_that_is_killed_while_it_sends() -> None:
     assert set(done.values()) == {bytes(50_000)}
 
 
-def test_a_killed_copy_changes_nothing_in_a_merge(
+def test_killed_worker_does_not_change_the_result(
     copies: list[int], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     package = edited(100)
@@ -318,7 +320,7 @@ def test_a_killed_copy_changes_nothing_in_a_merge(
 
 
 @pytest.mark.parametrize("fault", [OSError, MemoryError, RecursionError, SystemExit])
-def test_what_fails_in_copies_alone_is_done_here(
+def test_work_that_fails_only_in_workers_is_redone_by_the_parent(
     monkeypatch: pytest.MonkeyPatch, fault: type[BaseException]
 ) -> None:
     package = edited(60)
@@ -335,7 +337,7 @@ def test_what_fails_in_copies_alone_is_done_here(
         assert_same(merge(*package), alone)
 
 
-def test_the_error_is_that_of_the_first_unit(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_first_failing_item_determines_the_error(monkeypatch: pytest.MonkeyPatch) -> None:
     original = UnitMerger.merge
 
     def merge_some(self: UnitMerger, unit: units.Unit) -> Merged:
@@ -349,12 +351,12 @@ def test_the_error_is_that_of_the_first_unit(monkeypatch: pytest.MonkeyPatch) ->
         merge(*edited(60))
 
 
-def test_results_that_cannot_be_sent_are_missing() -> None:
+def test_unpicklable_results_are_missing() -> None:
     done = shared_out(lambda item: (slowly(item), lambda: item), range(100), 2)
     assert 0 < len(done) < 100  # those of this process
 
 
-def test_an_interruption_ends_the_copies_at_once() -> None:
+def test_interrupt_stops_the_workers_immediately() -> None:
     def work(item: int) -> None:
         if in_copy():
             time.sleep(60)
@@ -412,7 +414,7 @@ def script(tmp_path: Path) -> Iterator[tuple[subprocess.Popen[str], int]]:
 
 
 @pytest.mark.slow
-def test_a_signal_to_all_processes_is_told_once(
+def test_signal_to_all_processes_is_reported_once(
     script: tuple[subprocess.Popen[str], int],
 ) -> None:
     program, lifeline = script
@@ -424,7 +426,7 @@ def test_a_signal_to_all_processes_is_told_once(
     assert os.read(lifeline, 1) == b""
 
 
-def test_copies_do_not_outlive_the_program(script: tuple[subprocess.Popen[str], int]) -> None:
+def test_workers_do_not_outlive_the_parent(script: tuple[subprocess.Popen[str], int]) -> None:
     program, lifeline = script
     program.kill()
     start = time.monotonic()
@@ -432,6 +434,6 @@ def test_copies_do_not_outlive_the_program(script: tuple[subprocess.Popen[str], 
     assert time.monotonic() - start < 2  # alone they would work for five seconds
 
 
-def test_values_told_by_identity_stay_themselves() -> None:
+def test_sentinels_survive_pickling() -> None:
     assert pickle.loads(pickle.dumps([MISSING]))[0] is MISSING
     assert pickle.loads(pickle.dumps(NULL)) == NULL

@@ -149,7 +149,7 @@ def test_number_formatting_comes_from_the_patch() -> None:
         assert f"a: {value}, b: 0644, c: 2.50, d: 1e3" in text
 
 
-def test_types() -> None:
+def test_patch_type_decides_how_lists_are_patched() -> None:
     list_patch = "spec: {template: {spec: {containers: [{name: web}]}}}"
     assert "side" in patched(WEB, list_patch)
     assert "side" not in patched(WEB, list_patch, patch_type="merge")
@@ -203,7 +203,7 @@ def test_resources_are_added_and_deleted() -> None:
         ),
     ],
 )
-def test_errors(files: dict[str, str], patch: str, code: str) -> None:
+def test_invalid_patches_give_specific_errors(files: dict[str, str], patch: str, code: str) -> None:
     with pytest.raises(PatchError) as caught:
         apply_patches(files, read_patches(patch), SCHEMAS)
     assert caught.value.code == code
@@ -250,7 +250,7 @@ def test_local_patches_give_the_local_values_back(seed: int, group: str, nulls: 
     assert same(kubernetes_data(Document(result or "").data), local)
 
 
-def test_a_package_as_patches() -> None:
+def test_package_changes_convert_to_patches() -> None:
     upstream = {"a.yaml": WEB, "b.yaml": CUSTOM + CONFIG}
     local = {
         "a.yaml": WEB.replace("replicas: 1", "replicas: 2"),

@@ -88,7 +88,7 @@ def test_a_version_that_is_a_number_stays_as_written(
         (["--current", "live.yaml", "--type", "merge"], {"spec": {"replicas": 2}}),
     ],
 )
-def test_create(run: Run, files: Path, options: list[str], patch: Any) -> None:
+def test_create_prints_the_patch(run: Run, files: Path, options: list[str], patch: Any) -> None:
     command = ["patch", "create", "--original", "a.yaml", "--modified", "b.yaml", *options]
     done = run(*command, "--format", "json")
     assert (done.code, json.loads(done.out)) == (0, patch)
@@ -103,7 +103,7 @@ def test_create_refuses_to_overwrite(run: Run, files: Path) -> None:
     assert "spec.replicas" in done.err
 
 
-def test_create_refuses_what_would_land_on_another_port(run: Run, files: Path) -> None:
+def test_create_refuses_a_patch_that_would_hit_another_port(run: Run, files: Path) -> None:
     udp, tcp = ({"name": p.lower(), "port": 53, "protocol": p} for p in ("UDP", "TCP"))
     for name, ports in (("a", [udp, tcp]), ("b", [udp])):
         service = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": "dns"}}
@@ -129,7 +129,7 @@ def test_create_needs_one_resource(run: Run, files: Path, content: str, code: st
     assert code in done.err
 
 
-def test_create_and_apply(run: Run, files: Path) -> None:
+def test_created_patch_reproduces_the_modified_file(run: Run, files: Path) -> None:
     for kind in ("strategic", "merge", "json"):
         (files / "c.yaml").write_text(WEB)
         command = ["patch", "create", "--original", "a.yaml", "--modified", "b.yaml"]
@@ -139,7 +139,7 @@ def test_create_and_apply(run: Run, files: Path) -> None:
         assert (files / "c.yaml").read_text() == (files / "b.yaml").read_text()
 
 
-def test_apply_without_writing(run: Run, files: Path) -> None:
+def test_apply_can_preview_without_writing(run: Run, files: Path) -> None:
     patch = "spec: {replicas: 2}"
     printed = run("patch", "apply", "--patch", "-", "a.yaml", "--output", "-", stdin=patch)
     assert printed.out == (files / "b.yaml").read_text()
@@ -148,7 +148,7 @@ def test_apply_without_writing(run: Run, files: Path) -> None:
     assert (files / "a.yaml").read_text() == WEB
 
 
-def test_apply_to_a_package(run: Run, files: Path) -> None:
+def test_apply_patches_a_package(run: Run, files: Path) -> None:
     package = files / "pkg"
     (package / "sub").mkdir(parents=True)
     (package / "sub" / "web.yaml").write_text(WEB)
@@ -163,7 +163,7 @@ def test_apply_to_a_package(run: Run, files: Path) -> None:
     assert "info:\n  a: b\n" in (package / "Kptfile").read_text()
 
 
-def test_apply_to_json_in_a_package(run: Run, files: Path) -> None:
+def test_apply_patches_json_files_in_a_package(run: Run, files: Path) -> None:
     package = files / "pkg"
     package.mkdir()
     resource = (
@@ -177,7 +177,7 @@ def test_apply_to_json_in_a_package(run: Run, files: Path) -> None:
     assert json.loads((package / "a.json").read_text())["data"] == {"a": "on"}
 
 
-def test_apply_all_or_nothing(run: Run, files: Path) -> None:
+def test_apply_is_all_or_nothing(run: Run, files: Path) -> None:
     patches = "spec: {replicas: 2}\n---\nspec: {template: {spec: {containers: [{image: a}]}}}\n"
     done = run("patch", "apply", "--patch", "-", "a.yaml", stdin=patches)
     assert done.code == 3
@@ -185,13 +185,13 @@ def test_apply_all_or_nothing(run: Run, files: Path) -> None:
     assert (files / "a.yaml").read_text() == WEB
 
 
-def test_no_such_file(run: Run, files: Path) -> None:
+def test_missing_patch_file_is_a_usage_error(run: Run, files: Path) -> None:
     done = run("patch", "apply", "--patch", "nope.yaml", "a.yaml")
     assert done.code == 2
     assert "nope.yaml" in done.err
 
 
-def test_match(run: Run, files: Path) -> None:
+def test_match_reports_drift_from_the_live_object(run: Run, files: Path) -> None:
     desired, live = LIVE / "deployment" / "desired.yaml", LIVE / "deployment" / "live.yaml"
     command = ["match", "--desired", desired, "--live"]
     done = run(*command, live, "--exit-code")
@@ -210,7 +210,7 @@ def test_match(run: Run, files: Path) -> None:
     assert (done.code, done.out.splitlines()[0]) == (1, "missing  apps/Deployment/shop/web")
 
 
-def test_match_of_a_package_as_json(run: Run, files: Path) -> None:
+def test_match_reports_a_package_as_json(run: Run, files: Path) -> None:
     (files / "pkg").mkdir()
     (files / "pkg" / "Kptfile").write_text(
         "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata: {name: pkg}\n"

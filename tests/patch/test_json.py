@@ -34,15 +34,15 @@ RFC_7386 = [
 
 
 @pytest.mark.parametrize(("original", "patch", "result"), RFC_7386)
-def test_merge_patch_of_the_rfc(original: Any, patch: Any, result: Any) -> None:
+def test_merge_patch_passes_the_rfc_examples(original: Any, patch: Any, result: Any) -> None:
     assert same(json_merge.apply(original, patch), result)
 
 
-def test_merge_patch_takes_lists_as_they_are() -> None:
+def test_merge_patch_replaces_lists() -> None:
     assert json_merge.apply({}, {"a": [{"b": None}, None]}) == {"a": [{"b": None}, None]}
 
 
-def test_merge_patch_tells_numbers_apart() -> None:
+def test_merge_patch_distinguishes_number_types() -> None:
     assert json_merge.create({"a": 1, "b": 1, "c": 0}, {"a": 1.0, "b": True, "c": 0}) == {
         "a": 1.0,
         "b": True,
@@ -50,7 +50,7 @@ def test_merge_patch_tells_numbers_apart() -> None:
 
 
 class TestThreeWayMergePatch:
-    def test_adds_changes_and_deletes(self) -> None:
+    def test_three_way_patch_adds_changes_and_deletes(self) -> None:
         original = {"a": 1, "b": {"c": 1, "d": 1}, "gone": {"x": 1}}
         current = {"a": 1, "b": {"c": 2, "d": 1, "server": 1}, "gone": {"x": 1}, "server": {}}
         modified = {"a": 2, "b": {"c": 1}, "new": {}}
@@ -74,7 +74,7 @@ class TestThreeWayMergePatch:
             ({"a": [1, 2]}, {"a": [1, 2]}, None),
         ],
     )
-    def test_conflicts(self, left: Any, right: Any, place: Any) -> None:
+    def test_conflicting_merge_patches_are_located(self, left: Any, right: Any, place: Any) -> None:
         assert merge_conflict(left, right) == place
 
 
@@ -88,7 +88,7 @@ def versions(seed: int) -> tuple[Any, Any]:
 
 @settings(max_examples=200, deadline=None)
 @given(st.integers(0, 2**32))
-def test_apply_undoes_create(seed: int) -> None:
+def test_created_patch_reproduces_the_modified_document(seed: int) -> None:
     original, modified = versions(seed)
     merge, operations = json_merge.create(original, modified), json_patch.create(original, modified)
     assert same(json_merge.apply(original, merge), modified)
@@ -97,7 +97,7 @@ def test_apply_undoes_create(seed: int) -> None:
     assert json_patch.create(modified, modified) == []
 
 
-def test_json_patch_tells_numbers_apart() -> None:
+def test_json_patch_distinguishes_number_types() -> None:
     assert json_patch.create({"a": 1}, {"a": True})
     assert json_patch.create({"a": 1}, {"a": 1.0})
 

@@ -26,7 +26,7 @@ def zipped(content: bytes, members: int = 1) -> str:
     return base64.b64encode(packed.getvalue()).decode()
 
 
-def test_what_is_written_can_be_read() -> None:
+def test_annotation_round_trips() -> None:
     annotated = Annotator().annotated(RESOURCE)
     assert same(Annotator().original(annotated), RESOURCE)
     assert same(Annotator().plain(annotated), RESOURCE)
@@ -38,7 +38,7 @@ def test_writing_twice_gives_the_same_text() -> None:
     assert Annotator().annotated(annotated) == annotated
 
 
-def test_a_key_of_your_own() -> None:
+def test_custom_annotation_key_is_used() -> None:
     annotator = Annotator("example.com/before", fallbacks=())
     annotated = annotator.annotated(RESOURCE)
     assert list(annotated["metadata"]["annotations"]) == ["example.com/before"]
@@ -55,13 +55,13 @@ def test_plain_json_and_archives_are_read(key: str, value: str) -> None:
     assert Annotator().original(live(**{key: value})) == {"a": 1}
 
 
-def test_the_own_key_comes_before_that_of_kubectl() -> None:
+def test_own_annotation_wins_over_the_kubectl_annotation() -> None:
     found = Annotator().original(live(**{KUBECTL_KEY: '{"a": 1}', DEFAULT_KEY: '{"a": 2}'}))
     assert found == {"a": 2}
 
 
 @pytest.mark.parametrize("resource", [{}, {"metadata": None}, {"metadata": {"annotations": []}}])
-def test_nothing_was_applied(resource: Any) -> None:
+def test_missing_annotation_gives_no_original(resource: Any) -> None:
     assert Annotator().original(resource) is None
     assert Annotator().plain(resource) == resource
 
@@ -80,13 +80,13 @@ def test_nothing_was_applied(resource: Any) -> None:
         zipped(b'{"a": "' + b"x" * (17 * 1024 * 1024) + b'"}'),
     ],
 )
-def test_unreadable(value: str) -> None:
+def test_unreadable_annotation_is_an_error(value: str) -> None:
     with pytest.raises(PatchError) as caught:
         Annotator().original(live(**{DEFAULT_KEY: value}))
     assert caught.value.code == "annotation-unreadable"
 
 
-def test_too_large() -> None:
+def test_oversized_annotation_is_an_error() -> None:
     noise = random.Random(1).randbytes(200_000).hex()
     with pytest.raises(PatchError) as caught:
         Annotator().annotated({"metadata": {"name": "a"}, "data": noise})
@@ -97,6 +97,6 @@ def test_too_large() -> None:
         Annotator().annotated(other)
 
 
-def test_compression_makes_room() -> None:
+def test_compression_fits_a_large_resource() -> None:
     resource = {"metadata": {"name": "a"}, "data": "x" * 1_000_000}
     assert Annotator().original(Annotator().annotated(resource)) == resource

@@ -39,7 +39,7 @@ def patch(current: Any, modified: Any, *options: Any) -> Any:
     return MAKER.calculate(current, modified, *options).patch
 
 
-def test_the_result() -> None:
+def test_calculate_returns_patch_result_and_changes() -> None:
     result = MAKER.calculate(deployment(replicas=1, paused=True), deployment(replicas=2))
     assert result.patch == {"spec": {"replicas": 2}}
     assert result.result == deployment(replicas=2, paused=True)
@@ -52,13 +52,13 @@ def test_order_directives_alone_are_no_change() -> None:
     assert MAKER.calculate(live, pods({"name": "a"})).is_empty
 
 
-def test_another_order_is_a_change() -> None:
+def test_different_order_is_a_change() -> None:
     found = patch(pods({"name": "a"}, {"name": "b"}), pods({"name": "b"}, {"name": "a"}))
     spec = found["spec"]["template"]["spec"]
     assert spec == {"$setElementOrder/containers": [{"name": "b"}, {"name": "a"}]}
 
 
-def test_kinds_without_type_get_json_merge_patches() -> None:
+def test_kinds_without_a_schema_get_json_merge_patches() -> None:
     result = MAKER.calculate(custom(items=[{"name": "a"}], server=1), custom(items=[{"name": "b"}]))
     assert not result.is_strategic
     assert result.patch == {"spec": {"items": [{"name": "b"}]}}
@@ -78,7 +78,7 @@ def test_the_annotation_itself_is_no_change() -> None:
     assert MAKER.calculate(live, deployment(replicas=1)).is_empty
 
 
-def test_annotations_of_the_server_survive_an_empty_map_once_applied() -> None:
+def test_server_annotations_survive_an_applied_empty_map() -> None:
     last = '{"metadata":{"annotations":{},"name":"web"},"spec":{"replicas":1}}'
     live = deployment(replicas=1)
     live["metadata"]["annotations"] = {
@@ -118,7 +118,7 @@ def test_a_port_of_zero_is_unset(zero: Any) -> None:
     assert MAKER.calculate(live, desired).is_empty
 
 
-def test_a_zero_that_means_something_is_a_change() -> None:
+def test_meaningful_zero_is_a_change() -> None:
     live = deployment(strategy={"rollingUpdate": {"maxUnavailable": "25%"}})
     desired = deployment(strategy={"rollingUpdate": {"maxUnavailable": 0}})
     found = patch(live, desired)
@@ -138,7 +138,7 @@ OPTIONS = {
 
 
 @pytest.mark.parametrize("name", OPTIONS)
-def test_options(name: str) -> None:
+def test_options_ignore_their_fields(name: str) -> None:
     option, change = OPTIONS[name]
     live = {
         **deployment(replicas=1),
@@ -151,7 +151,7 @@ def test_options(name: str) -> None:
     assert patch(live, both, option) == {"extra": 1}
 
 
-def test_paths_name_items_of_lists() -> None:
+def test_change_paths_identify_list_items() -> None:
     live = pods({"name": "a", "image": "1"}, {"name": "b", "image": "1"})
     desired = pods({"name": "a", "image": "2"}, {"name": "b", "image": "1"})
     path = "spec.template.spec.containers[name={}].image"
@@ -173,12 +173,12 @@ def test_paths_name_items_of_lists() -> None:
         ("nope.x", {"a": 1, "b": [{"c": 1, "d": 2}, {"c": 3}]}),
     ],
 )
-def test_without(pattern: str, left: Any) -> None:
+def test_without_removes_matching_paths(pattern: str, left: Any) -> None:
     data = {"a": 1, "b": [{"c": 1, "d": 2}, {"c": 3}]}
     assert without(data, parse_pattern(pattern)) == left
 
 
-def test_claim_templates() -> None:
+def test_volume_claim_templates_can_be_ignored() -> None:
     def stateful_set(**template: Any) -> dict[str, Any]:
         template = {"metadata": {"name": "data"}, **template}
         spec = {"volumeClaimTemplates": [template]}
@@ -194,7 +194,7 @@ def test_claim_templates() -> None:
     assert not MAKER.calculate(live, changed, ignore_claim_templates()).is_empty
 
 
-def test_preconditions() -> None:
+def test_violated_precondition_is_an_error() -> None:
     maker = PatchMaker(preconditions=[require_metadata_key_unchanged("name")])
     with pytest.raises(PatchError) as caught:
         maker.calculate(deployment(), {**deployment(), "metadata": {"name": "other"}})

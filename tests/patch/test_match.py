@@ -82,19 +82,19 @@ def fields(desired: Any) -> list[tuple[Any, ...]]:
     return [path for path in leaves(desired) if path not in IDENTITY]
 
 
-def test_there_are_many_kinds() -> None:
+def test_fixtures_cover_many_kinds() -> None:
     assert len({load(kind)[0]["kind"] for kind in KINDS}) >= 20
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_unchanged_is_in_sync(kind: str) -> None:
+def test_unchanged_object_is_in_sync(kind: str) -> None:
     desired, live = load(kind)
     found = compare(desired, live)
     assert (found.state, found.changes, found.patch) == (State.IN_SYNC, (), None)
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_unchanged_is_in_sync_with_what_was_applied(kind: str) -> None:
+def test_unchanged_object_is_in_sync_with_last_applied(kind: str) -> None:
     desired, live = load(kind)
     live["metadata"]["annotations"] = {
         **live["metadata"].get("annotations", {}),
@@ -144,7 +144,7 @@ def test_every_removed_field_is_found_where_it_was_applied(kind: str) -> None:
     assert missed == []
 
 
-def test_changes_say_where() -> None:
+def test_changes_include_their_paths() -> None:
     desired, live = load("deployment")
     desired["spec"]["replicas"] = 5
     container = desired["spec"]["template"]["spec"]["containers"][0]
@@ -168,7 +168,7 @@ def test_zeros_that_the_server_would_store_count() -> None:
     assert compare(desired, live).state is State.DIFFERS
 
 
-def test_a_change_inside_an_atomic_list_does_not_take_defaults_along() -> None:
+def test_change_inside_an_atomic_list_ignores_server_defaults() -> None:
     desired, live = load("networkpolicy")
     desired["spec"]["ingress"][0]["ports"][0]["port"] = 9090
     patch = compare(desired, live).patch
@@ -186,7 +186,7 @@ def test_another_strategy_clears_the_old_one() -> None:
     }
 
 
-def test_pairs() -> None:
+def test_desired_and_live_objects_are_paired_by_identity() -> None:
     def config(name: str, namespace: str | None = None, value: str = "1") -> dict[str, Any]:
         metadata = {"name": name} | ({"namespace": namespace} if namespace else {})
         return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {"a": value}}
@@ -226,7 +226,7 @@ just: data
     assert found == [("v1", "ConfigMap", "a"), ("apps/v1", "Deployment", "b")]
 
 
-def test_booleans_as_kubernetes_reads_them() -> None:
+def test_booleans_are_read_as_in_kubernetes() -> None:
     (resource,) = resources_of("apiVersion: v1\nkind: Pod\nspec: {a: yes, b: off, c: 'yes'}\n")
     assert resource["spec"] == {"a": True, "b": False, "c": "yes"}
 
@@ -246,11 +246,11 @@ def test_booleans_as_kubernetes_reads_them() -> None:
         (".5", "5e-1"),
     ],
 )
-def test_equal_quantities(left: Any, right: Any) -> None:
+def test_equivalent_quantities_are_equal(left: Any, right: Any) -> None:
     assert quantity(left) is not None
     assert quantity(left) == quantity(right)
 
 
 @pytest.mark.parametrize("value", ["", "1 Gi", "Gi", "1gi", "abc", True, None, "1e999999999"])
-def test_no_quantities(value: Any) -> None:
+def test_invalid_quantities_are_rejected(value: Any) -> None:
     assert quantity(value) is None

@@ -47,7 +47,7 @@ def json(resource: str) -> str:
     return to_json(kubernetes_data(Stream(resource).parts[0].document.data))
 
 
-def test_patches_give_the_local_package_back() -> None:
+def test_patches_reproduce_the_local_package() -> None:
     upstream = {
         "Kptfile": KPTFILE.replace("NAME", "catalog").replace("REF", "v1"),
         "sub/Kptfile": KPTFILE,
@@ -86,7 +86,7 @@ def test_patches_give_the_local_package_back() -> None:
 
 @settings(max_examples=60, deadline=None)
 @given(st.integers(0, 2**32))
-def test_patches_of_random_packages_give_them_back(seed: int) -> None:
+def test_patches_reproduce_random_packages(seed: int) -> None:
     upstream, local = random_packages(random.Random(seed))
     patches = package_patches(tree(upstream), tree(local)).patches
     text = render_patches(patches, show_secrets=True)

@@ -113,7 +113,7 @@ CREATED = {
 
 
 @pytest.mark.parametrize("name", CREATED)
-def test_two_way(name: str) -> None:
+def test_two_way_patch_is_created_and_applied(name: str) -> None:
     original, modified, patch = CREATED[name]
     before = copy.deepcopy((original, modified))
     assert same(strategic.create_two_way(original, modified, POD), patch)
@@ -121,7 +121,7 @@ def test_two_way(name: str) -> None:
     assert same([original, modified], list(before))
 
 
-def test_retained_keys_of_a_map() -> None:
+def test_retain_keys_directive_applies_to_a_map() -> None:
     original = {"spec": {"strategy": {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 1}}}}
     modified = {"spec": {"strategy": {"type": "Recreate"}}}
     patch = strategic.create_two_way(original, modified, DEPLOYMENT)
@@ -156,7 +156,7 @@ ERRORS = {
 
 
 @pytest.mark.parametrize("name", ERRORS)
-def test_errors_say_where(name: str) -> None:
+def test_errors_include_the_path(name: str) -> None:
     original, modified, code, path = ERRORS[name]
     with pytest.raises(PatchError) as caught:
         strategic.create_two_way(original, modified, POD)
@@ -178,7 +178,7 @@ def test_an_order_that_contradicts_the_patch_shows_both() -> None:
     assert "secret" not in str(caught.value)
 
 
-def test_preconditions() -> None:
+def test_violated_precondition_is_an_error() -> None:
     original, modified = (
         {"kind": kind, "metadata": {"name": kind, "labels": {"a": kind}}} for kind in ("A", "B")
     )
@@ -219,7 +219,7 @@ class TestThreeWay:
         nodeSelector={"zone": "b"},
     )
 
-    def test_keeps_what_only_the_live_object_has(self) -> None:
+    def test_three_way_keeps_live_only_fields(self) -> None:
         patch = strategic.create_three_way(self.ORIGINAL, self.MODIFIED, self.LIVE, POD)
         assert strategic.apply(self.LIVE, patch, POD) == pod(
             containers=[
@@ -235,7 +235,7 @@ class TestThreeWay:
             dnsPolicy="ClusterFirst",
         )
 
-    def test_refuses_to_overwrite(self) -> None:
+    def test_three_way_refuses_to_overwrite_live_changes(self) -> None:
         live = copy.deepcopy(self.LIVE)
         live["spec"]["containers"][1]["image"] = "3"
         strategic.create_three_way(self.ORIGINAL, self.MODIFIED, live, POD)
@@ -269,7 +269,7 @@ def random_versions(seed: int) -> tuple[Any, Any, Any, Any]:
 
 @settings(max_examples=300, deadline=None)
 @given(SEEDS)
-def test_apply_undoes_create(seed: int) -> None:
+def test_created_patch_reproduces_the_modified_resource(seed: int) -> None:
     original, modified, _, schema = random_versions(seed)
     patch = strategic.create_two_way(original, modified, schema)
     assert same(strategic.apply(original, patch, schema), modified)
@@ -310,7 +310,7 @@ def test_three_way_keeps_live_fields_and_states_what_is_desired(seed: int) -> No
     assert same(strategic.apply(result, again, schema), result)
 
 
-def test_twice_as_many_items_are_twice_the_work(calls) -> None:
+def test_work_is_linear_in_the_number_of_items(calls) -> None:
     def there_and_back(count: int):
         names = [f"v{i}" for i in range(count)]
         random.Random(1).shuffle(names)

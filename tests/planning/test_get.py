@@ -51,7 +51,7 @@ def get(repo: Repo, what: str, dest: Path | None, **options: object) -> Plan:
     return get_package(address, dest, UpdateOptions(**options))  # type: ignore[arg-type]
 
 
-def test_everything_arrives_as_it_is(shop: Repo, tmp_path: Path) -> None:
+def test_get_copies_every_file_unchanged(shop: Repo, tmp_path: Path) -> None:
     root = tmp_path / "pkg"
     plan = get(shop, "/shop@v1", root, merge_comments=False, allow_outside_links=True)
     there, here = snapshot(shop.path / "shop"), snapshot(root)
@@ -81,7 +81,9 @@ def test_merge_comments_are_the_only_change(shop: Repo, tmp_path: Path) -> None:
     assert (tmp_path / "pkg/tmpl.yaml").read_text().startswith("{{ if x }}")
 
 
-def test_where_it_goes(shop: Repo, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_get_chooses_the_destination_folder(
+    shop: Repo, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     place = tmp_path / "place"
     place.mkdir()
     assert get(shop, "/shop@v1", place).root == place / "shop"
@@ -107,7 +109,7 @@ def test_where_it_goes(shop: Repo, tmp_path: Path, monkeypatch: pytest.MonkeyPat
     assert "name: shop\n" in (place / "shop/Kptfile").read_text()
 
 
-def test_default_branch_and_a_new_kptfile(shop: Repo, tmp_path: Path) -> None:
+def test_get_uses_the_default_branch_and_creates_a_kptfile(shop: Repo, tmp_path: Path) -> None:
     get(shop, "/other", tmp_path / "o")
     commit = git(shop.path, "rev-parse", "main")
     assert (tmp_path / "o/Kptfile").read_text() == kptfile(
@@ -135,7 +137,7 @@ def test_nothing_is_left_after_a_failure(shop: Repo, tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_killed_at_every_call(shop: Repo, tmp_path: Path) -> None:
+def test_kill_at_any_system_call_leaves_no_partial_package(shop: Repo, tmp_path: Path) -> None:
     root = tmp_path / "pkg"
     calls = count(lambda: get(shop, "/shop@v1", tmp_path / "first"))
     for point in range(len(calls) - 1):
@@ -146,7 +148,7 @@ def test_killed_at_every_call(shop: Repo, tmp_path: Path) -> None:
     assert [p.name for p in tmp_path.glob(".*pkg*")] == []
 
 
-def test_it_works_on_at_once(shop: Repo, tmp_path: Path) -> None:
+def test_get_applies_the_umask_to_file_modes(shop: Repo, tmp_path: Path) -> None:
     previous = os.umask(0o027)
     try:
         get(shop, "/shop@v1", tmp_path / "pkg")
@@ -156,7 +158,7 @@ def test_it_works_on_at_once(shop: Repo, tmp_path: Path) -> None:
     assert stat.S_IMODE((tmp_path / "pkg/odd.yaml").stat().st_mode) == 0o640
 
 
-def test_submodules_are_said(shop: Repo, tmp_path: Path) -> None:
+def test_submodules_are_reported(shop: Repo, tmp_path: Path) -> None:
     commit = git(shop.path, "rev-parse", "HEAD")
     git(shop.path, "update-index", "--add", "--cacheinfo", f"160000,{commit},shop/vendor")
     git(shop.path, "commit", "-q", "-m", "submodule")
@@ -164,7 +166,7 @@ def test_submodules_are_said(shop: Repo, tmp_path: Path) -> None:
     assert [d.file for d in plan.decisions if d.rule.value == "submodule"] == ["vendor"]
 
 
-def test_names_that_could_do_harm_are_refused(up: Repo, tmp_path: Path) -> None:
+def test_unsafe_file_names_are_refused(up: Repo, tmp_path: Path) -> None:
     up.commit({"shop/README": "x", "shop/readme": "y"}, "v1")
     with pytest.raises(PackageError) as caught:
         get(up, "/shop@v1", tmp_path / "pkg")
@@ -180,7 +182,7 @@ def test_no_program_of_the_package_runs(up: Repo, tmp_path: Path) -> None:
     assert not marker.exists()
 
 
-def test_signed_only(up: Repo, tmp_path: Path) -> None:
+def test_require_signed_rejects_an_unsigned_commit(up: Repo, tmp_path: Path) -> None:
     up.commit({"shop/a.yaml": config_map("a")}, "v1")
     with pytest.raises(UpstreamError) as caught:
         get(up, "/shop@v1", tmp_path / "pkg", require_signed=True)

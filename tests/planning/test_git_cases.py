@@ -64,13 +64,13 @@ def test_new_commits_and_tags_are_seen(case: Callable[[str], Case]) -> None:
     moving.check()
 
 
-def test_package_at_the_root_of_both_repositories(case: Callable[[str], Case]) -> None:
+def test_package_may_be_the_root_of_both_repositories(case: Callable[[str], Case]) -> None:
     root = case("G05")
     root.update(".", "v2")
     root.check()
 
 
-def test_no_credentials_fails_fast_and_keeps_the_secret(case: Callable[[str], Case]) -> None:
+def test_missing_credentials_fail_fast_without_leaking_secrets(case: Callable[[str], Case]) -> None:
     private = case("G06")
     server = subprocess.Popen([sys.executable, private.place / "server.py"])
     try:
@@ -98,7 +98,7 @@ def test_uncommitted_work_of_the_package_is_refused_by_name(case: Callable[[str]
     dirty.check()
 
 
-def test_uncommitted_work_is_merged_if_that_is_wanted(case: Callable[[str], Case]) -> None:
+def test_uncommitted_work_is_merged_when_allowed(case: Callable[[str], Case]) -> None:
     dirty = case("G08")
     dirty.update("shop", "v2", allow_dirty=True)
     dirty.check()

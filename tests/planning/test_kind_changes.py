@@ -107,7 +107,7 @@ def no_waiting_for_the_disk(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.parametrize("strategy", STRATEGIES)
 @pytest.mark.slow
-def test_every_combination(
+def test_every_file_type_change_is_merged_or_refused(
     strategy: str, tmp_path: Path, record_property: pytest.RecordProperty
 ) -> None:
     ends: Counter[str] = Counter()

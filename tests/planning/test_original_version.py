@@ -68,7 +68,7 @@ def test_nothing_is_merged_without_a_base(root: Path, how: str) -> None:
 
 
 @pytest.mark.parametrize("how", SPOILT)
-def test_the_user_names_the_version_that_was_fetched(root: Path, how: str) -> None:
+def test_original_option_supplies_the_base(root: Path, how: str) -> None:
     spoil(root, how)
     plan = update(root, original="v1")
     assert not plan.collisions
@@ -79,7 +79,7 @@ def test_the_user_names_the_version_that_was_fetched(root: Path, how: str) -> No
 
 
 @pytest.mark.parametrize("how", SPOILT)
-def test_upstream_wins_where_the_user_says_so(root: Path, how: str) -> None:
+def test_accepting_upstream_works_without_a_base(root: Path, how: str) -> None:
     spoil(root, how)
     plan = update(root, accept_upstream=True)
     assert (root / "cm.yaml").read_text() == config_map("cm", A="2", B="1")
@@ -92,16 +92,14 @@ def test_accepting_upstream_changes_nothing_where_the_base_is_known(root: Path) 
     assert (root / "cm.yaml").read_text() == config_map("cm", A="2", B="mine")
 
 
-def test_the_version_that_is_there_already_is_written_down(root: Path) -> None:
+def test_original_equal_to_the_target_only_writes_the_lock(root: Path) -> None:
     spoil(root, "missing")
     plan = update(root, ref="v1", original="v1")
     assert [change.path for change in plan.changes] == ["Kptfile"]
     assert "upstreamLock:" in (root / "Kptfile").read_text()
 
 
-def test_a_commit_counts_as_fetched_only_from_the_repository_that_is_followed(
-    root: Path, up: Repo, tmp_path: Path
-) -> None:
+def test_lock_counts_only_for_the_tracked_repository(root: Path, up: Repo, tmp_path: Path) -> None:
     fork = tmp_path / "fork"
     git(tmp_path, "clone", "-q", str(up.path), str(fork))
     text = (root / "Kptfile").read_text()
@@ -131,7 +129,7 @@ VERSIONS = {
 
 
 @pytest.mark.parametrize("version", VERSIONS)
-def test_a_kptfile_of_another_version_is_refused(root: Path, version: str) -> None:
+def test_unsupported_kptfile_version_is_refused(root: Path, version: str) -> None:
     path = root / "Kptfile"
     path.write_text(path.read_text().replace("kpt.dev/v1", version))
     before = snapshot(root)
@@ -147,7 +145,7 @@ def test_a_kptfile_of_another_version_is_refused(root: Path, version: str) -> No
     assert snapshot(root) == before
 
 
-def test_a_package_that_upstream_has_in_an_old_version_is_not_fetched(up: Repo, use: Repo) -> None:
+def test_upstream_package_with_an_old_kptfile_version_is_not_fetched(up: Repo, use: Repo) -> None:
     old = kptfile("shop").replace("kpt.dev/v1", "kpt.dev/v1alpha1")
     up.commit({"shop/Kptfile": old}, "v1")
     with pytest.raises(PackageError, match="old version"):

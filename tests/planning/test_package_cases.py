@@ -30,7 +30,9 @@ def cache(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.parametrize("name", names())
 @pytest.mark.slow
-def test_case(name: str, world: World, cache: None, tmp_path: Path) -> None:
+def test_package_case_gives_the_expected_result(
+    name: str, world: World, cache: None, tmp_path: Path
+) -> None:
     case, root = load(name), tmp_path / name
     get_package(parse_address(f"{world.catalog.path}.git/{name}@v1"), root)
     world.write(root, case.get("local", {}))

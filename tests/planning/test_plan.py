@@ -69,7 +69,7 @@ def test_update_merges_locks_and_a_second_run_changes_nothing(up: Repo, use: Rep
     ["v2", "refs/tags/v2", "main", "refs/heads/main", "{commit}", "{short}", "annotated"],
 )
 @pytest.mark.slow
-def test_every_kind_of_ref(up: Repo, use: Repo, ref: str) -> None:
+def test_update_accepts_every_kind_of_ref(up: Repo, use: Repo, ref: str) -> None:
     _, second = publish(up)
     git(up.path, "tag", "-a", "-m", "second", "annotated")
     root = fetch(up, use)
@@ -81,7 +81,7 @@ def test_every_kind_of_ref(up: Repo, use: Repo, ref: str) -> None:
     assert written == [ref, ref]  # quoted where the short id reads as a number
 
 
-def test_monorepo_tags_and_version_constraints(up: Repo, use: Repo) -> None:
+def test_update_resolves_monorepo_tags_and_version_constraints(up: Repo, use: Repo) -> None:
     publish(up)
     git(up.path, "tag", "shop/v1.0.0", "v1")
     git(up.path, "tag", "shop/v1.1.0", "v2")
@@ -111,7 +111,7 @@ def test_nothing_is_fetched_for_a_locked_commit(up: Repo, use: Repo) -> None:
     assert plan_update(root).is_empty
 
 
-def test_package_at_the_root_upstream_without_kptfile_never_fetched(up: Repo, use: Repo) -> None:
+def test_root_package_updates_without_an_upstream_kptfile_or_lock(up: Repo, use: Repo) -> None:
     up.commit({"cm.yaml": config_map("cm", A="1")}, "v1")
     up.commit({"cm.yaml": config_map("cm", A="2"), "new.yaml": config_map("new", N="1")}, "v2")
     use.commit(
@@ -131,7 +131,7 @@ def test_package_at_the_root_upstream_without_kptfile_never_fetched(up: Repo, us
     assert "upstreamLock:" in (root / "Kptfile").read_text()
 
 
-def test_package_outside_any_repository(up: Repo, tmp_path: Path) -> None:
+def test_package_outside_a_repository_can_be_updated(up: Repo, tmp_path: Path) -> None:
     publish(up)
     root = tmp_path / "plain"
     get_package(parse_address(f"{up.path}.git/shop@v1"), root)
@@ -141,7 +141,7 @@ def test_package_outside_any_repository(up: Repo, tmp_path: Path) -> None:
     assert not list(root.rglob(".pkgupdate*"))
 
 
-def test_short_commit_in_the_lock(up: Repo, use: Repo) -> None:
+def test_lock_may_hold_an_abbreviated_commit(up: Repo, use: Repo) -> None:
     first, second = publish(up)
     root = fetch(up, use)
     path = root / "Kptfile"
@@ -152,7 +152,7 @@ def test_short_commit_in_the_lock(up: Repo, use: Repo) -> None:
     assert 'B: "mine"' in (root / "cm.yaml").read_text()
 
 
-def test_locked_commit_is_gone(up: Repo, use: Repo, tmp_path: Path) -> None:
+def test_missing_locked_commit_is_an_error(up: Repo, use: Repo, tmp_path: Path) -> None:
     first, _ = publish(up)
     root = fetch(up, use)
     path = root / "Kptfile"
@@ -222,7 +222,7 @@ def test_a_folder_near_a_package_gets_a_hint(up: Repo, use: Repo) -> None:
     assert str(root) in caught.value.hint
 
 
-def test_dirty_is_about_the_package_alone(up: Repo, use: Repo) -> None:
+def test_dirty_check_covers_only_the_package(up: Repo, use: Repo) -> None:
     publish(up)
     root = fetch(up, use)
     write_files(use.path, {"outside.txt": "x", "pkg/out.log": "x", ".gitignore": "*.log\n"})
@@ -270,7 +270,7 @@ def test_in_a_worktree_the_journal_is_in_its_own_git_directory(up: Repo, use: Re
     assert list((use.path / ".git/worktrees/worktree/pkgupdate").glob("*/undo"))
 
 
-def test_a_link_is_no_kptfile(up: Repo, tmp_path: Path) -> None:
+def test_symlink_is_not_accepted_as_a_kptfile(up: Repo, tmp_path: Path) -> None:
     root = tmp_path / "pkg"
     write_files(root, {"real": kptfile("x")})
     (root / "Kptfile").symlink_to("real")
@@ -311,7 +311,7 @@ def test_policies_are_read_inside_subpackages_too() -> None:
 
 
 @pytest.mark.parametrize("is_independent", [False, True])
-def test_what_a_subpackage_protects_is_protected_when_its_parent_is_updated(
+def test_subpackage_protection_applies_when_its_parent_is_updated(
     is_independent: bool, up: Repo, use: Repo
 ) -> None:
     def published(value: str, ref: str) -> dict[str, str]:
@@ -336,7 +336,7 @@ def test_what_a_subpackage_protects_is_protected_when_its_parent_is_updated(
     assert {d.file for d in plan.decisions if d.kind is Kind.WITHHELD} == {"sub/cm.yaml"}
 
 
-def test_unsigned_commits_are_refused_if_that_is_wanted(up: Repo, use: Repo) -> None:
+def test_unsigned_commits_are_refused_on_request(up: Repo, use: Repo) -> None:
     publish(up)
     root = fetch(up, use)
     before = snapshot(root)
@@ -346,7 +346,7 @@ def test_unsigned_commits_are_refused_if_that_is_wanted(up: Repo, use: Repo) -> 
 
 
 @pytest.mark.parametrize("history", ["moved", "forked"])
-def test_the_repository_is_another_one_now(
+def test_update_follows_a_changed_repository(
     up: Repo, use: Repo, tmp_path: Path, history: str
 ) -> None:
     publish(up)
@@ -367,7 +367,7 @@ def test_the_repository_is_another_one_now(
     assert path.read_text().count(f"repo: {new}\n") == 2
 
 
-def test_the_directory_moved_in_the_repository(up: Repo, use: Repo) -> None:
+def test_update_follows_a_changed_directory(up: Repo, use: Repo) -> None:
     publish(up)
     up.commit(
         {
@@ -387,7 +387,7 @@ def test_the_directory_moved_in_the_repository(up: Repo, use: Repo) -> None:
     assert path.read_text().count("directory: /new\n") == 2
 
 
-def test_fast_forward_where_upstream_has_no_kptfile(up: Repo, use: Repo) -> None:
+def test_fast_forward_works_without_an_upstream_kptfile(up: Repo, use: Repo) -> None:
     up.commit({"raw/cm.yaml": config_map("cm", A="1")}, "v1")
     up.commit({"raw/cm.yaml": config_map("cm", A="2")}, "v2")
     root = use.path / "raw"

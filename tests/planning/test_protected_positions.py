@@ -28,7 +28,7 @@ def rules(*names: str) -> FileState:
         ("spec.rules", ("New", "A", "B"), ""),
     ],
 )
-def test_another_item_at_a_protected_position(
+def test_different_item_at_a_protected_index_is_reported(
     path: str, after: tuple[str, ...], lasting: str
 ) -> None:
     change = FileChange("a.yaml", rules("A", "B"), rules(*after))

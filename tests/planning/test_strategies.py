@@ -101,7 +101,7 @@ def test_fast_forward_takes_everything_if_nothing_is_local(root: Path) -> None:
     assert not [d for d in plan.decisions if d.kind is Kind.WITHHELD]
 
 
-def test_one_fast_forward_after_another(root: Path) -> None:
+def test_fast_forward_can_be_repeated(root: Path) -> None:
     """Also where upstream changed the Kptfile; after kpt's own the next one is refused."""
     update(root, "fast-forward")
     update_package(root, UpdateOptions("v1", "fast-forward", allow_dirty=True))
@@ -127,7 +127,7 @@ def test_fast_forward_refuses_and_names_files(root: Path, name: str, content: st
     assert snapshot(root) == before
 
 
-def test_fast_forward_refuses_a_changed_pipeline_but_no_layout(root: Path) -> None:
+def test_fast_forward_refuses_a_changed_pipeline_but_allows_reformatting(root: Path) -> None:
     path = root / "Kptfile"
     path.write_text(path.read_text().replace("metadata:", "# note\nmetadata:"))
     update(root, "fast-forward")
@@ -150,7 +150,7 @@ def test_force_delete_replace_reports_everything_lost(root: Path) -> None:
 
 
 @pytest.mark.parametrize("strategy", ["force-delete-replace", "copy-merge"])
-def test_what_is_protected_stays_whatever_the_strategy_is(root: Path, strategy: str) -> None:
+def test_protection_holds_under_every_strategy(root: Path, strategy: str) -> None:
     edit(root)
     changed, mine = (root / name for name in ("changed.yaml", "mine.yaml"))
     (root / "pkgupdate.yaml").write_text("# ours\n")
@@ -162,7 +162,7 @@ def test_what_is_protected_stays_whatever_the_strategy_is(root: Path, strategy: 
     assert mine.exists() and (root / "pkgupdate.yaml").exists()
 
 
-def test_copy_merge_keeps_what_upstream_does_not_have(root: Path) -> None:
+def test_copy_merge_keeps_local_only_files(root: Path) -> None:
     edit(root)
     plan = update(root, "copy-merge")
     assert {d.file for d in plan.collisions} == {"same.yaml", "changed.yaml"}
@@ -172,7 +172,7 @@ def test_copy_merge_keeps_what_upstream_does_not_have(root: Path) -> None:
 
 
 @pytest.mark.parametrize("strategy", ["force-delete-replace", "copy-merge"])
-def test_work_is_done_at_the_commit_that_was_fetched(root: Path, strategy: str) -> None:
+def test_overwriting_strategies_act_even_at_the_locked_commit(root: Path, strategy: str) -> None:
     fetched = values(root)
     options = UpdateOptions("v1", strategy, allow_dirty=True)
     assert update_package(root, options).is_empty
@@ -186,7 +186,7 @@ def test_work_is_done_at_the_commit_that_was_fetched(root: Path, strategy: str) 
 
 
 @pytest.mark.parametrize("strategy", ["fast-forward", "force-delete-replace", "copy-merge"])
-def test_packages_with_an_upstream_of_their_own_are_no_local_change(
+def test_independent_subpackages_are_not_local_changes(
     up: Repo, use: Repo, tmp_path: Path, strategy: str
 ) -> None:
     third = Repo(tmp_path / "third")
@@ -218,7 +218,7 @@ def test_strategy_is_saved_on_demand(root: Path) -> None:
     assert saved(save_strategy=True) == "copy-merge"
 
 
-def test_links_that_lead_out_are_made_on_demand(up: Repo, use: Repo) -> None:
+def test_external_symlinks_are_created_on_request(up: Repo, use: Repo) -> None:
     def link(name: str, target: str) -> None:
         (up.path / "shop" / name).unlink(missing_ok=True)
         (up.path / "shop" / name).symlink_to(target)
@@ -246,7 +246,7 @@ def test_links_that_lead_out_are_made_on_demand(up: Repo, use: Repo) -> None:
     assert (root / "new").is_symlink() and (root / "b").is_symlink()
 
 
-def test_unknown_strategy_has_a_near_match(root: Path) -> None:
+def test_unknown_strategy_gets_a_suggestion(root: Path) -> None:
     with pytest.raises(PackageError) as caught:
         update(root, "fast-foward")
     assert caught.value.code == "strategy-unknown" and "fast-forward" in caught.value.hint
@@ -256,7 +256,9 @@ def test_unknown_strategy_has_a_near_match(root: Path) -> None:
 @pytest.mark.parametrize("edited", [False, True], ids=["as-fetched", "edited"])
 @pytest.mark.parametrize("strategy", ["resource-merge", "fast-forward", "force-delete-replace"])
 @pytest.mark.slow
-def test_same_result_as_kpt(root: Path, use: Repo, strategy: str, edited: bool) -> None:
+def test_strategy_gives_the_same_result_as_kpt(
+    root: Path, use: Repo, strategy: str, edited: bool
+) -> None:
     if edited:
         edit(root)
         git(use.path, "add", "-A")

@@ -51,7 +51,7 @@ def third(tmp_path: Path) -> Repo:
         ("", "v2", "v1", False),
     ],
 )
-def test_upstream_leads_a_subpackage_elsewhere_that_is_as_it_put_it(
+def test_upstream_retargets_only_an_unmodified_subpackage(
     fetched: str, arriving: str, here: str, expected: bool
 ) -> None:
     def follows(ref: str) -> UpstreamSection:
@@ -70,7 +70,9 @@ def test_upstream_leads_a_subpackage_elsewhere_that_is_as_it_put_it(
 
 
 @pytest.mark.parametrize("with_parent", [False, True])
-def test_values_that_the_parent_fills_in(up: Repo, use: Repo, *, with_parent: bool) -> None:
+def test_parent_setters_are_substituted_in_subpackages(
+    up: Repo, use: Repo, *, with_parent: bool
+) -> None:
     """They are no edits, and what arrives is filled in, too, with what the parent has then."""
 
     def version(mine: str, theirs: str, more: str = "") -> dict[str, str | bytes | None]:
@@ -99,7 +101,7 @@ def test_values_that_the_parent_fills_in(up: Repo, use: Repo, *, with_parent: bo
     assert not plan.collisions
 
 
-def test_same_repository_inside_the_parent_goes_along(up: Repo, use: Repo) -> None:
+def test_subpackage_from_the_same_repository_follows_its_parent(up: Repo, use: Repo) -> None:
     for number in "12":
         up.commit(
             {
@@ -128,7 +130,7 @@ def test_same_repository_inside_the_parent_goes_along(up: Repo, use: Repo) -> No
     assert [c.path for c in plan.changes][-2:] == ["mine/Kptfile", "Kptfile"]
 
 
-def test_one_with_another_ref_stays(up: Repo, use: Repo) -> None:
+def test_subpackage_with_a_different_ref_stays(up: Repo, use: Repo) -> None:
     for number in "123":
         files = {"Kptfile": kptfile("shop"), "cm.yaml": config_map("cm", A=number)}
         up.commit({f"shop/{p}": t for p, t in files.items()}, f"v{number}")
@@ -139,7 +141,7 @@ def test_one_with_another_ref_stays(up: Repo, use: Repo) -> None:
     assert lines(root / "old/Kptfile", "ref:") == ["ref: v1", "ref: v1"]
 
 
-def test_it_follows_its_own_branch(up: Repo, use: Repo, third: Repo) -> None:
+def test_subpackage_follows_its_own_branch(up: Repo, use: Repo, third: Repo) -> None:
     up.commit({"shop/Kptfile": kptfile("shop")}, "v1")
     root = use.path / "shop"
     get(up, "shop@v1", root)
@@ -152,7 +154,7 @@ def test_it_follows_its_own_branch(up: Repo, use: Repo, third: Repo) -> None:
     assert update(root, recurse=False).is_empty
 
 
-def test_decisions_of_subpackages_are_placed(up: Repo, use: Repo, third: Repo) -> None:
+def test_subpackage_decisions_have_full_paths(up: Repo, use: Repo, third: Repo) -> None:
     up.commit({"shop/Kptfile": kptfile("shop")}, "v1")
     root = use.path / "shop"
     get(up, "shop@v1", root)
@@ -187,7 +189,7 @@ def test_bare_subpackages_are_fetched_by_get_and_moved_by_update(
     assert not plan.collisions
 
 
-def test_new_ones_arrive_whole(up: Repo, use: Repo, third: Repo) -> None:
+def test_new_subpackages_are_added_completely(up: Repo, use: Repo, third: Repo) -> None:
     up.commit({"shop/Kptfile": kptfile("shop")}, "v1")
     up.commit(
         {
@@ -210,7 +212,7 @@ def test_new_ones_arrive_whole(up: Repo, use: Repo, third: Repo) -> None:
     assert not (root / "bare/q.yaml").exists()
 
 
-def test_vendored_one_moves_with_the_package_around_it(up: Repo, use: Repo, third: Repo) -> None:
+def test_vendored_subpackage_moves_with_its_parent(up: Repo, use: Repo, third: Repo) -> None:
     get(third, "queue@v1", up.path / "shop-queue")
     vendored = {p.name: p.read_bytes() for p in (up.path / "shop-queue").iterdir()}
     files: dict[str, str | bytes | None] = {f"shop/queue/{n}": c for n, c in vendored.items()}
@@ -227,7 +229,9 @@ def test_vendored_one_moves_with_the_package_around_it(up: Repo, use: Repo, thir
     assert lines(root / "queue/Kptfile", "ref:") == ["ref: v2", "ref: v2"]
 
 
-def test_one_moved_locally_follows_its_own_upstream_only(up: Repo, use: Repo, third: Repo) -> None:
+def test_locally_retargeted_subpackage_follows_only_its_own_upstream(
+    up: Repo, use: Repo, third: Repo
+) -> None:
     third.commit({"queue/q.yaml": config_map("q", A="3")}, "v3")
     up.commit({"shop/Kptfile": kptfile("shop"), "shop/queue/Kptfile": bare(third, "v1")}, "v1")
     up.commit({"shop/queue/Kptfile": bare(third, "v2")}, "v2")
@@ -240,7 +244,7 @@ def test_one_moved_locally_follows_its_own_upstream_only(up: Repo, use: Repo, th
 
 
 @pytest.mark.parametrize("edited", [False, True])
-def test_deleted_upstream_goes_only_if_unchanged(
+def test_upstream_deletion_applies_only_to_an_unchanged_subpackage(
     up: Repo, use: Repo, third: Repo, edited: bool
 ) -> None:
     up.commit(
@@ -290,7 +294,7 @@ def test_added_on_both_sides_under_different_names_is_a_collision(
 
 
 @pytest.mark.parametrize("was_there", [True, False])
-def test_one_that_was_fetched_here_is_not_merged_with_what_the_package_around_it_ships(
+def test_locally_fetched_subpackage_is_not_merged_with_the_parent_copy(
     up: Repo, use: Repo, third: Repo, was_there: bool
 ) -> None:
     third.commit({"queue/q.yaml": config_map("q", A="5")}, "v5")
@@ -310,7 +314,7 @@ def test_one_that_was_fetched_here_is_not_merged_with_what_the_package_around_it
     assert "queue follows" in note and "queue@v5" in note and "queue@v2" in note
 
 
-def test_a_file_in_the_place_of_a_package_that_was_fetched_here_is_refused(
+def test_file_replacing_a_locally_fetched_subpackage_is_refused(
     up: Repo, use: Repo, third: Repo
 ) -> None:
     up.commit({"shop/Kptfile": kptfile("shop")}, "v1")
@@ -326,7 +330,7 @@ def test_a_file_in_the_place_of_a_package_that_was_fetched_here_is_refused(
     assert snapshot(root) == before
 
 
-def test_any_depth(up: Repo, use: Repo, third: Repo) -> None:
+def test_subpackages_are_updated_at_any_depth(up: Repo, use: Repo, third: Repo) -> None:
     third.commit(
         {"stack/Kptfile": kptfile("stack"), "stack/queue/Kptfile": bare(third, "v1")}, "s1"
     )
@@ -349,7 +353,7 @@ def test_any_depth(up: Repo, use: Repo, third: Repo) -> None:
     assert [p.directory for p in plan.packages] == ["", "a/b/stack", "a/b/stack/queue"]
 
 
-def test_a_package_that_holds_itself_ends(up: Repo, use: Repo) -> None:
+def test_self_containing_package_terminates(up: Repo, use: Repo) -> None:
     itself = kptfile("again", upstream=f"{up.path}|/shop|v1")
     up.commit({"shop/Kptfile": kptfile("shop"), "shop/again/Kptfile": itself}, "v1")
     plan = get(up, "shop@v1", use.path / "shop")
@@ -357,9 +361,7 @@ def test_a_package_that_holds_itself_ends(up: Repo, use: Repo) -> None:
     assert not (use.path / "shop/again/again").exists()
 
 
-def test_a_fault_in_a_subpackage_names_it_and_changes_nothing(
-    up: Repo, use: Repo, third: Repo
-) -> None:
+def test_subpackage_error_names_it_and_changes_nothing(up: Repo, use: Repo, third: Repo) -> None:
     up.commit({"shop/Kptfile": kptfile("shop"), "shop/cm.yaml": config_map("cm", A="1")}, "v1")
     up.commit({"shop/cm.yaml": config_map("cm", A="2")}, "v2")
     root = use.path / "shop"
@@ -375,7 +377,7 @@ def test_a_fault_in_a_subpackage_names_it_and_changes_nothing(
     assert snapshot(root) == before
 
 
-def test_one_repository_is_asked_once(up: Repo, use: Repo) -> None:
+def test_each_repository_is_queried_once(up: Repo, use: Repo) -> None:
     for number in "12":
         files = {"Kptfile": kptfile("shop"), "cm.yaml": config_map("cm", A=number)}
         up.commit({f"shop/{p}": t for p, t in files.items()}, f"v{number}")
@@ -400,7 +402,7 @@ ODD = {
 
 
 @pytest.mark.parametrize("case", ODD)
-def test_odd_subpackages_from_elsewhere_are_left_and_said(
+def test_unusual_subpackages_are_skipped_and_reported(
     up: Repo, use: Repo, third: Repo, monkeypatch: pytest.MonkeyPatch, case: str
 ) -> None:
     text, why = ODD[case]
@@ -419,7 +421,7 @@ def test_odd_subpackages_from_elsewhere_are_left_and_said(
     assert (root / "cm.yaml").exists()
 
 
-def test_a_package_with_an_upstream_in_a_folder_with_another_name(
+def test_independent_subpackage_follows_only_a_local_folder_rename(
     up: Repo, use: Repo, third: Repo
 ) -> None:
     """Renamed here, it goes on with its folder; renamed upstream, a package of ours stays."""

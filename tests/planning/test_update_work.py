@@ -83,7 +83,7 @@ def test_git_processes_do_not_grow_with_the_package(up: Repo, use: Repo, number:
     assert subcommands(log) == ["config", "fetch", "cat-file"]
 
 
-def test_the_cache_spares_the_fetch(up: Repo, use: Repo) -> None:
+def test_warm_cache_avoids_downloading_again(up: Repo, use: Repo) -> None:
     package = fork(up, use, 3, 1, 1)
     plan_update(package, UpdateOptions(ref="v2"))
     log: list[str] = []
@@ -91,7 +91,7 @@ def test_the_cache_spares_the_fetch(up: Repo, use: Repo) -> None:
     assert subcommands(log) == ["config", "fetch", "cat-file"]
 
 
-def test_nothing_to_do_for_a_commit_starts_no_git(up: Repo, use: Repo) -> None:
+def test_up_to_date_commit_starts_no_git_process(up: Repo, use: Repo) -> None:
     package = fork(up, use, 3, 1, 1)
     commit = git(up.path, "rev-parse", "v1")
     log: list[str] = []
@@ -117,7 +117,9 @@ def test_only_two_commits_are_fetched(up: Repo, use: Repo, tmp_path: Path) -> No
 
 
 @pytest.mark.parametrize("number", [3, 150])
-def test_all_git_processes_of_a_run(up: Repo, use: Repo, tmp_path: Path, number: int) -> None:
+def test_update_starts_only_the_expected_git_processes(
+    up: Repo, use: Repo, tmp_path: Path, number: int
+) -> None:
     package = fork(up, use, number, 1, 1)
     use.commit({"pkg/own.yaml": config_map("own", a="1")})
     log, program = tmp_path / "log", tmp_path / "bin" / "git"
@@ -171,7 +173,7 @@ def test_help_and_version_load_nothing_heavy(option: str) -> None:
     assert modules(option) == set()
 
 
-def test_a_path_needs_no_pydantic(tmp_path: Path) -> None:
+def test_tree_with_a_path_does_not_import_pydantic(tmp_path: Path) -> None:
     (tmp_path / "Kptfile").write_text(kptfile("pkg"))
     assert "pydantic" not in modules("tree", str(tmp_path))
 

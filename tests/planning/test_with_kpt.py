@@ -77,7 +77,7 @@ def check(root: Path, version: int) -> None:
     assert f"description: d{version}" in text and text.count(f"ref: v{version}") == 2
 
 
-def test_fetched_by_kpt_updated_here_and_by_kpt_again(shop: Repo, use: Repo) -> None:
+def test_package_alternates_from_kpt_to_pkgupdate_and_back(shop: Repo, use: Repo) -> None:
     kpt(use.path, "get", f"{shop.path}.git/shop@v1", "pkg")
     root = use.path / "pkg"
     scale(root, use)
@@ -94,7 +94,7 @@ def test_fetched_by_kpt_updated_here_and_by_kpt_again(shop: Repo, use: Repo) -> 
     assert update_package(root).is_empty
 
 
-def test_fetched_here_updated_by_kpt_and_here_again(shop: Repo, use: Repo) -> None:
+def test_package_alternates_from_pkgupdate_to_kpt_and_back(shop: Repo, use: Repo) -> None:
     root = use.path / "pkg"
     get_package(parse_address(f"{shop.path}.git/shop@v1"), root)
     scale(root, use)
@@ -107,7 +107,7 @@ def test_fetched_here_updated_by_kpt_and_here_again(shop: Repo, use: Repo) -> No
     check(root, 3)
 
 
-def test_kpt_reads_what_is_written_here(shop: Repo, use: Repo) -> None:
+def test_kpt_reads_our_output(shop: Repo, use: Repo) -> None:
     root = use.path / "pkg"
     get_package(parse_address(f"{shop.path}.git/shop@v1"), root)
     scale(root, use)
@@ -118,7 +118,7 @@ def test_kpt_reads_what_is_written_here(shop: Repo, use: Repo) -> None:
     assert "shop:3" in difference
 
 
-def test_same_lock_as_kpt(shop: Repo, use: Repo) -> None:
+def test_lock_equals_the_lock_of_kpt(shop: Repo, use: Repo) -> None:
     git(shop.path, "tag", "shop/v7", "v2")
     for ref in ("v1", "v7", "main", git(shop.path, "rev-parse", "v3")):
         kpt(use.path, "get", f"{shop.path}.git/shop@{ref}", "theirs")
@@ -181,7 +181,7 @@ def without_marks(data: dict) -> dict:
 
 
 @pytest.mark.parametrize("ours", [0, 1])
-def test_package_changes_hands_at_every_update(up: Repo, use: Repo, ours: int) -> None:
+def test_tools_can_alternate_at_every_update(up: Repo, use: Repo, ours: int) -> None:
     for number in range(10):
         gone = {f"shop/only{number - 1}.yaml": None} if number else {}
         up.commit(version_of(number) | gone, f"v{number}")
@@ -216,7 +216,7 @@ def test_package_changes_hands_at_every_update(up: Repo, use: Repo, ours: int) -
         )
 
 
-def test_files_that_kpt_leaves_behind_are_not_edited(up: Repo, use: Repo) -> None:
+def test_files_that_kpt_leaves_behind_are_not_local_edits(up: Repo, use: Repo) -> None:
     """Its updates change no file that `.krmignore` names. What was edited in one stays."""
     names = ("raw", "mine", "more")
     for number in range(4):
@@ -236,7 +236,7 @@ def test_files_that_kpt_leaves_behind_are_not_edited(up: Repo, use: Repo) -> Non
 
 
 @pytest.mark.parametrize("edit", ["", "pipeline: {}\n"])
-def test_kptfile_that_a_fast_forward_by_kpt_left_behind(up: Repo, use: Repo, edit: str) -> None:
+def test_kptfile_left_by_a_kpt_fast_forward_is_accepted(up: Repo, use: Repo, edit: str) -> None:
     """It counts as edited only if somebody edited it."""
     for number in range(3):
         text = kptfile("shop", more=f"info:\n  description: v{number}\n")
@@ -257,7 +257,7 @@ def test_kptfile_that_a_fast_forward_by_kpt_left_behind(up: Repo, use: Repo, edi
 
 
 @pytest.mark.parametrize("option", ["--strategy=fast-forward", "--on-conflict=fail"])
-def test_package_as_kpt_fetched_it_passes_what_refuses_edits(
+def test_package_fetched_by_kpt_counts_as_unedited(
     up: Repo, use: Repo, option: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A `ConfigMap` gives way to a list; a file is one that kpt is told to ignore.

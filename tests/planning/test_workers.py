@@ -22,7 +22,7 @@ from tests.support.upstream_repo import Repo, config_map, git, kptfile, update_p
 pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="this system cannot fork")
 
 
-def test_copies_that_end_leave_the_lock_to_the_update(tmp_path: Path) -> None:
+def test_exiting_workers_do_not_release_the_lock(tmp_path: Path) -> None:
     code = (
         "import sys, pathlib; from pkgupdate.journal.state import locked\n"
         "with locked(pathlib.Path(sys.argv[1]), timeout=0.1): pass"
@@ -39,7 +39,7 @@ def test_copies_that_end_leave_the_lock_to_the_update(tmp_path: Path) -> None:
     assert lock() == ""
 
 
-def test_copies_do_not_read_from_the_git_process_of_the_program(up: Repo) -> None:
+def test_workers_do_not_share_the_git_process_of_the_parent(up: Repo) -> None:
     commit = up.commit({f"{i}.txt": f"text {i}\n" for i in range(50)})
     with Upstream(f"file://{up.path}") as upstream:
         upstream.ensure([commit], "/")
@@ -72,7 +72,7 @@ def fork(up: Repo, use: Repo, number: int) -> Path:
     return use.path / "pkg"
 
 
-def test_an_update_with_copies_is_the_same_update(
+def test_update_with_workers_gives_the_same_result(
     up: Repo, use: Repo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     package = fork(up, use, 40)

@@ -60,7 +60,7 @@ def test_scalar_changes_are_detected_by_line(
         ("a:\n  - b: 1\n  - b: 2\n", 2),  # items without keys
     ],
 )
-def test_ambiguous_lines(text: str, line: int) -> None:
+def test_ambiguous_lines_are_rejected(text: str, line: int) -> None:
     with pytest.raises(AmbiguousLines):
         with_changes(Document(text), 0, SchemaSet().for_resource("", ""), {line: 1})
 

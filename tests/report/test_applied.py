@@ -71,7 +71,7 @@ def test_dashboards_of_a_long_list_are_named() -> None:
     ]
 
 
-def test_templates_of_a_chart_are_told_by_their_lines() -> None:
+def test_chart_template_changes_are_reported_by_line() -> None:
     """They are no YAML, so that no field tells what changed; that is more than their layout."""
     text = "kind: {{ .Kind }}\n{{- if .On }}\na: 1\n{{- end }}\n"
     files = {
@@ -101,7 +101,7 @@ def test_resources_with_a_change_in_common_are_named() -> None:
     assert "3 resources - scope x in ClusterRole a, ClusterRole b, Role a " in text
 
 
-def test_fields_are_told_where_the_file_moved_and_has_empty_documents_now() -> None:
+def test_fields_are_reported_in_a_moved_file_with_empty_documents() -> None:
     """As Helm renders them."""
     job = "apiVersion: batch/v1\nkind: Job\nmetadata:\n  name: {}\nspec:\n  parallelism: {}\n"
     old = "---\n".join(job.format(name, 1) for name in "ab")
@@ -116,7 +116,7 @@ def test_fields_are_told_where_the_file_moved_and_has_empty_documents_now() -> N
 
 
 @pytest.mark.parametrize("document", ["# Source: b\n", "a: 1\n"])
-def test_a_document_without_a_name_is_no_file(document: str) -> None:
+def test_unnamed_document_is_not_reported_as_a_file(document: str) -> None:
     job = "kind: Job\napiVersion: batch/v1\nmetadata:\n  name: a\n"
     texts = job, f"{job}---\n{document}"
     assert "Applied (1) a.yaml + a document of the file" in one_line(render_text(updated(*texts)))
@@ -124,7 +124,7 @@ def test_a_document_without_a_name_is_no_file(document: str) -> None:
     assert "Applied (1) a.yaml - a document of the file 1 file changed" in gone
 
 
-def test_images_that_neither_side_had_are_to_be_mirrored() -> None:
+def test_new_images_are_listed_for_mirroring() -> None:
     old, new, own = (
         f"apiVersion: v1\nkind: Pod\nmetadata: {{name: a}}\nspec:\n  image: {image}\n"
         for image in ("a.io/web:1", "a.io/web:2", "corp.io/web:1")
@@ -138,7 +138,7 @@ def test_images_that_neither_side_had_are_to_be_mirrored() -> None:
     assert "note: make sure that your registry has corp.io/web:2\n" in text
 
 
-def test_permissions_are_alike_only_with_the_same_verbs() -> None:
+def test_permissions_are_grouped_only_with_the_same_verbs() -> None:
     verbs = {"reader": ["get"], "viewer": ["get"], "watcher": ["get"], "admin": ["get", "delete"]}
     found = [
         decision("rules[+1]", MISSING, {"verbs": can}, f"rbac/ClusterRole/{name}")._replace(
@@ -152,7 +152,7 @@ def test_permissions_are_alike_only_with_the_same_verbs() -> None:
     assert "ClusterRole admin + rules pods {verbs: [get, delete]} " in text
 
 
-def test_a_new_version_stands_whole_in_a_narrow_page() -> None:
+def test_new_version_is_not_truncated_in_a_narrow_terminal() -> None:
     others = [
         decision(f"spec.f{n}", "x", MISSING, f"v1/Other{n}/name-{n * 'x'}") for n in range(1, 70)
     ]

@@ -78,7 +78,7 @@ ADDED_RULE = """\
 """
 
 
-def test_items_without_keys_have_the_names_that_people_give_them() -> None:
+def test_items_without_keys_get_readable_names() -> None:
     old = RULES.format(wait="5m", burn=6, window="5m")
     new = RULES.format(wait="10m", burn=7, window="10m") + ADDED_RULE
     original, upstream = (tree({"rules.yaml": text}) for text in (old, new))
@@ -96,7 +96,7 @@ def test_items_without_keys_have_the_names_that_people_give_them() -> None:
     assert paths[3] == "spec.groups[name=shop].rules[+4]"
 
 
-def test_in_a_long_file_the_fields_of_changed_resources_are_told() -> None:
+def test_long_file_reports_the_fields_of_changed_resources() -> None:
     bulk = "---\nkind: Bulk\nmetadata: {name: bulk}\ntext: " + "x" * 300_000 + "\n"
     old, new = (RULES.format(wait=wait, burn=6, window="5m") + bulk for wait in ("5m", "10m"))
     original, upstream = (tree({"install.yaml": text}) for text in (old, new))
@@ -115,7 +115,7 @@ def test_in_a_long_file_the_fields_of_changed_resources_are_told() -> None:
         ("apiextensions.k8s.io/CustomResourceDefinition/a.b", "CRD a"),
     ],
 )
-def test_short_names_of_resources(resource: str, name: str) -> None:
+def test_resource_names_are_shortened(resource: str, name: str) -> None:
     assert short_name(resource) == name
 
 
@@ -141,7 +141,7 @@ SCHEMA = "spec.versions[name=v1].schema.openAPIV3Schema.properties.spec.properti
         ("spec", "spec"),
     ],
 )
-def test_short_places(path: str, place: str) -> None:
+def test_field_paths_are_shortened(path: str, place: str) -> None:
     assert short_place(decision(path, 1, 2)) == place
 
 
@@ -179,7 +179,7 @@ def test_each_change_is_one_short_line(change: tuple[str, object, object], line:
     assert f"\n  Deployment web  {line}\n" in f"\n{text}"
 
 
-def test_a_new_line_of_a_text_is_no_edit_of_the_one_below_it() -> None:
+def test_inserted_line_is_not_shown_as_an_edit_of_the_next_line() -> None:
     change = decision("data.x", "page=20\nttl=60\n", "currency=EUR\npage=24\nttl=120\n")
     text = render_text(make_report("update", [change], []))
     assert text.split("\n")[:4] == [
@@ -192,7 +192,7 @@ def test_a_new_line_of_a_text_is_no_edit_of_the_one_below_it() -> None:
     assert "~ data.x + `currency=EUR`<br>&emsp;`page=20` → `page=24`<br>&emsp;`ttl" in markdown
 
 
-def test_names_are_longer_where_they_would_mean_several_resources() -> None:
+def test_ambiguous_resource_names_are_qualified() -> None:
     spaces = [decision("spec.x", 1, n, f"apps/Deployment/{n}/web") for n in ("a", "b")]
     assert [
         row.names[0] for row in applied_sections(make_report("update", spaces, []))[0].rows
@@ -207,7 +207,7 @@ def test_names_are_longer_where_they_would_mean_several_resources() -> None:
     ]
 
 
-def test_quotes_alone_and_long_tags_are_no_reason_to_hide_the_difference() -> None:
+def test_difference_is_visible_despite_quotes_and_long_tags() -> None:
     text = "Welcome to the shop of the platform team, ask in the channel for help"
     old, new = around(text, f'"{text} #shop"', 60)
     assert (old[-5:], new[-6:]) == (" help", '#shop"')
@@ -240,7 +240,7 @@ def test_no_version_is_cut(text: str, versions: tuple[str, str], room: int) -> N
         assert set(re.findall(r"[\w.-]*\d", told)) <= set(re.findall(r"[\w.-]*\d", whole))
 
 
-def test_of_images_from_another_registry_the_versions_are_shown() -> None:
+def test_image_from_another_registry_shows_its_versions() -> None:
     name = "a-team/with-a-long-name/web"
     assert around(f"docker.io/{name}:1.2", f"ghcr.io/{name}:1.5", 32) == (
         "docker.i…web:1.2",
@@ -268,7 +268,7 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> Report:
     return make_report("update", merged.decisions, merged.changes)
 
 
-def test_an_update_of_46_resources_is_read_on_one_page(shop: Report) -> None:
+def test_update_of_46_resources_fits_on_one_page(shop: Report) -> None:
     assert sum(text.count("\nkind: ") for text in upstream_package().values()) >= 46
     lines = render_text(shop, width=100).split("\n")
     assert len(lines) <= 60
@@ -303,7 +303,7 @@ def test_colour_changes_nothing_but_colour(shop: Report) -> None:
     assert re.sub(r"\x1b\[[\d;]{1,4}m", "", painted) == render_text(shop)
 
 
-def test_the_complete_report_sends_nobody_to_itself() -> None:
+def test_verbose_report_does_not_suggest_verbose() -> None:
     found = [decision(f"spec.f{n}.g{m}", 1, 2, f"v1/A/a{n}") for n in range(70) for m in range(12)]
     text = render_text(make_report("update", found, []), verbose=True)
     assert text.startswith("Applied (840)\n") and text.count(" f1.g1 1 → 2") == 1
@@ -318,7 +318,7 @@ def test_comments_are_counted() -> None:
     assert "~ a 1 → 2\n" in text and "~ 3 × comment changed\n" in text
 
 
-def test_a_setter_of_upstream_that_would_undo_an_edit_is_named() -> None:
+def test_upstream_setter_that_would_undo_an_edit_is_reported() -> None:
     config = "configMap: {r: a}"
     kptfile = f"pipeline:\n  mutators:\n    - image: apply-setters:v0.2\n      {config}\n"
     kptfile = f"apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata: {{name: p}}\n{kptfile}"
@@ -333,21 +333,21 @@ def test_a_setter_of_upstream_that_would_undo_an_edit_is_named() -> None:
     assert "x: upstream's comment # kpt-set: ${r} left out" in report
 
 
-def test_a_comment_that_both_sides_changed_is_told_with_both_texts() -> None:
+def test_comment_changed_by_both_sides_shows_both_texts() -> None:
     sides = (tree({"a.yaml": f"# {word}\na: 1\n"}) for word in ("old", "new", "ours"))
     merge = merge_trees(Sides(*sides), policy=Policy())
     report = render_text(make_report("update", merge.decisions, merge.changes))
     assert "local comment # ours stays, upstream has # new" in " ".join(report.split())
 
 
-def test_a_comment_of_ones_own_that_upstreams_replaces_is_named() -> None:
+def test_replaced_local_comment_is_reported() -> None:
     sides = (tree({"a.yaml": f"a: {value}\n"}) for value in ("1 # v1", "3 # v3", "2 # v2"))
     merge = merge_trees(Sides(*sides), policy=Policy())
     report = render_text(make_report("update", merge.decisions, merge.changes))
     assert "a: upstream's comment # v3 replaces # v2" in " ".join(report.split())
 
 
-def test_comments_that_go_with_what_upstream_deleted_are_named() -> None:
+def test_comments_removed_by_an_upstream_deletion_are_reported() -> None:
     text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  x: y\n  z: y\n"
     old, new = ({"a.yaml": text.replace("  z: y\n", end)} for end in ("  z: y\n", ""))
     mine = {"a.yaml": text.replace("  z: y", "  z: y # ask Jo")}
@@ -374,7 +374,7 @@ def collided_dashboards(number: int, panels: int) -> Report:
     return make_report("update", merged.decisions, merged.changes)
 
 
-def test_of_json_in_a_text_each_place_that_collided_is_shown() -> None:
+def test_each_collision_in_embedded_json_is_shown() -> None:
     report = collided_dashboards(1, 2)
     assert render_text(report).split("\n")[1:10] == [
         "  ConfigMap board0 data[a.json] panels 0 expr  0.yaml",
@@ -401,7 +401,7 @@ TEXTS = {
 
 
 @pytest.mark.parametrize("name", TEXTS)
-def test_what_arrives_in_a_text_that_collides_is_named_and_counted(name: str) -> None:
+def test_applied_changes_in_a_colliding_string_are_listed_and_counted(name: str) -> None:
     text, told = TEXTS[name]
     sides = [text.format(*numbers) for numbers in ((1, 1, 1), (2, 2, 1), (3, 1, 3))]
     head = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: "
@@ -412,7 +412,7 @@ def test_what_arrives_in_a_text_that_collides_is_named_and_counted(name: str) ->
     assert report.counts[Kind.APPLIED] == report.counts[Kind.COLLISION] == 1
 
 
-def test_what_arrives_in_a_file_that_collides_is_named_and_counted() -> None:
+def test_applied_changes_in_a_colliding_file_are_listed_and_counted() -> None:
     sides = ("x 1\n\ny 1\n\nn\n", "x 2\n\ny 2\n\nn\n", "x 3\n\ny 1\n\nn 3\n")
     merged = merge_trees(Sides(*(tree({"a.txt": side}) for side in sides)), policy=Policy())
     report = make_report("update", merged.decisions, merged.changes)
@@ -431,7 +431,7 @@ def collided(number: int) -> Report:
     return make_report("update", found, [])
 
 
-def test_long_values_beside_each_other_show_the_same_places() -> None:
+def test_long_values_side_by_side_show_the_same_excerpt() -> None:
     between = ",".join(f"kafka-{n}.prod.svc.cluster.local:9092" for n in range(1, 8))
     sides = (("old", "stage"), ("new", "stage"), ("old", "ours"))
     values = [f"kafka-0.{first},{between},kafka-8.{last}.svc:9092" for first, last in sides]
@@ -475,7 +475,7 @@ def test_every_collision_has_its_three_values_however_many_there_are() -> None:
 
 
 @pytest.mark.parametrize("form", [render_text, render_markdown])
-def test_the_edit_that_is_lost_is_seen_wherever_upstream_changed_the_value(
+def test_lost_edit_is_visible_wherever_upstream_changed_the_value(
     form: Callable[..., str],
 ) -> None:
     words = [f"word{n}" for n in range(200)]
@@ -502,7 +502,7 @@ def test_a_long_list_that_is_lost_is_shown_with_all_its_edits(form: Callable[...
     assert "name: FIRST" in text and "name: LAST" in text and "name: new" in text
 
 
-def test_of_a_long_line_all_sides_show_the_places_that_one_of_them_changed() -> None:
+def test_long_line_shows_each_changed_part_on_all_sides() -> None:
     words = [f"--option-{n}=value" for n in range(40)]
     upstream, local = ([*words[:n], "--new=1", *words[n + 1 :]] for n in (3, 37))
     long = decision("data.OPTIONS", *map(" ".join, (words, upstream)), "ConfigMap/c")
@@ -521,14 +521,14 @@ def test_of_a_long_line_all_sides_show_the_places_that_one_of_them_changed() -> 
     assert marks == [len(words[3] + words[37]), len("--new=1"), len("--new=1")]
 
 
-def test_markdown_names_what_a_host_has_no_room_for() -> None:
+def test_markdown_names_what_exceeds_the_size_limit() -> None:
     text = render_markdown(collided(3_000))
     shown = text.count("| `0` | **`")
     assert shown > 300 and f"\n{3_000 - shown} more (see" in text
     assert len(text) < 40_000
 
 
-def test_collisions_that_are_alike_are_told_once() -> None:
+def test_identical_collisions_are_reported_once() -> None:
     report = collided_dashboards(5, 1)
     assert render_text(report).split("\n")[1:6] == [
         "  5 × ConfigMap data[a.json] panels 0 expr  in board0, board1, board2, board3, board4",
@@ -539,7 +539,7 @@ def test_collisions_that_are_alike_are_told_once() -> None:
     ]
 
 
-def test_images_that_collided_are_shown_before_lines_of_texts() -> None:
+def test_image_collisions_are_shown_before_text_collisions() -> None:
     lines = [
         decision(f"data.t[{n}]", f"a{n}", f"b{n}", "ConfigMap/c")._replace(subject=Subject.LINES)
         for n in range(1_000)
@@ -560,7 +560,7 @@ def test_images_that_collided_are_shown_before_lines_of_texts() -> None:
     assert "more (see `pkgupdate choose`)" in text
 
 
-def test_markdown_lists_no_more_files_and_commits_than_somebody_reads() -> None:
+def test_markdown_limits_the_listed_files_and_commits() -> None:
     old, new = (tree({f"{i:03}.txt": word for i in range(300)}) for word in ("a\n", "b\n"))
     merged = merge_trees(Sides(old, new, old), policy=Policy())
     package = PackageLine("", "shop", "", "", "", "v1", "a" * 40, "v2", "b" * 40)
@@ -572,7 +572,7 @@ def test_markdown_lists_no_more_files_and_commits_than_somebody_reads() -> None:
 
 
 @pytest.mark.parametrize("form", [render_text, render_markdown])
-def test_what_is_the_same_for_many_is_said_once(form: Callable[..., str]) -> None:
+def test_change_shared_by_many_resources_is_reported_once(form: Callable[..., str]) -> None:
     old, new = dashboards(5, 1, "rate", "s"), dashboards(5, 1, "irate", "s")
     merged = merge_trees(Sides(old, new, tree({})), policy=Policy())
     text = form(make_report("update", merged.decisions, merged.changes))
@@ -580,7 +580,7 @@ def test_what_is_the_same_for_many_is_said_once(form: Callable[..., str]) -> Non
     assert "5 × ConfigMap" in text and "board0, " in text
 
 
-def test_of_a_file_without_resources_the_lines_are_counted() -> None:
+def test_non_resource_file_reports_line_counts() -> None:
     old, new, mine = tree({"a.md": "a\nb\n"}), tree({"a.md": "a\nc\n"}), tree({"a.md": "a\nb\n"})
     merged = merge_trees(Sides(old, new, mine), policy=Policy())
     assert "  a.md  ~ +1 -1 lines\n" in render_text(
@@ -619,7 +619,7 @@ spec:
         (", labels: {a: b}", ["- field old", "+ field new", "~ field definition changed"]),
     ],
 )
-def test_of_a_schema_the_fields_are_named(own: str, lines: list[str]) -> None:
+def test_schema_changes_name_the_fields(own: str, lines: list[str]) -> None:
     original, upstream, local = (
         DEFINITION.format(size=size, field=field, own=its_own)
         for size, field, its_own in (("1", "old", ""), ("2", "new", ""), ("1", "old", own))
@@ -644,7 +644,7 @@ def test_long_values_that_collide_are_cut_where_they_differ() -> None:
 
 
 @pytest.mark.parametrize("form", [render_text, render_markdown])
-def test_long_values_without_words_are_cut_at_the_same_places(form: Callable[..., str]) -> None:
+def test_long_values_without_words_are_cut_at_the_same_offsets(form: Callable[..., str]) -> None:
     """Of a certificate, say: where upstream differs, and where the local side does."""
     key = "".join(sha256(bytes([n])).hexdigest() for n in range(50))
     upstream, local = (f"{key[:at]}{at}{key[at + 4 :]}" for at in (1_000, 2_000))
@@ -679,7 +679,7 @@ def test_long_texts_that_collided_come_after_short_values_and_lose_no_line() -> 
 
 
 @pytest.mark.parametrize("form", [render_text, render_markdown])
-def test_of_a_long_text_that_is_lost_only_edits_are_shown(form: Callable[..., str]) -> None:
+def test_long_lost_text_shows_only_the_edits(form: Callable[..., str]) -> None:
     lines = [f"line {n} of many\n" for n in range(100)]
     upstream = [*lines[:50], "NEW\n", *lines[50:70], "OTHER\n", *lines[71:]]
     lost = decision("data.a", "".join(lines), "".join(upstream), "ConfigMap/c")._replace(
@@ -703,7 +703,7 @@ def test_long_values_that_were_withheld_are_cut_where_they_differ() -> None:
     assert "upstream's white space in b withheld" in render_text(make_report("update", [lines], []))
 
 
-def test_every_form_tells_a_value_that_is_combined() -> None:
+def test_every_format_reports_a_combined_value() -> None:
     image = decision("spec.image", "a.io/web:1", "a.io/web:3")._replace(
         kind=Kind.COLLISION, rule=Rule.IMAGE_PARTS, local="b.io/web:2", result="b.io/web:3"
     )
@@ -712,7 +712,7 @@ def test_every_form_tells_a_value_that_is_combined() -> None:
     assert "result: **`b.io/web:3`**" in render_markdown(report)
 
 
-def test_a_value_that_changed_step_by_step_is_told_once() -> None:
+def test_value_changed_in_several_steps_is_reported_once() -> None:
     steps = [(1, 2), (2, 3), (3, 4)]
     found = [decision("spec.a", *step) for step in steps]
     found += [decision("spec.b", 1, 2), decision("spec.b", 2, 1), decision("spec.c", 1, 2)]
@@ -721,7 +721,7 @@ def test_a_value_that_changed_step_by_step_is_told_once() -> None:
     assert re.findall(r"~ .*", told) == ["~ a 1 → 4", "~ c 1 → 2"]
 
 
-def test_what_goes_is_named_with_its_namespace() -> None:
+def test_removed_resource_is_named_with_its_namespace() -> None:
     def whole(name: str, old: object, new: object) -> Decision:
         return decision("", old, new, name)._replace(subject=Subject.RESOURCE)
 
@@ -743,6 +743,6 @@ def test_what_goes_is_named_with_its_namespace() -> None:
         ("- a  b\n- c\n", "- a b\n- c\n", "white space in a line"),
     ],
 )
-def test_white_space_that_changed_is_seen(old: str, new: str, told: str) -> None:
+def test_whitespace_changes_are_visible(old: str, new: str, told: str) -> None:
     change = decision("data.text", old, new, "v1/ConfigMap/c")
     assert f" {told}\n" in render_text(make_report("update", [change], []))

@@ -111,7 +111,7 @@ def huge_text(huge: Report) -> Callable[[int], str]:
 
 @pytest.mark.parametrize("width", [60, 80, 100, 200])
 @pytest.mark.slow
-def test_who_counts_gets_the_number_of_the_section(
+def test_section_count_equals_the_listed_entries(
     shop: Report, huge: Report, huge_text: Callable[[int], str], width: int
 ) -> None:
     for report, text in ((shop, render_text(shop, width=width)), (huge, huge_text(width))):
@@ -121,7 +121,7 @@ def test_who_counts_gets_the_number_of_the_section(
 
 @pytest.mark.parametrize("name", ["shop", "huge"])
 @pytest.mark.slow
-def test_all_forms_have_the_same_counts(name: str, request: pytest.FixtureRequest) -> None:
+def test_all_formats_have_the_same_counts(name: str, request: pytest.FixtureRequest) -> None:
     report: Report = request.getfixturevalue(name)
     text, markdown, data = (
         render_text(report),
@@ -186,7 +186,7 @@ def told_in(text: str, *titles: str) -> Iterator[str]:
 
 
 @pytest.mark.parametrize("rendered", [3, 4])
-def test_what_setters_keep_out_is_not_said_to_have_arrived(rendered: int) -> None:
+def test_change_withheld_by_a_setter_is_not_reported_as_applied(rendered: int) -> None:
     """The local setter stays, whether the functions have run since it was changed or not."""
     sides = with_setter(3, 3, "false"), with_setter(5, 5, "true"), with_setter(4, rendered, "false")
     report = reported(*sides, policy=Policy(on_conflict=OnConflict.LOCAL))
@@ -197,13 +197,13 @@ def test_what_setters_keep_out_is_not_said_to_have_arrived(rendered: int) -> Non
     assert f"replicas: upstream's 5 withheld, local {rendered} kept" in kept_out
 
 
-def test_what_arrives_with_a_setter_is_said_to_have_arrived() -> None:
+def test_change_applied_with_a_setter_is_reported_as_applied() -> None:
     sides = with_setter(3, 3, "false"), with_setter(5, 5, "false"), with_setter(4, 4, "false")
     report = reported(*sides, policy=Policy(on_conflict=OnConflict.UPSTREAM))
     assert "  Deployment web  ~ replicas 4 → 5" in render_text(report)
 
 
-def test_a_change_is_told_once_where_another_document_was_taken_whole() -> None:
+def test_change_is_reported_once_if_another_document_was_replaced() -> None:
     old, new, local = (
         {"a.yaml": f"a: {a}\nc: {c}\n---\nx: {x}\n"}
         for a, c, x in ((1, 1, 1), (2, 1, 2), (1, 3, 1))

@@ -25,7 +25,7 @@ COMMITS = [
 
 
 @pytest.mark.parametrize(("repo", "page"), COMMITS)
-def test_page_of_a_commit(repo: str, page: str) -> None:
+def test_commit_url_is_built_for_known_hosts(repo: str, page: str) -> None:
     assert commit_page(repo, "abc") == page
 
 
@@ -39,5 +39,5 @@ def test_page_of_a_commit(repo: str, page: str) -> None:
         ("/srv/r", ""),
     ],
 )
-def test_page_of_a_comparison(repo: str, page: str) -> None:
+def test_comparison_url_is_built_for_known_hosts(repo: str, page: str) -> None:
     assert comparison_page(repo, "a", "b") == page

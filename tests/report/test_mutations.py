@@ -43,7 +43,7 @@ def rows(text: str) -> dict[str, list[str]]:
     return found
 
 
-def test_owner_policy_and_outcome_of_each_path() -> None:
+def test_report_shows_owner_policy_and_outcome_of_each_path() -> None:
     original = (
         CONFIG.format("x", 1, 1).replace("}\n", ", c: 1, d: 1}\n").replace("x, c: 1, d: 1", "x")
     )
@@ -74,7 +74,7 @@ def test_scope_and_choice_show_as_policy() -> None:
     assert found["data.b"][:3] == ["upstream", "no-scope", "withheld"]
 
 
-def test_what_was_taken_whole_is_told_field_by_field() -> None:
+def test_replaced_resource_is_reported_field_by_field() -> None:
     original = "---\n".join(CONFIG.format(name, 1, 1) for name in "xy")
     upstream = original.replace("x}\ndata: {a: 1", "x}\ndata: {a: 2")
     for local in (original, original.replace("y}\ndata: {a: 1", "y}\ndata: {a: 5")):
@@ -106,7 +106,7 @@ def test_the_values_of_secrets_stay_hidden() -> None:
         assert "data.a" in text
 
 
-def test_changelog_with_links_in_markdown() -> None:
+def test_markdown_changelog_has_links() -> None:
     commits = [
         Commit("c" * 40, "Ann <a@b>", "ann@example.org", "2026-03-04T05:06:07Z", "Fix #7 | @x", ""),
         Commit("d" * 40, "Bob", "bob@example.org", "2026-03-03T05:06:07Z", "<b>Add</b>", ""),
@@ -122,7 +122,7 @@ def test_changelog_with_links_in_markdown() -> None:
     assert "@x" not in text
 
 
-def test_kept_although_upstream_differs_stands_out_in_markdown() -> None:
+def test_markdown_highlights_values_kept_against_upstream() -> None:
     text = CONFIG.format("x", 1, 1)
     rendered = render_markdown(report(text, CONFIG.format("x", 2, 1), ""))
     assert "### Not taken from upstream" in rendered

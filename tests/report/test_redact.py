@@ -62,7 +62,7 @@ def test_no_report_shows_a_secret(render, kind: Kind, resource: str, path: str, 
 
 @pytest.mark.parametrize("render", [render_text, render_markdown])
 @pytest.mark.parametrize("number", [1, 20])
-def test_where_only_passwords_differ_that_is_said(render, number: int) -> None:
+def test_password_only_difference_is_reported(render, number: int) -> None:
     place = Decision(Kind.COLLISION, Rule.EDIT_EDIT, file="x.yaml", resource="ConfigMap/c")
     original, upstream, local = (f"https://u:{word}@example.com/x" for word in ("a", "b", "c"))
     collisions = [
@@ -80,7 +80,7 @@ def test_where_only_passwords_differ_that_is_said(render, number: int) -> None:
     assert shown.count("(hidden)@example.com/x") == 3 * number
 
 
-def test_what_is_no_secret_is_shown() -> None:
+def test_non_secret_values_are_shown() -> None:
     image = "nginx:1.27@sha256:abc"
     decision = Decision(Kind.APPLIED, Rule.UPSTREAM_ONLY, file="x", result=image, local=image)
     assert image in render_text(make_report("update", [decision], []))

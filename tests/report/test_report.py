@@ -114,7 +114,7 @@ WRAPPED = {
 
 
 @pytest.mark.parametrize("name", WRAPPED)
-def test_long_lines_go_on_where_nothing_is_torn(name: str) -> None:
+def test_long_lines_wrap_at_safe_points(name: str) -> None:
     line, wanted = WRAPPED[name]
     assert [part.plain for part in Page(28).wrap(Text(line), 2, COPIED)] == wanted
 
@@ -130,7 +130,7 @@ COMMANDS = [
 
 
 @pytest.mark.parametrize("line", COMMANDS)
-def test_no_command_is_torn(line: str) -> None:
+def test_commands_are_never_wrapped(line: str) -> None:
     command = "pkgupdate protect Service/web 'spec.ports[port=443,protocol=TCP] a; b, c' x"
     for width in range(1, 130):
         shown = Page(width).fitted(line.format(command))
@@ -152,7 +152,7 @@ def test_a_comment_that_all_lines_have_is_not_repeated() -> None:
     assert [without_common_comment(others) for others in rest] == rest
 
 
-def test_resources_of_one_name_are_told_apart_by_their_namespaces() -> None:
+def test_resources_with_one_name_are_distinguished_by_namespace() -> None:
     found = [
         decision(
             Kind.COLLISION,
@@ -280,7 +280,7 @@ MESSAGES = [
 @pytest.mark.parametrize(
     ("made", "expected"), MESSAGES, ids=lambda v: v if isinstance(v, str) else ""
 )
-def test_message_begins_with_the_place(made: Decision, expected: str) -> None:
+def test_message_begins_with_the_location(made: Decision, expected: str) -> None:
     assert Item.of(made).message == expected
 
 
@@ -330,7 +330,7 @@ def test_markdown_puts_collisions_first_and_counts_what_was_kept() -> None:
 
 
 @pytest.mark.parametrize("render", [render_text, render_json, render_markdown])
-def test_hostile_names_and_values_are_made_visible(render) -> None:
+def test_control_characters_in_names_and_values_are_escaped(render) -> None:
     hostile = decision(
         Kind.COLLISION,
         Rule.EDIT_EDIT,
@@ -371,7 +371,7 @@ def test_diff_reads_like_git_diff() -> None:
     )
 
 
-def test_a_function_that_is_lost_is_shown_whole() -> None:
+def test_lost_function_is_shown_in_full() -> None:
     function = {"image": "example.com/" + "x" * 100, "configMap": {"a": "1"}}
     lost = decision(
         Kind.COLLISION,
@@ -418,7 +418,7 @@ def test_a_collision_of_texts_shows_their_lines(texts: tuple[str, ...], shown: l
     assert lines[1:] == [line.rstrip() for line in shown]
 
 
-def test_of_long_texts_that_collide_the_lines_that_differ_are_shown() -> None:
+def test_long_colliding_texts_show_the_differing_lines() -> None:
     lines = [f"line {n}" for n in range(20)]
     sides = {
         name: "\n".join([*lines, f"limit {value}", "end", ""])
@@ -429,7 +429,7 @@ def test_of_long_texts_that_collide_the_lines_that_differ_are_shown() -> None:
     assert all(f"limit {value}" in text for value in (1, 2, 3)) and "line 3" not in text
 
 
-def test_a_collision_of_whole_packages_is_told_in_words() -> None:
+def test_package_collision_is_described_in_words() -> None:
     made = Decision(
         Kind.COLLISION, Rule.MOVED, Subject.PACKAGE, "here", "", (), "old", "there", "here", "here"
     )
@@ -458,11 +458,11 @@ def test_templates_are_shown_as_they_are_written(text: str, lines: str) -> None:
     assert one_line(value) == text.replace("{ .", "{.").replace(" }", "}")
 
 
-def test_what_yaml_cannot_show_is_shown_as_json() -> None:
+def test_value_that_yaml_cannot_show_falls_back_to_json() -> None:
     assert as_yaml(Document("{? {a: 1} : 2}").data) == '{"{\\"a\\": 1}": 2}\n'
 
 
-def test_letters_that_look_alike_are_told_apart() -> None:
+def test_lookalike_characters_are_distinguished() -> None:
     assert [one_line("caf\u00e9"), one_line("cafe\u0301")] == ["caf\u00e9", r"cafe\u0301"]
 
 
@@ -489,7 +489,7 @@ def test_differing_words_are_marked_in_all_three_values() -> None:
     assert not any("^" in line.plain for line in block(made, painted))
 
 
-def test_words_need_no_blanks_between_them() -> None:
+def test_words_are_split_without_spaces() -> None:
     texts = [f"db:5432/shop?ssl={ssl}&pool={pool}" for ssl, pool in ((0, 5), (1, 5), (0, 9))]
     assert [
         [text[start:end] for start, end in spans]
@@ -513,7 +513,7 @@ def test_only_differing_words_are_marked_where_a_value_wraps() -> None:
     assert [line for line in lines if "^" in line] == ["^"] * 4
 
 
-def test_of_a_long_query_only_what_differs_is_marked() -> None:
+def test_long_query_marks_only_the_difference() -> None:
     """Who changed it stands behind the marks, whole."""
     sides = [f'rate(requests{{job="shop",namespace="web"}}[{n}m])' for n in (5, 6, 10)]
     made = Decision(
@@ -541,7 +541,7 @@ def test_of_a_long_query_only_what_differs_is_marked() -> None:
         ),
     ],
 )
-def test_values_are_cut_so_that_their_ends_are_there(texts: list[str], shown: list[str]) -> None:
+def test_truncated_values_keep_both_ends(texts: list[str], shown: list[str]) -> None:
     assert cut_alike(texts, [7] * len(texts)) == shown
 
 
@@ -598,7 +598,7 @@ def service(name: str, port: int) -> bytes:
         ),
     ],
 )
-def test_what_moves_is_not_told_as_gone_and_new(
+def test_move_is_not_reported_as_deletion_and_addition(
     before: dict[str, bytes], after: dict[str, bytes], lines: list[str]
 ) -> None:
     merge = merge_package(before, after, before)
@@ -611,7 +611,7 @@ def test_what_moves_is_not_told_as_gone_and_new(
     "text",
     ["users:\n- name: topsecret\n  key: {}\n", '{{"users": [{{"name": "topsecret", "key": {}}}]}}'],
 )
-def test_keys_that_collide_in_a_text_of_a_secret_are_named_and_no_values(text: str) -> None:
+def test_collision_inside_a_secret_string_shows_keys_but_no_values(text: str) -> None:
     def version(key: int) -> dict[str, bytes]:
         data = {"stringData": {"a": text.format(key)}}
         secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "s"}, **data}

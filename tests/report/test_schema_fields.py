@@ -77,12 +77,14 @@ def definition(**versions: str) -> str:
         pytest.param({"v1": "a: {}"}, {"v1": "a: {properties: {b: {}}}"}, [], id="flow style"),
     ],
 )
-def test_new_fields(before: dict[str, str], after: dict[str, str], new: list[str]) -> None:
+def test_new_schema_fields_are_found_by_path(
+    before: dict[str, str], after: dict[str, str], new: list[str]
+) -> None:
     assert new_fields(*(schema_fields(definition(**side)) for side in (before, after))) == new
 
 
 @pytest.mark.parametrize("fields", [PROXY, IN_CHAT, DESCRIBED])
-def test_the_fields_are_those_that_a_parser_finds(fields: str) -> None:
+def test_schema_fields_agree_with_a_yaml_parser(fields: str) -> None:
     text = definition(v1beta1="a: {type: string}", v1=fields)
     versions = yaml.safe_load(text)["spec"]["versions"]
     assert schema_fields(text) == {

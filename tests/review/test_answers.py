@@ -19,7 +19,7 @@ from pkgupdate.review.answers import read_value
         (("spec", "limits", "cpu"), "1", "500m", True),
     ],
 )
-def test_text_stays_text(path: Path, side: str, written: str, is_taken: bool) -> None:
+def test_string_answer_stays_a_string(path: Path, side: str, written: str, is_taken: bool) -> None:
     here = Document(side).data
     value = read_value(
         written, Decision(Kind.COLLISION, Rule.EDIT_EDIT, path=path, upstream=here, local=here)
@@ -27,7 +27,7 @@ def test_text_stays_text(path: Path, side: str, written: str, is_taken: bool) ->
     assert isinstance(value, FreeValue) if is_taken else "put it in quotes" in str(value)
 
 
-def test_a_comment_beside_a_value_goes_only_if_it_was_shown() -> None:
+def test_line_comment_is_removed_only_if_it_was_shown() -> None:
     here = Document("80").data
     decision = Decision(Kind.COLLISION, Rule.EDIT_EDIT, path=("a",), upstream=here, local=here)
     assert read_value("77 # mine", decision) == FreeValue(Document("77").data, "77 # mine")

@@ -22,7 +22,7 @@ def merge(sides: Sides[Tree], choices: Choices) -> PackageMerge:
     return merge_trees(sides, policy=Policy(choices=choices))
 
 
-def test_who_thinks_better_of_it_protects_nothing() -> None:
+def test_changed_answer_drops_its_protection() -> None:
     sides = Sides[Tree](*(package(value, FIRST) for value in (1, 2, 3)))
     versions = {"original": sides.original, "upstream": sides.upstream}
     review = Review(sides.local, versions, lambda choices: merge(sides, choices))
@@ -33,7 +33,7 @@ def test_who_thinks_better_of_it_protects_nothing() -> None:
     assert review.protected == ()
 
 
-def test_what_arrives_stands_beside_its_own_line() -> None:
+def test_applied_change_is_shown_next_to_its_line() -> None:
     """An item of a list, and a line of a text of which another one collides."""
     head = "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata:\n  name: a\n"
     text = head + "  annotations:\n    a: |\n      {}\n      b\n      c\n{}rules:\n- verbs: {}\n"
@@ -62,7 +62,7 @@ TEXTS = {
 
 
 @pytest.mark.parametrize("file", TEXTS)
-def test_stretches_of_a_text_are_decided_where_they_are(file: str) -> None:
+def test_text_hunks_are_decided_in_place(file: str) -> None:
     form, text, name = TEXTS[file]
     sides = Sides[Tree](
         *(
@@ -95,7 +95,7 @@ def test_stretches_of_a_text_are_decided_where_they_are(file: str) -> None:
     assert (review.file(review.sections[0]), review.protected) == (written, ())
 
 
-def test_an_answer_outlives_the_merge_of_the_rest() -> None:
+def test_answer_survives_the_merge_of_the_remaining_files() -> None:
     everything = (FIRST, "c1.yaml")
     whole = Sides[Tree](*(package(value, *everything) for value in (1, 2, 3)))
     part = Sides[Tree](*(package(value, FIRST) for value in (1, 2, 3)))
@@ -162,7 +162,7 @@ def test_the_resources_in_a_list_are_shown_one_by_one() -> None:
         assert [(row.number, row.notes[0].place) for row in rows] == [(5, "data.a")]
 
 
-def test_of_long_stretches_without_changes_only_some_lines_are_on_the_page() -> None:
+def test_long_unchanged_sections_are_collapsed() -> None:
     text = "".join(f"line {n}\n" for n in range(5_000))
     sides = Sides[Tree](
         *(MemoryTree({"a.txt": f"{word}\n{text}".encode()}) for word in ("old", "new", "old"))

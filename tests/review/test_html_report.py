@@ -62,7 +62,7 @@ def test_a_plan_is_one_file_without_secrets(shop: Path, run: Run) -> None:
     assert outside == []
 
 
-def test_what_is_written_is_shown_the_same_way(shop: Path, run: Run) -> None:
+def test_applied_update_uses_the_same_page(shop: Path, run: Run) -> None:
     planned = run("plan", "shop@v2", "--format", "html").out
     (shop.parent / "plan.json").unlink()
     written = run("update", "shop@v2", "--format", "html").out
@@ -96,7 +96,7 @@ HOSTILE = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>"
 
 
 @pytest.mark.slow
-def test_nothing_of_a_package_is_markup(shop: Path, upstream: str, run: Run) -> None:
+def test_package_content_is_html_escaped(shop: Path, upstream: str, run: Run) -> None:
     up = shop.parents[1] / "upstream"
     (up / "shop" / "<b onclick=x>.yaml").write_text(
         f"a: '{HOSTILE.replace(chr(39), '')}' # </style>\n"
@@ -117,7 +117,7 @@ def test_nothing_of_a_package_is_markup(shop: Path, upstream: str, run: Run) -> 
     assert "characters more" in page.text
 
 
-def test_a_diff_has_the_same_form(shop: Path, run: Run) -> None:
+def test_diff_uses_the_same_page_layout(shop: Path, run: Run) -> None:
     done = run("diff", "shop@v2", "--diff-type", "3way", "--format", "html")
     page = Page(done.out)
     assert "shop: upstream v2" in page.text

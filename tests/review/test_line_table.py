@@ -19,7 +19,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_rows(name: str) -> None:
+def test_versions_are_aligned_row_by_row(name: str) -> None:
     one, other, expected = CASES[name]
     sides = {"one": one, "other": other}
     rows = line_table(sides)
@@ -31,7 +31,7 @@ TEXTS = st.lists(st.sampled_from(["a: 1", "a: 2", "b: 1", "  c", "  d", "- e: 1"
 
 @settings(max_examples=50)
 @given(st.fixed_dictionaries(dict.fromkeys(("original", "upstream", "local", "result"), TEXTS)))
-def test_every_line_is_there_once_and_in_order(
+def test_every_line_appears_once_and_in_order(
     sides: dict[str, list[str]],
 ) -> None:
     rows = line_table(sides)

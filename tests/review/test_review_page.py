@@ -158,7 +158,7 @@ def test_an_update_is_decided_by_keyboard(browser: Browser, shop: Path) -> None:
     assert faults == []
 
 
-def test_it_works_without_scripts_and_for_everybody(browser: Browser, shop: Path) -> None:
+def test_page_is_accessible_and_works_without_javascript(browser: Browser, shop: Path) -> None:
     """On a small screen, in the dark; a package of an attacker is shown like any other."""
     upstream = shop.parents[1] / "upstream"
     (upstream / "shop" / "<img src=x onerror=alert(1)>.yaml").write_text(
@@ -281,7 +281,7 @@ class Visitor:
         return self.send("/choose", r=number, d=decision[1], answer=answer, **fields)
 
 
-def test_only_who_has_the_address_comes_in(shop: Path) -> None:
+def test_access_requires_the_secret_url(shop: Path) -> None:
     with reviewing("shop@v2", cwd=shop.parent) as (_, address):
         visitor = Visitor(address)
         ask, key = visitor.ask, visitor.key
@@ -318,7 +318,7 @@ def test_texts_of_megabytes_can_be_decided_but_are_not_on_the_page(shop: Path) -
         assert "xours\n" in visitor.read(f"/file?r={number[1]}")
 
 
-def test_by_ssh_it_says_how_to_reach_the_page_and_ends_when_nobody_does(
+def test_ssh_session_prints_access_instructions_and_times_out(
     shop: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("SSH_CONNECTION", "10.0.0.9 50000 10.0.0.2 2222")
@@ -350,7 +350,7 @@ def test_nothing_is_written_that_was_not_shown(shop: Path) -> None:
     assert "resources.limits.memory" in (shop / "pkgupdate.yaml").read_text()
 
 
-def test_a_plan_stored_there_has_the_counts_of_plan(shop: Path, run: Run) -> None:
+def test_plan_saved_from_the_page_has_the_counts_of_the_plan_command(shop: Path, run: Run) -> None:
     """Fields of a schema are decided one by one on the page, and told as one change elsewhere."""
     source = shop.parents[1] / "upstream"
     head = "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\n"
@@ -369,7 +369,7 @@ def test_a_plan_stored_there_has_the_counts_of_plan(shop: Path, run: Run) -> Non
     assert number.findall(run("plan", "show").out) == number.findall(planned) != []
 
 
-def test_the_last_update_is_decided_anew(shop: Path, run: Run) -> None:
+def test_last_update_can_be_redecided(shop: Path, run: Run) -> None:
     run("update", "shop@v2")
     (shop / "web.yaml").write_text("# later\n" + (shop / "web.yaml").read_text())
     with reviewing("shop", "--last", cwd=shop.parent) as (_, address):
@@ -383,7 +383,7 @@ def test_the_last_update_is_decided_anew(shop: Path, run: Run) -> None:
         assert "changed on both sides; local wins" in page
 
 
-def test_a_value_of_the_last_update_is_edited_as_it_stands(shop: Path, run: Run) -> None:
+def test_editing_starts_from_the_current_value(shop: Path, run: Run) -> None:
     assert run("update", "shop@v2").code == 0
     web = shop / "web.yaml"
     updated = web.read_text()
@@ -398,7 +398,9 @@ def test_a_value_of_the_last_update_is_edited_as_it_stands(shop: Path, run: Run)
     assert "512Mi # measured" in drafts()
 
 
-def test_lines_that_were_edited_after_an_update_are_told_as_they_are(shop: Path, run: Run) -> None:
+def test_lines_edited_after_an_update_are_shown_with_their_current_text(
+    shop: Path, run: Run
+) -> None:
     source = shop.parents[1] / "upstream"
 
     def write(folder: Path, name: str, first: str, second: str) -> None:
@@ -429,7 +431,7 @@ def test_lines_that_were_edited_after_an_update_are_told_as_they_are(shop: Path,
     }
 
 
-def test_it_is_a_mergetool_of_git(shop: Path, run: Run) -> None:
+def test_review_works_as_a_git_mergetool(shop: Path, run: Run) -> None:
     yours, web, secret = shop.parent, shop / "web.yaml", shop / "secret.yaml"
     notes = shop / "words.txt"
     notes.write_text("1Gi\n" + "same\n" * 9 + "1Gi\n")

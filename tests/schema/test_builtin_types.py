@@ -117,7 +117,7 @@ LISTS = [
 
 
 @pytest.mark.parametrize(("api_version", "kind", "path", "rule", "merge_key"), LISTS)
-def test_lists(
+def test_builtin_lists_have_their_merge_rules(
     api_version: str, kind: str, path: str, rule: ListRule | None, merge_key: str
 ) -> None:
     found = at(SchemaSet().for_resource(api_version, kind), path)
@@ -127,7 +127,7 @@ def test_lists(
 
 
 @pytest.mark.parametrize("path", [f"{CONTAINERS}.args", f"{POD}.tolerations"])
-def test_atomic_marks_are_told_but_set_no_rule(path: str) -> None:
+def test_atomic_markers_are_exposed_but_set_no_rule(path: str) -> None:
     found = at(SchemaSet().for_resource("apps/v1", "Deployment"), path)
     assert found.atomic
     assert found.list_rule is None
@@ -144,14 +144,14 @@ def test_atomic_marks_are_told_but_set_no_rule(path: str) -> None:
         ("policy/v1", "PodDisruptionBudget", "spec.selector", ("replace",)),
     ],
 )
-def test_patch_strategies(
+def test_builtin_lists_have_their_patch_strategies(
     api_version: str, kind: str, path: str, strategies: tuple[str, ...]
 ) -> None:
     found = at(SchemaSet().for_resource(api_version, kind), path)
     assert found.patch_strategies == strategies
 
 
-def test_fields_and_type_names() -> None:
+def test_schema_exposes_fields_and_type_names() -> None:
     deployment = SchemaSet().for_resource("apps/v1", "Deployment")
     spec = deployment.field("spec")
     assert deployment.is_resource and not spec.is_resource
@@ -172,14 +172,14 @@ def test_types_of_one_name_in_two_groups_keep_their_name() -> None:
     assert not schemas.for_resource("v1", "Event").has_field("note")
 
 
-def test_arbitrary_data_is_open_below() -> None:
+def test_arbitrary_data_accepts_any_nested_field() -> None:
     revision = SchemaSet().for_resource("apps/v1", "ControllerRevision")
     data = revision.field("data")
     assert (data.shape, data.type_name) == ("any", "RawExtension")
     assert data.is_known and data.field("spec") is UNKNOWN and not data.has_field("spec")
 
 
-def test_recursive_types_have_no_end() -> None:
+def test_recursive_types_nest_without_limit() -> None:
     schema = at(
         SchemaSet().for_resource("apiextensions.k8s.io/v1", "CustomResourceDefinition"),
         "spec.versions[*].schema.openAPIV3Schema",
@@ -189,7 +189,7 @@ def test_recursive_types_have_no_end() -> None:
     assert schema.type_name == "JSONSchemaProps"
 
 
-def test_children_are_made_once() -> None:
+def test_child_schemas_are_cached() -> None:
     schemas = SchemaSet()
     path: FieldPath = ("spec", "template", "spec", "containers")
     first, second = (schemas.for_resource("apps/v1", "Deployment") for _ in range(2))
@@ -210,13 +210,13 @@ def test_children_are_made_once() -> None:
         ("batch/v9", "CronJob", "spec"),
     ],
 )
-def test_old_and_future_versions(api_version: str, kind: str, field: str) -> None:
+def test_old_and_future_api_versions_have_schemas(api_version: str, kind: str, field: str) -> None:
     schema = SchemaSet().for_resource(api_version, kind)
     assert schema.is_known
     assert schema.field(field).is_known
 
 
-def test_newest_version_stands_in() -> None:
+def test_newest_api_version_is_the_fallback() -> None:
     schemas = SchemaSet()
     unknown_version = schemas.for_resource("autoscaling/v3", "HorizontalPodAutoscaler")
     assert at(unknown_version, "spec.metrics").is_known

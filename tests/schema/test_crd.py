@@ -103,18 +103,18 @@ def spec() -> Schema:
         ("patched", ListRule("map", ("id",))),
     ],
 )
-def test_list_rules(spec: Schema, field: str, rule: ListRule | None) -> None:
+def test_crd_list_types_become_merge_rules(spec: Schema, field: str, rule: ListRule | None) -> None:
     assert spec.field(field).list_rule == rule
     assert spec.field(field).shape == "list"
     assert spec.field(field).atomic == (field == "steps")
 
 
-def test_patch_markers(spec: Schema) -> None:
+def test_crd_patch_markers_are_read(spec: Schema) -> None:
     assert spec.field("patched").patch_strategies == ("merge", "retainKeys")
     assert spec.field("patched").patch_merge_key == "id"
 
 
-def test_maps_and_open_structs(spec: Schema) -> None:
+def test_crd_maps_and_open_structs_are_recognised(spec: Schema) -> None:
     assert spec.field("groups").field("anything").list_rule == ListRule("set")
     assert spec.field("free").field("some").list_rule == ListRule("set")
     assert spec.field("free").field("other") is UNKNOWN
@@ -132,7 +132,7 @@ def test_every_resource_has_metadata(spec: Schema) -> None:
     assert root.type_name == "Widget"
 
 
-def test_embedded_resource_of_a_stated_kind(spec: Schema) -> None:
+def test_embedded_resource_uses_the_schema_of_its_kind(spec: Schema) -> None:
     schemas = SchemaSet()
     child = schemas.resolve(spec.field("child"), "v1", "Pod")
     assert child is schemas.for_resource("v1", "Pod")
@@ -165,7 +165,7 @@ def test_v1beta1_shares_one_schema() -> None:
     assert {version for _, version, _ in crd_schemas(definition)} == {"v1", "v2"}
 
 
-def test_first_definition_wins_and_others_fill_in() -> None:
+def test_first_crd_wins_and_later_ones_fill_gaps() -> None:
     empty = {"type": "object"}
     schemas = SchemaSet(crds=[crd(v1=SPEC), crd(v1=empty, v2=empty)])
     assert schemas.for_resource("example.com/v1", "Widget").field("spec").field("tags").list_rule
@@ -206,7 +206,7 @@ def test_broken_schemas_are_unknown(broken: object) -> None:
 @pytest.mark.parametrize(
     "resource", [None, 1, [], {}, {"kind": "CustomResourceDefinition"}, {"apiVersion": 3}]
 )
-def test_other_things_define_nothing(resource: object) -> None:
+def test_non_crd_resources_define_no_schema(resource: object) -> None:
     assert crd_schemas(resource) == {}
 
 
@@ -227,7 +227,7 @@ _JUNK = st.recursive(
 
 
 @given(_JUNK, _JUNK, st.sampled_from(["v1", "v1beta1"]))
-def test_nothing_crashes(spec: Any, field: Any, version: str) -> None:
+def test_arbitrary_schemas_do_not_crash(spec: Any, field: Any, version: str) -> None:
     root = {"properties": {"spec": field}}
     names, versions = {"kind": "Widget"}, [{"name": "v1", "schema": {"openAPIV3Schema": root}}]
     sound = {"group": "", "names": names, "versions": versions}

@@ -84,7 +84,9 @@ def versions() -> dict[int, dict[str, Any]]:
     }
 
 
-def test_union_of_versions(tmp_path: Path, versions: dict[int, dict[str, Any]]) -> None:
+def test_table_is_the_union_of_all_versions(
+    tmp_path: Path, versions: dict[int, dict[str, Any]]
+) -> None:
     table = json.loads(generate(tmp_path, versions))
     web = "extra{}[] gone names[];set ports[]:Port;keys=port,protocol~TCP;patch=merge;key=port"
     assert table["types"]["Web"] == web
@@ -93,7 +95,9 @@ def test_union_of_versions(tmp_path: Path, versions: dict[int, dict[str, Any]]) 
     assert table["kinds"]["apps/v1"] == "Old Web"
 
 
-def test_alike_types_share_an_entry(tmp_path: Path, versions: dict[int, dict[str, Any]]) -> None:
+def test_identical_types_share_an_entry(
+    tmp_path: Path, versions: dict[int, dict[str, Any]]
+) -> None:
     table = json.loads(generate(tmp_path, versions))
     assert sorted(name for name in table["types"] if name.startswith("Po")) == [
         "Pod",
@@ -106,5 +110,5 @@ def test_alike_types_share_an_entry(tmp_path: Path, versions: dict[int, dict[str
     assert table["types"]["Pod"] == "port:Port"
 
 
-def test_same_bytes_each_time(tmp_path: Path, versions: dict[int, dict[str, Any]]) -> None:
+def test_output_is_deterministic(tmp_path: Path, versions: dict[int, dict[str, Any]]) -> None:
     assert len({generate(tmp_path, versions, seed) for seed in (0, 1, 2)}) == 1

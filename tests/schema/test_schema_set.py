@@ -50,7 +50,7 @@ def test_custom_resource_without_definition_has_metadata() -> None:
     assert schema.field("metadata").field("finalizers").list_rule == SET
 
 
-def test_policy_over_crd_over_built_in() -> None:
+def test_policy_overrides_crd_which_overrides_builtin() -> None:
     crd = widget_crd(first="set", second="set")
     schemas = SchemaSet(
         [entry("example.com/Widget", "first", ATOMIC), entry("*/Deployment", "spec.**.env", SET)],
@@ -70,7 +70,7 @@ def test_policy_over_crd_over_built_in() -> None:
     assert env.items().field("valueFrom").type_name == "EnvVarSource"
 
 
-def test_crd_over_built_in() -> None:
+def test_crd_overrides_builtin() -> None:
     crd = widget_crd(rules="set")
     crd["spec"] |= {"group": "rbac.authorization.k8s.io", "names": {"kind": "Role"}}
     schemas = SchemaSet(crds=[crd])
@@ -90,7 +90,9 @@ def test_crd_over_built_in() -> None:
         ("/Widget", "example.com/v1", "Widget", False),
     ],
 )
-def test_entries_name_kinds(resource: str, group_version: str, kind: str, applies: bool) -> None:
+def test_policy_entries_select_kinds(
+    resource: str, group_version: str, kind: str, applies: bool
+) -> None:
     schemas = SchemaSet([entry(resource, "spec.list", BY_ID)])
     found = schemas.for_resource(group_version, kind).field("spec").field("list")
     assert found.list_rule == (BY_ID if applies else None)
@@ -116,7 +118,7 @@ def test_entries_name_kinds(resource: str, group_version: str, kind: str, applie
         ("spec.**.a.**.list", "spec.x.list", False),
     ],
 )
-def test_entry_paths(pattern: str, place: str, applies: bool) -> None:
+def test_policy_entries_select_field_paths(pattern: str, place: str, applies: bool) -> None:
     schema = SchemaSet([entry("*/Widget", pattern, BY_ID)]).for_resource("v1", "Widget")
     for segment in parse_pattern(place):
         schema = schema.field(segment) if isinstance(segment, str) else schema.items()
@@ -130,7 +132,7 @@ def test_first_entry_wins() -> None:
     assert spec.field("inner").field("list").list_rule == BY_ID
 
 
-def test_amended_places_are_made_once() -> None:
+def test_amended_schemas_are_cached() -> None:
     spec = SchemaSet([entry("*/*", "spec.list", SET)]).for_resource("v1", "Pod").field("spec")
     assert spec.field("list") is spec.field("list")
     assert spec.field("containers") is SchemaSet().for_resource("v1", "Pod").field("spec").field(

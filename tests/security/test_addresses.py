@@ -55,7 +55,7 @@ BAD = "bad-address"
         ("{up}/nothing\u0301@v1", "directory-missing"),
     ],
 )
-def test_get(
+def test_get_rejects_unsafe_addresses(
     up: RawRepo, work: Path, marker: Path, run: Run, address: str, code: str | None
 ) -> None:
     up.commit({"pkg": {"Kptfile": KPTFILE, "web.yaml": config_map()}}, "v1")
@@ -84,7 +84,7 @@ def test_get(
         ("repo: *nowhere", "kptfile-broken"),
     ],
 )
-def test_kptfiles_that_point_elsewhere(
+def test_unsafe_upstream_in_a_kptfile_is_rejected(
     up: RawRepo, work: Path, marker: Path, run: Run, section: str, code: str | None
 ) -> None:
     up.commit({"pkg": {"Kptfile": KPTFILE, "web.yaml": config_map()}}, "v1")
@@ -103,7 +103,9 @@ def test_kptfiles_that_point_elsewhere(
     "commit",
     ["--all", "../../x", "0" * 40, "HEAD", "v1\n", "deadbee", "f" * 64, "-" * 40, "9" * 5000],
 )
-def test_locks_that_name_no_commit(up: RawRepo, work: Path, run: Run, commit: str) -> None:
+def test_invalid_commit_in_a_lock_is_rejected(
+    up: RawRepo, work: Path, run: Run, commit: str
+) -> None:
     up.commit({"pkg": {"Kptfile": KPTFILE, "web.yaml": config_map()}}, "v1")
     now = up.commit({"pkg": {"Kptfile": KPTFILE, "web.yaml": config_map(value="two")}}, "v2")
     assert run("get", f"{up.url}/pkg@v1", "dest").code == 0

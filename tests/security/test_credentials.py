@@ -26,7 +26,7 @@ def leaks(folder: Path) -> list[str]:
 
 
 @pytest.mark.slow
-def test_they_are_used_and_not_kept(
+def test_credentials_are_used_but_not_stored(
     up: RawRepo, work: Path, tmp_path: Path, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     up.commit({"pkg": {"Kptfile": KPTFILE, "web.yaml": config_map()}}, "v1")
@@ -60,7 +60,7 @@ def test_they_are_used_and_not_kept(
 
 @pytest.mark.parametrize("scheme", ["http", "https", "ssh", "git"])
 @pytest.mark.parametrize("place", ["/r.git/d@v1", "/r", "/r.git/..", "/r.git/d@-x", ""])
-def test_errors_do_not_show_them(
+def test_errors_do_not_show_credentials(
     work: Path, tmp_path: Path, run: Run, scheme: str, place: str
 ) -> None:
     address = f"{scheme}://{USER}:{PASSWORD}@127.0.0.1:{free_port()}{place}"

@@ -84,7 +84,7 @@ def aliases(levels: int, width: int = 9) -> str:
     ],
     ids=range(21),
 )
-def test_refused(text: str, code: str) -> None:
+def test_hostile_yaml_is_rejected(text: str, code: str) -> None:
     with pytest.raises(DocumentError) as caught:
         Document(text)
     assert caught.value.code in (code, "yaml-syntax")
@@ -135,7 +135,7 @@ def test_values_are_counted_without_aliases_too(monkeypatch: pytest.MonkeyPatch)
     ids=range(30),
 )
 @pytest.mark.slow
-def test_read_as_data(text: str) -> None:
+def test_unusual_yaml_is_treated_as_data(text: str) -> None:
     """Read or refused; merged with itself and with changes; no byte of the local file is lost."""
     assert "".join(part.text for part in Stream(text).parts) == text
     changed = text + "\n# changed\nzz: 1\n"
@@ -150,7 +150,7 @@ def test_read_as_data(text: str) -> None:
     "content",
     [b"a: \0\n", b"\xff\xfea\0:\0", b"a: caf\xe9\n", bytes(range(256)), b"\x80" * 100_000],
 )
-def test_bytes_that_are_no_text(content: bytes) -> None:
+def test_binary_content_is_left_unchanged_with_a_note(content: bytes) -> None:
     result = merged((content, content + b"up", content + b"own"))
     assert [d.note for d in result.decisions if "binary" in d.note or "text" in d.note]
     assert not result.changes
@@ -218,7 +218,7 @@ LARGE: dict[str, Callable[[], Texts]] = {
 
 @pytest.mark.parametrize("name", LARGE)
 @pytest.mark.slow
-def test_large_documents_end(name: str) -> None:
+def test_merging_large_documents_terminates(name: str) -> None:
     texts = LARGE[name]()
     result = merged(texts, "a.txt" if "lines" in name else "a.yaml")
     assert result.decisions or result.changes or texts[0] == texts[1]
@@ -244,12 +244,12 @@ def test_large_documents_end(name: str) -> None:
     ],
     ids=["path", "resource", "redact", "passwords", "lines", "identity", "ignore"],
 )
-def test_patterns_do_not_backtrack_for_ever(work: Callable[[], object]) -> None:
+def test_patterns_do_not_backtrack_exponentially(work: Callable[[], object]) -> None:
     work()
 
 
 @pytest.mark.slow
-def test_many_renamed_resources_end() -> None:
+def test_matching_many_renamed_resources_terminates() -> None:
     body = "".join(f"  k{j}: v%d{j}\n" for j in range(300))
     texts = [
         "---\n".join(
@@ -262,7 +262,7 @@ def test_many_renamed_resources_end() -> None:
     merged((texts[0], texts[1], texts[2]))
 
 
-def test_a_bomb_takes_no_memory() -> None:
+def test_alias_bomb_uses_little_memory() -> None:
     before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
     for text in (aliases(60), f"a: &a {'x' * 100_000}\nb: [{', '.join(['*a'] * 10_000)}]\n"):
         with pytest.raises(DocumentError):
@@ -270,7 +270,7 @@ def test_a_bomb_takes_no_memory() -> None:
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 200_000
 
 
-def test_what_is_no_json_number_stays_valid_json() -> None:
+def test_non_finite_numbers_give_valid_json() -> None:
     from pkgupdate.report.as_json import decision_data
     from pkgupdate.report.report import make_report
 

@@ -130,12 +130,12 @@ def once(merge: Callable[..., PackageMerge]) -> Callable[..., PackageMerge]:
     return merged
 
 
-def test_no_command_is_left_out() -> None:
+def test_every_command_is_covered() -> None:
     assert RUNS.keys() | ELSEWHERE.keys() == COMMANDS.keys()
 
 
 @pytest.mark.parametrize("commands", CHAINS, ids=" ".join)
-def test_nothing_secret_is_shown_and_nothing_acts(
+def test_no_command_prints_secrets_or_control_characters(
     commands: tuple[str, ...], packages: Path, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(packages)
@@ -160,7 +160,9 @@ def test_nothing_secret_is_shown_and_nothing_acts(
 
 
 @pytest.mark.slow
-def test_the_page_of_a_review(packages: Path, run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_review_page_shows_no_secrets(
+    packages: Path, run: Run, monkeypatch: pytest.MonkeyPatch
+) -> None:
     pytest.importorskip("uvicorn", reason="the extra `review` is not installed")
     monkeypatch.chdir(packages)
     monkeypatch.setattr("pkgupdate.review.serving._GRACE", 0.1)

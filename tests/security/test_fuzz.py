@@ -38,12 +38,12 @@ SEEDS = list(fuzz.seeds())
         ("package", ["a: 1e9999\n", "a: -1e9999\n", "a: .inf\n"]),
     ],
 )
-def test_findings(target: str, texts: list[str]) -> None:
+def test_past_fuzzer_findings_stay_fixed(target: str, texts: list[str]) -> None:
     fuzz.run_input(target, fuzz.SEPARATOR.join(texts).encode())
 
 
 @pytest.mark.parametrize("target", fuzz.TARGETS)
-def test_random_inputs(target: str) -> None:
+def test_random_inputs_do_not_crash(target: str) -> None:
     rng = random.Random(target)
     data = rng.choice(SEEDS)
     for number in range(150):
@@ -51,7 +51,7 @@ def test_random_inputs(target: str) -> None:
         fuzz.run_input(target, data)
 
 
-def test_the_fuzzer_finds_what_is_planted(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_fuzzer_finds_a_planted_bug(monkeypatch: pytest.MonkeyPatch) -> None:
     def broken(*texts: str) -> None:
         raise IndexError
 

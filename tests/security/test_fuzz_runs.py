@@ -11,16 +11,16 @@ from tests.security.hostile_world import Finding, World
 
 
 @pytest.mark.parametrize(("kind", "seed"), [("fetch", 26), ("fetch", 27), ("plan", 28)])
-def test_cases(kind: str, seed: int) -> None:
+def test_past_failing_seeds_stay_fixed(kind: str, seed: int) -> None:
     assert find(kind, seed) == ""
 
 
 @pytest.mark.parametrize("kind", ["prepared-fetch", "prepared-plan"])
-def test_prepared_cases(kind: str) -> None:
+def test_prepared_random_runs_find_no_problem(kind: str) -> None:
     assert [found for seed in range(15) if (found := find(kind, seed))] == []
 
 
-def test_what_is_found(tmp_path: Path) -> None:
+def test_random_run_detects_an_unexpected_write(tmp_path: Path) -> None:
     world = World(tmp_path)
     (world.up).mkdir()
     assert world.run("tree", "nowhere").code == 3

@@ -87,7 +87,9 @@ REFUSED = {
 
 @pytest.mark.parametrize("name", REFUSED)
 @pytest.mark.slow
-def test_refused(up: RawRepo, work: Path, run: Run, name: str) -> None:
+def test_hostile_tree_is_rejected_before_writing(
+    up: RawRepo, work: Path, run: Run, name: str
+) -> None:
     files, code = REFUSED[name]
     assert isinstance(files, dict)
     up.commit({"pkg": {"Kptfile": KPTFILE, **files}}, "v1")
@@ -133,7 +135,7 @@ TAKEN = {
 
 @pytest.mark.parametrize("name", TAKEN)
 @pytest.mark.slow
-def test_taken_as_data(
+def test_unusual_tree_is_treated_as_data(
     up: RawRepo, work: Path, tmp_path: Path, marker: Path, run: Run, name: str
 ) -> None:
     files = TAKEN[name]
@@ -168,7 +170,7 @@ def test_taken_as_data(
             assert not path.stat().st_mode & 0o7000
 
 
-def test_links_are_never_followed_when_a_folder_takes_their_place(
+def test_symlink_replaced_by_a_folder_is_never_followed(
     up: RawRepo, work: Path, tmp_path: Path, run: Run
 ) -> None:
     outside = tmp_path / "outside"
@@ -183,7 +185,7 @@ def test_links_are_never_followed_when_a_folder_takes_their_place(
 
 
 @pytest.mark.slow
-def test_ten_thousand_files(up: RawRepo, work: Path, run: Run) -> None:
+def test_package_of_ten_thousand_files_updates(up: RawRepo, work: Path, run: Run) -> None:
     folder = {"f.yaml": config_map(), **{f"f{i}": "x" for i in range(249)}}
     up.commit({"pkg": {"Kptfile": KPTFILE, "web.yaml": config_map()}}, "v1")
     up.commit({"pkg": {"Kptfile": KPTFILE, **{f"d{i}": folder for i in range(40)}}}, "v2")
@@ -194,7 +196,7 @@ def test_ten_thousand_files(up: RawRepo, work: Path, run: Run) -> None:
 
 
 @pytest.mark.parametrize("more", [0, 1])
-def test_the_largest_file(
+def test_file_size_limit_is_exact(
     up: RawRepo, work: Path, run: Run, monkeypatch: pytest.MonkeyPatch, more: int
 ) -> None:
     monkeypatch.setenv("PKGUPDATE_MAX_FILE_SIZE", "1m")
@@ -204,7 +206,7 @@ def test_the_largest_file(
     assert ("error[too-large]" in outcome.err) is bool(more)
 
 
-def test_a_file_of_five_gigabytes_stays_where_it_is(up: RawRepo, work: Path, run: Run) -> None:
+def test_five_gigabyte_file_is_not_downloaded(up: RawRepo, work: Path, run: Run) -> None:
     """Its object says that it is so large and then ends: who began to read it would say so."""
     up.commit({"pkg": {"Kptfile": KPTFILE, "web.yaml": config_map()}}, "v1")
     up.commit({"pkg": {"Kptfile": KPTFILE, "sub": {"big.bin": "big"}}}, "v2")
@@ -261,7 +263,7 @@ def test_no_program_of_a_package_runs(up: RawRepo, work: Path, marker: Path, run
     assert "two" in (work / "dest/web.yaml").read_text()
 
 
-def test_a_package_that_was_made_a_repository_names_no_programs(
+def test_git_config_inside_a_package_runs_no_programs(
     up: RawRepo, work: Path, marker: Path, run: Run
 ) -> None:
     """The user put such files there by other means; Git would take the folder for a repository."""
@@ -283,7 +285,9 @@ def test_a_package_that_was_made_a_repository_names_no_programs(
     assert not marker.exists()
 
 
-def test_a_plan_that_brings_broken_settings(up: RawRepo, work: Path, run: Run) -> None:
+def test_plan_with_an_invalid_policy_applies_and_the_next_update_fails(
+    up: RawRepo, work: Path, run: Run
+) -> None:
     """What was written is told, as by `update`; the next command names the fault."""
     up.commit({"pkg": {"Kptfile": KPTFILE}}, "v1")
     up.commit({"pkg": {"Kptfile": KPTFILE, "pkgupdate.yaml": "kind: Other\n"}}, "v2")
@@ -293,12 +297,12 @@ def test_a_plan_that_brings_broken_settings(up: RawRepo, work: Path, run: Run) -
     assert "error[policy-shape]" in run("update", "dest").err
 
 
-def test_the_table_is_large_enough() -> None:
+def test_limit_table_is_large_enough() -> None:
     assert len(REFUSED) + len(TAKEN) >= 50
     assert DIRECTORY
 
 
-def test_every_command_keeps_to_the_limits(
+def test_every_command_enforces_the_limits(
     up: RawRepo, work: Path, run: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     up.commit({"web.yaml": config_map()}, "v1")
@@ -329,7 +333,7 @@ def test_every_command_keeps_to_the_limits(
 
 @pytest.mark.parametrize("value", ["&a x\n  b: [" + "*a," * 100_000 + "]", "[" * 200 + "]" * 200])
 @pytest.mark.slow
-def test_yaml_over_a_limit_is_refused_though_nobody_else_changed_it(
+def test_oversized_yaml_is_refused_even_without_local_changes(
     up: RawRepo, work: Path, run: Run, value: str
 ) -> None:
     up.commit({"web.yaml": config_map()}, "v1")

@@ -66,7 +66,7 @@ def dest(up: RawRepo, work: Path, run: Run) -> Path:
 
 
 @pytest.mark.parametrize("name", secret_files(""))
-def test_texts(name: str) -> None:
+def test_masking_hides_secrets_in_every_file_format(name: str) -> None:
     before, after = (secret_files(PEARLS[side])[name] for side in ("original", "local"))
     mask = Mask()
     assert not leaks(mask.text(before))
@@ -75,14 +75,14 @@ def test_texts(name: str) -> None:
 
 
 @pytest.mark.parametrize("empty", ["[]", "{}", "[[], {}]"])
-def test_empty_collections_beside_a_secret(empty: str) -> None:
+def test_masking_keeps_empty_collections_next_to_a_secret(empty: str) -> None:
     text = f"kind: ConfigMap\nx: {empty}\ny: '{{kind: Secret, data: {{a: pearl}}}}'\n"
     assert Mask().text(text).startswith(f"kind: ConfigMap\nx: {empty}\ny: ")
     assert not leaks(Mask().text(text))
 
 
 @pytest.mark.slow
-def test_texts_that_are_costly_to_read() -> None:
+def test_masking_handles_expensive_inputs() -> None:
     deep = '{"kind": "Secret", "data": "pearl"}'
     for _ in range(4):
         deep = "[" * 100 + json.dumps(deep) + "]" * 100
@@ -113,7 +113,7 @@ def test_texts_that_are_costly_to_read() -> None:
     assert process_time() - started < 10
 
 
-def test_updates_with_options(dest: Path, run: Run) -> None:
+def test_update_options_show_no_secrets(dest: Path, run: Run) -> None:
     """Those without are in test_every_command.py."""
     for arguments in (("--on-conflict", "upstream", "--format", "diff"), ("--protect", "*")):
         shown = run("update", f"{dest}@v2", "--dry-run", *arguments).shown
@@ -122,7 +122,7 @@ def test_updates_with_options(dest: Path, run: Run) -> None:
 
 
 @pytest.mark.slow
-def test_plans_and_commits(dest: Path, run: Run) -> None:
+def test_plans_and_commits_show_no_secrets(dest: Path, run: Run) -> None:
     assert not leaks(run("plan", f"{dest}@v2", "-o", "plan.json").shown)
     path = dest.parent / "plan.json"
     assert path.stat().st_mode & 0o777 == 0o600
@@ -141,7 +141,7 @@ def test_plans_and_commits(dest: Path, run: Run) -> None:
     assert not leaks(run("undo", dest).shown)
 
 
-def test_match(dest: Path, run: Run) -> None:
+def test_match_shows_no_secrets(dest: Path, run: Run) -> None:
     live = [to_plain(part) for text in package("upstream").values() for part in _documents(text)]
     Path("live.json").write_text(json.dumps({"kind": "List", "apiVersion": "v1", "items": live}))
     for name in (
@@ -165,7 +165,7 @@ def _documents(text: str) -> list[object]:
 
 
 @pytest.mark.slow
-def test_merges_and_questions(run: Run, work: Path) -> None:
+def test_merges_and_prompts_show_no_secrets(run: Run, work: Path) -> None:
     for side in PEARLS:
         (work / side).mkdir()
         for path, text in package(side).items():
@@ -192,7 +192,7 @@ def test_merges_and_questions(run: Run, work: Path) -> None:
         assert not leaks("\n".join(said)), path
 
 
-def test_the_function(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_krm_function_shows_no_secrets(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     items = [
         {**to_plain(data), "metadata": {**metadata, "annotations": annotations}}
         for side in PEARLS
@@ -227,7 +227,7 @@ def test_the_function(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
         assert not leaks(json.dumps(results, indent=1) + outcome.err)
 
 
-def test_reports_still_tell_what_is_no_secret() -> None:
+def test_reports_still_show_non_secret_values() -> None:
     def version(value: str) -> bytes:
         secret = f"kind: Secret, apiVersion: v1, metadata: {{name: s}}, data: {{a: {value}}}"
         config = f"kind: ConfigMap, apiVersion: v1, metadata: {{name: c}}, data: {{a: to{value}}}"
@@ -242,7 +242,7 @@ def test_reports_still_tell_what_is_no_secret() -> None:
     assert [word for word in ("toone", "totwo", "toown") if word not in shown] == []
 
 
-def test_crash_logs() -> None:
+def test_crash_logs_contain_no_secrets() -> None:
     def fails(secret: str) -> None:
         raise ValueError(f"cannot read {secret}")
 

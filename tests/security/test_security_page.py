@@ -12,7 +12,7 @@ ROOT = Path(__file__).parents[2]
 PAGE = (ROOT / "docs/security.md").read_text(encoding="utf-8")
 
 
-def test_limits() -> None:
+def test_documented_limits_match_the_code() -> None:
     rows = re.findall(r"\| ([\d,]+) \| `([\w.]+)\.(\w+)` \|", PAGE)
     assert len(rows) > 4
     for value, module, name in rows:
@@ -25,7 +25,7 @@ def test_limits() -> None:
     }
 
 
-def test_all_of_this_folder_is_named() -> None:
+def test_page_lists_every_security_test_file() -> None:
     here = {path.name for path in Path(__file__).parent.glob("test_*.py")} - {Path(__file__).name}
     assert here <= set(re.findall(r"`(test_\w+\.py)`", PAGE))
     for path in re.findall(r"`(tests/[\w/.]+)`", PAGE):

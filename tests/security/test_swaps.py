@@ -93,7 +93,7 @@ def plan(up: RawRepo, work: Path, run: Run) -> Plan:
         kptfile_becomes_link,
     ],
 )
-def test_between_plan_and_apply(
+def test_file_swapped_between_plan_and_apply_is_detected(
     plan: Plan, work: Path, tmp_path: Path, swap: Callable[[Path, Path], None]
 ) -> None:
     outside = tmp_path / "outside"
@@ -116,7 +116,7 @@ def snapshot_without_pipes(root: Path) -> dict[str, tuple[int, bytes]]:
      "x\0y", "a/" * 2000 + "b"],
 )  # fmt: skip
 @pytest.mark.slow
-def test_stored_plans_that_lead_out(
+def test_stored_plan_cannot_write_outside_the_package(
     plan: Plan, work: Path, tmp_path: Path, run: Run, path: str
 ) -> None:
     stored = tmp_path / "plan.json"
@@ -137,14 +137,14 @@ def test_stored_plans_that_lead_out(
 @pytest.mark.parametrize(
     "text", ["", "[" * 100_000, "{}", "[1]", '"x"', "null", "9" * 10_000, '{"kind": 1}', "\udcff"]
 )
-def test_stored_plans_that_are_none(plan: Plan, work: Path, run: Run, text: str) -> None:
+def test_malformed_stored_plans_are_rejected(plan: Plan, work: Path, run: Run, text: str) -> None:
     (work / "plan.json").write_bytes(text.encode("utf-8", "surrogateescape"))
     outcome = run("apply", work / "plan.json")
     assert outcome.code == 3
     assert "error[plan-unreadable]" in outcome.err
 
 
-def test_what_is_remembered_of_a_package_may_be_anything(
+def test_special_files_in_the_state_folder_are_not_read(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A pipe would make the program wait for ever, a device take all memory."""

@@ -95,7 +95,7 @@ def dest(up: RawRepo, work: Path, run: Run) -> Path:
     return work / "dest"
 
 
-def test_every_report(dest: Path, run: Run) -> None:
+def test_every_report_escapes_upstream_text(dest: Path, run: Run) -> None:
     for form in FORMATS:
         outcome = run("update", f"{dest}@v2", "--dry-run", "--format", form)
         assert outcome.code == 0, outcome.shown
@@ -127,7 +127,7 @@ def test_every_report(dest: Path, run: Run) -> None:
         assert "hunter2" not in run(*arguments).shown
 
 
-def test_the_commit(dest: Path, run: Run) -> None:
+def test_commit_message_escapes_upstream_text(dest: Path, run: Run) -> None:
     assert run("update", f"{dest}@v2", "--commit").code == 0
     show = ["git", "-C", dest, "log", "-1", "--format=%B"]
     text = subprocess.run(show, check=True, capture_output=True).stdout.decode()
@@ -138,7 +138,7 @@ def test_the_commit(dest: Path, run: Run) -> None:
     assert not re.search(r"#\d|@team|GH-\d", text)
 
 
-def test_errors(up: RawRepo, work: Path, run: Run) -> None:
+def test_errors_escape_upstream_text(up: RawRepo, work: Path, run: Run) -> None:
     for path, content in {
         "Kptfile": f"{KPTFILE}{EVIL}: [",
         "pkgupdate.yaml": f"apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\n{QUOTED}: 1\n",
@@ -155,7 +155,7 @@ def test_errors(up: RawRepo, work: Path, run: Run) -> None:
     assert run("get", f"{up.url}/pkx@v1").code == 3
 
 
-def test_messages_of_the_upstream_server(up: RawRepo, work: Path, run: Run) -> None:
+def test_server_messages_are_escaped(up: RawRepo, work: Path, run: Run) -> None:
     up.commit(
         {f"pkg{EVIL}": {"Kptfile": KPTFILE}}, f"v1{EVIL}".replace("\r", "").replace("\x08", "")
     )
@@ -163,7 +163,7 @@ def test_messages_of_the_upstream_server(up: RawRepo, work: Path, run: Run) -> N
     assert outcome.code == 3
 
 
-def test_policies_from_upstream(up: RawRepo, work: Path, run: Run) -> None:
+def test_hostile_upstream_policies_are_rejected(up: RawRepo, work: Path, run: Run) -> None:
     """They are data that someone reviews: unknown settings and wild patterns are refused, fast."""
     head = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\n"
     up.commit({"pkg": package("one")}, "v1")

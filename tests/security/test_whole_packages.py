@@ -147,7 +147,7 @@ def lost(plan: Plan, before: dict[str, bytes]) -> list[str]:
 )
 @given(histories())
 @pytest.mark.slow
-def test_the_laws_of_an_update(trees: tuple[Any, Any, Any]) -> None:
+def test_update_invariants_hold_for_random_packages(trees: tuple[Any, Any, Any]) -> None:
     original, upstream, local = (dict(tree, Kptfile=KPTFILE) for tree in trees)
     with places() as root:
         up = RawRepo(root / "up")

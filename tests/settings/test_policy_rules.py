@@ -53,7 +53,7 @@ ASKED = Asked(
         'time < timestamp("2026-03-02T00:00:00Z") && commit.subject.contains("Scale") && ref == ""',
     ],
 )
-def test_what_a_condition_sees(condition: str) -> None:
+def test_condition_can_read_the_change_and_its_resource(condition: str) -> None:
     assert rule_of(condition, Then.LOCAL, "r").holds(ASKED)
 
 
@@ -69,7 +69,7 @@ def test_what_a_condition_sees(condition: str) -> None:
         ('open("/etc/passwd") == ""', "there is no 'open'", "known: "),
     ],
 )
-def test_a_condition_that_means_nothing(condition: str, why: str, hint: str) -> None:
+def test_invalid_condition_is_rejected_with_a_hint(condition: str, why: str, hint: str) -> None:
     with pytest.raises(PolicyError) as error:
         rule_of(condition, Then.LOCAL, "r")
     assert error.value.code == "bad-condition"
@@ -88,14 +88,14 @@ ENDLESS = "".join(f"[1,2,3,4,5,6,7,8,9].all({name}, " for name in "abcdefgh") + 
         (ENDLESS, "it cannot be evaluated"),
     ],
 )
-def test_a_condition_without_an_answer(condition: str, why: str) -> None:
+def test_condition_error_hides_values(condition: str, why: str) -> None:
     """Also one that would take for ever; and no value stands in the reason."""
     with pytest.raises(ConditionFailed) as failure:
         rule_of(condition, Then.LOCAL, "r").holds(ASKED)
     assert str(failure.value) == why
 
 
-def test_without_the_library(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_missing_cel_library_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(sys.modules, "cel_expr_python", None)
     conditions._environment.cache_clear()
     with pytest.raises(PolicyError, match="a library that is not installed"):
@@ -168,13 +168,13 @@ def test_a_broken_rule_is_an_error_with_its_line(shop: Path, run: Run) -> None:
     assert "did you mean 'upstream'?" in run("update", "shop@v2").err
 
 
-def test_where_takes_a_part_of_the_changes(shop: Path, run: Run) -> None:
+def test_where_option_selects_a_subset_of_changes(shop: Path, run: Run) -> None:
     assert run("update", "shop@v2", "--where", 'resource.name == "cache"').code == 0
     changed = set(git(shop, "diff", "--name-only", "--relative").split())
     assert changed == {"Kptfile", "cache.yaml"}
 
 
-def test_keeping_local_drops_what_both_sides_changed(shop: Path, run: Run) -> None:
+def test_keep_local_drops_conflicting_upstream_changes(shop: Path, run: Run) -> None:
     _, found = decided(run, "--keep-local")
     assert found
     assert all(d["kind"] == "withheld" and "local" in d["changedBy"] for d in found.values())

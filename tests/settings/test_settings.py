@@ -45,7 +45,7 @@ def test_kpt_compat_saves_the_strategy(flags: dict[str, bool], is_saved: bool) -
     assert UpdateOptions.of(config).save_strategy is is_saved
 
 
-def test_precedence(tmp_path: Path) -> None:
+def test_flag_overrides_environment_policy_and_user_config(tmp_path: Path) -> None:
     user = tmp_path / "user.yaml"
     env = {"PKGUPDATE_CONFIG": str(user)}
 
@@ -65,7 +65,7 @@ def test_precedence(tmp_path: Path) -> None:
     assert found() == ("ask", "flag")
 
 
-def test_policy_files_of_the_folders_around_count(tmp_path: Path) -> None:
+def test_policy_files_of_parent_folders_apply(tmp_path: Path) -> None:
     """Up to the top of the repository, the nearest first."""
     top, package = tmp_path / "top", tmp_path / "top" / "apps" / "web"
     package.mkdir(parents=True)
@@ -86,7 +86,7 @@ def test_policy_files_of_the_folders_around_count(tmp_path: Path) -> None:
     assert config.scope == (Target("near"),)
 
 
-def test_cache_folder_of_kpt(tmp_path: Path) -> None:
+def test_kpt_cache_folder_setting_is_used(tmp_path: Path) -> None:
     env = {"PKGUPDATE_CONFIG": "/nowhere", "KPT_CACHE_DIR": "/k"}
     assert load_config(None, environment=env)["cache_dir"] == "/k/pkgupdate"
     env["PKGUPDATE_CACHE_DIR"] = "/p"
@@ -112,7 +112,7 @@ def test_a_policy_file_that_is_a_pipe_is_refused(tmp_path: Path) -> None:
         ("max_values", "many", None),
     ],
 )
-def test_limits(name: str, text: str, value: int | None) -> None:
+def test_limits_are_read_from_the_environment(name: str, text: str, value: int | None) -> None:
     env = {"PKGUPDATE_CONFIG": os.devnull, f"PKGUPDATE_{name.upper()}": text}
     if value is None:
         with pytest.raises(PkgUpdateError, match="cannot be"):
@@ -123,7 +123,7 @@ def test_limits(name: str, text: str, value: int | None) -> None:
         load_config(environment={"PKGUPDATE_CONFIG": os.devnull})
 
 
-def test_policy_from_file_and_flags(tmp_path: Path) -> None:
+def test_policy_combines_file_and_flags(tmp_path: Path) -> None:
     write_policy(
         tmp_path,
         "protect:\n- {resource: a, path: b.c}\nscope: [{resource: s}]\nkptCompat: true\n",
@@ -149,7 +149,7 @@ def test_policy_from_file_and_flags(tmp_path: Path) -> None:
         ("ask", OnConflict.RULES),
     ],
 )
-def test_fail_and_ask_merge_by_the_rules(word: str, expected: OnConflict) -> None:
+def test_fail_and_ask_modes_merge_by_the_default_rules(word: str, expected: OnConflict) -> None:
     env = {"PKGUPDATE_ON_CONFLICT": word, "PKGUPDATE_CONFIG": "/nowhere"}
     assert load_config(None, environment=env).policy().on_conflict is expected
 
@@ -164,7 +164,7 @@ def test_fail_and_ask_merge_by_the_rules(word: str, expected: OnConflict) -> Non
         ("ClusterRole/system:x:", "ClusterRole/system:x", ""),
     ],
 )
-def test_places_of_flags(text: str, resource: str, path: str) -> None:
+def test_location_flags_are_parsed(text: str, resource: str, path: str) -> None:
     assert parse_target(text) == Target(resource, parse_pattern(path))
 
 
@@ -186,7 +186,7 @@ FAULTS = [
 
 
 @pytest.mark.parametrize(("body", "code", "line", "hint"), FAULTS)
-def test_faults_name_file_and_line(
+def test_policy_errors_name_file_and_line(
     body: str, code: str, line: int, hint: str, tmp_path: Path
 ) -> None:
     write_policy(tmp_path, body)
@@ -209,7 +209,7 @@ def test_another_kind_of_resource_is_refused(text: str, tmp_path: Path) -> None:
     assert caught.value.code == "policy-shape"
 
 
-def test_protect_makes_edits_and_lists_the_policy_file(run: Run, tmp_path: Path) -> None:
+def test_protect_creates_edits_and_lists_the_policy_file(run: Run, tmp_path: Path) -> None:
     place = ["-p", tmp_path, "--anyway"]
     (tmp_path / "Kptfile").write_text("apiVersion: kpt.dev/v1\nkind: Kptfile\n")
     done = run("protect", "apps/Deployment/*/web", "spec.replicas", *place)
@@ -237,7 +237,7 @@ def test_protect_makes_edits_and_lists_the_policy_file(run: Run, tmp_path: Path)
 
 
 @pytest.mark.parametrize("begun", ["", "---\n# ours", "# ours\n"])
-def test_a_policy_file_may_hold_nothing_yet(run: Run, tmp_path: Path, begun: str) -> None:
+def test_policy_file_may_be_empty(run: Run, tmp_path: Path, begun: str) -> None:
     (tmp_path / "Kptfile").write_text("apiVersion: kpt.dev/v1\nkind: Kptfile\n")
     (tmp_path / "pkgupdate.yaml").write_text(begun)
     assert run("protect", "secret.yaml", "-p", tmp_path, "--anyway").code == 0
@@ -338,7 +338,7 @@ def test_protect_understands_policies_and_reports(
         assert run("protect", "-p", web, "--list").out == ""
 
 
-def test_items_are_protected_by_what_tells_them(run: Run, web: Path) -> None:
+def test_items_are_protected_by_their_identifying_field(run: Run, web: Path) -> None:
     rules = "- {alert: Down, for: 1m}\n- {alert: Slow, for: 5m}\n- {alert: Slow, for: 1h}\n"
     (web / "rules.yaml").write_text(
         "apiVersion: monitoring.coreos.com/v1\nkind: PrometheusRule\nmetadata: {name: r}\n"
@@ -358,7 +358,7 @@ def test_items_are_protected_by_what_tells_them(run: Run, web: Path) -> None:
     assert run("protect", "-p", web, "--list").out == f"{name} spec.groups[name=g].rules\n"
 
 
-def test_protect_refuses_what_nothing_in_the_package_has(run: Run, web: Path) -> None:
+def test_protect_refuses_an_unknown_location(run: Run, web: Path) -> None:
     def fault(*words: str) -> str:
         outcome = run("protect", "-p", web, *words)
         assert outcome.code == 2 and "error[unknown-place]" in outcome.err
@@ -383,7 +383,9 @@ def test_protect_refuses_what_nothing_in_the_package_has(run: Run, web: Path) ->
         ("Job web image", ""),
     ],
 )
-def test_no_hint_writes_a_rule_about_nothing(run: Run, web: Path, words: str, near: str) -> None:
+def test_hint_never_suggests_protecting_an_unknown_location(
+    run: Run, web: Path, words: str, near: str
+) -> None:
     for option in ([], ["--anyway"]):
         refused = run("protect", "-p", web, *option, *words.split())
         assert refused.code == 2
@@ -393,7 +395,7 @@ def test_no_hint_writes_a_rule_about_nothing(run: Run, web: Path, words: str, ne
         assert not (web / "pkgupdate.yaml").exists()
 
 
-def test_unprotect_knows_a_place_that_is_gone(run: Run, web: Path) -> None:
+def test_unprotect_accepts_a_removed_location(run: Run, web: Path) -> None:
     words = ["Deployment", "web", "env", "A"]
     assert run("protect", "-p", web, *words).code == 0
     text = (web / "web.yaml").read_text()
@@ -404,7 +406,7 @@ def test_unprotect_knows_a_place_that_is_gone(run: Run, web: Path) -> None:
     assert run("protect", "-p", web, "--list").err == "nothing is protected\n"
 
 
-def test_protect_asks_which_of_several_places_is_meant(run: Run, web: Path) -> None:
+def test_protect_asks_about_an_ambiguous_location(run: Run, web: Path) -> None:
     text = (web / "web.yaml").read_text()
     (web / "other.yaml").write_text(text.replace("namespace: shop", "namespace: test"))
     outcome = run("protect", "-p", web, "Deployment", "web", "replicas")
@@ -413,7 +415,9 @@ def test_protect_asks_which_of_several_places_is_meant(run: Run, web: Path) -> N
         assert f"apps/Deployment/{namespace}/web spec.replicas\n" in outcome.err
 
 
-def test_config_show(run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_config_show_lists_values_and_sources(
+    run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     write_policy(tmp_path, "onConflict: fail\nprotect: [{resource: x, path: a.b}]\n")
     monkeypatch.setenv("PKGUPDATE_TIMEOUT", "7")
     out = run("config", "show", tmp_path).out
@@ -429,7 +433,7 @@ def test_config_show(run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) 
     assert data["protect"] == [{"resource": "x", "path": "a.b", "source": source}]
 
 
-def test_config_show_with_the_user_file(run: Run, tmp_path: Path) -> None:
+def test_config_show_includes_the_user_config(run: Run, tmp_path: Path) -> None:
     user = Path(os.environ["PKGUPDATE_CONFIG"])
     user.write_text("onConflict: local\noffline: true\n")
     write_policy(tmp_path, "onConflict: upstream\n")
@@ -449,13 +453,13 @@ def test_protect_refuses_a_folder_whose_policy_no_update_reads(run: Run, tmp_pat
 
 
 @pytest.mark.parametrize("command", [["config", "show"], ["protect", "--list", "-p"]])
-def test_a_folder_that_is_not_there(command: list[str], run: Run, tmp_path: Path) -> None:
+def test_missing_folder_is_an_error(command: list[str], run: Run, tmp_path: Path) -> None:
     outcome = run(*command, tmp_path / "none")
     assert outcome.code == 2
     assert "does not exist" in outcome.err
 
 
-def test_config_validate_reads_every_file_that_counts(
+def test_config_validate_reads_every_applicable_file(
     run: Run, shop: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     write_policy(shop.parent, "onConflict: fail\n")
@@ -498,7 +502,9 @@ def test_schema_of_policy_files_knows_every_setting() -> None:
 
 
 @pytest.mark.parametrize(("body", "code", "line", "hint"), FAULTS)
-def test_schema_refuses_what_is_refused(body: str, code: str, line: int, hint: str) -> None:
+def test_schema_rejects_the_same_policies_as_the_parser(
+    body: str, code: str, line: int, hint: str
+) -> None:
     if code in ("yaml-syntax", "path-syntax", "schema-path") or "keys: [name]" in hint:
         return  # more than a schema can say
     with pytest.raises(jsonschema.ValidationError):

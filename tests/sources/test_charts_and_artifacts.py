@@ -95,7 +95,7 @@ def get(fork, repository):
 
 
 @pytest.mark.parametrize("kind", ["url", "alias", "oci"])
-def test_chart(fork, charts, host, kind):
+def test_helm_chart_updates_with_stable_secrets(fork, charts, host, kind):
     repository = {"url": charts.url, "alias": "ours", "oci": f"oci://{host}/charts"}[kind]
     if kind == "alias":
         call("helm", "repo", "add", "ours", charts.url, "--username=me", "--password=s3cret")
@@ -121,7 +121,7 @@ def test_chart(fork, charts, host, kind):
     assert kind != "alias" or all(charts.logins)
 
 
-def test_values_and_rotation(fork, charts):
+def test_changed_helm_values_are_applied_and_rotate_secrets(fork, charts):
     get(fork, charts.url)
     before, _ = documents(fork)
     Path("values.yaml").write_text("color: null\n")
@@ -146,7 +146,7 @@ def test_a_removed_secret_stays_removed(fork, charts):
     assert after["data"]["ca-1.1.0"] == before["data"]["ca-1.0.0"]
 
 
-def test_adopt_a_render(fork, charts):
+def test_rendered_chart_can_be_adopted(fork, charts):
     text = subprocess.check_output(
         ["helm", "template", "app", charts.folder / "app-1.0.0.tgz", "-f", "values.yaml"]
     )
@@ -157,7 +157,7 @@ def test_adopt_a_render(fork, charts):
     assert documents(fork, "all.yaml")[1]["data"]["ca-1.1.0"] == before[0]["data"]["ca.crt"]
 
 
-def test_fleet_and_action(fork, charts, tmp_path, monkeypatch):
+def test_fleet_and_action_update_charts(fork, charts, tmp_path, monkeypatch):
     get(fork, charts.url)
     monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
     job = subprocess.run(
@@ -191,7 +191,7 @@ def push(folder, reference, layer, text):
 @pytest.mark.parametrize(
     "layer", ["manifests.yaml", "deploy", "flux:application/vnd.cncf.flux.content.v1.tar+gzip"]
 )
-def test_artifact(fork, host, tmp_path, layer):
+def test_oci_artifact_updates_and_keeps_local_edits(fork, host, tmp_path, layer):
     name = f"{host}/{layer[:4]}"
     for version in ("v1", "v2"):
         push(tmp_path, f"{name}:{version}", layer, manifests(version))
@@ -209,7 +209,7 @@ def test_artifact(fork, host, tmp_path, layer):
     assert "1 difference" in fork.ok("status", "p")
 
 
-def test_registry_login_and_damaged_blob(fork, tmp_path):
+def test_registry_login_works_and_a_damaged_blob_is_rejected(fork, tmp_path):
     (tmp_path / "users").write_text(
         "me:$2a$04$abcdefghijklmnopqrstuuLZYjhNQAOdpbzt4WxWlUHjv1wsyH5DG\n"
     )
@@ -224,14 +224,14 @@ def test_registry_login_and_damaged_blob(fork, tmp_path):
         assert "source-failed" in fork.run("get", f"oci://{host}/app", "q").err
 
 
-def test_missing_program(fork, host, tmp_path, monkeypatch):
+def test_missing_helm_or_oras_is_an_error(fork, host, tmp_path, monkeypatch):
     (tmp_path / "git").symlink_to(shutil.which("git"))
     monkeypatch.setenv("PATH", str(tmp_path))
     assert "program-missing" in fork.run("get", f"oci://{host}/app:v1", "p").err
     assert "program-missing" in fork.run("get", f"--chart=oci://{host}/app@1.0.0", "p").err
 
 
-def test_the_examples_in_the_manual(fork, charts, host, tmp_path):
+def test_documented_examples_run(fork, charts, host, tmp_path):
     for version in ("v1", "v2"):
         charts.answers[f"/{version}/install.yaml"] = 200, {}, manifests(version).encode()
         push(tmp_path, f"{host}/bundle:{version}", "deploy", manifests(version))

@@ -61,7 +61,7 @@ GOOD = [
 
 
 @pytest.mark.parametrize(("text", "repo", "directory", "ref"), GOOD)
-def test_good_addresses(text: str, repo: str, directory: str, ref: str) -> None:
+def test_valid_addresses_are_parsed(text: str, repo: str, directory: str, ref: str) -> None:
     address = parse_address(text)
     assert (address.repo, address.directory, address.ref) == (repo, directory, ref)
 
@@ -145,14 +145,14 @@ BAD = [
 
 
 @pytest.mark.parametrize("text", BAD)
-def test_bad_addresses(text: str) -> None:
+def test_invalid_addresses_are_rejected(text: str) -> None:
     with pytest.raises(UpstreamError) as caught:
         parse_address(text)
     assert caught.value.code == "bad-address"
     assert all(char.isprintable() or char == "\n" for char in str(caught.value))
 
 
-def test_a_missing_git_gets_a_hint() -> None:
+def test_missing_git_suffix_gets_a_hint() -> None:
     with pytest.raises(UpstreamError, match="not a usable") as caught:
         parse_address("https://user:secret-1@example.com/org/repo/dir@v1")
     assert ".git" in caught.value.hint
@@ -189,7 +189,7 @@ def test_git_suffix_is_kept_where_both_names_exist(tmp_path: Path) -> None:
         ("git@h.org:r", "git@h.org:r"),
     ],
 )
-def test_credentials_are_not_public(text: str, public: str) -> None:
+def test_public_address_omits_credentials(text: str, public: str) -> None:
     assert parse_remote(text).public == public
 
 
@@ -207,7 +207,7 @@ def test_credentials_are_not_public(text: str, public: str) -> None:
         ("https://h.org/r", "https://other.org/r", False),
     ],
 )
-def test_same_repo(one: str, other: str, same: bool) -> None:
+def test_equivalent_urls_are_the_same_repository(one: str, other: str, same: bool) -> None:
     assert same_repo(one, other) is same
 
 

@@ -52,7 +52,7 @@ def read_all(upstream: Upstream, commit: str, directory: str) -> dict[str, bytes
 @pytest.mark.parametrize(
     ("status", "code"), [(401, "auth-failed"), (403, "auth-failed"), (404, "repo-unreachable")]
 )
-def test_a_server_that_refuses(status: int, code: str, cache: Path) -> None:
+def test_http_refusal_gives_a_specific_error(status: int, code: str, cache: Path) -> None:
     lines: list[str] = []
     started = time.monotonic()
     with http_status(status) as port:
@@ -69,7 +69,7 @@ def test_a_server_that_refuses(status: int, code: str, cache: Path) -> None:
     assert not [f for f in cache.rglob("*") if f.is_file() and SECRET in f.read_text("latin-1")]
 
 
-def test_unreachable(tmp_path: Path) -> None:
+def test_unreachable_server_is_an_error(tmp_path: Path) -> None:
     for repo in (
         f"http://127.0.0.1:{free_port()}/r",
         f"git://127.0.0.1:{free_port()}/r",
@@ -87,7 +87,7 @@ def test_unreachable(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("variable", "code"), [("PATH", "git-missing"), ("GIT_CONFIG_GLOBAL", "git-failed")]
 )
-def test_no_git_that_works(variable: str, code: str, tmp_path: Path) -> None:
+def test_missing_or_broken_git_is_an_error(variable: str, code: str, tmp_path: Path) -> None:
     (tmp_path / "no-git").write_text("this is no configuration")
     program = (
         "from pkgupdate.upstream.repository import Upstream\n"
@@ -111,7 +111,9 @@ def served(tmp_path: Path) -> Iterator[tuple[Repo, Proxy]]:
         proxy.close()
 
 
-def test_a_connection_that_breaks_off(served: tuple[Repo, Proxy], cache: Path) -> None:
+def test_interrupted_connection_leaves_a_usable_cache(
+    served: tuple[Repo, Proxy], cache: Path
+) -> None:
     up, proxy = served
     head = up.commit({"pkg/a": os.urandom(300_000), "pkg/b": "b"})
     for limit in (0, 1, 500, 20_000, 150_000, 299_000):
@@ -127,7 +129,7 @@ def test_a_connection_that_breaks_off(served: tuple[Repo, Proxy], cache: Path) -
     assert not list(cache.rglob("tmp_*"))
 
 
-def test_http_that_breaks_off_in_a_pack(up: Repo, tmp_path: Path) -> None:
+def test_http_download_interrupted_in_a_pack_is_an_error(up: Repo, tmp_path: Path) -> None:
     head = up.commit({"pkg/a": os.urandom(300_000), "pkg/b": "b"})
     with (
         smart_http(tmp_path, change=lambda data: data[:100_000]) as port,
@@ -140,7 +142,7 @@ def test_http_that_breaks_off_in_a_pack(up: Repo, tmp_path: Path) -> None:
         assert read_all(upstream, head, "/pkg")["b"] == b"b"
 
 
-def test_a_server_that_goes_silent(served: tuple[Repo, Proxy]) -> None:
+def test_stalled_download_times_out(served: tuple[Repo, Proxy]) -> None:
     up, proxy = served
     head = up.commit({"pkg/a": os.urandom(300_000)})
     proxy.limit, proxy.silent = 20_000, True
@@ -159,7 +161,7 @@ def mute_server() -> Iterator[int]:
         yield listener.getsockname()[1]
 
 
-def test_an_interruption_ends_all_that_wait_for_servers() -> None:
+def test_interrupt_stops_all_waiting_fetches() -> None:
     before = signal.signal(signal.SIGINT, signal.default_int_handler)
     started = time.monotonic()
     try:
@@ -172,7 +174,7 @@ def test_an_interruption_ends_all_that_wait_for_servers() -> None:
     assert time.monotonic() - started < 50
 
 
-def test_git_hears_of_ctrl_c_first(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_ctrl_c_that_reaches_git_first_is_an_interruption(monkeypatch: pytest.MonkeyPatch) -> None:
     """At a terminal. That is no damage of the cache, which would be filled again."""
     with mute_server() as port, Upstream(f"git://127.0.0.1:{port}/up") as upstream:
         execute = upstream.git._spawn_for_server
@@ -188,7 +190,7 @@ def test_git_hears_of_ctrl_c_first(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("scheme", ["git", "http", "ssh"])
-def test_a_server_that_says_nothing(scheme: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_silent_server_times_out(scheme: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(LIMITS, "stall_timeout", 0.5)
     started = time.monotonic()
     with (
@@ -206,7 +208,7 @@ def test_a_server_that_says_nothing(scheme: str, monkeypatch: pytest.MonkeyPatch
     "kind",
     ["redirects in a circle", "says more than it sends", "sends garbage", "sends without end"],
 )
-def test_a_server_that_lies(kind: str) -> None:
+def test_invalid_server_response_is_an_error(kind: str) -> None:
     codes = {"repo-unreachable", "fetch-interrupted", "git-failed", "timeout"}
     with lying_http(kind) as port, Upstream(f"http://127.0.0.1:{port}/up", timeout=5) as upstream:
         with pytest.raises(UpstreamError) as caught:
@@ -224,7 +226,7 @@ def test_a_server_that_lies(kind: str) -> None:
         (r"printf 'repository corruption on the remote side.\0\n' >&2; exit 128", "git-failed"),
     ],
 )
-def test_an_ssh_server_that_misbehaves(
+def test_misbehaving_ssh_server_is_an_error(
     program: str, code: str, up: Repo, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     head = up.commit({"pkg/a": os.urandom(200_000)})
@@ -238,7 +240,7 @@ def test_an_ssh_server_that_misbehaves(
     assert caught.value.code == code and "x00" not in caught.value.why
 
 
-def test_a_slow_server_that_goes_on(
+def test_slow_server_does_not_time_out(
     served: tuple[Repo, Proxy], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     up, proxy = served
@@ -308,7 +310,7 @@ DAMAGE: dict[str, Callable[[Path], object]] = {
 
 
 @pytest.mark.parametrize("damage", list(DAMAGE))
-def test_a_damaged_cache_is_made_anew(up: Repo, cache: Path, damage: str) -> None:
+def test_damaged_cache_is_rebuilt(up: Repo, cache: Path, damage: str) -> None:
     old = up.commit({f"pkg/{n}": f"{n}" * 50 for n in range(50)})
     with Upstream(up.url) as upstream:
         before = read_all(upstream, old, "/pkg")
@@ -329,7 +331,7 @@ def test_a_damaged_cache_is_made_anew(up: Repo, cache: Path, damage: str) -> Non
         assert read_all(upstream, new, "/pkg")["1"] == b"new"
 
 
-def test_a_folder_in_place_of_a_kept_ref(up: Repo, cache: Path) -> None:
+def test_cache_recovers_from_a_folder_in_place_of_a_ref(up: Repo, cache: Path) -> None:
     head = up.commit({"pkg/1": "1"})
     notes: list[str] = []
     for _ in range(2):
@@ -359,7 +361,7 @@ def test_many_fetches_are_packed_together(
     assert not notes
 
 
-def test_damage_while_reading(up: Repo, cache: Path) -> None:
+def test_cache_damage_during_a_read_is_repaired(up: Repo, cache: Path) -> None:
     head = up.commit({f"pkg/{n}": f"{n}" for n in range(300)})
     with Upstream(up.url) as upstream:
         upstream.ensure([head], "/pkg")
@@ -418,7 +420,7 @@ def test_two_processes_share_a_cold_cache(up: Repo) -> None:
     assert results == [numbers, numbers[::-1], numbers[::2]]
 
 
-def test_a_cache_held_by_another(up: Repo, cache: Path) -> None:
+def test_locked_cache_is_reported_as_busy(up: Repo, cache: Path) -> None:
     head = up.commit({"a": "1"})
     held, release = threading.Event(), threading.Event()
 
@@ -437,7 +439,7 @@ def test_a_cache_held_by_another(up: Repo, cache: Path) -> None:
     assert caught.value.code == "cache-busy"
 
 
-def test_a_cache_that_cannot_be_written(up: Repo, tmp_path: Path) -> None:
+def test_unwritable_cache_is_an_error(up: Repo, tmp_path: Path) -> None:
     head = up.commit({"a": "1"})
     (tmp_path / "file").write_text("")
     upstream = Upstream(up.url, cache_dir=tmp_path / "file" / "cache")
@@ -446,7 +448,7 @@ def test_a_cache_that_cannot_be_written(up: Repo, tmp_path: Path) -> None:
     assert caught.value.code == "cache-unwritable"
 
 
-def test_a_server_that_wants_the_git_suffix(tmp_path: Path) -> None:
+def test_server_may_require_the_git_suffix(tmp_path: Path) -> None:
     up = Repo(tmp_path / "srv" / "up")
     head = up.commit({"a": "1"})
     # A daemon with strict paths knows the repository by its exact name alone.

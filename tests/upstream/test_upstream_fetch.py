@@ -43,7 +43,7 @@ def old_protocol(monkeypatch: pytest.MonkeyPatch) -> None:
 SETTINGS = ["config"]  # what the user's repository adds to the user's own ones
 
 
-def test_cold_cache_takes_two_trips(two: tuple[Repo, str, str]) -> None:
+def test_cold_cache_takes_two_round_trips(two: tuple[Repo, str, str]) -> None:
     up, old, _ = two
     with Upstream(up.url) as upstream:
         new = upstream.resolve("v2", "/pkg").commit
@@ -76,7 +76,7 @@ def test_a_ref_is_found_and_fetched_over_one_connection(
             upstream.fetch_ref("main", "/pkg")
 
 
-def test_the_nearest_tag_is_fetched_and_a_branch_where_there_is_none(
+def test_nearest_tag_is_fetched_with_a_branch_as_fallback(
     two: tuple[Repo, str, str],
 ) -> None:
     up, old, new = two
@@ -177,7 +177,7 @@ def test_a_file_over_the_limit_is_not_fetched(
                 assert len(list(upstream.read(e.oid for e in entries.values()))) == len(entries)
 
 
-def test_a_large_file_on_this_machine_is_fetched_when_it_is_read(up: Repo, cache: Path) -> None:
+def test_large_local_file_is_fetched_on_demand(up: Repo, cache: Path) -> None:
     large = os.urandom(LARGE)
     head = up.commit({"pkg/a": "1", "pkg/large": large})
     notes: list[str] = []
@@ -192,7 +192,9 @@ def test_a_large_file_on_this_machine_is_fetched_when_it_is_read(up: Repo, cache
 
 @pytest.mark.parametrize("allowed", ["none", "blob:none", "blob:limit"])
 @pytest.mark.slow
-def test_a_server_that_allows_some_filters(two: tuple[Repo, str, str], allowed: str) -> None:
+def test_fetch_works_if_the_server_allows_only_some_filters(
+    two: tuple[Repo, str, str], allowed: str
+) -> None:
     up, old, new = two
     up.git("config", "uploadpack.allowFilter", "true")
     up.git("config", "uploadpackfilter.allow", "false")
@@ -203,7 +205,7 @@ def test_a_server_that_allows_some_filters(two: tuple[Repo, str, str], allowed: 
             assert upstream.read_one(upstream.tree(commit, "/pkg")["a"].oid) == text
 
 
-def test_a_server_without_filters_or_ids(
+def test_fetch_works_without_filters_or_commit_ids(
     two: tuple[Repo, str, str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     up, old, new = two
@@ -213,7 +215,7 @@ def test_a_server_without_filters_or_ids(
         assert upstream.read_one(upstream.tree(old, "/pkg")["a"].oid) == b"1"
 
 
-def test_filters_that_come_and_go(two: tuple[Repo, str, str]) -> None:
+def test_fetch_works_when_filter_support_changes(two: tuple[Repo, str, str]) -> None:
     up, old, new = two
     up.git("config", "uploadpack.allowFilter", "true")
     with Upstream(up.url) as upstream:
@@ -226,7 +228,9 @@ def test_filters_that_come_and_go(two: tuple[Repo, str, str]) -> None:
             assert len(list(upstream.read(e.oid for e in entries.values()))) == 3
 
 
-def test_a_rewritten_branch(two: tuple[Repo, str, str], tmp_path: Path) -> None:
+def test_commit_lost_by_a_rewritten_branch_is_an_error(
+    two: tuple[Repo, str, str], tmp_path: Path
+) -> None:
     up, _, new = two
     up.git("tag", "-d", "v2")
     up.git("commit", "-q", "--amend", "-m", "rewritten")
@@ -245,7 +249,7 @@ def test_a_rewritten_branch(two: tuple[Repo, str, str], tmp_path: Path) -> None:
         upstream.ensure([new, head], "/pkg")  # the cache still has it
 
 
-def test_offline(two: tuple[Repo, str, str]) -> None:
+def test_offline_cache_miss_is_an_error(two: tuple[Repo, str, str]) -> None:
     up, old, _ = two
     with Upstream(up.url, offline=True) as upstream:
         for work in (lambda: upstream.resolve("v1", "/"), lambda: upstream.ensure([old], "/")):
@@ -254,7 +258,9 @@ def test_offline(two: tuple[Repo, str, str]) -> None:
             assert caught.value.code == "offline-miss"
 
 
-def test_a_plain_path_and_a_stored_address(two: tuple[Repo, str, str], tmp_path: Path) -> None:
+def test_plain_path_and_stored_address_can_be_fetched(
+    two: tuple[Repo, str, str], tmp_path: Path
+) -> None:
     up, old, _ = two
     bare = Repo(tmp_path / "bare.git", "--bare")
     up.git("push", "-q", str(bare.path), "main")
@@ -269,7 +275,7 @@ def test_a_plain_path_and_a_stored_address(two: tuple[Repo, str, str], tmp_path:
 @pytest.mark.parametrize("filters", [True, False])
 @pytest.mark.parametrize("protocol", ["0", "2"])
 @pytest.mark.slow
-def test_http_with_a_login_in_the_address(
+def test_http_login_in_the_address_is_used(
     two: tuple[Repo, str, str],
     cache: Path,
     monkeypatch: pytest.MonkeyPatch,
@@ -298,7 +304,7 @@ def test_http_with_a_login_in_the_address(
     assert "s3cret" not in "\n".join([*lines, *kept, *map(str, cache.rglob("*"))])
 
 
-def test_history(two: tuple[Repo, str, str]) -> None:
+def test_history_lists_the_commits_of_the_directory(two: tuple[Repo, str, str]) -> None:
     up, old, _ = two
     up.commit({"other/c": "not in pkg"}, "elsewhere")
     up.commit({"pkg/b": "new b"}, "Change b\n\nBecause of\nreasons.")
@@ -352,7 +358,7 @@ def test_nothing_from_upstream_runs(two: tuple[Repo, str, str], tmp_path: Path) 
     assert not trace.exists()
 
 
-def test_refs_offline_are_those_seen_last(two: tuple[Repo, str, str]) -> None:
+def test_offline_refs_come_from_the_last_fetch(two: tuple[Repo, str, str]) -> None:
     up, _, new = two
     with Upstream(up.url) as upstream:
         seen = upstream.refs()

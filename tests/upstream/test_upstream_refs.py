@@ -51,7 +51,9 @@ CASES = [
 
 @pytest.mark.parametrize(("ref", "directory", "meant", "name", "kind"), CASES)
 @pytest.mark.slow
-def test_resolve(tagged: Repo, ref: str, directory: str, meant: str, name: str, kind: str) -> None:
+def test_refs_resolve_to_commits(
+    tagged: Repo, ref: str, directory: str, meant: str, name: str, kind: str
+) -> None:
     with Upstream(tagged.url) as upstream:
         found = upstream.resolve(ref, directory)
         assert (found.commit, found.ref) == (tagged.git("rev-parse", meant), name)
@@ -62,7 +64,7 @@ def test_resolve(tagged: Repo, ref: str, directory: str, meant: str, name: str, 
 @pytest.mark.parametrize(
     "folder", ["we b", ".platform/web", "web.lock", "a..b", "[a]", "web~1", "we:b", "bücher's", "@"]
 )
-def test_folders_whose_names_no_tag_can_have(up: Repo, folder: str) -> None:
+def test_folder_names_invalid_in_tags_still_resolve(up: Repo, folder: str) -> None:
     commit = up.commit({f"{folder}/n": "one"})
     up.git("tag", "v1.0.0")
     with Upstream(up.url) as upstream:
@@ -71,7 +73,7 @@ def test_folders_whose_names_no_tag_can_have(up: Repo, folder: str) -> None:
         assert "n" in upstream.tree(found.commit, f"/{folder}")
 
 
-def test_commits_short_and_full(tagged: Repo) -> None:
+def test_short_and_full_commit_ids_resolve(tagged: Repo) -> None:
     commit = tagged.git("rev-parse", "main~3")
     with Upstream(tagged.url) as upstream:
         assert upstream.resolve(commit, "/pkg") == ResolvedRef(commit, commit, "commit")
@@ -84,7 +86,7 @@ def test_commits_short_and_full(tagged: Repo) -> None:
         assert again.git.started == ["rev-parse"]
 
 
-def test_detached_head_without_ref(up: Repo) -> None:
+def test_detached_head_resolves_without_a_ref(up: Repo) -> None:
     commit = up.commit({"a": "1"})
     up.git("checkout", "-q", "--detach")
     assert Upstream(up.url).resolve("", "/") == ResolvedRef(commit, commit, "commit")
@@ -109,7 +111,7 @@ def test_unknown_refs_list_near_matches(tagged: Repo, ref: str, code: str, hint:
     assert hint in caught.value.hint
 
 
-def test_a_tag_of_a_file(tagged: Repo) -> None:
+def test_tag_of_a_blob_is_rejected(tagged: Repo) -> None:
     tagged.git("tag", "file", "main:pkg/sub/n")
     with Upstream(tagged.url) as upstream, pytest.raises(UpstreamError, match="not a commit"):
         found = upstream.fetch_ref("file", "/pkg").commit
@@ -117,7 +119,7 @@ def test_a_tag_of_a_file(tagged: Repo) -> None:
         upstream.tree(found, "/pkg")
 
 
-def test_empty_repository(up: Repo) -> None:
+def test_empty_repository_is_an_error(up: Repo) -> None:
     for ref, code in (("", "repo-empty"), ("main", "ref-unknown")):
         with pytest.raises(UpstreamError) as caught:
             Upstream(up.url).resolve(ref, "/")

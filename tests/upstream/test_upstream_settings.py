@@ -111,7 +111,7 @@ def of_a_work_tree(here: Repo, server: str) -> None:
     ],
 )
 @pytest.mark.slow
-def test_settings_of_the_repository_count(
+def test_git_config_of_the_local_repository_applies(
     here: Repo, server: str, configure: Callable[[Repo, str], None]
 ) -> None:
     assert not reaches(f"{server}/up")
@@ -120,7 +120,7 @@ def test_settings_of_the_repository_count(
 
 
 @pytest.mark.parametrize("below", ["", "some/folder"])
-def test_relative_paths_in_settings_count_from_the_top_of_the_repository(
+def test_relative_config_paths_start_at_the_repository_root(
     here: Repo, up: Repo, monkeypatch: pytest.MonkeyPatch, below: str
 ) -> None:
     up.commit({"pkg/a": "1"})
@@ -135,7 +135,7 @@ def test_relative_paths_in_settings_count_from_the_top_of_the_repository(
     assert reaches(f"ssh://nowhere.invalid{up.path}")
 
 
-def test_settings_for_an_address_with_its_suffix(here: Repo, up: Repo) -> None:
+def test_url_config_applies_to_an_address_with_a_git_suffix(here: Repo, up: Repo) -> None:
     """A Kptfile has the address without it."""
     up.commit({"pkg/a": "1"})
     up.git("tag", "v1")
@@ -144,7 +144,7 @@ def test_settings_for_an_address_with_its_suffix(here: Repo, up: Repo) -> None:
         assert "v1" in upstream.refs().tags
 
 
-def test_an_ssh_command_of_the_repository(here: Repo, up: Repo, tmp_path: Path) -> None:
+def test_ssh_command_of_the_local_repository_is_used(here: Repo, up: Repo, tmp_path: Path) -> None:
     up.commit({"pkg/a": "1"})
     up.git("tag", "v1")
     ssh = tmp_path / "my ssh"
@@ -154,7 +154,7 @@ def test_an_ssh_command_of_the_repository(here: Repo, up: Repo, tmp_path: Path) 
     assert reaches(f"ssh://nowhere.invalid{up.path}")
 
 
-def test_settings_on_the_command_line(
+def test_git_config_from_the_command_line_applies(
     here: Repo, up: Repo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """`git -c NAME=VALUE` gives them to its aliases and hooks in GIT_CONFIG_PARAMETERS."""
@@ -187,7 +187,7 @@ def test_no_program_of_the_repository_runs_on_what_is_fetched(
     assert not (tmp_path / "ran").exists()
 
 
-def test_a_package_is_no_repository_with_settings(
+def test_git_config_inside_a_package_is_ignored(
     here: Repo, up: Repo, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Files of a package may look like a bare repository."""

@@ -41,7 +41,7 @@ def verify(repo: Repo, ref: str) -> str:
     return "ok"
 
 
-def test_signed_and_unsigned(signer: Repo) -> None:
+def test_only_signed_tags_and_commits_verify(signer: Repo) -> None:
     signer.commit({"a": "1"})
     signer.git("tag", "light")
     signer.git("tag", "-a", "-m", "x", "noted")
@@ -59,7 +59,7 @@ def test_signed_and_unsigned(signer: Repo) -> None:
     assert verify(signer, "main") == verify(signer, "noted2") == "ok"
 
 
-def test_a_stranger_and_a_replayed_tag(signer: Repo, tmp_path: Path) -> None:
+def test_unknown_signer_and_replayed_tag_are_rejected(signer: Repo, tmp_path: Path) -> None:
     signer.commit({"a": "1"})
     signer.git("tag", "-s", "-m", "x", "v1")
     signer.git("update-ref", "refs/tags/v2", signer.git("rev-parse", "refs/tags/v1"))

@@ -28,7 +28,7 @@ def proxy(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Proxy]:
         between.close()
 
 
-def test_a_real_ssh_server(
+def test_fetch_over_real_ssh_reports_each_failure(
     proxy: Proxy, up: Repo, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     head = up.commit({"pkg/a": os.urandom(300_000), "pkg/b": "b"})

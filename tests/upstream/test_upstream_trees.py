@@ -12,7 +12,7 @@ from pkgupdate.upstream.repository import Upstream
 from tests.upstream.upstream_repos import Repo
 
 
-def test_every_kind_of_entry(up: Repo) -> None:
+def test_tree_lists_every_entry_type(up: Repo) -> None:
     first = up.commit({"pkg/a.yaml": "a: 1\n", "pkg/deep/er/b": "b", "pkg/run.sh": "#!", "o": ""})
     (up.path / "pkg/run.sh").chmod(0o755)
     (up.path / "pkg/link").symlink_to("../../etc/passwd")
@@ -38,7 +38,7 @@ def test_every_kind_of_entry(up: Repo) -> None:
         assert set(upstream.tree(head, "/")) >= {"o", "pkg/a.yaml"}
 
 
-def test_odd_names(up: Repo) -> None:
+def test_unusual_file_names_are_read(up: Repo) -> None:
     names = ["new\nline", "esc\x1b[31m", "blank  name", "ünï", "-rf", '"q"', "tab\t", "a:b"]
     up.commit({f"pkg/{name}": name for name in names})
     with open(os.fsencode(up.path) + b"/pkg/\xff\xfe", "w"):  # noqa: PTH123
@@ -52,7 +52,7 @@ def test_odd_names(up: Repo) -> None:
         assert [data.decode() for _, data in upstream.read(oids)] == names
 
 
-def test_many_files_in_one_child(up: Repo) -> None:
+def test_many_files_are_read_by_one_git_process(up: Repo) -> None:
     head = up.commit({f"pkg/{n % 7}/{n}": "x" * n for n in range(700)})
     with Upstream(up.url) as upstream:
         upstream.ensure([head], "/pkg")
@@ -81,14 +81,14 @@ def test_missing_directory_lists_near_matches(up: Repo, directory: str, hint: st
 
 
 @pytest.mark.parametrize("directory", ["/a/../..", "/.git", "/a\nb"])
-def test_hostile_directories(up: Repo, directory: str) -> None:
+def test_unsafe_directories_are_rejected(up: Repo, directory: str) -> None:
     head = up.commit({"a/b": ""})
     with Upstream(up.url) as upstream, pytest.raises(UpstreamError, match="not a usable"):
         upstream.ensure([head], directory)
 
 
 @pytest.mark.parametrize("name", [b"..", b".", b".GIT", b"a/b"])
-def test_trees_with_names_that_no_file_has(up: Repo, name: bytes) -> None:
+def test_trees_with_invalid_file_names_are_rejected(up: Repo, name: bytes) -> None:
     blob = up.git("hash-object", "-w", "--stdin", stdin="x")
     raw = up.path / "raw"
     raw.write_bytes(b"100644 " + name + b"\0" + bytes.fromhex(blob))
@@ -102,7 +102,7 @@ def test_trees_with_names_that_no_file_has(up: Repo, name: bytes) -> None:
     assert caught.value.code == "unsafe-path"
 
 
-def test_limits(up: Repo, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_size_limits_are_enforced(up: Repo, monkeypatch: pytest.MonkeyPatch) -> None:
     head = up.commit({"big": "x" * 2000, "small": "x"})
     with Upstream(up.url) as upstream:
         upstream.ensure([head], "/")
@@ -118,7 +118,7 @@ def test_limits(up: Repo, monkeypatch: pytest.MonkeyPatch) -> None:
         assert caught.value.code == "too-large"
 
 
-def test_a_sha256_repository(up: Repo) -> None:
+def test_sha256_repository_can_be_read(up: Repo) -> None:
     other = Repo(up.path.with_name("up256"), "--object-format=sha256")
     head = other.commit({"pkg/a": "1"})
     with Upstream(other.url) as upstream:
@@ -127,7 +127,7 @@ def test_a_sha256_repository(up: Repo) -> None:
         assert upstream.read_one(upstream.tree(head, "/pkg")["a"].oid) == b"1"
 
 
-def test_a_ref_of_a_sha256_repository(up: Repo) -> None:
+def test_ref_of_a_sha256_repository_resolves(up: Repo) -> None:
     other = Repo(up.path.with_name("up256"), "--object-format=sha256")
     commit = other.commit({"pkg/a": "a"})
     other.git("tag", "v1")

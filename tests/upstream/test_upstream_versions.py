@@ -43,7 +43,7 @@ FORMS = [
 
 
 @pytest.mark.parametrize(("tag", "family", "text"), FORMS)
-def test_forms_of_tags(tag: str, family: str, text: str) -> None:
+def test_tags_are_parsed_into_family_and_version(tag: str, family: str, text: str) -> None:
     version = parse_version(tag)
     assert version is not None
     assert (version.family, version.text) == (family, text)
@@ -72,25 +72,25 @@ def test_forms_of_tags(tag: str, family: str, text: str) -> None:
         "v1.0.0+.1",
     ],
 )
-def test_forms_that_are_not_understood(tag: str) -> None:
+def test_unrecognised_tags_have_no_version(tag: str) -> None:
     assert parse_version(tag) is None
 
 
 ORDER = ["v0.9", "v0.10", "v1.0.0-alpha", "v1.0.0-rc.9", "v1.0.0-rc10", "1.0.0", "v1.0.1", "v2"]
 
 
-def test_order_of_a_family() -> None:
+def test_versions_are_ordered_within_a_family() -> None:
     tags = {tag: str(number) for number, tag in enumerate([*reversed(ORDER), "web/v9", "nightly"])}
     assert [version.tag for version in family_versions(tags, "")] == ORDER
     assert [version.tag for version in family_versions(tags, "web/")] == ["web/v9"]
 
 
-def test_builds_have_no_order() -> None:
+def test_build_metadata_has_no_order() -> None:
     one, other = parse_version("v1.2.0+b1"), parse_version("v1.2.0+b2")
     assert one and other and compare(one, other) == 0
 
 
-def test_tags_that_move_are_no_versions() -> None:
+def test_floating_tags_are_not_versions() -> None:
     tags = {"v1": "c", "v1.4": "c", "v1.4.0": "c", "v1.3.0": "b", "v0": "a", "v2": "d"}
     assert [v.tag for v in family_versions(tags, "")] == ["v0", "v1.3.0", "v1.4.0", "v2"]
 
@@ -136,25 +136,25 @@ def newest(constraint: str, *, prereleases: bool = False) -> str | None:
 
 
 @pytest.mark.parametrize(("text", "tag"), CASES)
-def test_newest_that_fits(text: str, tag: str | None) -> None:
+def test_constraint_selects_the_newest_matching_tag(text: str, tag: str | None) -> None:
     assert is_constraint(text)
     assert newest(text) == tag
 
 
-def test_prereleases_on_request() -> None:
+def test_prereleases_are_included_on_request() -> None:
     assert newest("latest", prereleases=True) == "v2.1.0-beta.2"
     assert newest("<2", prereleases=True) == "v1.10.0"
 
 
 @pytest.mark.parametrize("text", ["^", "^a", ">=1,", "~1.2.3.4", ">= ", "^1.x.y", ">=1,<<2", "!=1"])
-def test_bad_constraints(text: str) -> None:
+def test_invalid_constraints_are_rejected(text: str) -> None:
     with pytest.raises(UpstreamError) as caught:
         parse_constraint(text)
     assert caught.value.code == "bad-constraint"
 
 
 @pytest.mark.parametrize("text", ["main", "v1.2.3", "v1", "feature/x", "abc123", "1.2"])
-def test_plain_refs_are_no_constraints(text: str) -> None:
+def test_plain_refs_are_not_constraints(text: str) -> None:
     assert not is_constraint(text)
 
 
@@ -167,7 +167,7 @@ def test_plain_refs_are_no_constraints(text: str) -> None:
         (["2025.1.0", "2026.1.0"], "", ["2025.1.0", "2026.1.0"]),
     ],
 )
-def test_dates_are_compared_with_dates_alone(
+def test_dates_are_compared_only_with_dates(
     tags: list[str], fetched: str, expected: list[str]
 ) -> None:
     refs = Refs({}, {tag: f"{number:040}" for number, tag in enumerate(tags)}, {})

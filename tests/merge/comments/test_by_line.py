@@ -190,7 +190,7 @@ ENDS = {
 
 
 @pytest.mark.parametrize("name", ENDS)
-def test_where_both_sides_did_something_near_a_comment(name: str) -> None:
+def test_edits_of_both_sides_near_a_comment_are_merged(name: str) -> None:
     original, upstream, local, expected = ENDS[name]
     assert merge_yaml(original, upstream, local).text == expected
 
@@ -465,14 +465,14 @@ KEPT = {
 
 
 @pytest.mark.parametrize("name", KEPT)
-def test_no_comment_is_lost_that_all_have(name: str) -> None:
+def test_comment_present_in_all_versions_is_never_lost(name: str) -> None:
     original, upstream, local, expected = KEPT[name]
     text = merge_yaml(original, upstream, local).text
     assert text
     assert expected in text
 
 
-def test_a_document_with_a_head_comment() -> None:
+def test_document_head_comment_is_merged() -> None:
     """The line that parts it from the last one is below the comment."""
     original = "k: 1\n...\n# x\n---\nb: 1\n# - off\nc: 1\nd: 1\n"
     upstream = original.replace("# - off\n", "# - off\n\nn: 1\n")
@@ -494,7 +494,7 @@ def test_comment_changes_are_reported() -> None:
     assert [d.subject for d in merged.decisions] == ["value", "value"]
 
 
-def test_functions_that_are_commented_out_in_a_kptfile() -> None:
+def test_commented_out_functions_in_a_kptfile_are_merged() -> None:
     original = (
         "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: x\npipeline:\n  mutators:\n"
         "    - image: a:v1\n    # - image: off:v1\n    - image: b:v1\n"
@@ -521,7 +521,7 @@ def test_comments_on_document_markers_are_applied() -> None:
     assert merged.text == upstream.replace("b: 1", "b: 2")
 
 
-def test_each_comment_is_looked_for_and_not_all_lines_for_each(
+def test_comment_lookup_does_not_scan_all_lines_per_comment(
     calls: Callable[[Callable[[], object]], int],
 ) -> None:
     def looking(count: int) -> Callable[[], object]:

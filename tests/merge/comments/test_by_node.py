@@ -94,7 +94,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_comments(name: str) -> None:
+def test_comment_changes_merge_three_way(name: str) -> None:
     original, upstream, local, expected, kind = CASES[name]
     merged = merge(original, upstream, local)
     assert merged.text == expected
@@ -128,7 +128,7 @@ def test_a_line_comment_follows_its_value() -> None:
         ("k/x:5 # v5", "k/x:8 # v8", "m/x:6 # v6", "m/x:8 # v8"),
     ],
 )
-def test_the_remark_beside_a_value_that_won_is_upstreams(
+def test_winning_upstream_value_brings_its_line_comment(
     original: str, upstream: str, local: str, expected: str
 ) -> None:
     sides = [f"image: {value}\n" for value in (original, upstream, local)]
@@ -139,7 +139,7 @@ def test_the_remark_beside_a_value_that_won_is_upstreams(
 
 
 @pytest.mark.parametrize("remark", ["v5", "v6"])
-def test_remarks_beside_tag_and_digest_go_with_them(remark: str) -> None:
+def test_line_comments_follow_tag_and_digest(remark: str) -> None:
     def image(version: int, remark: str) -> str:
         fields = f"  tag: {version} # {remark}\n  digest: sha256:{version} # of {remark}\n"
         return f"image:\n  repository: shop\n{fields}  pullPolicy: Always # {remark}\n"
@@ -152,7 +152,7 @@ def test_remarks_beside_tag_and_digest_go_with_them(remark: str) -> None:
     assert [d.path[-1] for d in kept.decisions[1:]] == ["tag", "digest", "pullPolicy"]
 
 
-def test_no_remark_of_upstreams_beside_a_lost_value_below_a_new_heading() -> None:
+def test_losing_upstream_value_does_not_bring_its_line_comment() -> None:
     sides = "# x\na: 5 # v5\n", "# y\na: 8 # v8\n", "# x\na: 6 # v5\n"
     assert merge(*sides, on_conflict="local").text == "# y\na: 6 # v5\n"
 
@@ -171,7 +171,7 @@ def test_a_comment_stays_where_both_sides_add_the_same_entry_below_it(below: str
     assert merge(f"a: 1\nz: 1\n# about it\n{below}", added, local).text == local
 
 
-def test_of_a_long_comment_the_report_has_the_lines_that_both_sides_changed() -> None:
+def test_long_comment_collision_reports_only_the_conflicting_lines() -> None:
     def text(line: str) -> str:
         return f"# one\n# two\n# {line}\n# four\na: 1\n"
 
@@ -179,7 +179,7 @@ def test_of_a_long_comment_the_report_has_the_lines_that_both_sides_changed() ->
     assert (decision.kind, decision.upstream, decision.local) == ("kept", ["# three"], ["# III"])
 
 
-def test_merge_comment_is_nobodys_business() -> None:
+def test_kpt_merge_comment_is_not_a_change() -> None:
     local = "metadata: # kpt-merge: /x\n  name: y\n"
     for upstream in ("metadata:\n  name: x\n", "metadata: # kpt-merge: /z\n  name: x\n"):
         merged = merge("metadata:\n  name: x\n", upstream, local)
@@ -202,7 +202,7 @@ def test_a_section_is_added_and_deleted_with_its_title() -> None:
     assert merge(with_it, without, local).text == without.replace("c: 1", "c: 2")
 
 
-def test_protected_place_keeps_its_comments() -> None:
+def test_protected_field_keeps_its_comments() -> None:
     policy = Policy(protected=(Target("*", parse_pattern("a")),))
     merged = merge("a: 1\nb: 1\n", "a: 1 # u\nb: 1 # u\n", "a: 1\nb: 1\n", policy)
     assert merged.text == "a: 1\nb: 1 # u\n"
@@ -220,7 +220,7 @@ def test_protected_place_keeps_its_comments() -> None:
         ),
     ],
 )
-def test_a_deletion_says_which_local_comments_it_takes_along(local: str, note: str) -> None:
+def test_deletion_reports_the_local_comments_it_removes(local: str, note: str) -> None:
     merged = merge("a: 1\nb: 1 # o\n", "a: 1\n", local)
     assert merged.text == "a: 1\n"
     assert [decision.note for decision in merged.decisions] == [note]
@@ -265,7 +265,7 @@ def test_a_deleted_map_in_a_flow_map_leaves_the_comment_beside_it() -> None:
     assert all("goes with it" not in decision.note for decision in merged.decisions)
 
 
-def test_a_replaced_map_says_which_local_comments_it_takes_along() -> None:
+def test_replaced_map_reports_the_local_comments_it_removes() -> None:
     merged = merge("m:\n  a: 1\n", "m: none\n", "m:\n  # mine\n  a: 1\n")
     assert merged.text == "m: none\n"
     assert [decision.note for decision in merged.decisions] == [
@@ -291,7 +291,7 @@ def test_a_block_that_both_sides_edited_merges_by_its_lines() -> None:
         ("ONE\n# theirs", "one\n# ours", "ONE\n# theirs\n# ours"),
     ],
 )
-def test_a_line_added_beside_one_that_the_other_side_changed(
+def test_comment_line_added_next_to_an_edited_line_merges(
     upstream: str, local: str, expected: str
 ) -> None:
     sides = [f"b: 1\n# {lines}\na: 1\n" for lines in (upstream, local)]
@@ -344,7 +344,7 @@ def test_an_entry_inherits_the_comment_of_a_deleted_entry(gone: str, stays: str)
         ("m: {a: {}, b: 2}\n", "m: {a: {x: 1}, b: 2}\n", False),
     ],
 )
-def test_a_comment_has_a_line_where_an_empty_map_grows_into_lines(
+def test_comment_is_kept_when_an_empty_map_gains_entries(
     local: str, merged: str, has_room: bool
 ) -> None:
     original = local.replace("2", "1")
@@ -354,7 +354,7 @@ def test_a_comment_has_a_line_where_an_empty_map_grows_into_lines(
 
 
 @pytest.mark.parametrize("local", ["# ours\n# old\na: 1\n", "# old\n# ours\na: 1\n"])
-def test_upstream_deletes_a_comment_next_to_a_new_local_comment(local: str) -> None:
+def test_upstream_can_delete_a_comment_next_to_a_new_local_comment(local: str) -> None:
     texts = [f"k: 1\n{text}" for text in ("# old\na: 1\n", "a: 1\n", local)]
     assert merge(*texts).text == "k: 1\n# ours\na: 1\n"
     assert merge_yaml(*texts).text == "k: 1\n# ours\na: 1\n"

@@ -365,7 +365,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_lists(name: str) -> None:
+def test_list_merge_gives_the_expected_items(name: str) -> None:
     schema, *lists, expected, collisions = CASES[name]
     texts = ["x: 1\n" if text is None else f"x: 1\nl: {text}\n" for text in lists]
     merged = merge(*texts, schema=schema)
@@ -428,7 +428,7 @@ ORDERS = {
 
 
 @pytest.mark.parametrize("name", ORDERS)
-def test_order(name: str) -> None:
+def test_item_order_merges_three_way(name: str) -> None:
     *names, expected, kinds = ORDERS[name]
     texts = ["".join(f"- name: {letter}\n" for letter in word) for word in names]
     merged = merge(*texts)
@@ -465,7 +465,7 @@ def test_a_lone_unnamed_port_is_matched(local: str, expected: str, collisions: i
         ("--p=1, --set=a=1", "--p=1, --set=b=1", "--p=1, --set=b=1, --set=a=1", 0),
     ],
 )
-def test_a_flag_added_with_different_values(
+def test_flag_added_with_different_values_collides(
     upstream: str, local: str, expected: str, collisions: int
 ) -> None:
     """Most programs use the last value, but some flags are repeatable."""
@@ -479,7 +479,7 @@ MOUNT = "  containers:\n  - name: a\n    volumeMounts:\n    - {name: old, mountP
 
 
 @pytest.mark.parametrize("rest", ["", "  - {name: other, emptyDir: {}}\n"])
-def test_a_deleted_volume_with_a_new_mount(rest: str) -> None:
+def test_deleted_volume_collides_with_a_new_mount(rest: str) -> None:
     """Without the volume, Kubernetes refuses the pod."""
     old = VOLUMES + rest + "  - {name: old, emptyDir: {}}\n"
     without = VOLUMES + rest if rest else "apiVersion: v1\nkind: Pod\nspec:\n  hostIPC: true\n"
@@ -509,7 +509,7 @@ PORTS = {
 
 
 @pytest.mark.parametrize("name", PORTS)
-def test_a_removed_port_with_a_new_probe(name: str) -> None:
+def test_removed_port_collides_with_a_new_probe(name: str) -> None:
     """The pod would never become ready."""
     one, other, rule = PORTS[name]
     for sides in ((one, other), (other, one)):
@@ -543,7 +543,9 @@ CFG = "  - {{name: {}, configMap: {{name: web-config{}}}}}\n"
 @pytest.mark.parametrize("is_first", [True, False])
 @pytest.mark.parametrize("edit", ["", ", defaultMode: 420"])
 @pytest.mark.parametrize("new", ["", "config"])
-def test_a_volume_mounted_by_a_retained_container(edit: str, new: str, is_first: bool) -> None:
+def test_volume_mounted_by_a_retained_container_is_kept(
+    edit: str, new: str, is_first: bool
+) -> None:
     """Upstream deleted the container, which was edited here, and deleted or renamed the volume."""
     merged = merge(
         pod_with(CFG.format("cfg", ""), "cfg" if new else "main", "", is_first=is_first),
@@ -560,7 +562,7 @@ def test_a_volume_mounted_by_a_retained_container(edit: str, new: str, is_first:
 
 
 @pytest.mark.parametrize("main", ["", "  - metadata: {name: main}\n"])
-def test_a_claim_mounted_by_a_retained_container(main: str) -> None:
+def test_claim_mounted_by_a_retained_container_is_kept(main: str) -> None:
     def text(sidecar: str | None) -> str:
         head = "apiVersion: apps/v1\nkind: StatefulSet\nspec:\n"
         claims = main + ("" if sidecar is None else "  - metadata: {name: cfg}\n")
@@ -609,7 +611,7 @@ def test_edits_of_a_claim_follow_its_new_name() -> None:
     assert merged.text == text("disk", "5Gi")
 
 
-def test_a_port_that_both_sides_added_under_one_name() -> None:
+def test_ports_added_by_both_sides_under_one_name_collide() -> None:
     head = "apiVersion: v1\nkind: Service\nspec:\n  ports:\n  - {port: 80, name: http}\n"
     merged = merge(
         head,
@@ -620,7 +622,7 @@ def test_a_port_that_both_sides_added_under_one_name() -> None:
     assert [d.rule for d in merged.collisions] == ["edit-edit"]
 
 
-def test_resources_in_a_list_pair_by_identity() -> None:
+def test_resources_in_a_list_match_by_identity() -> None:
     merged = merge(
         RESOURCES + config("x", "1") + config("y", "1"),
         RESOURCES + config("w", "1") + config("x", "2") + config("y", "1"),
@@ -659,7 +661,7 @@ def test_list_resources_follow_a_renamed_namespace(name: str, is_local: bool, ki
 @pytest.mark.parametrize("change", [lambda i: i % 7 == 0, lambda i: True])
 @pytest.mark.parametrize("item", ["k{}{}", "{{host: h{}, path: p{}}}", "v{1}"])
 @pytest.mark.slow
-def test_twice_as_many_items_are_twice_the_work(change, item, calls) -> None:
+def test_work_is_linear_in_the_number_of_items(change, item, calls) -> None:
     def merging(count: int):
         def text(mark: str) -> str:
             return "".join(f"- {item.format(i, mark * change(i))}\n" for i in range(count))
@@ -685,7 +687,9 @@ def item(**fields: int) -> Value:
         ([item(a=1, b=1, c=1), item(x=1)], [item(a=1, b=1, d=1, e=1), item(y=1)], False),
     ],
 )
-def test_item_similarity_thresholds(before: list[Value], after: list[Value], pairs: bool) -> None:
+def test_items_match_above_the_similarity_threshold(
+    before: list[Value], after: list[Value], pairs: bool
+) -> None:
     rows = match_items(Sides(before, after, before)).rows
     assert (Sides(0, 0, 0) in rows) is pairs
 
@@ -704,7 +708,7 @@ def test_item_similarity_thresholds(before: list[Value], after: list[Value], pai
         (1, "x", 0),
     ],
 )
-def test_similarity(one: object, other: object, expected: float) -> None:
+def test_similarity_scores_items(one: object, other: object, expected: float) -> None:
     assert similarity(from_plain(one), from_plain(other)) == expected
     assert similarity({}, from_plain({"a": one}), ignore_extra=True) == 0
 
@@ -858,7 +862,7 @@ def test_edits_follow_a_renamed_item(name: str) -> None:
 
 
 @pytest.mark.parametrize("local", [("containers", "name: ours, image: a, args: [-v]"), None])
-def test_a_rename_against_a_local_rename_or_deletion(local: tuple[str, str]) -> None:
+def test_upstream_rename_collides_with_a_local_rename_or_deletion(local: tuple[str, str]) -> None:
     """The item must not be duplicated or silently restored."""
     item = "name: web, image: a, args: [-v]"
     rest = pod("initContainers", "name: x, image: x")
@@ -905,7 +909,7 @@ def test_comments_follow_a_renamed_item() -> None:
         assert merge(original, upstream, local).text == noted.replace("shop", "web")
 
 
-def test_twice_as_many_renamed_items_are_twice_the_work(calls) -> None:
+def test_work_is_linear_in_the_number_of_renamed_items(calls) -> None:
     def merging(count: int):
         items = [f"- {{name: a{i}, url: 'http://h{i}/x y'}}\n" for i in range(count)]
         original = "l:\n" + "".join(items)

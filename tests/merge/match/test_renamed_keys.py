@@ -78,7 +78,7 @@ def test_nested_keys_can_be_renamed_too() -> None:
         pytest.param(OLD.replace("  build:", "  assemble:"), "collision", id="another-one"),
     ],
 )
-def test_both_sides_have_a_new_key(local: str, expected: str) -> None:
+def test_key_renamed_by_both_sides_appears_once(local: str, expected: str) -> None:
     merged = merge(OLD, NAMED, local)
     assert merged.text == local.replace("assemble", "compile")
     assert {decision.kind for decision in merged.decisions} - {"agreed"} == {expected}
@@ -115,7 +115,7 @@ OTHERS = {
 
 
 @pytest.mark.parametrize("name", OTHERS)
-def test_nothing_is_guessed(name: str) -> None:
+def test_ambiguous_key_rename_is_not_guessed(name: str) -> None:
     before, after = OTHERS[name]
     local = before.replace("}", ", own: 1}", 1) if "{" in before else before + " and more"
     merged = merge(before, after, local)
@@ -154,7 +154,9 @@ def test_a_locally_referenced_job_is_kept(more: str, *, is_reference: bool) -> N
         ("text: the main thing", False),
     ],
 )
-def test_any_value_may_name_an_item_of_an_unknown_kind(more: str, *, is_reference: bool) -> None:
+def test_any_value_may_reference_an_item_of_an_unknown_kind(
+    more: str, *, is_reference: bool
+) -> None:
     before = "controllers:\n  main: {run: make all, size: 3}\nrest:\n  a: b\n"
     after = before.replace("main", "web")
     merged = merge(before, after, f"{before.replace('3', '4')}  {more}\n")
@@ -170,7 +172,7 @@ def test_a_protected_key_stays(pattern: str) -> None:
     assert "withheld protected jobs.build" in merged.told
 
 
-def test_not_under_kpt_compat() -> None:
+def test_kpt_compat_does_not_detect_key_renames() -> None:
     merged = merge(OLD, NAMED, EDITED, Policy(kpt_compat=True))
     assert "retry: 1\n" in merged.text
     assert "retry: 3" not in merged.text

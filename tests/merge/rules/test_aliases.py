@@ -37,7 +37,7 @@ CHANGES = {
 
 
 @pytest.mark.parametrize("name", CHANGES)
-def test_upstreams_change_is_applied(name: str) -> None:
+def test_upstream_change_near_anchors_is_applied(name: str) -> None:
     upstream, local = BASE, BASE + "last: 1\n"
     for old, new in CHANGES[name]:
         assert old in upstream
@@ -57,7 +57,7 @@ def test_an_alias_as_key_follows_its_anchor() -> None:
 
 @pytest.mark.parametrize("values", [("a", "b", "c"), ("{k: 1}", "{k: 2}", "{k: 3}")])
 @pytest.mark.parametrize("is_anchor_upstream", [False, True])
-def test_items_that_are_aliases_are_known_by_name(
+def test_alias_items_are_matched_by_name(
     values: tuple[str, str, str], is_anchor_upstream: bool
 ) -> None:
     """One side changes what an anchor holds, the other the list of aliases."""
@@ -108,9 +108,7 @@ def test_a_list_of_aliases_matches_regardless_of_their_values() -> None:
     ],
 )
 @pytest.mark.parametrize("edit", [("&x v", "&x ours"), ("- name: p", "- name: o\n- name: p")])
-def test_a_new_alias_stays_one_whatever_its_anchor_is_called(
-    name: str, new: str, edit: tuple[str, str]
-) -> None:
+def test_new_alias_survives_an_anchor_rename(name: str, new: str, edit: tuple[str, str]) -> None:
     """Written out, it would have the value from upstream, where local may have its own."""
     original = "l:\n- name: p\n  v: &x v\nf: {a: 1}\nu: *x\n"
     with_new = original.replace("f: {a: 1}", new) if new[0] == "f" else f"{original}{new}\n"
@@ -127,14 +125,14 @@ def test_a_new_merge_key_finds_a_renamed_anchor() -> None:
     assert merged.text == "base: &x {a: 5}\nl: {b: 1}\nn:\n  <<: [*x]\n  c: 1\n"
 
 
-def test_a_renamed_anchor_of_an_item_that_may_be_another_one_is_not_guessed() -> None:
+def test_ambiguous_anchor_rename_is_not_guessed() -> None:
     original = "l: [&x a, &y b]\nz: 1\n"
     upstream = original.replace("&x", "&n") + "w: *n\n"
     merged = merge(original, upstream, original.replace("&x a, &y b", "&y b, &x a"))
     assert yaml.safe_load(merged.text)["w"] == "a"
 
 
-def test_a_shared_edit_collides_where_the_other_side_wrote_the_value_out_and_changed_it() -> None:
+def test_edit_of_a_shared_value_collides_with_an_edited_expansion() -> None:
     original = "a: &x {p: 1, q: 1}\nb: *x\nc: *x\n"
     upstream = original.replace("b: *x", "b: {p: 2, q: 1}")
     merged = merge(original, upstream, original.replace("p: 1", "p: 5"))
@@ -152,7 +150,7 @@ def test_an_edit_of_a_shared_value_survives_at_every_use() -> None:
 
 
 @pytest.mark.parametrize("is_upstream", [False, True])
-def test_a_value_that_is_joined_with_another_one_does_not_follow_its_edits(
+def test_value_replaced_by_an_alias_does_not_follow_edits_of_the_anchor(
     is_upstream: bool,
 ) -> None:
     original, edited = "a: {v: 1}\nb: {v: 1}\n", "a: {v: 5}\nb: {v: 1}\n"
@@ -184,7 +182,7 @@ def test_a_new_alias_above_its_anchor_gets_the_merged_value() -> None:
     assert merged.text == "a: {q: 5}\nb: &x {q: 5}\nc: *x\n"
 
 
-def test_two_places_that_swap_value_and_alias_do_not_refer_to_each_other() -> None:
+def test_swapping_anchor_and_alias_creates_no_cycle() -> None:
     original = "a: &x 1\nb: *x\nc: *x\n"
     merged = merge(original, "c: &x 1\na: *x\nb: *x\n", "a: &x 22\nb: 1\nc: *x\n")
     assert merged.text == "a: &x 22\nb: 1\nc: *x\n"

@@ -82,7 +82,7 @@ BY_FIELDS = {
 
 
 @pytest.mark.parametrize("name", BY_FIELDS)
-def test_by_fields(name: str) -> None:
+def test_embedded_yaml_merges_by_field(name: str) -> None:
     *sides, expected = BY_FIELDS[name]
     merged, text = merge_held(*sides)
     assert merged.told == ["applied yaml-in-string text"]
@@ -103,7 +103,7 @@ BY_LINES = {
 
 
 @pytest.mark.parametrize("name", BY_LINES)
-def test_by_lines(name: str) -> None:
+def test_other_embedded_text_merges_by_line(name: str) -> None:
     text = BY_LINES[name]
     merged, result = merge_held(text % (1, 1), text % (2, 1), text % (1, 2))
     assert merged.told == ["applied text text"]
@@ -118,9 +118,7 @@ def test_by_lines(name: str) -> None:
         ("c: 1\nd: 1\n---\na: 2\nb: 1\n", "a: 1\nb: 2\n---\nc: 1\nd: 1\n"),
     ],
 )
-def test_documents_that_were_moved_or_deleted_and_edited_go_by_lines(
-    upstream: str, local: str
-) -> None:
+def test_moved_or_deleted_and_edited_documents_merge_by_line(upstream: str, local: str) -> None:
     merged, _ = merge_held("a: 1\nb: 1\n---\nc: 1\nd: 1\n", upstream, local)
     assert merged.told == ["collision text text"]
 
@@ -155,7 +153,7 @@ def test_a_comment_that_both_sides_changed_is_named() -> None:
     assert text == "a: 1 # z\nb: 2\n"
 
 
-def test_one_value_under_kpt_compat() -> None:
+def test_embedded_text_is_atomic_under_kpt_compat() -> None:
     sides = held("a: 1\nb: 1\n"), held("a: 2\nb: 1\n"), held("a: 1\nb: 2\n")
     assert merge(*sides, kpt_compat=True).told == ["collision edit-edit text"]
 

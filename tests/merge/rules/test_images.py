@@ -62,7 +62,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_parts_of_an_image(name: str) -> None:
+def test_image_parts_merge_independently(name: str) -> None:
     *sides, expected, kind = (
         f"image: {text}\n" if "shop" in text or "web" in text else text for text in CASES[name]
     )
@@ -122,7 +122,7 @@ DELETED = {
 
 
 @pytest.mark.parametrize("name", DELETED)
-def test_deleted_upstream_and_only_mirrored_locally(name: str) -> None:
+def test_mirroring_does_not_block_an_upstream_deletion(name: str) -> None:
     original, local, is_deleted = DELETED[name]
     merged = merge(f"{original}\nz: 1\n", "z: 1\n", f"{local}\nz: 1\n")
     assert merged.text == ("z: 1\n" if is_deleted else f"{local}\nz: 1\n")
@@ -138,7 +138,7 @@ MOVED = {
 
 
 @pytest.mark.parametrize("name", MOVED)
-def test_an_image_that_upstream_put_elsewhere_is_not_deleted(name: str) -> None:
+def test_image_that_upstream_moved_to_another_field_is_not_deleted(name: str) -> None:
     """It would come from the registry that the package was taken away from, without a word."""
     original, upstream = MOVED[name]
     merged = merge(original, upstream, original.replace("k/x", "m.corp:5000/x"))
@@ -156,7 +156,7 @@ def test_a_shared_image_is_not_evidence_of_a_move(new: str, is_deleted: bool) ->
     assert ("a:\n" not in merged.text) is is_deleted
 
 
-def test_nor_is_one_in_a_resource_of_another_kind() -> None:
+def test_image_in_a_resource_of_another_kind_is_not_evidence_of_a_move() -> None:
     original = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: x}\nimage: k/x:1\n"
     upstream = original.replace("Deployment", "StatefulSet")
     merged = merge_yaml(original, upstream, original.replace("k/x", "m.corp:5000/x"))
@@ -185,7 +185,7 @@ def test_colliding_names_take_the_tag_from_the_same_side(tags: tuple[str, ...]) 
     assert merge(*sides, on_conflict="upstream").text == merge(*sides).text == upstream
 
 
-def test_beside_the_comment_of_a_setter() -> None:
+def test_image_with_a_setter_comment_is_merged() -> None:
     sides = (f"image: {image} # kpt-set: k/x:${{tag}}\n" for image in ("k/x:1", "k/x:2", "m/x:1"))
     merged = merge(*sides)
     assert merged.text == "image: m/x:2 # kpt-set: k/x:${tag}\n"
@@ -204,7 +204,7 @@ STATED = {
 
 
 @pytest.mark.parametrize("name", STATED)
-def test_an_image_whose_field_does_not_say_so(name: str) -> None:
+def test_image_is_recognised_in_a_field_with_another_name(name: str) -> None:
     """An operator has those that it runs in its arguments, or in its environment."""
     form, *images = STATED[name]
     *sides, expected = (f"value: {form.format(image)}\n" for image in images)
@@ -213,11 +213,11 @@ def test_an_image_whose_field_does_not_say_so(name: str) -> None:
     assert bool(merged.collisions) is not bool(images[-1])
 
 
-def test_a_field_that_may_be_no_image() -> None:
+def test_ambiguous_field_is_not_assumed_to_be_an_image() -> None:
     assert merge("tag: shop:1\n", "tag: shop:2\n", "tag: m/shop:1\n").collisions
 
 
-def test_functions_of_a_kptfile() -> None:
+def test_kptfile_function_images_merge_by_part() -> None:
     def kptfile(image: str) -> str:
         return f"kind: Kptfile\npipeline:\n  mutators:\n    - image: {image}\n      name: f\n"
 
@@ -241,7 +241,7 @@ SPREAD = {
 
 @pytest.mark.parametrize("fields", ["newName newTag", "repository tag"])
 @pytest.mark.parametrize("name", SPREAD)
-def test_a_reference_spread_over_fields(name: str, fields: str) -> None:
+def test_image_split_over_several_fields_merges_as_one(name: str, fields: str) -> None:
     """No image that nobody wrote, with the tag of another one: as in a field `image`."""
 
     def images(reference: str) -> str:
@@ -304,7 +304,7 @@ WITH_REGISTRY = {
 
 
 @pytest.mark.parametrize("name", WITH_REGISTRY)
-def test_a_registry_in_a_field_of_its_own(name: str) -> None:
+def test_registry_in_a_separate_field_belongs_to_the_image(name: str) -> None:
     """As in one field `image`: what upstream only put elsewhere is still where the team has it."""
 
     def image(reference: str) -> str:
@@ -319,9 +319,7 @@ def test_a_registry_in_a_field_of_its_own(name: str) -> None:
 
 
 @pytest.mark.parametrize(("new_name", "collides"), [("m.io/shop", False), ("m.io/web", True)])
-def test_the_name_counts_where_a_kustomization_has_no_new_one(
-    new_name: str, collides: bool
-) -> None:
+def test_kustomize_image_name_is_used_without_new_name(new_name: str, collides: bool) -> None:
     def images(fields: str) -> str:
         return f"images:\n- name: k/shop\n  {fields}\n"
 
@@ -344,7 +342,7 @@ IN_KUSTOMIZATION = {
 
 
 @pytest.mark.parametrize("name", IN_KUSTOMIZATION)
-def test_a_mirror_in_the_name_by_which_a_kustomization_finds_an_image(name: str) -> None:
+def test_kustomize_image_name_may_be_mirrored(name: str) -> None:
     """The images in the package have the name of the mirror, too."""
 
     def images(name: str, new_name: str, tag: str) -> str:
@@ -356,7 +354,7 @@ def test_a_mirror_in_the_name_by_which_a_kustomization_finds_an_image(name: str)
     assert [d.rule for d in merged.collisions] == rules
 
 
-def test_a_mirror_in_the_name_beside_nothing_but_a_digest() -> None:
+def test_mirrored_kustomize_image_name_gets_a_new_digest() -> None:
     def images(registry: str, digest: str) -> str:
         entries = (f"- name: {registry}/{x}/web\n  digest: {digest[1:]}\n" for x in "ab")
         return "images:\n" + "".join(entries)
@@ -376,7 +374,7 @@ NEW_NAMES = {
 
 
 @pytest.mark.parametrize("name", NEW_NAMES)
-def test_a_kustomization_that_gets_a_new_name_for_an_image(name: str) -> None:
+def test_kustomize_image_entry_can_gain_a_new_name(name: str) -> None:
     def images(name: str, *fields: str) -> str:
         *new_name, tag = fields
         first = f"  newName: {new_name[0]}\n" if new_name else ""
@@ -401,7 +399,7 @@ SEVERAL = {
 
 
 @pytest.mark.parametrize("name", SEVERAL)
-def test_images_whose_last_names_are_the_same(name: str) -> None:
+def test_images_with_the_same_final_path_component_stay_distinct(name: str) -> None:
     """`x/web` and `y/web` are two images, wherever they come from."""
 
     def images(name: str, x_tag: int, y_tag: int, new_name: str = "m.io/{}") -> str:
@@ -418,7 +416,7 @@ def test_images_whose_last_names_are_the_same(name: str) -> None:
 
 
 @pytest.mark.parametrize("on_conflict", ["rules", "upstream", "local"])
-def test_a_new_tag_of_an_image_that_another_owner_has_now(on_conflict: str) -> None:
+def test_new_tag_collides_if_the_mirrored_image_changed_owner(on_conflict: str) -> None:
     """Nobody knows whether the mirror has it: the name and its tag come from one side."""
 
     def images(name: str, tag: str) -> str:
@@ -435,7 +433,7 @@ def test_a_new_tag_of_an_image_that_another_owner_has_now(on_conflict: str) -> N
     assert (followed.text, followed.collisions) == (images("m.io/b/web", "v2"), [])
 
 
-def test_a_mirror_in_a_field_that_upstream_gave_another_name() -> None:
+def test_mirror_in_a_field_that_upstream_renamed_collides() -> None:
     sides = (f"image:\n  {field}\n  tag: v1\n" for field in ("repository: k/x", "name: k/x"))
     merged = merge(*sides, "image:\n  repository: m/x\n  tag: v1\n")
     assert [(d.rule, d.result) for d in merged.collisions] == [("delete-edit", "m/x")]
@@ -509,7 +507,7 @@ def test_an_empty_digest_pins_nothing(name: str, field: str) -> None:
     assert (merged.text, merged.told[0]) == (image(expected), told)
 
 
-def test_an_empty_digest_beside_another_image() -> None:
+def test_empty_digest_does_not_block_an_image_change() -> None:
     image = "image:\n  repository: {}\n  tag: {}\n"
     merged = merge(
         image.format("k/redis", 1),
@@ -532,5 +530,5 @@ def test_an_empty_digest_beside_another_image() -> None:
         ("localhost:5000/f:v1@sha256:ab", "localhost:5000/f"),
     ],
 )
-def test_image_without_tag_and_digest(image: str, name: str) -> None:
+def test_image_without_tag_or_digest_is_merged(image: str, name: str) -> None:
     assert image_name(image) == name

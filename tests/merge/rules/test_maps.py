@@ -28,7 +28,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_added_keys_survive(name: str) -> None:
+def test_added_keys_survive_deletion_of_their_map(name: str) -> None:
     *sides, expected = CASES[name]
     merged = merge(*sides)
     assert merged.text == expected
@@ -37,7 +37,7 @@ def test_added_keys_survive(name: str) -> None:
 
 
 @pytest.mark.parametrize("nothing", [NONE, NONE + "labels: {}\n", NONE + "labels:\n"])
-def test_of_a_map_that_is_gone_an_edited_key_stays(nothing: str) -> None:
+def test_edited_key_survives_deletion_of_its_map(nothing: str) -> None:
     merged = merge(TWO, nothing, TWO.replace("'1'", "'5'"))
     assert merged.text == ONE.replace("'1'", "'5'")
     assert [tell for tell in merged.told if "collision" in tell] == [
@@ -45,7 +45,7 @@ def test_of_a_map_that_is_gone_an_edited_key_stays(nothing: str) -> None:
     ]
 
 
-def test_taken_away_and_emptied_mean_the_same() -> None:
+def test_deleted_and_emptied_maps_are_equivalent() -> None:
     empty = NONE + "labels: {}\n"
     for sides in ((ONE, NONE, empty), (ONE, empty, NONE)):
         merged = merge(*sides)
@@ -99,7 +99,7 @@ SETTERS = [Setters({"mode": "fast"}, {"mode": "fast"}, {"mode": "plain"})]
 
 
 @pytest.mark.parametrize("nothing", ["", "    env:\n", "    env: []\n"])
-def test_items_with_keys_that_upstream_adds_to_a_list_that_is_gone(nothing: str) -> None:
+def test_upstream_additions_to_a_deleted_keyed_list_are_applied(nothing: str) -> None:
     merged = merge(f"{POD}    env:\n{LOG}", f"{POD}    env:\n{LOG}{MODE}", POD + nothing)
     assert merged.text == f"{POD}    env:\n{MODE}"
     assert not merged.collisions
@@ -112,13 +112,13 @@ def test_additions_have_setters_substituted() -> None:
     assert merged.decisions[-1].result == {"name": "MODE", "value": "fast"}
 
 
-def test_local_additions_to_a_deleted_keyed_list() -> None:
+def test_local_additions_to_a_deleted_keyed_list_are_kept() -> None:
     merged = merge(f"{POD}    env:\n{LOG}", POD, f"{POD}    env:\n{LOG}{MODE}")
     assert merged.text == f"{POD}    env:\n{MODE}"
     assert not merged.collisions
 
 
-def test_a_list_that_is_gone_collides_where_nothing_was_added() -> None:
+def test_deleted_list_collides_if_nothing_was_added() -> None:
     edited = f"{POD}    env:\n{LOG.replace('info', 'debug')}"
     assert merge(f"{POD}    env:\n{LOG}", edited, POD).told == [
         "collision edit-delete spec.containers[name=web].env"
@@ -150,7 +150,7 @@ def test_a_readiness_gate_is_added_after_the_others_were_deleted() -> None:
         ("data: {x: {a: 1}}\n", "{}\n", "data: {x: {a: 1}, y: {b: 1}}\n"),
     ],
 )
-def test_else_the_whole_collides(original: str, upstream: str, local: str) -> None:
+def test_other_deleted_maps_collide_as_a_whole(original: str, upstream: str, local: str) -> None:
     merged = merge(original, upstream, local)
     assert [d.rule for d in merged.decisions] == ["delete-edit"]
     assert merged.text == local
@@ -168,7 +168,7 @@ SELECTORS = {
 
 
 @pytest.mark.parametrize("name", SELECTORS)
-def test_a_selector_of_everything_gets_no_single_condition(name: str) -> None:
+def test_empty_selector_does_not_gain_a_single_condition(name: str) -> None:
     """It would select almost nothing."""
     field, original, changed = SELECTORS[name]
     before, grown, empty = (f"{field}: {{{text}}}\n" for text in (original, changed, ""))
@@ -186,7 +186,7 @@ def test_protected_keys_are_withheld() -> None:
     assert "withheld protected labels.y" in merged.told
 
 
-def test_maps_like_any_other_under_kpt_compat() -> None:
+def test_kpt_compat_treats_label_maps_as_ordinary_maps() -> None:
     """There kpt decides: the keys that were added here stay, and the whole map comes back."""
     merged = merge(ONE, NONE, TWO, kpt_compat=True)
     assert merged.told == ["applied upstream-only labels.x", "kept local-only labels.y"]
@@ -197,9 +197,7 @@ def test_maps_like_any_other_under_kpt_compat() -> None:
     ("original", "shorter", "nothing"),
     [(TWO, ONE, NONE), (f"{POD}    env:\n{LOG}{MODE}", f"{POD}    env:\n{LOG}", POD)],
 )
-def test_where_one_side_took_all_and_the_other_one_a_part_nothing_is_left(
-    original: str, shorter: str, nothing: str
-) -> None:
+def test_full_and_partial_deletion_leave_nothing(original: str, shorter: str, nothing: str) -> None:
     for sides in ((nothing, shorter), (shorter, nothing)):
         merged = merge(original, *sides)
         assert (merged.text, merged.collisions) == (nothing, [])

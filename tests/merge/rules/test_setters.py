@@ -73,7 +73,7 @@ RECORDED = {
 
 
 @pytest.mark.parametrize("name", RECORDED)
-def test_fills_as_recorded(name: str) -> None:
+def test_setters_are_substituted_as_kpt_does(name: str) -> None:
     pattern, parts, given, expected = RECORDED[name]
 
     def text(**others: str) -> str:
@@ -103,7 +103,7 @@ PARTS = {
 
 
 @pytest.mark.parametrize("name", PARTS)
-def test_part_without_a_setter(name: str) -> None:
+def test_pattern_part_without_a_setter_merges_as_text(name: str) -> None:
     *sides, expected = PARTS[name]
     texts = [f"a: {value} # kpt-set: ${{x}}-${{y}}\n" for value in sides]
     merged = merge(*texts, setters=[Setters({"x": "3"}, {"x": "5"})])
@@ -122,7 +122,7 @@ UNSURE = {
 
 
 @pytest.mark.parametrize("name", UNSURE)
-def test_collides_as_ever(name: str) -> None:
+def test_ambiguous_setter_value_collides(name: str) -> None:
     local = UNSURE[name]
     comment = local.partition("#")[2]
     sides = f"a: o #{comment}\n", f"a: u #{comment}\n", f"a: {local}\n"
@@ -131,7 +131,7 @@ def test_collides_as_ever(name: str) -> None:
 
 
 @pytest.mark.parametrize(("theirs", "expected"), [("2", 8080), ("admin", "8080")])
-def test_a_text_becomes_a_number_where_upstream_has_one(theirs: str, expected: object) -> None:
+def test_string_becomes_a_number_where_upstream_has_a_number(theirs: str, expected: object) -> None:
     sides = (f"a: {value} # kpt-set: ${{x}}\n" for value in ("port", theirs, "web"))
     merged = merge(*sides, setters=[Setters({"x": "web"}, {"x": "8080"})])
     assert yaml.safe_load(merged.text) == {"a": expected}
@@ -144,7 +144,7 @@ def test_a_number_gets_the_quotes_that_it_has_upstream(ours: str, expected: obje
     assert yaml.safe_load(merged.text) == {"a": expected}
 
 
-def test_replacing_a_setter_without_a_local_value() -> None:
+def test_setter_without_a_local_value_can_be_replaced() -> None:
     sides = (f"a: project # kpt-set: ${{{name}}}\n" for name in ("old", "new", "old"))
     before = {"old": "platform"}
     merged = merge(*sides, setters=[Setters(before, {"new": "project"}, original=before)])
@@ -152,7 +152,7 @@ def test_replacing_a_setter_without_a_local_value() -> None:
     assert yaml.safe_load(merged.text) == {"a": "project"}
 
 
-def test_new_pattern_from_upstream() -> None:
+def test_new_upstream_setter_pattern_is_applied() -> None:
     sides = (
         "a: o # kpt-set: ${app}\n",
         "a: u-1 # kpt-set: ${app}-${tag}\n",
@@ -162,7 +162,7 @@ def test_new_pattern_from_upstream() -> None:
     assert merged.text == "a: shop-1.8 # kpt-set: ${app}-${tag}\n"
 
 
-def test_a_new_setter_for_an_unedited_list() -> None:
+def test_new_setter_applies_to_an_unedited_list() -> None:
     old, new = "a: # kpt-set: ${no}\n  - x\n", "a: # kpt-set: ${envs}\n  - c\n"
     runs = [Setters({"no": "[x]", "envs": "[dev]"}, {"no": "[x]", "envs": "[dev]"})]
     assert merge(old, new, old, setters=runs).data == {"a": ["dev"]}
@@ -172,7 +172,7 @@ def test_a_new_setter_for_an_unedited_list() -> None:
     ("original", "upstream", "local", "expected"),
     [("o", "o", "web", "1.8"), ("web", "u", "web", "1.8"), ("o", "o", "mine", "mine")],
 )
-def test_new_pattern_where_one_side_changed_the_value(
+def test_new_pattern_merges_with_a_changed_value(
     original: str, upstream: str, local: str, expected: str
 ) -> None:
     old, new = "a: {} # kpt-set: ${{app}}\n".format, "a: {} # kpt-set: ${{tag}}\n".format
@@ -181,7 +181,7 @@ def test_new_pattern_where_one_side_changed_the_value(
 
 
 @pytest.mark.parametrize("mark", ["", " # kpt-set: ${none}"])
-def test_new_pattern_for_an_unchanged_value(mark: str) -> None:
+def test_new_pattern_applies_to_an_unchanged_value(mark: str) -> None:
     """What filled it in is not known here, if anything did."""
     sides = f"a: o{mark}\n", "a: o # kpt-set: ${app}\n", f"a: o{mark}\n"
     merged = merge(*sides, setters=[Setters(BEFORE, AFTER)])
@@ -217,7 +217,7 @@ def test_a_new_setter_undoes_no_edit(name: str) -> None:
 
 
 @pytest.mark.parametrize("own", ["", "- c\n"])
-def test_another_setter_in_a_list_that_is_one_value(own: str) -> None:
+def test_renamed_setter_in_an_atomic_list_collides(own: str) -> None:
     sides = (
         "l:\n- a # kpt-set: ${old}\n",
         "l:\n- a # kpt-set: ${new}\n- b\n",
@@ -229,7 +229,7 @@ def test_another_setter_in_a_list_that_is_one_value(own: str) -> None:
     assert merged.told == ["collision edit-edit l"]
 
 
-def test_another_setter_for_a_text_that_did_not_fit_its_pattern() -> None:
+def test_renamed_setter_collides_if_the_value_did_not_match_its_pattern() -> None:
     """As long as nobody had run the functions upstream."""
     sides = (
         "a: web@demo # kpt-set: sa-${app}@${old}\n",
@@ -244,7 +244,7 @@ def test_another_setter_for_a_text_that_did_not_fit_its_pattern() -> None:
     assert merged.collisions
 
 
-def test_a_new_setter_for_a_part_that_has_its_value_already() -> None:
+def test_new_setter_keeps_a_value_that_already_matches() -> None:
     """Whatever else is in the text, which may be read in several ways."""
     sides = "a: x-b\n", "a: x-b # kpt-set: ${x}-${b}\n", "a: x-y-z\n"
     merged = merge(*sides, setters=[Setters({}, {"x": "x"}, {"x": "x"})])
@@ -261,19 +261,19 @@ def test_a_new_setter_does_not_undo_a_choice(choice: str | FreeValue) -> None:
     assert merged.text == (expected[choice] if isinstance(choice, str) else 'a: "9"\n')
 
 
-def test_a_number_whose_setter_is_emptied() -> None:
+def test_number_becomes_an_empty_string_when_its_setter_is_emptied() -> None:
     sides = (f"a: {value} # kpt-set: ${{x}}\n" for value in (1, 2, 3))
     merged = merge(*sides, setters=[Setters({"x": "3"}, {"x": ""})])
     assert merged.text == 'a: "" # kpt-set: ${x}\n'
 
 
-def test_a_setter_of_our_own_around_a_part_that_upstream_sets() -> None:
+def test_local_setter_pattern_combines_with_an_upstream_setter_value() -> None:
     sides = (f"a: {v} # kpt-set: {v[:-1]}${{tag}}\n" for v in ("w:1", "w:2", "m/w:1"))
     merged = merge(*sides, setters=[Setters({"tag": "1"}, {"tag": "2"}, {"tag": "2"})])
     assert merged.text == "a: m/w:2 # kpt-set: m/w:${tag}\n"
 
 
-def test_the_user_may_choose() -> None:
+def test_user_choice_overrides_a_setter() -> None:
     sides = [f"a: {value} # kpt-set: ${{app}}\n" for value in ("o", "u", "web")]
     setters = [Setters(BEFORE, AFTER)]
     choices = {("file.yaml", "resource", "a", "value"): "local"}
@@ -286,7 +286,7 @@ VALUES = st.fixed_dictionaries({"x": WORDS, "y": WORDS})
 
 @FAST
 @given(VALUES, VALUES, VALUES)
-def test_laws_of_filling(
+def test_setter_substitution_is_idempotent_and_never_collides(
     original: dict[str, str], upstream: dict[str, str], local: dict[str, str]
 ) -> None:
     def text(values: dict[str, str]) -> str:
@@ -329,7 +329,7 @@ DELETED = {
 
 
 @pytest.mark.parametrize("name", DELETED)
-def test_deleted_upstream_and_only_substituted_locally(name: str) -> None:
+def test_substitution_does_not_block_an_upstream_deletion(name: str) -> None:
     original, local, is_deleted = DELETED[name]
     merged = merge(
         original + "z: 1\n", "z: 1\n", local + "z: 1\n", setters=[Setters(BEFORE, AFTER)]

@@ -48,7 +48,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_lines(name: str) -> None:
+def test_line_merge_gives_the_expected_text(name: str) -> None:
     *texts, expected, conflicts = CASES[name]
     merged = merge_lines(*map(lines, texts))
     assert (merged.text, len(merged.collisions)) == (lines(expected), conflicts)
@@ -59,7 +59,7 @@ def test_a_hunk_has_its_texts_and_line() -> None:
     assert (hunk.line, hunk.original, hunk.upstream, hunk.local) == (3, "c\n", "u\n", "l\n")
 
 
-def test_hunks_that_meet_in_the_merged_text_are_one() -> None:
+def test_adjacent_hunks_are_joined() -> None:
     """So each has a line of its own, by which it is named."""
     merged = merge_lines(lines("abcd"), lines("b"), lines("c"), on_conflict=OnConflict.LOCAL)
     assert [hunk.line for hunk in merged.collisions] == [1]
@@ -70,7 +70,7 @@ def test_hunks_that_meet_in_the_merged_text_are_one() -> None:
     ("changed", "expected"),
     [("abcd", "bc"), ("Xabcd", "bc"), ("abXcd", "bXc"), ("ad", ""), ("aXcd", "Xc"), ("aXX", None)],
 )
-def test_tracking_lines_through_an_edit(changed: str, expected: str | None) -> None:
+def test_lines_are_tracked_through_an_edit(changed: str, expected: str | None) -> None:
     found = lines_now(lines("abcd"), lines(changed), 2, 2)
     assert found == (None if expected is None else lines(expected))
 
@@ -81,7 +81,7 @@ def test_one_side_wins_every_hunk() -> None:
     assert merge_lines(*sides, on_conflict=OnConflict.UPSTREAM).text == lines("xbu")
 
 
-def test_no_newline_at_the_end() -> None:
+def test_added_final_newline_is_merged() -> None:
     assert merge_lines("a\nb\nc", "x\nb\nc", "a\nb\nc\n").text == "x\nb\nc\n"
 
 
@@ -102,7 +102,7 @@ MARKED = {
 
 
 @pytest.mark.parametrize("style", MARKED)
-def test_conflict_markers(style) -> None:
+def test_conflict_markers_follow_the_requested_style(style) -> None:
     merged = merge_lines(
         lines("abc"),
         lines("auc"),
@@ -119,7 +119,7 @@ def test_conflict_markers(style) -> None:
     "words",
     [("abcdef", "abxdef", "abydef"), ("abcdef", "abpxqdef", "abpyqdef"), ("ab", "axb", "ayb")],
 )
-def test_conflict_markers_are_those_of_git(tmp_path: Path, style, words) -> None:
+def test_conflict_markers_match_git(tmp_path: Path, style, words) -> None:
     paths = [tmp_path / name for name in ("o", "u", "l")]
     for path, word in zip(paths, words, strict=True):
         path.write_text(lines(word))
@@ -136,7 +136,9 @@ WORDS = st.text("abc", max_size=12)
 
 @settings(max_examples=300, deadline=None, database=None)
 @given(WORDS, WORDS, WORDS)
-def test_properties(original: str, upstream: str, local: str) -> None:
+def test_line_merge_invariants_hold_for_random_texts(
+    original: str, upstream: str, local: str
+) -> None:
     o, u, l = lines(original), lines(upstream), lines(local)  # noqa: E741
     assert merge_lines(o, u, o).text == u
     assert merge_lines(o, o, l).text == l
@@ -177,7 +179,7 @@ def test_a_paragraph_stays_together() -> None:
     assert merge_lines(*sides).text == sides[1]
 
 
-def test_lines_of_words_are_known_if_all_are() -> None:
+def test_key_value_lines_collide_individually() -> None:
     sides = ("listen 80;\nname a;\n", "listen 80;\nname b;\n", "listen 81;\nname c;\n")
     assert merge_lines(*sides).text == "listen 81;\nname b;\n"
 
@@ -211,7 +213,7 @@ SETTINGS = st.lists(st.sampled_from(["a=1", "a=2", "b=1", "b=2", "c=1", "d", "d 
 
 @settings(max_examples=300, deadline=None, database=None)
 @given(st.tuples(SETTINGS, SETTINGS, SETTINGS))
-def test_no_line_is_lost_in_silence(sides: tuple[list[str], ...]) -> None:
+def test_no_line_is_lost_silently(sides: tuple[list[str], ...]) -> None:
     """Nor made up: a line has gone only if a side deleted it, or a collision tells it."""
     texts = ["".join(f"{line}\n" for line in side) for side in sides]
     merged = merge_lines(*texts)
@@ -234,7 +236,7 @@ def test_alignment_is_a_common_subsequence(a: str, b: str) -> None:
 
 
 @pytest.mark.slow
-def test_twice_the_text_is_twice_the_work(calls: Callable[[Callable[[], object]], int]) -> None:
+def test_work_is_linear_in_the_text_size(calls: Callable[[Callable[[], object]], int]) -> None:
     def merging(size: int) -> Callable[[], object]:
         text = "".join(f"{i % 700}\n" for i in range(size))
         return lambda: merge_lines(text, text.replace("7\n", "x\n"), text.replace("3\n", ""))
@@ -269,7 +271,7 @@ BLOG = "[blog]\nhost = b\nport = 2\ntimeout = 30\n"
         ),
     ],
 )
-def test_an_edit_stays_in_its_passage_if_one_like_it_is_added_below(
+def test_edit_stays_in_its_block_if_a_similar_block_is_added_below(
     original: str, upstream: str, local: str, expected: str
 ) -> None:
     assert merge_lines(original, upstream, local) == (expected, ())
@@ -279,7 +281,7 @@ SETTINGS = st.dictionaries(st.sampled_from("abcde"), st.integers(1, 3), min_size
 
 
 @given(st.lists(SETTINGS, min_size=1, max_size=3), st.data())
-def test_no_edit_ends_in_a_copy_of_its_section(sections: list[dict[str, int]], data) -> None:
+def test_edit_is_not_applied_to_a_copy_of_its_section(sections: list[dict[str, int]], data) -> None:
     """Upstream changes a section and adds a copy of it; the team changes any one."""
 
     def text(sections: dict[str, dict[str, int]]) -> str:
@@ -304,7 +306,7 @@ def test_no_edit_ends_in_a_copy_of_its_section(sections: list[dict[str, int]], d
 
 
 @pytest.mark.parametrize("above", ["", "worker 1;\n"])
-def test_an_edit_stays_in_its_passage_if_one_like_it_is_added_above(above: str) -> None:
+def test_edit_stays_in_its_block_if_a_similar_block_is_added_above(above: str) -> None:
     def server(name: str, port: int = 80) -> str:
         return f"server {{\n  listen {port};\n  server_name {name};\n}}\n"
 
@@ -325,7 +327,7 @@ def test_an_edit_collides_if_its_block_is_ambiguous() -> None:
     assert merge_lines(original, upstream, original.replace("c 1", "c 9")).collisions
 
 
-def test_a_comma_is_about_the_next_line() -> None:
+def test_trailing_comma_does_not_collide_with_a_value_edit() -> None:
     original = '{\n  // how\n  "a": 1\n}\n'
     upstream = original.replace("1", '1,\n  "b": 2')
     merged = merge_lines(original, upstream, original.replace("1", "3"))
@@ -342,7 +344,7 @@ JSON = st.recursive(
 
 
 @given(st.tuples(*[st.dictionaries(st.sampled_from("abcd"), JSON, min_size=1)] * 3))
-def test_lines_of_json_stay_json_whoever_wins(values: tuple[object, ...]) -> None:
+def test_json_stays_valid_whichever_side_wins(values: tuple[object, ...]) -> None:
     texts = [json.dumps(value, indent=2) + "\n" for value in values]
     for winner in OnConflict:
         json.loads(merge_lines(*texts, on_conflict=winner).text)

@@ -91,14 +91,16 @@ class TestEveryFormat:
             ("a=1\n", "a=1\n# n\nn=1\n", "# n\nn=1\na=1\n", "# n\nn=1\na=1\n"),
         ],
     )
-    def test_layout(self, format: str, embedded: bool, texts: tuple[str, ...]) -> None:
+    def test_comments_and_layout_of_config_files_are_kept(
+        self, format: str, embedded: bool, texts: tuple[str, ...]
+    ) -> None:
         assert merge(f"a.{format}", *texts[:3], embedded=embedded)[0] == texts[3]
 
     def test_a_key_added_twice_collides(self, format: str, embedded: bool) -> None:
         found = merge(f"a.{format}", "a=1\n", "a=1\nn=2\n", "n=3\na=1\n", embedded=embedded)
         assert found == (f"n={2 if embedded else 3}\na=1\n", {("n",): "collision"})
 
-    def test_protection(self, format: str, embedded: bool) -> None:
+    def test_protected_keys_are_withheld(self, format: str, embedded: bool) -> None:
         name, old = f"a.{format}", "a=1\nb=1\n"
         options = {
             "embedded": embedded,
@@ -111,7 +113,7 @@ class TestEveryFormat:
         assert merge(name, old, "a=2\nb=2\nb=3\n", old, **options) == (old, {(): "withheld"})
 
 
-def test_a_key_added_twice_in_a_config_map() -> None:
+def test_key_added_by_both_sides_in_a_config_map_appears_once() -> None:
     (case,) = (Path(__file__).parents[3] / "testdata/cases/rules").glob("N87-*")
     texts = [(case / f"{side}.yaml").read_text() for side in ("original", "upstream", "local")]
     merged = merge_yaml(*texts, policy=Policy(on_conflict="local"))
@@ -139,7 +141,7 @@ def test_sections_are_added_and_deleted() -> None:
     )
 
 
-def test_toml_arrays_and_dotted_keys() -> None:
+def test_toml_arrays_and_dotted_keys_merge() -> None:
     text = 'a."b.c" = {0}\nl = [\n  1{0},\n  2{1},\n]\n[[t.u]]\nx = {0}\n[[t.u]]\ny = {1}\n'.format
     merged, kinds = merge("a.toml", text(1, 1), text(2, 1), text(1, 2))
     assert (merged, [*kinds]) == (text(2, 2), [("a", "b.c"), ("l",), ("t", "u")])
@@ -154,7 +156,7 @@ def test_toml_stays_valid(embedded: bool) -> None:
 
 
 @pytest.mark.parametrize("values", [("YT0x", "YT0y", "YT0z"), ("YT0xCg==", "YT0yCg==", "YT0zCg==")])
-def test_base64_is_one_value(values: tuple[str, ...]) -> None:
+def test_base64_value_is_atomic(values: tuple[str, ...]) -> None:
     texts = [f"kind: Secret\ndata:\n  a.properties: {value}\n" for value in values]
     assert merge_yaml(*texts).text == texts[2]
 
@@ -175,7 +177,7 @@ def test_a_file_with_cr_line_endings_is_not_one_comment() -> None:
 
 
 @pytest.mark.parametrize(("name", "written"), [("a.env", "x y"), ("a.toml", '"x y"')])
-def test_a_custom_value(name: str, written: str) -> None:
+def test_custom_value_is_written_in_the_file_format(name: str, written: str) -> None:
     choices = {(name, "", "a", "value"): FreeValue("x y")}
     assert merge(name, "a=1\n", "a=2\n", "a=3\n", choices=choices)[0] == f"a={written}\n"
 

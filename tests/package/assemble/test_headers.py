@@ -103,14 +103,16 @@ MINE = A.replace("A: a", "A: mine")
         ),
     ],
 )
-def test_header(original: str, upstream: str, local: str, expected: str) -> None:
+def test_file_header_comment_appears_exactly_once(
+    original: str, upstream: str, local: str, expected: str
+) -> None:
     files: Files = {"a.yaml": local}
     result = merge({"a.yaml": original}, {"a.yaml": upstream}, files)
     assert texts(files, result) == {"a.yaml": expected}
     assert not collisions(result)
 
 
-def test_header_goes_where_upstream_moves_its_file() -> None:
+def test_header_follows_a_file_that_upstream_moves() -> None:
     local: Files = {"a.yaml": f"{LICENCE}# ours\n{MINE}"}
     result = merge({"a.yaml": LICENCE + A}, {"b/a.yaml": NEWER + A}, local)
     assert texts(local, result) == {"b/a.yaml": f"{NEWER}# ours\n{MINE}"}
@@ -124,7 +126,7 @@ def test_header_stays_when_upstream_moves_a_later_document() -> None:
     assert texts(local, result) == {"a.yaml": f"{LICENCE}# ours\n{NEW}", "b.yaml": MINE}
 
 
-def test_mark_at_the_start_and_line_ends_stay() -> None:
+def test_byte_order_mark_and_line_endings_are_kept() -> None:
     local: Files = {"a.yaml": "\ufeff" + (LICENCE + MINE).replace("\n", "\r\n")}
     result = merge({"a.yaml": LICENCE + A}, {"a.yaml": NEWER + A}, local)
     assert texts(local, result) == {"a.yaml": "\ufeff" + (NEWER + MINE).replace("\n", "\r\n")}
@@ -144,7 +146,9 @@ OTHER = resource("other")
     ],
 )
 @pytest.mark.parametrize("side", ["upstream", "local"])
-def test_a_remark_goes_with_the_only_document_of_a_file(remark: str, stays: str, side: str) -> None:
+def test_header_comment_is_removed_with_the_only_document(
+    remark: str, stays: str, side: str
+) -> None:
     """The other side added one there, which the remark is not about."""
     original: Files = {"a.yaml": remark + A, "b.yaml": OTHER}
     without: Files = {"b.yaml": OTHER}
@@ -154,21 +158,21 @@ def test_a_remark_goes_with_the_only_document_of_a_file(remark: str, stays: str,
     assert texts(local, result) == {"a.yaml": stays + NEW, "b.yaml": OTHER}
 
 
-def test_a_remark_goes_where_its_document_was_moved_here() -> None:
+def test_header_comment_follows_a_locally_moved_document() -> None:
     original: Files = {"a.yaml": REMARK + A, "b.yaml": OTHER}
     local: Files = {"c.yaml": REMARK + MINE, "b.yaml": OTHER}
     result = merge(original, {**original, "a.yaml": f"{REMARK}{A}---\n{NEW}"}, local)
     assert texts(local, result) == {**local, "a.yaml": NEW}
 
 
-def test_a_remark_above_several_files_is_about_none_of_their_documents() -> None:
+def test_header_shared_by_several_files_stays_with_the_file() -> None:
     original: Files = {"a.yaml": REMARK + A, "b.yaml": REMARK + OTHER}
     local: Files = {**original, "a.yaml": f"{REMARK}{A}---\n{NEW}"}
     result = merge(original, {"b.yaml": REMARK + OTHER}, local)
     assert texts(local, result) == {**original, "a.yaml": REMARK + NEW}
 
 
-def test_a_header_of_both_sides_ends_its_lines_as_the_file_does() -> None:
+def test_merged_header_uses_the_line_endings_of_the_file() -> None:
     original = f"{LICENCE}\n# old\n{A}".replace("\n", "\r\n")
     local: Files = {"a.yaml": original.replace("Copyright", "Copyright of ours,")}
     result = merge({"a.yaml": original}, {"a.yaml": original.replace("# old\r\n", "")}, local)

@@ -87,7 +87,7 @@ CASES = {
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_what_was_written_stands_as_it_is(name: str) -> None:
+def test_custom_value_is_written_verbatim(name: str) -> None:
     original, upstream, local, (old, new), (before, after) = CASES[name]
     texts = [HEAD + indent(text, "  ") for text in (original, upstream, local)]
     sides = Sides(*(MemoryTree({"a.yaml": text.encode()}) for text in texts))
@@ -137,7 +137,7 @@ spec:
         "# own\nsecret:\n  # which\n  secretName: z\n",
     ],
 )
-def test_fields_that_exclude_each_other_are_written_with_their_comments(written: str) -> None:
+def test_mutually_exclusive_fields_are_written_with_their_comments(written: str) -> None:
     """Also one that no version has."""
 
     def text(fields: str) -> str:
@@ -154,7 +154,7 @@ def test_fields_that_exclude_each_other_are_written_with_their_comments(written:
     assert change.after and change.after.content.decode() == text(written)
 
 
-def test_a_comment_without_a_line_to_stand_on_is_named() -> None:
+def test_comment_that_cannot_be_placed_is_reported() -> None:
     texts = (f"{HEAD}  w: {{a: {value}}}\n".encode() for value in (5, 6, 7))
     sides = Sides(*(MemoryTree({"a.yaml": text}) for text in texts))
     (decision,) = merge_trees(sides, policy=Policy()).decisions

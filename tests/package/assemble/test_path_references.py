@@ -76,19 +76,19 @@ OWN = ("generator", "patch", "overlay", "overlay below")
 
 
 @pytest.mark.parametrize(("move", "own"), [*product(MOVES, OWN)])
-def test_an_entry_follows_what_upstream_moved(move: str, own: str) -> None:
+def test_kustomization_entry_follows_an_upstream_move(move: str, own: str) -> None:
     local = package(FETCHED, own)
     assert texts(local, merge(package(), package(MOVES[move]), local)) == package(MOVES[move], own)
 
 
 @pytest.mark.parametrize(("move", "own"), [*product(MOVES, OWN)])
-def test_an_entry_of_upstreams_follows_what_was_moved_here(move: str, own: str) -> None:
+def test_upstream_entry_follows_a_local_move(move: str, own: str) -> None:
     local = package(MOVES[move])
     result = merge(package(), package(FETCHED, own), local)
     assert texts(local, result) == package(MOVES[move], own)
 
 
-def test_subpackages_are_named_by_their_new_names_too() -> None:
+def test_references_to_renamed_subpackages_are_updated() -> None:
     def with_kptfile(files: Files, folder: str) -> Files:
         return files | {f"{folder}/Kptfile": "kind: Kptfile\nmetadata:\n  name: base\n"}
 
@@ -112,7 +112,7 @@ def test_an_overlay_of_the_root_follows_it_into_a_folder() -> None:
     assert texts(local, merge(original, upstream, local)) == upstream | overlay("../base")
 
 
-def test_values_of_a_chart_and_its_folder_are_followed() -> None:
+def test_chart_values_and_chart_folder_references_follow_moves() -> None:
     def chart(home: str, values: str) -> Files:
         text = (
             f"helmGlobals:\n  chartHome: {home}\nhelmCharts:\n- name: web\n  valuesFile: {values}\n"
@@ -126,7 +126,7 @@ def test_values_of_a_chart_and_its_folder_are_followed() -> None:
     assert texts(local, merge(original, upstream, local)) == expected
 
 
-def test_the_report_says_what_follows_and_why() -> None:
+def test_report_explains_rewritten_references() -> None:
     result = merge(package(), package(Names(app="config.yaml")), package(FETCHED, "generator"))
     told = [d for d in result.decisions if d.rule is Rule.FILE_MOVED and d.file.endswith("n.yaml")]
     assert [(d.kind, d.local, d.result) for d in told] == [
@@ -136,7 +136,7 @@ def test_the_report_says_what_follows_and_why() -> None:
     ]
 
 
-def test_a_protected_kustomization_stays_and_a_word_is_said() -> None:
+def test_protected_kustomization_is_kept_with_a_warning() -> None:
     local = package(FETCHED, "overlay")
     policy = Policy(protected=(Target("eu/kustomization.yaml"),))
     result = merge(package(), package(Names(dev="envs/dev")), local, policy)
@@ -144,7 +144,7 @@ def test_a_protected_kustomization_stays_and_a_word_is_said() -> None:
     assert [d.kind for d in result.decisions if d.file.startswith("eu/")] == [Kind.WITHHELD]
 
 
-def test_kpts_merges_leave_names_as_they_are() -> None:
+def test_kpt_compatible_merges_do_not_rewrite_references() -> None:
     local = package(FETCHED, "overlay")
     result = merge(package(), package(Names(dev="envs/dev")), local, Policy(kpt_compat=True))
     assert texts(local, result)["eu/kustomization.yaml"] == local["eu/kustomization.yaml"]
@@ -169,7 +169,7 @@ GENERATOR = "configMapGenerator:\n- name: own\n  files: [app.yaml]\n"
         ),
     ],
 )
-def test_what_fits_no_more_is_named(there: Files, note: str) -> None:
+def test_reference_that_becomes_dangling_is_reported(there: Files, note: str) -> None:
     data = f"{resource('a')}---\n{resource('b')}" if len(there) > 1 else DATA
     original: Files = {"own/app.yaml": data, "own/web.yaml": resource("web")}
     local = original | {"own/kustomization.yaml": GENERATOR}
@@ -177,7 +177,7 @@ def test_what_fits_no_more_is_named(there: Files, note: str) -> None:
     assert [d.note for d in result.decisions if d.file == "own/kustomization.yaml"] == [note]
 
 
-def test_names_that_never_were_there_are_no_matter_of_the_merge() -> None:
+def test_external_references_are_left_alone() -> None:
     own = "resources:\n- https://example.org/app//base?ref=v1\n- secret.yaml\n"
     local = package() | {"own/kustomization.yaml": own}
     result = merge(package(), package(Names(base="common")), local)
@@ -185,7 +185,7 @@ def test_names_that_never_were_there_are_no_matter_of_the_merge() -> None:
     assert not [d for d in result.decisions if d.file == "own/kustomization.yaml"]
 
 
-def test_files_added_to_a_list_stay_beside_one_that_upstream_renamed() -> None:
+def test_local_entries_survive_an_upstream_rename_in_the_same_list() -> None:
     def generator(*files: str) -> Files:
         lines = "".join(f"  - {file}\n" for file in files)
         return {"kustomization.yaml": f"configMapGenerator:\n- name: a\n  files:\n{lines}"}

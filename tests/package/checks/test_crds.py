@@ -56,7 +56,7 @@ def after(new, spec):
 
 
 @pytest.mark.parametrize(("new", "spec", "words"), SCHEMA_CASES, ids=range(len(SCHEMA_CASES)))
-def test_narrowed_schema(new, spec, words):
+def test_narrowed_schema_reports_violations(new, spec, words):
     found = after(new, spec)
     assert [w.startswith("schema-violation") and words in w for w in found] == [True] * bool(words)
 
@@ -69,7 +69,7 @@ def test_values_are_read_as_kubernetes_reads_them():
     assert after(crd("{tls: {type: boolean, enum: [true]}}"), "{<<: {tls: yes}}") == []
 
 
-def test_version_that_is_no_longer_served():
+def test_version_that_is_no_longer_served_is_reported():
     assert "does not serve example.com/v1" in after(crd(SIZE, version="v2"), "{}")[-1]
 
 
@@ -96,7 +96,7 @@ def padded(size):
 @pytest.mark.parametrize(
     ("old", "new", "count"), [(1, 261_000, 0), (261_000, 262_000, 1), (262_000, 400_000, 0)]
 )
-def test_crd_that_outgrows_client_side_apply(old, new, count):
+def test_crd_too_large_for_client_side_apply_is_reported(old, new, count):
     assert [w.split()[0] for w in warned(padded(old), padded(new))] == [
         "too-large-to-apply"
     ] * count

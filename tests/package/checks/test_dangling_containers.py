@@ -64,14 +64,14 @@ def reported(
 
 
 @pytest.mark.parametrize("name", OURS)
-def test_local_reference_to_a_renamed_container(name: str) -> None:
+def test_local_reference_to_a_renamed_container_is_reported(name: str) -> None:
     ours = OURS[name]
     (note,) = reported(web(), web("shop"), web() | ours)
     assert note == f"{next(iter(ours))}: Deployment web no longer has container app"
     assert not reported(web(), web("shop"), web() | ours, Policy(kpt_compat=True))
 
 
-def test_container_named_after_its_workload() -> None:
+def test_renamed_container_named_after_its_workload_is_reported() -> None:
     ours: Files = {"ours.yaml": SCALER.replace("container: app", "container: web")}
     assert len(reported(web("web"), web("shop"), web("web") | ours)) == 1
 

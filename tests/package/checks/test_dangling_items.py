@@ -51,7 +51,7 @@ def reported(original: str, upstream: str, local: str, policy: Policy | None = N
 
 
 @pytest.mark.parametrize("name", USES)
-def test_reference_to_a_renamed_item(name: str) -> None:
+def test_reference_to_a_renamed_item_is_reported(name: str) -> None:
     text, ours, kind, where = USES[name]
     renamed = text.replace("build", "compile")
     for upstream, local in ((renamed, text + ours), (text + ours, renamed)):

@@ -81,7 +81,7 @@ OURS = {
 
 
 @pytest.mark.parametrize("name", OURS)
-def test_local_reference_to_a_removed_port(name: str) -> None:
+def test_local_reference_to_a_removed_port_is_reported(name: str) -> None:
     ours, upstream, target, port = OURS[name]
     result = merge(web(), upstream, web() | {"ours.yaml": ours})
     notes = [(d.file, d.note) for d in result.decisions if d.note]
@@ -109,7 +109,7 @@ def test_silent_if_upstream_has_the_same_problem(port: str) -> None:
         assert not any(d.note for d in merge(original, upstream, original).decisions)
 
 
-def test_a_service_that_is_gone() -> None:
+def test_reference_to_a_removed_service_is_reported() -> None:
     ours = of("Ingress", "networking.k8s.io/v1", INGRESS)
     upstream = {"web.yaml": web()["web.yaml"], "service.yaml": service("shop", "http")}
     result = merge(web(), upstream, web() | {"ours.yaml": ours})

@@ -21,7 +21,7 @@ def package(image: str, tag: str = "", *, name: str = "quay.io/x/web") -> Files:
     ("ours", "is_lost"),
     [("mirror.corp/x/web:v1", True), ("quay.io/x/web:v1", False), ("quay.io/x/job:v1", False)],
 )
-def test_upstream_tag_for_a_mirrored_image(tag: str, ours: str, is_lost: bool) -> None:
+def test_upstream_tag_for_a_mirrored_image_is_reported(tag: str, ours: str, is_lost: bool) -> None:
     original, upstream = (package("quay.io/x/web:v1", version) for version in (tag, "v2"))
     local = package(ours, tag)
     result = merge(original, upstream, local)
@@ -33,14 +33,14 @@ def test_upstream_tag_for_a_mirrored_image(tag: str, ours: str, is_lost: bool) -
     assert not any(d.note for d in result.decisions)
 
 
-def test_a_tag_that_moves_into_a_kustomization() -> None:
+def test_tag_moved_into_a_kustomization_collides_with_a_mirror() -> None:
     """The image would have none here, as its name is another one."""
     local = package("mirror.corp/x/web:v1")
     result = merge(package("quay.io/x/web:v1"), package("quay.io/x/web", "v2"), local)
     assert [(d.file, d.local) for d in collisions(result)] == [("web.yaml", "mirror.corp/x/web:v1")]
 
 
-def test_an_override_that_was_renamed_with_all_images_here() -> None:
+def test_override_renamed_locally_with_all_its_images_is_not_reported() -> None:
     original, upstream = (package("quay.io/x/web", tag) for tag in ("v1", "v2"))
     ours = "mirror.corp/x/web"
     local = package(ours, "v1", name=ours)
@@ -49,7 +49,7 @@ def test_an_override_that_was_renamed_with_all_images_here() -> None:
     assert not any(d.note for d in result.decisions)
 
 
-def test_the_note_names_the_image_that_is_meant() -> None:
+def test_note_names_the_intended_image() -> None:
     def files(registry: str, tag: str) -> Files:
         pods = "spec:\n  containers:\n    - name: web\n      image: {}/{}/web\n"
         image = "  - name: quay.io/{}/web\n    newTag: {}\n"
@@ -98,7 +98,7 @@ OWN: dict[str, tuple[Files, Files, Files, bool]] = {
 
 
 @pytest.mark.parametrize("name", OWN)
-def test_an_own_tag_for_an_image_that_upstream_renames(name: str) -> None:
+def test_local_tag_for_an_image_that_upstream_renames_is_reported(name: str) -> None:
     original, upstream, local, is_lost = OWN[name]
     notes = [(d.file, d.note) for d in merge(original, upstream, local).decisions if d.note]
     lost = ("kustomization.yaml", f"has no effect: the image is now {NEW}")

@@ -17,12 +17,12 @@ def listing(*names):
 
 
 @pytest.mark.parametrize("path", ["new.yaml", "rbac/new.yaml"])
-def test_new_file_that_the_local_kustomization_lacks(path):
+def test_new_file_missing_from_the_local_kustomization_is_reported(path):
     (warning,) = warned(FILES, FILES | {path: NEW["new.yaml"]}, FILES | listing(*FILES))
     assert warning.startswith("unlisted-file no local kustomization lists")
 
 
-def test_new_file_in_a_folder_that_is_not_built():
+def test_new_file_in_an_unbuilt_folder_is_not_reported():
     original = FILES | {"examples/a.yaml": of("Pod")}
     upstream = original | {"examples/b.yaml": of("Secret")}
     assert warned(original, upstream, original | listing(*FILES)) == []
@@ -53,14 +53,14 @@ def replacing(target):
         (replacing("{fieldPaths: ['spec.containers.[name=app].image']}"), "e: app", "e: main"),
     ],
 )
-def test_function_that_no_longer_matches(local, old, new):
+def test_function_that_no_longer_matches_is_reported(local, old, new):
     original = FILES | {"Kptfile": kptfile("a")}
     (warning,) = warned(original, original | {"web.yaml": WEB.replace(old, new)}, FILES | local)
     assert warning.startswith("stale-override")
     assert warned(original, original | {"web.yaml": WEB + "status: {}\n"}, FILES | local) == []
 
 
-def test_deprecated_service_account_field():
+def test_deprecated_service_account_field_counts_as_a_reference():
     own = {"own.yaml": pod("serviceAccount: web")}
     (warning,) = warned(FILES | NEW, FILES, FILES | NEW | own)
     assert "references ServiceAccount `web`" in warning
@@ -76,7 +76,7 @@ def test_deprecated_service_account_field():
         "url: http://db.shop.svc:80",
     ],
 )
-def test_old_namespace_inside_a_new_value(addition):
+def test_old_namespace_inside_a_new_value_is_reported(addition):
     original = of("Pod", body="  namespace: shop\nspec:\n  a: b")
     found = warned(original, f"{original}  {addition}\n", original.replace("shop", "mine"))
     assert [w for w in found if w.startswith("stale-namespace")] == [

@@ -31,7 +31,7 @@ NEW = {
 
 
 @pytest.mark.parametrize("name", NEW)
-def test_a_new_image(name: str) -> None:
+def test_new_image_that_bypasses_the_mirror_is_reported(name: str) -> None:
     image, local, reported = NEW[name]
     result = merge(pod("quay.io/web:v1"), pod("quay.io/web:v2") | pod(image, "job"), local)
     notes = [(d.file, d.note) for d in result.decisions if " is new" in d.note]
@@ -189,7 +189,7 @@ KNOWN: dict[str, tuple[Files, Files, Files, str]] = {
 
 
 @pytest.mark.parametrize("name", KNOWN)
-def test_an_image_that_was_replaced(name: str) -> None:
+def test_replaced_image_that_bypasses_the_mirror_is_reported(name: str) -> None:
     original, upstream, local, reported = KNOWN[name]
     notes = {d.note for d in merge(original, upstream, local).decisions if d.note}
     assert {n for n in notes if " is new;" in n or "package used" in n} == (
@@ -216,7 +216,7 @@ def values(registry: str, **images: str) -> Files:
         ('""', ""),
     ],
 )
-def test_a_new_image_in_the_values_of_a_chart(host: str, reported: str) -> None:
+def test_new_image_in_helm_values_is_reported(host: str, reported: str) -> None:
     upstream = values("docker.io", web="", job=host)
     result = merge(values("docker.io", web=""), upstream, values("mirror.corp", web=""))
     notes = [decision.note for decision in result.decisions if " is new" in decision.note]

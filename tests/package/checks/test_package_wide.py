@@ -14,7 +14,7 @@ def built(fields="", listed="a.yaml"):
 
 
 @pytest.mark.parametrize("style", [{"indent": 4}, {"indent": "\t"}, {"separators": ",:"}])
-def test_json_manifests(style):
+def test_json_manifests_are_checked(style):
     def as_json(text):
         return {"a.json": json.dumps(yaml.safe_load(text), **style)}
 
@@ -37,11 +37,11 @@ def test_json_manifests(style):
         ("x: '{a: 1, a: 2}'", 0),
     ],
 )
-def test_duplicate_keys_in_any_style(text, count):
+def test_duplicate_keys_are_reported_in_any_style(text, count):
     assert ["duplicate key `a`" in w for w in warned({}, f"{text}\n")] == [True] * count
 
 
-def test_additions_to_a_vacated_namespace():
+def test_additions_to_a_vacated_namespace_are_reported():
     def package(*namespaces):
         files = {
             f"{i}.yaml": of("Service", f"s{i}", f"  namespace: {n}")
@@ -71,13 +71,13 @@ def test_additions_to_a_vacated_namespace():
         ("commonLabels: {v: a, app: old}", 0),
     ],
 )
-def test_kustomize_labels_in_selectors(labels, count):
+def test_kustomize_labels_that_change_a_selector_are_reported(labels, count):
     base = {f"base/{path}": text for path, text in ({"a.yaml": SELECTOR} | built()).items()}
     found = warned(base | built("commonLabels: {v: a}", "base"), base | built(labels, "base"))
     assert ["selector of Deployment `web`" in w for w in found] == [True] * count
 
 
-def test_a_namespace_that_is_no_longer_built():
+def test_namespace_that_is_no_longer_built_is_reported():
     files = {"a.yaml": of("Namespace")}
     assert "no longer built" in warned(files | built(), files | built(listed=""))[0]
     assert not warned(files | built(), files | {"b.yaml": of("Namespace")} | built(listed="b.yaml"))
@@ -90,21 +90,21 @@ def test_a_namespace_that_is_no_longer_built():
         ("patches: [{target: {name: web}, patch: '[{op: remove, path: /spec/paused}]'}]", SELECTOR),
     ],
 )
-def test_overrides_that_break_the_build(override, upstream):
+def test_overrides_that_break_the_build_are_reported(override, upstream):
     text = SELECTOR + "  paused: true\n"
     local = {"a.yaml": text} | built(override)
     assert [w.split()[0] for w in warned(text, upstream, local)] == ["stale-override"]
     assert not warned(text, text.replace("true", "false"), local)
 
 
-def test_a_helm_value_that_only_a_template_declared():
+def test_removed_helm_value_used_only_by_a_template_is_reported():
     old, new = (
         {"values.yaml": "a: 1\n", "templates/a.tpl": f"{{{{ .Values.{k} }}}}\n"} for k in "bc"
     )
     assert "b: has no effect" in warned(old, new, old | {"values.yaml": "a: 1\nb: 2\n"})[0]
 
 
-def test_a_variable_in_a_mount():
+def test_removed_variable_used_in_a_mount_is_reported():
     env, mount = "env: [{name: A}]", "volumeMounts: [{mountPath: /a, subPathExpr: $(A)}]"
     sides = (pod(f"containers: [{{name: a, {x}}}]") for x in (env, "tty: false", f"{env}, {mount}"))
     assert any("uses $(A)" in w for w in warned(*sides))

@@ -63,7 +63,9 @@ def reported(*sides: list[tuple[str, str]]) -> list[str]:
         ([("get", "pods"), ("get", "maps")], [("get", "pods, maps")], [("'*'", "'*'")], []),
     ],
 )
-def test_rules_that_upstream_regrouped(original, upstream, local, notes) -> None:
+def test_regrouped_rbac_rules_warn_about_unintended_grants(
+    original, upstream, local, notes
+) -> None:
     assert reported(original, upstream, local) == notes
 
 
@@ -98,7 +100,7 @@ WIDE, NARROW = (f"{{ipBlock: {{cidr: {cidr}}}}}" for cidr in ("0.0.0.0/0", "10.0
         ((network(WIDE, 80), network(WIDE, 80, 90), network(NARROW, 80)), []),
     ],
 )
-def test_local_subject_with_upstream_grant(sides: tuple[str, str, str], notes) -> None:
+def test_upstream_grant_to_a_local_subject_is_reported(sides: tuple[str, str, str], notes) -> None:
     files = [{"a.yaml": text} for text in sides]
     assert [d.note for d in merge(*files).decisions if d.check == "permissions"] == notes
 

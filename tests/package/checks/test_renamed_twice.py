@@ -24,7 +24,7 @@ UPSTREAM = OTHERS | {"shop.yaml": deployment("shop", tag=2)}
 LOCAL = OTHERS | {"store.yaml": deployment("store", replicas=5)}
 
 
-def test_a_deployment_that_both_sides_renamed() -> None:
+def test_deployment_renamed_by_both_sides_is_reported() -> None:
     result = merge(ORIGINAL, UPSTREAM, LOCAL)
     assert [change.path for change in result.changes] == ["shop.yaml"]
     assert [(d.file, d.note) for d in result.decisions if d.note] == [

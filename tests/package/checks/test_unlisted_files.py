@@ -31,7 +31,9 @@ OWN: Files = {
     ("changes", "reported"),
     [({}, []), (EDITED, ["base/one.yaml"]), (OWN, ["base/kustomization.yaml"])],
 )
-def test_a_folder_that_upstream_deleted(changes: Files, reported: list[str]) -> None:
+def test_local_files_in_a_folder_that_upstream_deleted_are_reported(
+    changes: Files, reported: list[str]
+) -> None:
     result = merge(FILES, LATER, FILES | changes)
     assert [d.file for d in result.decisions if "lists this file" in d.note] == reported
 

@@ -8,14 +8,14 @@ ORIGINAL = resource("m", "data:\n  a: {{ name }}\n  b: '1'\n  c: '1'\n  d: '1'\n
 UPSTREAM = ORIGINAL.replace("{{ name }}", "{{ title }}").replace("b: '1'", "b: '2'")
 
 
-def test_a_merge_by_lines_will_do() -> None:
+def test_unwritable_edit_falls_back_to_a_line_merge() -> None:
     local = {"m.yaml": ORIGINAL.replace("d: '1'", "d: '3'")}
     result = merge({"m.yaml": ORIGINAL}, {"m.yaml": UPSTREAM}, local)
     assert texts(local, result) == {"m.yaml": UPSTREAM.replace("d: '1'", "d: '3'")}
     assert {decision.kind for decision in result.decisions} == {Kind.APPLIED, Kind.KEPT}
 
 
-def test_else_only_that_value_stays() -> None:
+def test_unwritable_edit_does_not_block_other_edits() -> None:
     local = {"m.yaml": ORIGINAL.replace("{{ name }}", "{{ ours }}")}
     result = merge({"m.yaml": ORIGINAL}, {"m.yaml": UPSTREAM}, local)
     assert texts(local, result) == {"m.yaml": local["m.yaml"].replace("b: '1'", "b: '2'")}
@@ -25,7 +25,7 @@ def test_else_only_that_value_stays() -> None:
     assert winner_of(left) == "local"
 
 
-def test_a_value_of_a_secret_that_stays_is_still_one() -> None:
+def test_unwritable_secret_value_stays_masked() -> None:
     sides = [
         {"m.yaml": text.replace("kind: ConfigMap", "kind: Secret")}
         for text in (ORIGINAL, UPSTREAM, ORIGINAL.replace("{{ name }}", "{{ ours }}"))

@@ -25,7 +25,7 @@ def encrypted(value: str, form: str = "db.yaml") -> dict[str, str]:
 
 
 @pytest.mark.parametrize("form", ["db.yaml", "values.yaml", "values.json", "db.env", "db.ini"])
-def test_a_file_of_sops_is_one_value(form: str) -> None:
+def test_sops_file_is_atomic(form: str) -> None:
     original, upstream, local = (encrypted(value, form) for value in "oul")
     upstream[form] = upstream[form].replace("data:bu", "data:bo")  # one value is as it was
     result = merge(original, upstream, local)
@@ -36,7 +36,7 @@ def test_a_file_of_sops_is_one_value(form: str) -> None:
     assert texts(local, merge(original, upstream, local, policy)) == upstream
 
 
-def test_documents_encrypted_together_are_one_value() -> None:
+def test_documents_encrypted_together_are_atomic() -> None:
     original, upstream, local = (encrypted(value)["db.yaml"] for value in "oul")
     new = upstream.replace("name: db", "name: new")
     sides = [{"db.yaml": text} for text in (original, f"{upstream}---\n{new}", local)]
@@ -45,7 +45,7 @@ def test_documents_encrypted_together_are_one_value() -> None:
     assert [d.file for d in result.decisions] == [d.file for d in collisions(result)] == ["db.yaml"]
 
 
-def test_no_part_of_it_arrives_beside_a_protected_one() -> None:
+def test_protected_encrypted_file_gets_no_partial_update() -> None:
     original, upstream = encrypted("o"), encrypted("u")
     policy = Policy(protected=(Target("ConfigMap/db", parse_pattern("data.a")),))
     result = merge(original, upstream, original, policy)
@@ -53,7 +53,7 @@ def test_no_part_of_it_arrives_beside_a_protected_one() -> None:
     assert [d.rule for d in result.decisions] == [Rule.PROTECTED]
 
 
-def test_what_was_decrypted_here_stays_so() -> None:
+def test_locally_decrypted_file_stays_decrypted() -> None:
     local = {"db.yaml": resource("db", "data:\n  a: mine\n  b: yours\n")}
     result = merge(encrypted("o"), encrypted("u"), local)
     assert texts(local, result) == local

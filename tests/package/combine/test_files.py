@@ -51,7 +51,7 @@ CLASH = LINES.replace("b", "mine")
         ),
     ],
 )
-def test_text_file(
+def test_text_file_merges_three_way(
     original: str | None, upstream: str | None, local: str | None, expected: str | None, rules: set
 ) -> None:
     sides = [{} if text is None else {"t.txt": text} for text in (original, upstream, local)]
@@ -75,7 +75,7 @@ def test_text_file(
         (Policy(protected=(Target("t.txt"),)), CLASH),
     ],
 )
-def test_colliding_lines(policy: Policy, expected: str) -> None:
+def test_colliding_lines_keep_the_local_text_by_default(policy: Policy, expected: str) -> None:
     files: Files = {"t.txt": CLASH}
     result = merge({"t.txt": LINES}, {"t.txt": UP}, files, policy)
     assert texts(files, result)["t.txt"] == expected
@@ -125,14 +125,14 @@ def test_lfs_pointers_stay_pointers() -> None:
     assert "LFS" in arrived.decisions[0].note
 
 
-def test_modes_and_contents_merge_apart() -> None:
+def test_modes_and_contents_merge_independently() -> None:
     local: Files = {"run.sh": MINE}
     result = merge({"run.sh": LINES}, {"run.sh": executable(UP)}, local)
     assert after(local, result)["run.sh"] == FileState.whole(FileKind.EXEC, BOTH.encode())
     assert Subject.MODE in {d.subject for d in result.decisions}
 
 
-def test_mode_of_a_resource_file() -> None:
+def test_mode_of_a_resource_file_is_merged() -> None:
     before = resource("web", "data:\n  A: a\n  B: b\n")
     local: Files = {"web.yaml": before.replace("A: a", "A: mine")}
     upstream: Files = {"web.yaml": executable(before.replace("B: b", "B: new"))}
@@ -153,7 +153,9 @@ def test_mode_of_a_resource_file() -> None:
         (link("a"), b"text\n", link("c"), link("c"), True),
     ],
 )
-def test_links(original: object, upstream: object, local: object, expected: object, collides: bool):  # type: ignore[no-untyped-def]
+def test_symlinks_merge_by_target(
+    original: object, upstream: object, local: object, expected: object, collides: bool
+):  # type: ignore[no-untyped-def]
     files: Files = {"l.yaml": local}  # type: ignore[dict-item]
     result = merge({"l.yaml": original}, {"l.yaml": upstream}, files)  # type: ignore[dict-item]
     assert after(files, result) == after({"l.yaml": expected}, merge({}, {}, {}))  # type: ignore[dict-item]
@@ -164,14 +166,16 @@ def test_links(original: object, upstream: object, local: object, expected: obje
     ("path", "target", "is_outside"),
     [("l", "../x", True), ("l", "/etc", True), ("d/l", "../x", False), ("d/l", "../../x", True)],
 )
-def test_links_out_of_the_package_are_said(path: str, target: str, is_outside: bool) -> None:
+def test_symlinks_that_leave_the_package_are_reported(
+    path: str, target: str, is_outside: bool
+) -> None:
     result = merge({}, {path: link(target)}, {})
     assert after({}, result)[path] == link(target)
     notes = [d for d in result.decisions if d.kind is Kind.KEPT]
     assert bool(notes) is is_outside
 
 
-def test_submodules_are_said_and_left_out() -> None:
+def test_submodules_are_reported_and_skipped() -> None:
     upstream: Files = {"vendor": FileState.whole(FileKind.SUBMODULE, b""), "t.txt": "x\n"}
     result = merge({}, upstream, {})
     assert set(after({}, result)) == {"t.txt"}
@@ -184,7 +188,7 @@ def test_unsafe_names_stop_the_merge() -> None:
 
 
 @pytest.mark.parametrize("path", ["values.yaml", "data.json"])
-def test_data_without_identity_merges_by_fields(path: str) -> None:
+def test_non_krm_yaml_merges_by_field(path: str) -> None:
     def data(a: int, b: int) -> str:
         return f'{{"a": {a}, "b": {b}}}\n' if path.endswith("json") else f"a: {a}\nb: {b}\n"
 
@@ -229,7 +233,7 @@ def test_repeated_keys_are_named_with_their_line() -> None:
 LONG = "".join(f"line {i}\n" for i in range(20))
 
 
-def test_file_moved_by_upstream_takes_local_edits_along() -> None:
+def test_local_edits_follow_a_file_that_upstream_moved() -> None:
     local: Files = {"old.txt": LONG.replace("line 3\n", "mine\n")}
     result = merge({"old.txt": LONG}, {"docs/new.txt": LONG.replace("line 9", "new")}, local)
     expected = LONG.replace("line 3\n", "mine\n").replace("line 9", "new")
@@ -238,7 +242,7 @@ def test_file_moved_by_upstream_takes_local_edits_along() -> None:
     assert moved.new_path == "docs/new.txt"
 
 
-def test_file_moved_here_gets_upstreams_edits() -> None:
+def test_locally_moved_file_gets_upstream_edits() -> None:
     local: Files = {"mine.txt": LONG}
     result = merge({"old.txt": LONG}, {"old.txt": LONG.replace("line 9", "new")}, local)
     assert texts(local, result) == {"mine.txt": LONG.replace("line 9", "new")}
@@ -251,7 +255,7 @@ def chart_values(name: str, replicas: int = 1, *, ingress: bool = False) -> str:
 
 
 @pytest.mark.parametrize("is_here", [True, False])
-def test_yaml_files_that_are_alike_are_told_by_their_names_in_another_folder(
+def test_similar_moved_yaml_files_are_matched_by_name(
     is_here: bool,
 ) -> None:
     names = "api", "web"
@@ -266,7 +270,7 @@ def test_yaml_files_that_are_alike_are_told_by_their_names_in_another_folder(
     assert not collisions(result)
 
 
-def test_a_name_that_other_files_have_tells_none() -> None:
+def test_file_name_shared_with_other_files_does_not_identify_a_move() -> None:
     kept: Files = {"b/values.yaml": chart_values("b")}
     local: Files = kept | {"a/values.yaml": chart_values("a", 3)}
     new: Files = {"more/c/values.yaml": chart_values("c", ingress=True)}
@@ -276,7 +280,7 @@ def test_a_name_that_other_files_have_tells_none() -> None:
 
 
 @pytest.mark.parametrize("theirs", ["mine.txt", "theirs.txt"])
-def test_file_moved_on_both_sides_is_still_one(theirs: str) -> None:
+def test_file_moved_by_both_sides_is_not_duplicated(theirs: str) -> None:
     local: Files = {"mine.txt": LONG.replace("line 3\n", "mine\n")}
     result = merge({"old.txt": LONG}, {theirs: LONG.replace("line 9", "new")}, local)
     expected = LONG.replace("line 3\n", "mine\n").replace("line 9", "new")
@@ -284,7 +288,7 @@ def test_file_moved_on_both_sides_is_still_one(theirs: str) -> None:
     assert [d.rule for d in collisions(result)] == [Rule.FILE_MOVED] * (theirs != "mine.txt")
 
 
-def test_file_that_may_have_gone_to_two_places_is_left_alone() -> None:
+def test_ambiguous_file_move_is_not_followed() -> None:
     local: Files = {"old.txt": LONG + "mine\n"}
     result = merge({"old.txt": LONG}, {"a.txt": LONG, "b.txt": LONG}, local)
     assert texts(local, result) == {"old.txt": LONG + "mine\n", "a.txt": LONG, "b.txt": LONG}
@@ -313,7 +317,7 @@ def test_file_that_may_have_gone_to_two_places_is_left_alone() -> None:
         ),
     ],
 )
-def test_file_and_directory_of_one_name(
+def test_file_and_directory_with_one_name_are_never_both_written(
     original: Files, upstream: Files, local: Files, expected: set[str]
 ) -> None:
     result = merge(original, upstream, local)
@@ -385,7 +389,7 @@ def test_a_resource_without_name_follows_its_folder(edit: str, is_alone: bool) -
     assert [d.new_path for d in result.decisions if d.rule is Rule.MOVED] == [new]
 
 
-def test_added_files_stay_where_a_policy_holds_them() -> None:
+def test_policy_keeps_added_files_in_their_folder() -> None:
     local = TWO | {"old/mine.txt": "mine\n"}
     policy = Policy(protected=(Target("old/mine.txt"),))
     result = merge(TWO, folder("new", "a", "b"), local, policy)
@@ -409,7 +413,7 @@ def joined(*names: str) -> str:
         pytest.param({"old/n.txt": "n\n"}, id="text"),
     ],
 )
-def test_what_upstream_adds_to_a_folder_arrives_where_that_is_here(new: Files) -> None:
+def test_upstream_additions_follow_a_locally_moved_folder(new: Files) -> None:
     original: Files = {"old/ab.yaml": joined("a", "b"), "old/c.yaml": joined("c")}
     local = moved(original, "old/", "mine/")
     result = merge(original, original | new, local)
@@ -432,9 +436,7 @@ ROOT: Files = {"Kptfile": "kind: Kptfile\n", "README.md": "about it\n", ".gitign
         pytest.param(folder("base", "a") | moved(folder("x", "b"), "x/", ""), "", id="one-stays"),
     ],
 )
-def test_what_upstream_adds_to_the_root_arrives_where_all_of_that_went(
-    local: Files, place: str
-) -> None:
+def test_upstream_additions_follow_a_locally_moved_root(local: Files, place: str) -> None:
     original = moved(folder("base", "a", "b"), "base/", "") | ROOT
     new: Files = {"c.yaml": resource("c"), "in/d.yaml": resource("d"), "app.conf": "d\n"}
     result = merge(original, original | new | {".krmignore": "x\n"}, local | ROOT)
@@ -442,7 +444,7 @@ def test_what_upstream_adds_to_the_root_arrives_where_all_of_that_went(
     assert texts(local | ROOT, result) == local | ROOT | arrived
 
 
-def test_what_files_in_the_root_name_goes_along_when_upstream_moves_them() -> None:
+def test_files_referenced_from_the_root_follow_an_upstream_move() -> None:
     def listing(*names: str) -> str:
         return "kind: Kustomization\nresources:\n" + "".join(f"- {name}\n" for name in names)
 
@@ -459,9 +461,7 @@ def test_what_files_in_the_root_name_goes_along_when_upstream_moves_them() -> No
 
 @pytest.mark.parametrize("kind", ["List", "RoleList", "Policy", "KubeletConfiguration"])
 @pytest.mark.parametrize("is_edited", [True, False])
-def test_a_resource_without_name_is_followed_to_the_folder_that_it_was_put_in_here(
-    kind: str, is_edited: bool
-) -> None:
+def test_unnamed_resource_is_followed_to_its_local_folder(kind: str, is_edited: bool) -> None:
     """Its file is in no folder that moved, and upstream has nothing in the new one."""
 
     def version(tag: str, own: str) -> str:
@@ -476,14 +476,14 @@ def test_a_resource_without_name_is_followed_to_the_folder_that_it_was_put_in_he
     assert texts(local, result) == beside | {"sorted/all.yaml": version("v2", own)}
 
 
-def test_a_folder_stays_where_each_side_has_another_name_for_it() -> None:
+def test_folder_renamed_differently_by_both_sides_keeps_the_local_name() -> None:
     local, upstream = folder("mine", "a", "b"), folder("new", "a", "b")
     result = merge(TWO, upstream, local)
     assert texts(local, result) == local
     assert [d.rule for d in collisions(result)] == [Rule.MOVED, Rule.MOVED]
 
 
-def test_a_folder_that_was_renamed_here_takes_no_file_of_anothers_name() -> None:
+def test_additions_to_a_renamed_folder_do_not_overwrite_other_files() -> None:
     local = folder("mine", "a", "b")
     upstream = TWO | {"old/c.txt": "old\n", "mine/c.txt": "mine\n"}
     assert texts(local, merge(TWO, upstream, local)) == local | {
@@ -492,7 +492,7 @@ def test_a_folder_that_was_renamed_here_takes_no_file_of_anothers_name() -> None
     }
 
 
-def test_a_folder_of_which_a_part_was_moved_here_is_still_that_folder() -> None:
+def test_partly_moved_folder_keeps_its_identity() -> None:
     local = folder("mine", "a", "b") | folder("old", "own")
     upstream = TWO | folder("old", "c")
     assert texts(local, merge(TWO, upstream, local)) == local | folder("old", "c")
@@ -524,7 +524,7 @@ GUARDED = "{{- if .x }}\n---\nkind: A\nmetadata:\n  name: web\n{{- end }}\n"
     ],
 )
 @pytest.mark.parametrize("is_swapped", [False, True])
-def test_a_template_is_one_text_whatever_its_documents_look_like(
+def test_template_merges_as_one_text(
     original: str, change: tuple[str, str], edit: tuple[str, str], is_swapped: bool
 ) -> None:
     sides = [{"a.yaml": original.replace(*step)} for step in (change, edit)]

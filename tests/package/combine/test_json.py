@@ -37,7 +37,7 @@ def merged(original: str, upstream: str, local: str, name: str = "pod.json") -> 
 
 @pytest.mark.parametrize("name", ["pod.json", "pod.yaml"])
 @pytest.mark.parametrize("indent", [2, 3])
-def test_an_item_on_several_lines(name: str, indent: int) -> None:
+def test_multiline_json_item_uses_the_local_indentation(name: str, indent: int) -> None:
     upstream = POD.replace("      }\n", NEW)
     wide = upstream.replace("  ", " " * indent)
     local, wanted = (
@@ -47,7 +47,7 @@ def test_an_item_on_several_lines(name: str, indent: int) -> None:
     assert merged(POD, upstream, local, name) == wanted or indent == 3
 
 
-def test_from_block_style() -> None:
+def test_block_style_additions_become_json() -> None:
     upstream = (
         "kind: Pod\nspec:\n  args: [a, b]\n  containers:\n  - name: web\n    ports: [80]\n"
         "  - name: log\n    size: 1\n"
@@ -63,7 +63,7 @@ def test_from_block_style() -> None:
 
 
 @pytest.mark.parametrize("indent", [None, 1, 4])
-def test_inside_a_string(indent: int | None) -> None:
+def test_json_inside_a_string_stays_json(indent: int | None) -> None:
     def config(*names: str, size: int) -> str:
         data = json.dumps(
             {"items": [{"name": name} for name in names], "size": size}, indent=indent
@@ -74,7 +74,7 @@ def test_inside_a_string(indent: int | None) -> None:
     assert merged(original, upstream, local, "x.yaml") == config("a", "b", size=2)
 
 
-def test_inside_yaml() -> None:
+def test_json_inside_yaml_stays_json() -> None:
     original, local = 'spec: [{"a": "x"}]\n', 'spec: [{"z": "x"}, {"a": "x"}]\n'
     upstream = "spec:\n- a: x\n- b: w\n"
     assert merged(original, upstream, local, "x.yaml") == (
@@ -82,7 +82,7 @@ def test_inside_yaml() -> None:
     )
 
 
-def test_a_second_item_in_compact_json_has_no_blank_before_it() -> None:
+def test_compact_json_stays_compact() -> None:
     original = '{"a":[{"n":"x"}],"b":[1,2],"c":[]}\n'
     upstream = '{"a":[{"n":"x"},{"n":"y"}],"b":[1,2],"c":[1,2]}\n'
     local = original.replace("[1,2]", "[1,3]")
@@ -91,7 +91,7 @@ def test_a_second_item_in_compact_json_has_no_blank_before_it() -> None:
     )
 
 
-def test_a_comma_too_many_that_upstream_took_away() -> None:
+def test_upstream_fix_of_a_trailing_comma_is_applied() -> None:
     broken = POD.replace('["a"]', '["a",]').replace("]\n      }", "],\n      }")
     text = merged(broken, POD, broken.replace('"Pod"', '"Service"'))
     assert text == POD.replace('"Pod"', '"Service"')

@@ -198,7 +198,7 @@ CASES: dict[str, tuple[Files, Files, Files, Files]] = {
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_every_file_is_named_as_it_is_called_here(name: str) -> None:
+def test_kustomization_entries_use_the_local_file_names(name: str) -> None:
     original, upstream, local, expected = CASES[name]
     for side in (upstream, local, expected):
         side.update({path: text for path, text in original.items() if path == "b.yaml"})
@@ -206,7 +206,7 @@ def test_every_file_is_named_as_it_is_called_here(name: str) -> None:
 
 
 @pytest.mark.parametrize(("old", "new"), [("conf/", "config/"), ("", "base/")])
-def test_a_function_finds_its_configuration_in_a_folder_renamed_here(old: str, new: str) -> None:
+def test_function_config_path_follows_a_locally_renamed_folder(old: str, new: str) -> None:
     def functions(path: str) -> str:
         function = f"- image: example.org/set-labels:v1\n    configPath: {path}labels.yaml\n"
         return f"kind: Kptfile\npipeline:\n  mutators:\n  {function}"
@@ -218,7 +218,7 @@ def test_a_function_finds_its_configuration_in_a_folder_renamed_here(old: str, n
     assert texts(local, merge(original, upstream, local)) == expected
 
 
-def test_where_upstreams_name_wins_the_local_entry_goes_along() -> None:
+def test_kustomization_entry_follows_the_winning_upstream_name() -> None:
     from pkgupdate.merge.policy import OnConflict, Policy
 
     original, upstream, local, _ = CASES["both sides renamed values"]

@@ -32,7 +32,7 @@ REST = resource("rest")
         pytest.param(A, UP, MINE, BOTH, [Kind.APPLIED], id="merged"),
     ],
 )
-def test_existence(
+def test_resource_additions_and_deletions_merge_three_way(
     original: str | None, upstream: str | None, local: str | None, expected: str | None, kinds: list
 ) -> None:
     rest = resource("rest")
@@ -81,7 +81,7 @@ def fetched_by_kpt(text: str) -> str:
     )
 
 
-def test_marks_of_fetching_are_no_edit() -> None:
+def test_fetch_metadata_is_not_an_edit() -> None:
     assert (
         texts(
             {"a.yaml": fetched_by_kpt(A)}, merge({"a.yaml": A}, {}, {"a.yaml": fetched_by_kpt(A)})
@@ -119,7 +119,7 @@ def test_comments_go_with_a_deleted_resource_and_are_named() -> None:
     assert decision.note == "2 local comments are removed with it"
 
 
-def test_layout_is_no_edit() -> None:
+def test_formatting_is_not_an_edit() -> None:
     local: Files = {"a.yaml": A.replace("  A: a\n", '\n  A:   "a"\n')}
     assert texts(local, merge({"a.yaml": A}, {}, local)) == {}
 
@@ -147,14 +147,14 @@ def test_layout_is_no_edit() -> None:
         (Policy(scope=(Target("Deployment/*"),)), True, Kind.WITHHELD),
     ],
 )
-def test_policy_on_deletion(policy: Policy, kept: bool, kind: Kind) -> None:
+def test_policy_decides_a_delete_edit_collision(policy: Policy, kept: bool, kind: Kind) -> None:
     local: Files = {"a.yaml": MINE}
     result = merge({"a.yaml": A}, {}, local, policy)
     assert texts(local, result) == (local if kept else {})
     assert [d.kind for d in result.decisions] == [kind]
 
 
-def test_deleted_resource_comes_back_if_upstream_is_to_win() -> None:
+def test_deleted_resource_is_restored_if_upstream_wins() -> None:
     policy = Policy(on_conflict=OnConflict.UPSTREAM)
     result = merge({"a.yaml": A}, {"a.yaml": UP}, {}, policy)
     assert texts({}, result) == {"a.yaml": UP}
@@ -168,7 +168,7 @@ def test_protected_fields_stay_in_untouched_files() -> None:
     assert texts({"a.yaml": A}, result) == {"a.yaml": A.replace("C: c", "C: new")}
 
 
-def test_moved_by_upstream() -> None:
+def test_local_edits_follow_a_resource_that_upstream_moved() -> None:
     local: Files = {"x.yaml": MINE + "---\n" + resource("rest")}
     original: Files = {"x.yaml": A + "---\n" + resource("rest")}
     result = merge(original, {"x.yaml": resource("rest"), "a.yaml": UP}, local)
@@ -195,7 +195,7 @@ def test_moved_by_upstream() -> None:
         ),
     ],
 )
-def test_a_move_of_what_nobody_edited_is_one_decision(before: Files, after: Files) -> None:
+def test_move_of_an_unedited_resource_is_one_decision(before: Files, after: Files) -> None:
     result = merge(before, after, before)
     assert texts(before, result) == after
     [decision] = result.decisions
@@ -203,14 +203,16 @@ def test_a_move_of_what_nobody_edited_is_one_decision(before: Files, after: File
     assert decision.new_path in after
 
 
-def test_what_moves_takes_the_line_ends_of_its_new_file() -> None:
+def test_moved_resource_uses_the_line_endings_of_its_new_file() -> None:
     local: Files = {"a.yaml": A.replace("C: c", "C: mine")}
     result = merge({"a.yaml": A}, {"b.yaml": UP.replace("\n", "\r\n")}, local)
     expected = UP.replace("C: c", "C: mine").replace("\n", "\r\n")
     assert texts(local, result) == {"b.yaml": expected}
 
 
-def test_what_would_be_no_json_arrives_as_upstream_has_it(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_invalid_json_result_falls_back_to_the_upstream_file(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     """Whatever puts a comment there by mistake: the last look at the file sees it."""
     monkeypatch.setattr(
         layout, "_with_comments", lambda _, file, *__: file._replace(text=f"# no JSON\n{file.text}")
@@ -222,13 +224,13 @@ def test_what_would_be_no_json_arrives_as_upstream_has_it(monkeypatch: pytest.Mo
     assert texts({"a.yaml": A}, result) == {"a.json": there}
 
 
-def test_moved_here_gets_upstreams_edit() -> None:
+def test_locally_moved_resource_gets_the_upstream_edit() -> None:
     local: Files = {"mine/a.yaml": MINE}
     result = merge({"x.yaml": A}, {"x.yaml": UP}, local)
     assert texts(local, result) == {"mine/a.yaml": BOTH}
 
 
-def test_moved_here_within_the_directory_and_rewritten() -> None:
+def test_locally_moved_and_rewritten_resource_is_matched_in_its_directory() -> None:
     local: Files = {"mine.yaml": resource("a", "data:\n  A: mine\n")}
     original: Files = {"x.yaml": resource("a", "data:\n  A: a\n")}
     upstream: Files = {"x.yaml": resource("a", "data:\n  A: a\n  Z: z\n")}
@@ -236,7 +238,7 @@ def test_moved_here_within_the_directory_and_rewritten() -> None:
     assert texts(local, result) == {"mine.yaml": resource("a", "data:\n  A: mine\n  Z: z\n")}
 
 
-def test_moved_to_different_places() -> None:
+def test_resource_moved_by_both_sides_is_not_duplicated() -> None:
     local: Files = {"mine.yaml": MINE}
     result = merge({"x.yaml": A}, {"theirs.yaml": UP}, local)
     assert texts(local, result) == {"mine.yaml": BOTH}
@@ -244,7 +246,7 @@ def test_moved_to_different_places() -> None:
     assert decision.rule is Rule.MOVED and "theirs.yaml" in decision.note
 
 
-def test_variants_in_other_directories_are_not_taken_for_moves() -> None:
+def test_variants_in_other_directories_are_not_moves() -> None:
     original: Files = {"base/a.yaml": A}
     local: Files = {"base/a.yaml": MINE}
     patch = resource("a", "data:\n  Z: z\n")
@@ -253,14 +255,14 @@ def test_variants_in_other_directories_are_not_taken_for_moves() -> None:
 
 
 @pytest.mark.parametrize("comment", ["metadata: # kpt-merge: /a", "metadata:"])
-def test_renamed_here(comment: str) -> None:
+def test_locally_renamed_resource_gets_upstream_edits(comment: str) -> None:
     mine = f"{A}  E: mine\n".replace("name: a", "name: team-a").replace("metadata:", comment)
     result = merge({"x.yaml": A}, {"x.yaml": UP}, {"x.yaml": mine})
     assert texts({"x.yaml": mine}, result) == {"x.yaml": mine.replace("B: b", "B: new")}
 
 
 @pytest.mark.parametrize("comment", ["metadata: # kpt-merge: /{}", "metadata:"])
-def test_renamed_by_upstream(comment: str) -> None:
+def test_local_edits_follow_a_resource_that_upstream_renamed(comment: str) -> None:
     mine = MINE.replace("metadata:", comment.format("a"))
     renamed = f"{A}  E: e\n".replace("name: a", "name: new-a")
     result = merge({"x.yaml": A}, {"x.yaml": renamed}, {"x.yaml": mine})
@@ -286,7 +288,7 @@ def instance(name: str, project: str = "p1", size: str = "10") -> str:
         ),
     ],
 )
-def test_what_is_in_the_place_of_a_resource_is_another_one(new: str) -> None:
+def test_replacement_resource_does_not_inherit_edits(new: str) -> None:
     """No edit of one side may land on it, whichever side it is on."""
     edited = instance("orders-db", size="500")
     original: Files = {"x.yaml": instance("orders-db")}
@@ -301,7 +303,7 @@ def test_what_is_in_the_place_of_a_resource_is_another_one(new: str) -> None:
 
 
 @pytest.mark.parametrize(("image", "follows"), [("shop/web", True), ("shop/web-ui", False)])
-def test_a_new_name_is_followed_where_the_old_one_still_stands(
+def test_rename_is_followed_if_the_content_still_has_the_old_name(
     image: str, *, follows: bool
 ) -> None:
     def deployment(name: str, replicas: int) -> str:
@@ -315,7 +317,7 @@ def test_a_new_name_is_followed_where_the_old_one_still_stands(
     assert merged.count("kind: Deployment") == (1 if follows else 2)
 
 
-def test_what_cannot_be_parsed_is_renamed_by_nobody() -> None:
+def test_unparsable_resource_is_not_treated_as_renamed() -> None:
     """Its lines are compared, and some of them begin like texts."""
     broken = A + '  "E": [\n'
     local = {"x.yaml": broken.replace("D: d", "D: mine")}
@@ -341,7 +343,9 @@ def test_a_generated_config_map_gets_another_name_with_other_data() -> None:
         ("old.example.com/v1", "new.example.com/v1", 1),
     ],
 )
-def test_api_changes_keep_one_resource(before: str, after: str, count: int) -> None:
+def test_api_version_change_keeps_the_resource_identity(
+    before: str, after: str, count: int
+) -> None:
     local: Files = {"x.yaml": MINE.replace("v1", before, 1)}
     upstream: Files = {"x.yaml": UP.replace("v1", after, 1)}
     result = merge({"x.yaml": A.replace("v1", before, 1)}, upstream, local)
@@ -356,7 +360,7 @@ def test_same_kind_of_another_group_is_another_resource() -> None:
     assert "p: 2" in merged and "q: 2" in merged
 
 
-def test_copies_of_one_identity_are_paired_by_position() -> None:
+def test_duplicates_of_one_identity_match_by_position() -> None:
     def twice(a: str, b: str) -> Files:
         return {
             "x.yaml": resource("t", f"data:\n  A: {a}\n")
@@ -372,7 +376,7 @@ def test_copies_of_one_identity_are_paired_by_position() -> None:
     assert any("ConfigMap/t more than once" in said(d) for d in result.decisions)
 
 
-def test_same_copies_that_each_side_edits_one_of_stay_apart() -> None:
+def test_edits_to_different_identical_duplicates_stay_separate() -> None:
     def twice(*values: str) -> Files:
         return {"x.yaml": "---\n".join(resource("t", f"data:\n  {x}\n") for x in values)}
 
@@ -382,7 +386,7 @@ def test_same_copies_that_each_side_edits_one_of_stay_apart() -> None:
     assert texts(local, result) == twice("{A: 2, B: 1}", "{A: 1, B: 2}")
 
 
-def test_copies_whose_numbers_differ_lose_nothing() -> None:
+def test_different_numbers_of_duplicates_lose_nothing() -> None:
     one, two = resource("t", "data:\n  A: 1\n"), resource("t", "data:\n  B: 1\n")
     local: Files = {"x.yaml": one + "---\n" + two.replace("B: 1", "B: mine")}
     upstream: Files = {"x.yaml": one.replace("A: 1", "A: 2")}
@@ -422,7 +426,7 @@ def test_new_documents_follow_their_neighbour(
         pytest.param({"x": "a"}, {"y": "a #"}, {"z": "a"}, {"z": "a"}, id="no-file-for-a-comment"),
     ],
 )
-def test_files_without_resources(
+def test_files_without_resources_are_merged(
     original: dict[str, str],
     upstream: dict[str, str],
     local: dict[str, str],
@@ -435,7 +439,7 @@ def test_files_without_resources(
     assert texts(here, merge(files(original), files(upstream), here)) == files(expected)
 
 
-def test_added_by_both_in_one_directory() -> None:
+def test_resource_added_by_both_sides_in_one_directory_is_matched() -> None:
     local: Files = {"mine.yaml": resource("q", "data:\n  A: a\n  X: x\n")}
     upstream: Files = {"theirs.yaml": resource("q", "data:\n  A: a\n  Y: y\n")}
     merged = texts(local, merge({}, upstream, local))
@@ -450,7 +454,7 @@ def test_new_resources_get_a_merge_comment_if_asked() -> None:
     assert texts({}, result) == {"x.yaml": marked, "y.yaml": "plain: 1\n"}
 
 
-def test_line_ends_and_marks_stay_when_upstream_is_taken() -> None:
+def test_line_endings_and_byte_order_mark_survive_taking_upstream() -> None:
     def crlf(text: str) -> str:
         return "\ufeff" + text.replace("metadata:", "metadata: # kpt-merge: /a").replace(
             "\n", "\r\n"
@@ -460,7 +464,7 @@ def test_line_ends_and_marks_stay_when_upstream_is_taken() -> None:
     assert texts({"x.yaml": crlf(A)}, result) == {"x.yaml": crlf(UP)}
 
 
-def test_lists_of_custom_resources_merge_by_the_keys_of_their_definition() -> None:
+def test_custom_resource_lists_merge_by_the_keys_of_their_crd() -> None:
     crd = """apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -496,7 +500,7 @@ spec:
 @pytest.mark.parametrize(
     ("before", "after"), [("|+\n    x\n", "|+\n    x\n\n"), ("|\n    x", "|\n    x\n")]
 )
-def test_how_a_document_ends_may_be_part_of_a_text(before: str, after: str) -> None:
+def test_document_ending_may_belong_to_a_block_scalar(before: str, after: str) -> None:
     original, upstream = (
         resource("m", f"data:\n  b: '1'\n  a: {text}") for text in (before, after)
     )
@@ -512,9 +516,7 @@ def web(kind: str, replicas: int = 1) -> str:
 
 @pytest.mark.parametrize("who", ["upstream", "local"])
 @pytest.mark.parametrize("is_apart", [False, True])
-def test_a_resource_of_another_kind_in_the_place_of_a_changed_one_is_named(
-    who: str, is_apart: bool
-) -> None:
+def test_replacement_of_another_kind_is_named_in_the_collision(who: str, is_apart: bool) -> None:
     other = "kind: Service\napiVersion: v1\nmetadata:\n  name: web\nspec:\n  type: None\n"
     original, changed = {"a.yaml": web("Deployment")}, {"a.yaml": web("Deployment", 2)}
     replaced = {"b.yaml" if is_apart else "a.yaml": web("StatefulSet") + "---\n" + other}
@@ -526,7 +528,7 @@ def test_a_resource_of_another_kind_in_the_place_of_a_changed_one_is_named(
 
 
 @pytest.mark.parametrize("who", ["upstream", "local"])
-def test_what_was_there_before_in_another_file_took_no_place(who: str) -> None:
+def test_existing_resource_is_not_reported_as_a_replacement(who: str) -> None:
     original = {"a.yaml": web("Deployment"), "b.yaml": web("StatefulSet")}
     changed = {**original, "a.yaml": web("Deployment", 2)}
     moved = {"c.yaml": web("StatefulSet")}
@@ -536,7 +538,7 @@ def test_what_was_there_before_in_another_file_took_no_place(who: str) -> None:
     assert "replaced it" not in decision.note
 
 
-def test_what_has_no_name_has_no_successor_in_another_folder() -> None:
+def test_unnamed_resource_has_no_successor_in_another_folder() -> None:
     body = "resources:\n- a.yaml\n- b.yaml\n- c.yaml\n- d.yaml\n"
     text = f"apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n{body}"
     component = text.replace("Kustomization", "Component")
@@ -551,7 +553,7 @@ def test_what_has_no_name_has_no_successor_in_another_folder() -> None:
 
 
 @pytest.mark.parametrize(("folder", "is_named"), [("b", False), ("a/config", True)])
-def test_setters_of_another_package_took_no_place(folder: str, is_named: bool) -> None:
+def test_setters_of_another_package_are_not_a_replacement(folder: str, is_named: bool) -> None:
     kptfile = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: {}\n"
     packages = {f"{name}/Kptfile": kptfile.format(name) for name in "ab"}
     new = resource("setters", "data:\n  x: '5'\n  y: '6'\n  z: '7'\n")

@@ -38,7 +38,9 @@ def _tree(text: str) -> MemoryTree:
         ("", "  annotations:\n" + OWN, 1),
     ],
 )
-def test_marks_of_a_fetch_are_not_kept_changes(fetched: str, local: str, kept: int) -> None:
+def test_fetch_metadata_is_not_reported_as_a_kept_change(
+    fetched: str, local: str, kept: int
+) -> None:
     sides = Sides(
         _tree(RESOURCE.format(comment="", annotations=fetched, a=1)),
         _tree(RESOURCE.format(comment="", annotations=fetched, a=2)),
@@ -71,7 +73,7 @@ def test_marks_of_a_fetch_are_not_kept_changes(fetched: str, local: str, kept: i
         ),
     ],
 )
-def test_what_kpt_does_not_write_back_is_no_local_change(fetched: str) -> None:
+def test_formatting_dropped_by_kpt_is_not_a_local_change(fetched: str) -> None:
     marked = RESOURCE.format(
         comment=" # kpt-merge: /web", annotations="  annotations:\n" + MARK, a=1
     )
@@ -85,7 +87,7 @@ def test_what_kpt_does_not_write_back_is_no_local_change(fetched: str) -> None:
     assert texts(local, result) == {"web.yaml": marked.replace('a: "1"', 'a: "3"')}
 
 
-def test_a_comment_deleted_from_what_kpt_did_not_fetch_is_a_local_change() -> None:
+def test_deleted_comment_is_a_local_change_if_kpt_did_not_fetch() -> None:
     plain, marked = (
         RESOURCE.format(comment=c, annotations="", a=1) for c in ("", " # kpt-merge: /web")
     )
@@ -164,7 +166,7 @@ def _mark(name: str) -> str:
     ],
 )
 @pytest.mark.parametrize("is_ignored", [False, True])
-def test_kpts_marks_never_collide(
+def test_kpt_metadata_never_collides(
     original: dict, upstream: dict, local: dict, expected: dict, is_ignored: bool
 ) -> None:
     """Files that `.krmignore` names merge as text: there an unedited one is upstream's."""
@@ -186,7 +188,7 @@ def test_an_edit_of_the_blueprint_is_an_edit() -> None:
 
 
 @pytest.mark.parametrize("quote", ["", "'", '"'])
-def test_marks_follow_a_rename_by_upstream(quote: str) -> None:
+def test_kpt_metadata_follows_an_upstream_rename(quote: str) -> None:
     def marked(name: str, size: str) -> str:
         text = _bucket(name, f" # kpt-merge: /{name}", identifier=f"{quote}{_mark(name)}{quote}")
         return text.replace("size: 1", f"size: 1\n  class: {size}\n  at: eu\n  for: logs/b")
@@ -199,7 +201,7 @@ def test_marks_follow_a_rename_by_upstream(quote: str) -> None:
     assert texts(mine, result) == {"a.yaml": marked("b-c", "mine")}
 
 
-def test_merge_comments_are_as_kpt_writes_them() -> None:
+def test_merge_comments_match_the_format_of_kpt() -> None:
     job = "apiVersion: batch/v1\nkind: Job\nmetadata:{}\n  generateName: run-\n"
     new = {"a.yaml": job.format(""), "b.yaml": job.format("") + "  namespace: shop\n"}
     assert texts({}, merge({}, new, {}, merge_comments=True)) == {
@@ -217,7 +219,7 @@ def test_merge_comments_are_as_kpt_writes_them() -> None:
         pytest.param("name: b\n", "name: b # ours\n", {Kind.KEPT}, id="a-comment-in-them"),
     ],
 )
-def test_edits_beside_the_marks_are_edits(old: str, mine: str, kinds: set[Kind]) -> None:
+def test_edits_next_to_kpt_metadata_are_detected(old: str, mine: str, kinds: set[Kind]) -> None:
     marked = _bucket(comment=" # kpt-merge: /b", note="x", identifier=f"'{_mark('b')}'")
     upstream = _bucket(note="y").replace("size: 1", "size: 2\n  class: a")
     local = {"a.yaml": marked.replace(old, mine)}
@@ -228,7 +230,7 @@ def test_edits_beside_the_marks_are_edits(old: str, mine: str, kinds: set[Kind])
     assert {d.kind for d in result.decisions} - {Kind.APPLIED} == kinds
 
 
-def test_a_rename_is_told_also_where_nobody_edited_and_the_marks_that_follow_are_not() -> None:
+def test_rename_is_reported_without_its_metadata_changes() -> None:
     more = "  class: cold\n"
     mine = {"a.yaml": _bucket("old", " # kpt-merge: /old", identifier=_mark("old")) + more}
     before, after = ({"a.yaml": _bucket(name) + more} for name in ("old", "new-old"))
@@ -251,7 +253,7 @@ def test_a_rename_is_told_also_where_nobody_edited_and_the_marks_that_follow_are
         ),
     ],
 )
-def test_nulls_that_updates_by_kpt_drop_were_deleted_by_nobody(
+def test_nulls_dropped_by_kpt_are_not_deletions(
     original: str, upstream: str | None, local: str, expected: str | None
 ) -> None:
     head = RESOURCE.format(comment="", annotations="", a=1)

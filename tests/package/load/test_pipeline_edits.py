@@ -64,7 +64,7 @@ def test_a_rendered_label_is_not_an_edit() -> None:
 
 
 @pytest.mark.parametrize("others", [0, 1])
-def test_an_edit_of_a_few_keeps_what_upstream_deleted(others: int) -> None:
+def test_edit_of_a_few_resources_blocks_an_upstream_deletion(others: int) -> None:
     original = {f"{name}.yaml": resource(name) for name in NAMES}
     upstream = {path: text for path, text in original.items() if path != "gone.yaml"}
     edited = ("gone.yaml", *original)[: others + 1]
@@ -89,7 +89,7 @@ def test_a_rendered_subpackage_is_deleted(edit: str) -> None:
 
 
 @pytest.mark.parametrize("edit", ["", "url"])
-def test_an_item_of_a_list_of_which_only_the_namespace_changed(edit: str) -> None:
+def test_list_item_with_only_a_namespace_change_is_deleted(edit: str) -> None:
     def files(space: str, hooks: str, path: str = "/") -> Files:
         text = resource("hooks", "webhooks:\n", kind="ValidatingWebhookConfiguration")
         for name in hooks.split():
@@ -121,7 +121,7 @@ def test_a_rendered_list_item_is_deleted() -> None:
 
 
 @pytest.mark.parametrize("names", [("a", "gone"), ("gone", "gone-too")])
-def test_few_or_no_other_resources_stay(names: tuple[str, ...]) -> None:
+def test_namespace_change_allows_deletion_in_a_small_package(names: tuple[str, ...]) -> None:
     original = {f"{name}.yaml": resource(name, "  namespace: example\n") for name in names}
     upstream = {path: text for path, text in original.items() if "gone" not in path}
     local = {path: text.replace("example", "shop") for path, text in original.items()}

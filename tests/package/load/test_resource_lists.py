@@ -30,7 +30,9 @@ def objects(files: Files) -> list[dict]:
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
 @pytest.mark.parametrize("other", ["documents", "files"])
 @pytest.mark.parametrize("listed", ["list", "kubectl"])
-def test_edits_of_both_sides_meet(listed: str, other: str, newline: str) -> None:
+def test_edits_merge_between_a_list_and_separate_documents(
+    listed: str, other: str, newline: str
+) -> None:
     for forms in product((listed, other), repeat=3):
         values = (
             ("plain", "small"),

@@ -49,7 +49,7 @@ def package(name: str, tag: str, *, inline: bool = False, directory: str = "") -
 
 @pytest.mark.parametrize("inline", [False, True])
 @pytest.mark.parametrize("directory", ["", "deep/inside/"])
-def test_a_package_made_our_own_through_its_setters(inline: bool, directory: str) -> None:
+def test_package_customised_through_setters_merges_cleanly(inline: bool, directory: str) -> None:
     def version(name: str, tag: str) -> Files:
         return package(name, tag, inline=inline, directory=directory)
 
@@ -64,7 +64,7 @@ def test_a_package_made_our_own_through_its_setters(inline: bool, directory: str
 
 
 @pytest.mark.parametrize("name", ["web", "shop"])
-def test_a_new_pattern_in_a_file_that_nobody_edited_here(name: str) -> None:
+def test_new_setter_pattern_applies_to_an_unedited_file(name: str) -> None:
     def version(tag: str, line: str) -> Files:
         data = resource("web", f"data:\n  x: {line}\n")
         return {"Kptfile": kptfile(IN_FILE), "values.yaml": values(name, tag), "web.yaml": data}
@@ -80,7 +80,7 @@ def test_a_new_pattern_in_a_file_that_nobody_edited_here(name: str) -> None:
 
 
 @pytest.mark.parametrize("edit", ["", "  ours: 1\n"])
-def test_a_resource_deleted_upstream_goes_if_setters_alone_changed_it(edit: str) -> None:
+def test_upstream_deletion_applies_if_only_setters_changed_the_resource(edit: str) -> None:
     original, local = package("web", "v1"), package("shop", "v1")
     local["web.yaml"] = str(local["web.yaml"]) + edit
     upstream = {path: text for path, text in original.items() if path != "web.yaml"}
@@ -90,7 +90,7 @@ def test_a_resource_deleted_upstream_goes_if_setters_alone_changed_it(edit: str)
     assert ("web.yaml" in after(local, result)) == bool(edit)
 
 
-def test_a_resource_deleted_upstream_stays_if_it_has_a_setter_of_our_own() -> None:
+def test_upstream_deletion_collides_with_a_local_setter() -> None:
     kpt, ours = kptfile(INLINE.format("web", "v1")), kptfile(INLINE.format("web", "v7"))
     original = {"Kptfile": kpt, "web.yaml": resource("web", "data:\n  x: v1\n")}
     local = {"Kptfile": ours, "web.yaml": resource("web", "data:\n  x: v7 # kpt-set: ${tag}\n")}
@@ -99,7 +99,7 @@ def test_a_resource_deleted_upstream_stays_if_it_has_a_setter_of_our_own() -> No
     assert "web.yaml" in after(local, result)
 
 
-def test_a_resource_deleted_here_is_not_changed_by_a_new_value_of_a_setter() -> None:
+def test_new_setter_value_does_not_restore_a_locally_deleted_resource() -> None:
     local = {path: text for path, text in package("web", "v1").items() if path != "web.yaml"}
     result = merge(package("web", "v1"), package("web", "v2"), local)
     assert not [d for d in result.decisions if d.file == "web.yaml"]
@@ -127,9 +127,7 @@ FILLED = {
 @pytest.mark.parametrize("name", FILLED)
 @pytest.mark.parametrize("theirs", ["v1", "v2"])
 @pytest.mark.parametrize("ours", ["v1", "v5"])
-def test_a_setter_with_a_new_name_takes_no_value_back_without_a_word(
-    name: str, theirs: str, ours: str
-) -> None:
+def test_renamed_setter_does_not_silently_revert_a_value(name: str, theirs: str, ours: str) -> None:
     field, spelled = FILLED[name]
 
     def version(setter: str, tag: str) -> Files:
@@ -166,7 +164,7 @@ INSTEAD = {
 
 
 @pytest.mark.parametrize("name", INSTEAD)
-def test_a_setter_that_upstream_has_no_more_takes_no_value_along(name: str) -> None:
+def test_setter_removed_upstream_does_not_remove_the_local_value(name: str) -> None:
     theirs, setter, expected = INSTEAD[name]
 
     def version(line: str, setters: str) -> Files:
@@ -182,7 +180,7 @@ def test_a_setter_that_upstream_has_no_more_takes_no_value_along(name: str) -> N
 
 
 @pytest.mark.parametrize("mark", ["", " # kpt-set: ${tag}"])
-def test_setters_do_not_fill_in_themselves(mark: str) -> None:
+def test_setters_are_not_substituted_in_their_own_config(mark: str) -> None:
     """A comment beside them is for those of the package around theirs."""
 
     def version(data: str) -> Files:
@@ -226,7 +224,7 @@ def test_setters_that_upstream_introduces_undo_no_edit(inline: bool, has_kptfile
     assert texts(local, merge(local, upstream, local))["web.yaml"] == upstream["web.yaml"]
 
 
-def test_what_arrives_stays_as_it_is_where_its_own_setters_are_upstreams() -> None:
+def test_addition_is_unchanged_if_its_setters_have_upstream_values() -> None:
     """Upstream gives an example, and the setter for it is still to be filled in."""
     example = "example-v1 # kpt-set: ${name}-v1"
     original, local = package('""', "v1"), package('""', "v7")
@@ -240,9 +238,7 @@ def test_what_arrives_stays_as_it_is_where_its_own_setters_are_upstreams() -> No
 
 @pytest.mark.parametrize("by_upstream", [False, True])
 @pytest.mark.parametrize("directory", ["", "conf/"])
-def test_a_file_of_setters_is_the_same_one_under_another_name(
-    by_upstream: bool, directory: str
-) -> None:
+def test_renamed_setters_file_is_matched(by_upstream: bool, directory: str) -> None:
     """Functions read its first document only, whatever that is called."""
 
     def version(name: str, tag: str, called: str) -> Files:
@@ -257,7 +253,7 @@ def test_a_file_of_setters_is_the_same_one_under_another_name(
 
 
 @pytest.mark.parametrize(("old", "new"), [("conf/", "config/"), ("", "base/")])
-def test_a_file_of_setters_is_still_that_one_in_a_folder_renamed_here(old: str, new: str) -> None:
+def test_setters_file_is_matched_in_a_locally_renamed_folder(old: str, new: str) -> None:
     def version(folder: str, name: str, tag: str, more: str = "") -> Files:
         return {
             "Kptfile": kptfile(f"configPath: {folder}values.yaml"),
@@ -272,7 +268,7 @@ def test_a_file_of_setters_is_still_that_one_in_a_folder_renamed_here(old: str, 
     assert not collisions(result)
 
 
-def test_maps_are_not_filled_in() -> None:
+def test_setters_are_not_substituted_in_maps() -> None:
     """apply-setters leaves a map alone that has the comment of a setter beside it."""
     text = "spec: # kpt-set: ${name}\n  selector: {app: web, tier: a} # kpt-set: ${name}\n"
     local = {"Kptfile": kptfile(INLINE.format("shop", "v1"))}
@@ -283,7 +279,7 @@ def test_maps_are_not_filled_in() -> None:
 
 
 @pytest.mark.parametrize("ours", ["web", "ours"])
-def test_a_resource_that_setters_named_is_the_same_one_under_its_new_name(ours: str) -> None:
+def test_resource_renamed_by_a_setter_is_matched(ours: str) -> None:
     def version(name: str, tag: str) -> Files:
         web = f"""\
 apiVersion: v1
@@ -316,7 +312,7 @@ metadata:
     ],
 )
 @pytest.mark.parametrize("edit", ["", "  type: NodePort\n"])
-def test_a_new_pattern_for_the_name_of_a_resource(
+def test_new_setter_pattern_in_a_resource_name_is_followed(
     original: str, upstream: str, local: str, expected: str, edit: str
 ) -> None:
     """There is still one resource, and it is called as the setters here say."""
@@ -339,7 +335,9 @@ def test_a_new_pattern_for_the_name_of_a_resource(
         ("v1 # kpt-set: ${tag}", 80, None),
     ],
 )
-def test_more_in_a_name_that_was_a_setter(upstream: str, port: int, expected: str | None) -> None:
+def test_extended_setter_pattern_in_a_name_is_followed(
+    upstream: str, port: int, expected: str | None
+) -> None:
     """The resource holds nothing but numbers that would tell it from others."""
 
     def version(setter: str, name: str, port: int, edit: str = "") -> Files:
@@ -358,7 +356,7 @@ def test_more_in_a_name_that_was_a_setter(upstream: str, port: int, expected: st
 
 
 @pytest.mark.parametrize("image", ["shop/web:1", "acme:1"])
-def test_a_pattern_with_other_words_is_a_new_name_like_any_other(image: str) -> None:
+def test_pattern_with_different_literals_is_an_ordinary_rename(image: str) -> None:
     """Something has to tell that it is the same resource: an image that keeps the old name, say."""
 
     def version(name: str, setter: str, edit: str = "") -> Files:
@@ -390,7 +388,7 @@ OTHER = "    - image: k/set-labels:v1\n      configPath: labels.yaml\n"
 
 
 @pytest.mark.parametrize("other", ["", OTHER])
-def test_setters_that_moved_from_the_kptfile_into_a_file(other: str) -> None:
+def test_setters_moved_from_the_kptfile_to_a_file_are_followed(other: str) -> None:
     def version(name: str, tag: str, *, inline: bool = True) -> Files:
         files = package(name, tag, inline=inline)
         return {**files, "Kptfile": f"{files['Kptfile']}{other}"}
@@ -411,7 +409,7 @@ def test_setters_that_moved_from_the_kptfile_into_a_file(other: str) -> None:
 
 
 @pytest.mark.parametrize("other", ["", OTHER])
-def test_setters_that_moved_from_a_file_into_the_kptfile(other: str) -> None:
+def test_setters_moved_from_a_file_to_the_kptfile_are_followed(other: str) -> None:
     def version(name: str, tag: str, *, inline: bool) -> Files:
         files = package(name, tag, inline=inline)
         return {**files, "Kptfile": f"{files['Kptfile']}{other}"}
@@ -429,7 +427,7 @@ def test_setters_that_moved_from_a_file_into_the_kptfile(other: str) -> None:
 
 
 @pytest.mark.parametrize("has_file", [False, True])
-def test_upstreams_setters_arrive_where_they_were_moved_here(has_file: bool) -> None:
+def test_upstream_setters_follow_a_local_move(has_file: bool) -> None:
     """From a file, which may still be there, into the Kptfile."""
     original, upstream = package("web", "v1"), package("web", "v2")
     upstream["values.yaml"] = f'{upstream["values.yaml"]}  port: "80"\n'
@@ -447,21 +445,21 @@ def test_upstreams_setters_arrive_where_they_were_moved_here(has_file: bool) -> 
     assert not [d for d in result.decisions if d.kind is Kind.WITHHELD]
 
 
-def test_a_setter_that_was_moved_and_edited_here_collides_with_upstreams() -> None:
+def test_locally_moved_and_edited_setter_collides_with_upstream() -> None:
     local = package("web", "v7", inline=True)
     result = merge(package("web", "v1"), package("web", "v2"), local)
     assert [(d.file, d.local, d.result) for d in collisions(result)] == [("Kptfile", "v7", "v2")]
     assert texts(local, result) == package("web", "v2", inline=True)
 
 
-def test_setters_stay_in_their_file_where_the_policy_keeps_them_there() -> None:
+def test_policy_keeps_setters_in_their_file() -> None:
     original, local = package("web", "v1"), package("shop", "v1")
     policy = Policy(protected=(Target("Kptfile", parse_pattern("pipeline")),))
     result = merge(original, package("web", "v2", inline=True), local, policy)
     assert texts(local, result) == local
 
 
-def test_a_file_of_setters_with_another_edit_stays_as_a_collision() -> None:
+def test_setters_file_with_other_edits_is_kept_as_a_collision() -> None:
     original, local = package("web", "v1"), package("shop", "v1")
     local["values.yaml"] = f"{local['values.yaml']}immutable: true\n"
     result = merge(original, package("web", "v2", inline=True), local)
@@ -471,7 +469,7 @@ def test_a_file_of_setters_with_another_edit_stays_as_a_collision() -> None:
 
 
 @pytest.mark.parametrize("registry", ["m.io/k", "m.io"])
-def test_a_resource_deleted_upstream_goes_if_only_its_registry_changed(registry: str) -> None:
+def test_upstream_deletion_applies_if_only_the_registry_changed(registry: str) -> None:
     original = {"a.yaml": resource("a", "image: k.io/x:1\n"), "b.yaml": resource("b")}
     local = {**original, "a.yaml": resource("a", f"image: {registry}/x:1\n")}
     result = merge(original, {"b.yaml": resource("b")}, local)
@@ -480,7 +478,7 @@ def test_a_resource_deleted_upstream_goes_if_only_its_registry_changed(registry:
     assert "a.yaml" in after(local, result)
 
 
-def test_the_outer_package_fills_in_last() -> None:
+def test_parent_package_setters_are_substituted_last() -> None:
     def version(name: str, tag: str) -> Files:
         inner = {"in/Kptfile": kptfile(IN_FILE), "in/values.yaml": values("inner", "v0")}
         return {**package(name, tag, directory="in/"), **inner}
@@ -490,7 +488,7 @@ def test_the_outer_package_fills_in_last() -> None:
     assert after(local, result)["in/web.yaml"].content.decode() == filled("shop", "v2")
 
 
-def test_an_inner_package_rendered_alone() -> None:
+def test_subpackage_rendered_alone_uses_its_own_setters() -> None:
     def version(name: str, tag: str) -> Files:
         inner = {f"in/{path}": text for path, text in package(name, tag).items()}
         return {"Kptfile": kptfile(IN_FILE), "values.yaml": values("outer", "v0"), **inner}
@@ -500,7 +498,7 @@ def test_an_inner_package_rendered_alone() -> None:
     assert after(local, result)["in/web.yaml"].content.decode() == filled("shop", "v2")
 
 
-def test_a_protected_setter_holds_for_what_it_fills_in() -> None:
+def test_protected_setter_protects_the_substituted_values() -> None:
     sides = package("web", "v1"), package("web", "v2"), package("shop", "v1")
     policy = Policy(protected=(Target("*/setters", "data.tag"),))  # type: ignore[arg-type]
     result = merge(*sides, policy)
@@ -516,7 +514,7 @@ def test_a_protected_setter_holds_for_what_it_fills_in() -> None:
         {"values.yaml": values("a", "b") + "---\n" + values("c", "d")},
     ],
 )
-def test_without_setters_that_can_be_known_the_sides_collide(broken: Files) -> None:
+def test_unknown_setter_values_cause_a_collision(broken: Files) -> None:
     sides = [
         {**package(*which), **broken} for which in (("web", "v1"), ("web", "v2"), ("shop", "v1"))
     ]
@@ -571,7 +569,7 @@ def written(resources: Resources, values: Values, edit: str = "") -> Files:
 @settings(max_examples=30)
 @given(st.tuples(RESOURCES, RESOURCES, RESOURCES), st.tuples(VALUES, VALUES, VALUES), VALUES)
 @pytest.mark.slow
-def test_the_functions_have_nothing_to_do_after_an_update(
+def test_render_after_an_update_changes_nothing(
     versions: tuple[Resources, ...], setters: tuple[Values, ...], ours: Values
 ) -> None:
     """Whatever arrived, and again after the next update; edits by hand stay."""
@@ -590,7 +588,7 @@ def test_the_functions_have_nothing_to_do_after_an_update(
 
 
 @pytest.mark.parametrize("tag", ["v1", "v2"])
-def test_values_that_only_we_have_are_told_to_wait_for_the_functions(tag: str) -> None:
+def test_local_only_setter_values_get_a_note_to_render(tag: str) -> None:
     own = resource("own", "data:\n  a: v1 # kpt-set: ${tag}\n  b: by-hand # kpt-set: ${tag}\n")
     local = package("web", "v1") | {"own.yaml": own, "deep/own.yaml": own.replace("v1", "v3")}
     result = merge(package("web", "v1"), package("web", tag), local)
@@ -618,7 +616,7 @@ def in_namespace(namespace: str) -> str:
         ("shop", "shop", "default", ""),
     ],
 )
-def test_what_a_new_function_moves_out_of_own_namespaces_is_told(
+def test_new_function_that_changes_local_namespaces_is_reported(
     there: str, here: str, own: str, moved: str, *, is_in_file: bool, folder: str
 ) -> None:
     config = "configPath: where.yaml" if is_in_file else "configMap: {namespace: default}"

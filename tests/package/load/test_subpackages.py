@@ -57,7 +57,7 @@ BEFORE: Files = ROOT | SUB | DEEP
         ),
     ],
 )
-def test_rules(
+def test_subpackage_additions_and_deletions_merge_three_way(
     original: Files, upstream: Files, local: Files, expected: Files, kinds: list[Kind]
 ) -> None:
     result = merge(original, upstream, local)
@@ -69,7 +69,7 @@ def test_rules(
 
 
 @pytest.mark.parametrize("path", ["sub/x.yaml", "sub/Kptfile", "sub/deep/y.yaml"])
-def test_comments_that_go_with_a_package_are_named(path: str) -> None:
+def test_comments_deleted_with_a_package_are_reported(path: str) -> None:
     local = BEFORE | {path: f"# ours\n{BEFORE[path]}"}
     result = merge(BEFORE, ROOT, local)
     assert texts(local, result) == ROOT
@@ -83,7 +83,7 @@ def test_collision_of_two_packages_names_both() -> None:
     assert "'sub'" in decision.note and "'mine'" in decision.note
 
 
-def test_upstream_may_be_told_to_win() -> None:
+def test_upstream_can_win_a_subpackage_collision() -> None:
     policy = Policy(on_conflict=OnConflict.UPSTREAM)
     local = BEFORE | EDITED
     assert texts(local, merge(BEFORE, ROOT, local, policy)) == ROOT
@@ -99,7 +99,7 @@ def test_root_kptfile_keeps_its_own_identity() -> None:
     assert "name: mine" in merged and "site: s" in merged and "type: x" not in merged
 
 
-def test_kptfile_that_cannot_be_read_stays_and_is_said() -> None:
+def test_unreadable_kptfile_is_kept_and_reported() -> None:
     local: Files = {"Kptfile": "a: [\n", "a.yaml": resource("a")}
     upstream: Files = {"Kptfile": kptfile("new"), "a.yaml": resource("a", "")}
     result = merge(ROOT, upstream, local)
@@ -107,7 +107,7 @@ def test_kptfile_that_cannot_be_read_stays_and_is_said() -> None:
     assert [d.file for d in collisions(result)] == ["Kptfile"]
 
 
-def test_packages_are_found_and_left_out() -> None:
+def test_subpackages_are_found_and_excluded() -> None:
     own = "upstream:\n  type: git\n  git:\n    repo: r\n"
     files = BEFORE | {"own/Kptfile": kptfile("own", own), "own/z.yaml": resource("z")}
     assert package_dirs(tree(files)) == {"own": True, "sub": False, "sub/deep": False}
@@ -118,7 +118,7 @@ def test_packages_are_found_and_left_out() -> None:
 
 
 @pytest.mark.parametrize("name", ["sub", "moved"])
-def test_renamed_package_takes_local_edits_along(name: str) -> None:
+def test_local_edits_follow_a_renamed_package(name: str) -> None:
     def placed(files: Files) -> Files:
         return {path.replace("sub/", "moved/", 1): text for path, text in files.items()}
 
@@ -133,12 +133,12 @@ def test_renamed_package_takes_local_edits_along(name: str) -> None:
     assert [(d.file, d.new_path) for d in moved] == [("sub", "moved")]
 
 
-def test_renamed_package_that_is_untouched() -> None:
+def test_unedited_package_follows_a_rename() -> None:
     upstream = ROOT | {p.replace("sub/", "new/", 1): t for p, t in (SUB | CHANGED).items()}
     assert texts(ROOT | SUB, merge(ROOT | SUB, upstream, ROOT | SUB)) == upstream
 
 
-def test_of_equal_packages_the_path_tells_which_is_which() -> None:
+def test_identical_packages_are_matched_by_path() -> None:
     def placed(*places: str, **files: str) -> Files:
         new = {path.replace("sub/", ""): text for path, text in (SUB | files).items()}
         return {f"{place}/{path}": text for place in places for path, text in new.items()}
@@ -178,7 +178,7 @@ def moved(files: Files, name: str) -> Files:
     [("sub", "here", "here", []), ("there", "there", "there", [Kind.AGREED]),
      ("there", "here", "here", [Kind.COLLISION])],
 )  # fmt: skip
-def test_changes_meet_in_a_package_that_was_moved_here(
+def test_locally_moved_package_gets_upstream_changes(
     upstream: str, local: str, end: str, kinds: list[Kind]
 ) -> None:
     here = ROOT | moved(SUB | OWN, local)
@@ -190,7 +190,7 @@ def test_changes_meet_in_a_package_that_was_moved_here(
     assert all("there" in d.note and "here" in d.note for d in collisions(result))
 
 
-def test_package_moved_by_both_goes_where_upstream_has_it_if_upstream_is_to_win() -> None:
+def test_package_moved_by_both_sides_uses_the_upstream_path_if_upstream_wins() -> None:
     here = ROOT | moved(SUB | EDITED, "here")
     policy = Policy(on_conflict=OnConflict.UPSTREAM)
     result = merge(ROOT | SUB, ROOT | moved(SUB, "there"), here, policy)
@@ -224,7 +224,7 @@ def test_two_packages_of_one_name_are_never_mixed() -> None:
     assert "theirs.git@v2" in decision.note and "ours.git@v5" in decision.note
 
 
-def test_lock_is_never_merged_with_another_one() -> None:
+def test_locks_are_never_mixed() -> None:
     theirs = ROOT | SUB | {"sub/Kptfile": kptfile("sub", follows("theirs", "v2"))}
     ours = ROOT | SUB | {"sub/Kptfile": kptfile("sub", follows("theirs", "v5", "5" * 40))}
     result = merge(ROOT | SUB, theirs, ours)
@@ -234,7 +234,7 @@ def test_lock_is_never_merged_with_another_one() -> None:
 
 @pytest.mark.parametrize("kind", ["Service", "ConfigMap"])
 @pytest.mark.parametrize("new", [{}, {"all/Kptfile": kptfile("all")}, {"y/Kptfile": kptfile("y")}])
-def test_edits_leave_a_package_that_upstream_took_apart(kind: str, new: Files) -> None:
+def test_edits_follow_resources_out_of_a_split_package(kind: str, new: Files) -> None:
     """Whether the others were there before or not."""
     parts = {n: resource(n, f"spec:\n  a: {n}\n  b: 1\n  c: {n}\n", kind=kind) for n in ("x", "y")}
     original: Files = {"sub/Kptfile": kptfile("sub")}

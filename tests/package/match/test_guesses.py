@@ -58,7 +58,7 @@ def warnings(result) -> list[str]:
 
 @pytest.mark.parametrize("side", ["upstream", "local"])
 @pytest.mark.parametrize("name", GUESSES)
-def test_a_carried_edit_is_reported(name: str, side: str) -> None:
+def test_edit_applied_through_a_heuristic_match_is_reported(name: str, side: str) -> None:
     sides = versions(GUESSES[name], side)
     result = merge(*sides)
     assert texts(sides[2], result) == replaced(versions(sides[0])[1], "keep: 1", "keep: 9")
@@ -82,7 +82,7 @@ def test_exact_matching_collides_instead(name: str, side: str) -> None:
 
 @pytest.mark.parametrize("policy", [Policy(), EXACT])
 @pytest.mark.parametrize("name", GUESSES)
-def test_a_match_that_carries_nothing_is_silent(name: str, policy: Policy) -> None:
+def test_heuristic_match_without_edits_is_silent(name: str, policy: Policy) -> None:
     original, renamed, _ = versions(GUESSES[name])
     for local in (original, renamed):
         result = merge(original, renamed, local, policy)
@@ -130,7 +130,7 @@ def test_exact_and_declared_matches_carry_edits_silently(original: Files, side: 
         assert not warnings(result) and not collisions(result)
 
 
-def test_a_carried_deletion_is_reported() -> None:
+def test_deletion_applied_through_a_heuristic_match_is_reported() -> None:
     sides = {"a.yaml": BUILD}, {"a.yaml": BUILD.replace("scratch", "my-scratch")}, {}
     sides = [replaced(side, "git/shop", "git/scratch") for side in sides]
     assert not merge(*sides).changes and warnings(merge(*sides))
@@ -202,7 +202,7 @@ def read(path: Path) -> Files:
 @pytest.mark.parametrize(
     "case", sorted((CASES.parent / "matching").iterdir()), ids=lambda p: p.name
 )
-def test_case(case: Path) -> None:
+def test_matching_case_gives_the_expected_result(case: Path) -> None:
     settings = json.loads((case / "case.json").read_text())
     sides = [read(next(case.glob(f"{side}*"))) for side in ("original", "upstream", "local")]
     result = merge(*sides)

@@ -315,7 +315,7 @@ def test_a_second_merge_changes_nothing() -> None:
     assert merged({"values.yaml": OLD}, {"values.yaml": OLD}, edited) == (edited, set())
 
 
-def test_nothing_is_guessed() -> None:
+def test_ambiguous_file_rename_is_not_guessed() -> None:
     edited = OLD.replace("info", "debug")
     files, _ = merged({"values.yaml": OLD}, {"a.yaml": OLD, "b.yaml": OLD}, {"values.yaml": edited})
     assert files == {"values.yaml": edited, "a.yaml": OLD, "b.yaml": OLD}
@@ -323,7 +323,7 @@ def test_nothing_is_guessed() -> None:
     assert files == {"values.yaml": edited, "new.yaml": "x: 1\n"}
 
 
-def test_not_under_kpt_compat() -> None:
+def test_kpt_compat_does_not_detect_file_renames() -> None:
     edited = OLD.replace("info", "debug")
     for end in ("yaml", "md"):
         files, _ = merged(

@@ -39,7 +39,7 @@ LOGS: Files = {"logs/project.yaml": project("logs-project")}
     ("before", "after"),
     [(HOST, DNS | NONP), (HOST, NONP), (HOST | LOGS, LOGS | DNS), (HOST | LOGS, LOGS | DNS | NONP)],
 )
-def test_boilerplate_makes_no_rename(before: Files, after: Files) -> None:
+def test_shared_boilerplate_is_not_a_rename(before: Files, after: Files) -> None:
     local = before | {"host/project.yaml": project("host-project", "MINE")}
     result = merge(before, after, local)
     assert texts(local, result) == after | {"host/project.yaml": local["host/project.yaml"]}
@@ -97,7 +97,7 @@ def api(namespace: str, label: str = "") -> str:
     )
 
 
-def test_same_file_comes_first() -> None:
+def test_candidate_in_the_same_file_wins() -> None:
     """A copy in another file still bears the merge comment of the first one."""
     original: Files = {"gke/api.yaml": marked(api("projects"), "projects/shop-api")}
     upstream: Files = {
@@ -111,7 +111,7 @@ def test_same_file_comes_first() -> None:
     assert "team: ours" in merged["gke/api.yaml"] and "namespace: control" in merged["gke/api.yaml"]
 
 
-def test_namesakes_match_within_their_files() -> None:
+def test_resources_with_the_same_name_match_within_their_files() -> None:
     def web(version: str, replicas: int, image: str) -> str:
         body = f"spec:\n  replicas: {replicas}\n  image: {image}\n  port: 80\n"
         return resource("web", body, kind="Deployment", version=version)
@@ -345,7 +345,7 @@ def test_merge_comments_do_not_decide_what_is_a_rename(merge_comments: bool) -> 
     assert merged == upstream | {"new-a.yaml": resource("new-a", body.replace("v3", "mine"))}
 
 
-def test_the_namesake_in_the_same_directory_wins() -> None:
+def test_same_name_in_the_same_directory_wins() -> None:
     base, patch = (
         resource("web", f"spec:\n  roles: [{role}]\n", kind="Service") for role in ("view", "edit")
     )
@@ -415,7 +415,7 @@ def test_paths_distinguish_identical_moved_resources(name: str, is_back: bool) -
 
 @pytest.mark.parametrize("is_local", [True, False])
 @pytest.mark.parametrize("is_left", [True, False])
-def test_a_package_in_another_namespace(is_left: bool, is_local: bool) -> None:
+def test_resources_match_across_a_namespace_change(is_left: bool, is_local: bool) -> None:
     """Other changes do not matter, unless the old namespace is still in use."""
     head, edited = (resource("web", f"  namespace: {name}\ndata:\n") for name in ("a", "b"))
     before = {"web.yaml": f"{head}  url: a\n  level: b\n  mode: c\n"}
@@ -429,7 +429,7 @@ def test_a_package_in_another_namespace(is_left: bool, is_local: bool) -> None:
 
 
 @pytest.mark.parametrize("is_local", [True, False])
-def test_one_name_in_several_namespaces_that_were_renamed(is_local: bool) -> None:
+def test_same_name_matches_across_several_renamed_namespaces(is_local: bool) -> None:
     def files(dev: str, prod: str, value: int) -> Files:
         spaces = ((dev, value), (prod, value + 1))
         texts = (resource("web", f"  namespace: {n}\ndata:\n  x: '{x}'\n") for n, x in spaces)
@@ -597,7 +597,9 @@ def marks(**values: str) -> Features:
         (line_features("a\nb\n\n  b\n"), line_features("b\nb\nc\n"), 2 / 3),
     ],
 )
-def test_similarity(one: Features, other: Features, expected: float) -> None:
+def test_similarity_scores_resource_features(
+    one: Features, other: Features, expected: float
+) -> None:
     assert similarity(one, other) == expected
 
 
@@ -629,7 +631,7 @@ def halves(first: int, second: int) -> Features:
         pytest.param([halves(7, 0), halves(0, 7)], [], ([], [[0, 1]]), id="none-much-better"),
     ],
 )
-def test_a_rename_has_to_be_clear(
+def test_ambiguous_rename_is_not_matched(
     others: list[Features], siblings: list[Features], expected: tuple[list[int], list[list[int]]]
 ) -> None:
     things = [ten(10), *others]
@@ -664,7 +666,7 @@ def config(same: int, mark: str, name: str = "a") -> str:
 
 
 @pytest.mark.parametrize(("same", "is_moved"), [(4, True), (3, False)])
-def test_namesake_similarity_threshold(same: int, is_moved: bool) -> None:
+def test_same_name_match_needs_the_similarity_threshold(same: int, is_moved: bool) -> None:
     """Of eleven places, eight are data; the name and the name of the file are the same."""
     local: Files = {"one/a.yaml": config(8, "-") + "more: mine\n"}
     result = merge({"one/a.yaml": config(8, "-")}, {"two/a.yaml": config(same, "u")}, local)
@@ -706,21 +708,21 @@ def test_an_ambiguous_move_is_not_followed() -> None:
         ),
     ],
 )
-def test_finding_a_locally_moved_resource(local: Files, followed: str) -> None:
+def test_locally_moved_resource_is_found(local: Files, followed: str) -> None:
     original: Files = {"a.yaml": config(8, "-")}
     upstream: Files = {"a.yaml": config(8, "-") + "more: new\n"}
     merged = texts(local, merge(original, upstream, local))
     assert "".join(path for path, text in merged.items() if "more: new" in text) == followed
 
 
-def test_an_existing_namesake_is_not_a_move() -> None:
+def test_existing_resource_with_the_same_name_is_not_a_move() -> None:
     original: Files = {"a.yaml": config(8, "-"), "d/a.yaml": config(8, "-")}
     upstream = original | {"a.yaml": config(8, "-") + "more: new\n"}
     local: Files = {"d/a.yaml": config(8, "-") + "mine: 1\n"}
     assert texts(local, merge(original, upstream, local)) == local
 
 
-def test_a_replaced_lone_resource() -> None:
+def test_replaced_single_resource_collides() -> None:
     original, upstream = {"a.yaml": config(8, "-")}, {"a.yaml": config(0, "u", "b")}
     local: Files = {"a.yaml": config(7, "mine")}
     result = merge(original, upstream, local)
@@ -742,7 +744,7 @@ FETCHED = CONFIG_MAP.replace("metadata:", "metadata: # kpt-merge: default/web").
 
 
 @pytest.mark.parametrize("upstream", LISTS)
-def test_a_resource_replaced_by_a_list(upstream: str) -> None:
+def test_resource_replaced_by_a_list_does_not_collide(upstream: str) -> None:
     for local in (CONFIG_MAP, FETCHED):
         result = merge({"a.yaml": CONFIG_MAP}, {"a.yaml": upstream}, {"a.yaml": local})
         assert texts({"a.yaml": local}, result) == {"a.yaml": upstream}
@@ -758,7 +760,7 @@ def test_an_edited_resource_replaced_by_a_list_is_kept(upstream: str) -> None:
     assert [d.rule for d in collisions(result)] == [Rule.DELETE_EDIT]
 
 
-def test_nameless_resources_of_other_groups_are_two_things() -> None:
+def test_unnamed_resources_of_different_groups_are_distinct() -> None:
     old = "apiVersion: kubeproxy.config.k8s.io/v1\nkind: KubeProxyConfiguration\nmode: a\n"
     new = "apiVersion: kubelet.config.k8s.io/v1\nkind: KubeletConfiguration\nmaxPods: 9\n"
     local: Files = {"a.yaml": old.replace("mode: a", "mode: mine")}
@@ -869,7 +871,7 @@ def test_additions_in_one_directory_match() -> None:
         pytest.param(("", ""), False, id="data-for-functions"),
     ],
 )
-def test_an_object_of_a_cluster_is_followed_however_much_was_rewritten(
+def test_rewritten_resource_is_followed_by_its_cluster_identity(
     change: tuple[str, str], is_followed: bool
 ) -> None:
     def rewritten(text: str) -> str:
@@ -884,7 +886,7 @@ def test_an_object_of_a_cluster_is_followed_however_much_was_rewritten(
 
 
 @pytest.mark.parametrize("other", ["", "other"])
-def test_a_file_renamed_here_in_a_package_with_another_namespace(other: str) -> None:
+def test_locally_renamed_file_is_matched_despite_a_namespace_change(other: str) -> None:
     """A relocated package still receives upstream's changes."""
 
     def version(path: str, namespace: str, value: str) -> Files:

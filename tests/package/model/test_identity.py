@@ -45,7 +45,9 @@ SECRET = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: NAME\n"
         ("", None, False),
     ],
 )
-def test_identity(text: str, identity: Identity | None, is_parsed: bool) -> None:
+def test_identity_is_read_with_or_without_parsing(
+    text: str, identity: Identity | None, is_parsed: bool
+) -> None:
     part = Part(text, "x.yaml", 1)
     assert identity_of_part(part) == identity
     assert ("document" in vars(part)) is is_parsed
@@ -61,7 +63,7 @@ def test_identity(text: str, identity: Identity | None, is_parsed: bool) -> None
         (Identity("", "List"), "List"),
     ],
 )
-def test_identity_as_text(identity: Identity, text: str) -> None:
+def test_identity_formats_as_group_kind_namespace_and_name(identity: Identity, text: str) -> None:
     assert str(identity) == text
 
 

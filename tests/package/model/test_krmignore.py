@@ -35,7 +35,7 @@ def repository(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.mark.parametrize("patterns", PATTERNS)
-def test_the_same_files_as_git(repository: Path, patterns: str) -> None:
+def test_patterns_ignore_the_same_files_as_git(repository: Path, patterns: str) -> None:
     (repository / ".gitignore").write_text(patterns + "\n")
     done = subprocess.run(
         ["git", "check-ignore", "-z", "--stdin", "--no-index"],
