@@ -22,6 +22,8 @@ HINTS: Final = {
     "dangling-reference": "Change the reference, or keep its target.",
     "stale-namespace": "Change the namespace, or add set-namespace to the pipeline.",
     "stale-override": "Adapt the override to the new version.",
+    "delete-hook": "Delete the hook, or move it out of the package.",
+    "generated-value": "Check the value before you deploy; restore it from Git, or use --rotate.",
     "deleted-returns": "Delete it again if you do not want it.",
     "broken-file": "Fix the file before you deploy it.",
     "local-template": "Edit the line if the template should render it differently.",

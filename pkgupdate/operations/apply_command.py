@@ -11,6 +11,7 @@ from typing import Final
 from pkgupdate import profiles
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
+from pkgupdate.package.checks.refusals import oversized
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.tree import FileState
@@ -18,8 +19,6 @@ from pkgupdate.references.fields import get
 from pkgupdate.references.index import Manifest, is_built_in_group
 from pkgupdate.sources.previous_values import resources_in
 
-MAX_CLIENT_SIDE: Final = 250_000
-"""Client-side apply copies a resource into its annotations, which hold 262,144 bytes in all."""
 _CRD: Final = "CustomResourceDefinition"
 
 
@@ -27,7 +26,7 @@ def apply_command(folder: str, files: Mapping[str, FileState]) -> str:
     """Return the command, or an empty string if the package has other YAML than resources."""
     found = resources_in({p: s for p, s in files.items() if p.endswith((".yaml", ".yml", ".json"))})
     apply = ["kubectl", "apply"]
-    apply += ["--server-side"] * any(len(part.text) > MAX_CLIENT_SIDE for _, _, part in found)
+    apply += ["--server-side"] * any(any(oversized(file, part.text)) for file, _, part in found)
     if kustomizations := [path for path in files if is_kustomization(path)]:
         return join([*apply, "-k", folder]) if any("/" not in p for p in kustomizations) else ""
     if not found or not all(identity.kind for _, identity, _ in found):

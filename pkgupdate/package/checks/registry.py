@@ -103,6 +103,8 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe(patches.replica_counts, when.removes_resources),
         Probe(function_targets.unmatched_functions, when.has_own_pipeline),
     ],
+    "delete-hook": [],  # these two come from rendering a source
+    "generated-value": [],
     "deleted-returns": [
         Probe(possible_renames.returning_files, when.has_unmatched_resources, _RENAME),
         Probe(possible_renames.returning_resources, when.has_unmatched_resources),

@@ -40,7 +40,7 @@ def warned(original, upstream, local=None, policy=None):
 
 
 def test_every_check_has_a_hint():
-    assert list(CHECKS) == list(HINTS)
+    assert ["build-failed", *CHECKS] == list(HINTS)
     assert all(HINTS.values())
 
 
