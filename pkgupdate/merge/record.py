@@ -11,6 +11,7 @@ from pkgupdate.document.config_files import format_of
 from pkgupdate.document.values import MISSING, MaybeValue, Value
 from pkgupdate.document.write.edits import Edit
 from pkgupdate.merge.decisions import Choice, Decision, Kind, MatchedBy, Place, Rule, Subject, Then
+from pkgupdate.merge.duplicates import duplicate_warning
 from pkgupdate.merge.judge import (
     PROTECTED,
     UNRESTRICTED,
@@ -155,6 +156,11 @@ class Record:
     def note(self, path: Path, values: Sides[MaybeValue], rule: Rule, text: str) -> None:
         """Record a note that changes nothing."""
         self.decisions.append(note_decision(self.case(path, values), rule, text))
+
+    def warn_of_duplicate(self, path: Path, message: str) -> None:
+        """Record that the result has two additions that are nearly the same."""
+        case = Case(self.place, path, is_secret=self._is_secret(path))
+        self.decisions.append(duplicate_warning(case, message))
 
     def finished(self) -> list[Decision]:
         """Return all decisions, with Secret values flagged and list items named."""

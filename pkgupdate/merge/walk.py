@@ -38,6 +38,7 @@ from pkgupdate.merge.match.split_join import Regrouped
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import EditFilter, Record
 from pkgupdate.merge.rules import maps, partial_policy
+from pkgupdate.merge.rules.additions import report_near_duplicates
 from pkgupdate.merge.rules.context import Context, Node, Options, Proposal
 from pkgupdate.merge.rules.renamed_keys import merge_key, renamed_keys
 from pkgupdate.merge.rules.secrets import shadowing_paths
@@ -231,7 +232,9 @@ class DocumentMerge:
         elif shape.by == "restore":
             maps.restore_entries(node, shape.matching)
         elif shape.matching is not None:
+            first = len(self.record.decisions)
             self.merge_items(sides, path, schema, shape.matching)
+            report_near_duplicates(node, shape.matching, first)
         return True
 
     def _merge_atomic(self, node: Node, collision: Rule) -> bool:

@@ -27,7 +27,8 @@ _ASSIGNMENT: Final = {
     ),
     "ini": regex(
         r"(?P<prefix>(?P<indent>[ \t]*+)(?P<key>[^\s=:\[][^=:\r\n]*+)(?:[=:][ \t]*+)?)"
-        rf"(?P<raw>[^\r\n]*+(?:\s*\n(?P=indent)[ \t]++[^\s#;\[][^\r\n]*+)*+)(?<!\\){_END}"
+        r"(?P<raw>[^\r\n]*+(?:\r?\n(?:[ \t]*+(?:[#;][^\r\n]*+)?\r?\n)*+"  # comments end no value
+        rf"(?P=indent)[ \t]++[^\s#;\[][^\r\n]*+)*+)(?<!\\){_END}"
     ),
 }
 _COMMENT: Final = {

@@ -10,6 +10,7 @@ from tomlkit.container import Container
 from tomlkit.exceptions import TOMLKitError
 from tomlkit.items import AoT, Table
 
+from pkgupdate.document.alignment import align
 from pkgupdate.document.config_files.statements import Name, Statement
 from pkgupdate.document.values import Typed, Value, from_plain, to_plain
 from pkgupdate.lines import lines_of
@@ -28,6 +29,17 @@ def write_toml(value: Value) -> str:
     array = tomlkit.array()
     array.append(to_plain(value))
     return array.as_string()[1:-1]
+
+
+def edit_array(raw: str, items: list[Value]) -> str:
+    """Return the source text of an array with these items, keeping the layout of unchanged ones."""
+    array = tomlkit.array(raw)
+    kept = align(*([repr(item) for item in side] for side in (map(_value, array.unwrap()), items)))
+    for i in sorted({*range(len(array))} - {i for i, _ in kept}, reverse=True):
+        del array[i]
+    for j in sorted({*range(len(items))} - {j for _, j in kept}):
+        array.insert(j, to_plain(items[j]))
+    return array.as_string()
 
 
 def _statements(body: Container, parent: Name, dotted: str) -> Iterator[Statement]:

@@ -30,6 +30,7 @@ class Guesses(NamedTuple):
         """Record a list's heuristic matches, and split refused ones into removal and addition."""
         rows = dict(zip(matching.segments, matching.rows, strict=True))
         for segment, row in [*rows.items()]:
+            self.atomic.update((*path, segment, f) for f in _extended_lists(matching, items, row))
             if not (guessed := guessed_sides(matching, items, row)):
                 continue
             old = items.original[row.original or 0]
@@ -87,6 +88,20 @@ class Guesses(NamedTuple):
             if match := self.followed.get(decision.path[:end]):
                 return marked([decision], match._replace(path=decision.path[:end]))[0]
         return decision
+
+
+def _extended_lists(matching: ListMatching, items: Items, row: Row) -> list[str]:
+    """Return the lists that must collide in two additions that only a heuristic takes for one.
+
+    Keeping the longer list would drop the other item unseen. An RBAC rule is the exception, since
+    the longer one grants exactly what the two would.
+    """
+    evidence = matching.evidence.get((UPSTREAM, row.upstream))
+    if not evidence or evidence.name != "item-extended":
+        return []
+    ours, theirs = items.local[row.local or 0], items.upstream[row.upstream or 0]
+    assert isinstance(ours, dict) and isinstance(theirs, dict)
+    return [key_text(key) for key in ours if ours[key] != theirs[key] and "verbs" not in ours]
 
 
 def guessed_sides(matching: ListMatching, items: Items, row: Row) -> dict[int, Evidence]:

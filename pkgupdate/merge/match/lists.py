@@ -237,8 +237,8 @@ def _follow_changed_keys(
 
 def _match_unkeyed(sides: SlotSides, items: Items, refinements: Refinements) -> ListMatching | None:
     types = {type(item) for side in items for item in side}
-    if not is_list(sides.original) and not types <= {dict}:
-        return None  # two commands that were written independently do not combine
+    if not is_list(sides.original) and not types <= {dict} and not _one_extends_other(items):
+        return None  # two lists that were written independently do not combine
     names = sides.map(lambda slot: _anchor_names(slot, sides.local))
     from pkgupdate.merge.match.positional import match_items, replaces_all
 
@@ -254,6 +254,13 @@ def _match_unkeyed(sides: SlotSides, items: Items, refinements: Refinements) -> 
     if refinements.follows_names and types <= {dict, str}:
         matching = join_rows(matching, items, [MOVED])
     return matching
+
+
+def _one_extends_other(items: Items) -> bool:
+    """Return whether one side has the other's items in order, and more. `[]` may mean "all"."""
+    shorter, longer = sorted(items[1:], key=len)
+    rest = iter(longer)
+    return 0 < len(shorter) < len(longer) and all(item in rest for item in shorter)
 
 
 def _match_by_name(items: Items) -> ListMatching | None:

@@ -305,7 +305,7 @@ def _added_flags(m: AdditionMatcher) -> Pairs[int]:
 
 
 def _added_with_longer_list(m: AdditionMatcher) -> Pairs[int]:
-    """Propose maps in one gap that differ only in that one extends a list, so that it collides."""
+    """Propose maps in one gap that differ only in that one extends a list."""
     for gap, ours in m.local.items():
         olds, news = {*ours} - m.pairs.keys(), {*m.upstream.get(gap, ())} - m.taken
         if len(olds) * len(news) <= thresholds.MAX_ITEM_PAIRS:

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.merge.decisions import Kind, Rule
+from pkgupdate.merge.duplicates import duplicates_in
 from pkgupdate.merge.judge import Verdict, judge_key
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.rules.context import Node
@@ -37,13 +38,16 @@ def combine_keys(node: Node, format: str) -> Combined | None:
     def judge(outcome: Outcome, key: Path, values: Sides[MaybeValue]) -> Verdict:
         return judge_key(outcome, policy, record.case((*node.path, *key), values))
 
-    merged = merge_keys(Sides(*texts), format, judge)
+    merged = merge_keys(Sides(*texts), format, judge, node.context.options.merge_data)
     kinds = {decision.kind for decision in merged.decisions} if merged else set()
     # Reports omit the parts of a Secret, so a withheld key has to withhold the entire string.
     if merged is None or (is_secret and Kind.WITHHELD in kinds):
         return None
-    parts = tuple(decision._replace(text=node.path) for decision in merged.decisions)
-    return Combined(merged.text, Rule.KEYS, Kind.COLLISION in kinds, "", parts)
+    parts = tuple(
+        decision._replace(text=node.path) for decision in merged.decisions if not decision.check
+    )
+    duplicates = duplicates_in(merged.decisions, len(node.path))
+    return Combined(merged.text, Rule.KEYS, Kind.COLLISION in kinds, "", parts, duplicates)
 
 
 def _has_assignment(text: str) -> bool:

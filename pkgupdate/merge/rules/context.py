@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence, Set
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, MaybeValue
@@ -12,7 +12,7 @@ from pkgupdate.merge.decisions import Rule, Subject
 from pkgupdate.merge.match.lists import match, match_substituted
 from pkgupdate.merge.match.rows import ListMatching
 from pkgupdate.merge.record import Record
-from pkgupdate.merge.rules.embedded import Combined, MergeData
+from pkgupdate.merge.rules.embedded import Combined
 from pkgupdate.merge.rules.in_use import mounts_in
 from pkgupdate.merge.rules.setters import Setters, Substitution
 from pkgupdate.merge.sides import Sides
@@ -20,6 +20,9 @@ from pkgupdate.merge.slots import InsertionPoint, SlotSides
 from pkgupdate.merge.three_way import Outcome
 from pkgupdate.paths import Keyed, Path
 from pkgupdate.schema import Schema
+
+if TYPE_CHECKING:
+    from pkgupdate.merge.text.keys import MergeData
 
 
 class Options(NamedTuple):

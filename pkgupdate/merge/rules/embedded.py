@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import Any, Final, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Mapping, Node, Scalar, walk
@@ -20,6 +20,7 @@ from pkgupdate.merge.comments.attachment import located_comments
 from pkgupdate.merge.comments.by_line import with_comments_by_lines
 from pkgupdate.merge.comments.headers import with_common_headers
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Place, Rule, Subject
+from pkgupdate.merge.duplicates import duplicates_in
 from pkgupdate.merge.judge import Case, applied_parts, judge
 from pkgupdate.merge.match.guesses import Guesses, marked
 from pkgupdate.merge.match.lists import match_resources
@@ -33,8 +34,8 @@ from pkgupdate.merge.three_way import decide
 from pkgupdate.paths import Foreign, Path, format_path, positions_in
 from pkgupdate.regex import regex
 
-MergeData: TypeAlias = "Callable[[Sides[Document | None], Policy], list[Decision]]"
-"""Merges three documents without a schema. Local is never None."""
+if TYPE_CHECKING:
+    from pkgupdate.merge.text.keys import MergeData
 
 _TEMPLATE: Final = regex(r"\{\{|\$\{|\$\(")
 """Template syntax in a key."""
@@ -43,13 +44,18 @@ _STATEMENT: Final = regex(r"\{[{%]")
 
 
 class Combined(NamedTuple):
-    """A value built from both sides. `parts` are its inner decisions, if any need reporting."""
+    """A value built from both sides.
+
+    parts: its inner decisions, if any need reporting.
+    duplicates: a warning for each pair of additions that are nearly the same.
+    """
 
     value: Value
     rule: Rule
     collides: bool
     note: str
     parts: tuple[Decision, ...] = ()
+    duplicates: tuple[str, ...] = ()
 
     @property
     def kind(self) -> Kind:
@@ -57,20 +63,29 @@ class Combined(NamedTuple):
         return Kind.COLLISION if self.collides else Kind.APPLIED
 
 
-def combine(values: Sides[MaybeValue], policy: Policy, merge_data: MergeData) -> Combined | None:
-    """Merge three strings, or return None. Paths in `policy.choices` are relative to the string."""
+def combine(
+    values: Sides[MaybeValue], policy: Policy, merge_data: MergeData, name: str = ""
+) -> Combined | None:
+    """Merge three strings under the key `name`, or return None.
+
+    Paths in `policy.choices` are relative to the string.
+    """
     tags = {value.tag if isinstance(value, Typed) else "" for value in values}
     if len(tags) == 1 and min(tags).startswith("!"):  # `!Sub |`
         inner = values.map(lambda value: value.value if isinstance(value, Typed) else value)
-        merged = combine(inner, policy, merge_data)
+        merged = combine(inner, policy, merge_data, name)
         return merged and merged._replace(value=Typed(min(tags), merged.value))
     if not all(isinstance(value, str) for value in values):
         return None
     texts = values.map(str)
-    return None if any(map(is_encrypted, texts)) else _combine_strings(texts, policy, merge_data)
+    if any(map(is_encrypted, texts)):
+        return None
+    return _combine_strings(texts, policy, merge_data, name)
 
 
-def _combine_strings(texts: Sides[str], policy: Policy, merge_data: MergeData) -> Combined | None:
+def _combine_strings(
+    texts: Sides[str], policy: Policy, merge_data: MergeData, name: str
+) -> Combined | None:
     refinements = policy.refinements
     is_flow = all(_looks_like_json(text) for text in texts)
     if refinements.merges_json and is_flow:
@@ -93,11 +108,18 @@ def _combine_strings(texts: Sides[str], policy: Policy, merge_data: MergeData) -
     is_long = sum("\n" in body for body in bodies) > 1 or len(set(bodies)) < len(bodies)
     if not is_long or not refinements.merges_lines:
         return None
-    return _combine_lines(texts, policy)._replace(note=note)
+    merged = _combine_lines(texts, policy, name)
+    return merged._replace(note=note or merged.note)
 
 
-def _combine_lines(texts: Sides[str], policy: Policy) -> Combined:
-    merge = merge_lines(*texts, on_conflict=OnConflict.LOCAL)
+def _combine_lines(texts: Sides[str], policy: Policy, name: str) -> Combined:
+    from pkgupdate.merge.text.additions import TextAdditions
+
+    additions = TextAdditions(
+        name, "local" if policy.on_conflict is OnConflict.LOCAL else "upstream"
+    )
+    merge = merge_lines(*texts, on_conflict=OnConflict.LOCAL, additions=additions)
+    note, duplicates = additions.report()
     verdicts = []
     for hunk in merge.collisions:
         lines: Sides[MaybeValue] = Sides(*(side or MISSING for side in hunk[1:]))
@@ -108,7 +130,7 @@ def _combine_lines(texts: Sides[str], policy: Policy) -> Combined:
     text = merge.with_answers(verdict.winner for verdict in verdicts)
     parts = [verdict.decision() for verdict in verdicts]
     parts += applied_parts(Place(""), texts.local, merge.text) if parts else ()
-    return Combined(text, Rule.TEXT, bool(parts), "", tuple(parts))
+    return Combined(text, Rule.TEXT, bool(parts), note, tuple(parts), duplicates)
 
 
 def _looks_like_json(text: str) -> bool:
@@ -268,13 +290,15 @@ def _added(rows: list[Row], upstream: Stream) -> Iterator[tuple[int, str]]:
 
 def _combined(text: str, rule: Rule, decisions: list[Decision]) -> Combined:
     """Wrap a merged string, keeping the inner decisions if any need reporting."""
+    duplicates = duplicates_in(decisions)
+    decisions = [decision for decision in decisions if not decision.check]
     collides = any(decision.kind is Kind.COLLISION for decision in decisions)
     is_reported = collides or any(
         d.note or d.matched_by or (d.kind is Kind.KEPT and d.original != d.upstream)
         for d in decisions
     )
     parts = tuple(p for d in decisions for p in d.places) if is_reported else ()
-    return Combined(text, rule, collides, "", parts)
+    return Combined(text, rule, collides, "", parts, duplicates)
 
 
 def nested_under(decision: Decision, path: Path) -> Decision:

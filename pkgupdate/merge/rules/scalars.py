@@ -152,7 +152,8 @@ def _combine_text(node: Node, winner: OnConflict, *, may_prefer_newer: bool) -> 
     )
     if record.policy.prefer_newer and may_prefer_newer:
         policy = replace(policy, prefer_newer=True)
-    merged = combine(values, policy, node.context.options.merge_data)
+    name = path[-1] if path and isinstance(path[-1], str) else ""
+    merged = combine(values, policy, node.context.options.merge_data, name)
     if record.policy.refinements.merges_lines and (merged is None or merged.collides):
         merged = _combine_folded(sides) or merged
     if merged and _breaks_config(node, merged):

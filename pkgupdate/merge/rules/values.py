@@ -164,16 +164,19 @@ def record_value(node: Node, proposal: Proposal, restriction: Restriction) -> bo
         restriction = PROTECTED
     verdict = record.judge(outcome, case, restriction)
     parts: tuple[Decision, ...] = ()
+    duplicates: tuple[str, ...] = ()
     if combined and _accepts(verdict, combined):
         rule = verdict.rule if verdict.rule is Rule.NEWER_VERSION else combined.rule
         verdict = verdict._replace(rule=rule, winner=FreeValue(combined.value))
-        parts = combined.parts
+        parts, duplicates = combined.parts, combined.duplicates
     is_free = isinstance(verdict.winner, FreeValue)
     is_kept = verdict.winner == "local" or (is_free and verdict.result == node.values.local)
     content = in_local_style(content_of(verdict, sides.upstream), sides)
     edits = () if is_kept else edits_for(content, sides.local, node.insertion_point)
     note = note or _comment_note(node, verdict, content, is_kept=is_kept)
     record.add(verdict, edits, note=note, parts=parts)
+    for message in duplicates:
+        record.warn_of_duplicate(node.path, message)
     return verdict.result is not MISSING or node.values.local is MISSING
 
 

@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass
 from functools import partial
-from itertools import chain, dropwhile
+from itertools import chain, dropwhile, pairwise
 from string import punctuation, whitespace
 from typing import Final, Literal, NamedTuple, TypeAlias
 
 from pkgupdate.document.alignment import Pairs, align, align_longest, align_unique
 from pkgupdate.lines import lines_of
+from pkgupdate.merge.sides import Sides
 from pkgupdate.regex import regex
 
 WORD: Final = regex(r"[^\s,;&?|]+")
+SECTION: Final = regex(r"\s*\[\[?[A-Za-z][^\[\],]*\]\]?(?:\s+[#;].*)?\s*")
 _KEY: Final = regex(r"[^=:]*[=:]")
 _PUNCTUATION: Final = punctuation + whitespace
 _FIRST_WORD: Final = regex(r"\W*[\w.-]+")
@@ -33,15 +37,107 @@ class LineEdit(NamedTuple):
     is_known: bool = False
 
 
+@dataclass(slots=True, eq=False)
+class Piece:
+    """Lines of a merged text: one line that a side added, a collision, or lines that stay."""
+
+    lines: tuple[str, ...]
+    added_by: str = ""
+    collision: Sides[tuple[str, ...]] | None = None
+
+
+def level_of(line: str) -> int:
+    """Return the indentation of a line, or -1 for a `[section]` header."""
+    return -1 if "[" in line and SECTION.fullmatch(line) else len(line) - len(line.lstrip())
+
+
 def edits_between(original: list[str], changed: list[str]) -> list[LineEdit]:
-    """Return the edits from `original` to `changed`, in order. No two edits touch."""
-    edits = []
+    """Return the edits from `original` to `changed`, in order."""
+    pairs = _unchanged_lines(original, changed)
+    strays = doubtful = _in_other_blocks(original, changed, pairs)
+    if doubtful:
+        parents = _parents(original)
+        headers = {original[parents[a]] for a in strays}
+        pairs = _unchanged_lines(*(_with_headers(text, headers) for text in (original, changed)))
+        strays = _in_other_blocks(original, changed, pairs)
+    edits: list[LineEdit] = []
     i = j = 0
-    for a, b in [*_unchanged_lines(original, changed), (len(original), len(changed))]:
-        if a > i or b > j:
-            edits.append(LineEdit(i, a, tuple(changed[j:b])))
+    for a, b in [*(pair for pair in pairs if pair[0] not in strays), (len(original), len(changed))]:
+        edit = LineEdit(i, a, tuple(changed[j:b]))
+        if not doubtful.isdisjoint(range(i, a)):
+            edits += _split_at_block_end(original, edit)
+        elif a > i or b > j:
+            edits.append(edit)
         i, j = a + 1, b + 1
     return edits
+
+
+def _in_other_blocks(original: list[str], changed: list[str], pairs: Pairs) -> set[int]:
+    """Return the original lines that were matched to an equal line of a different block.
+
+    If a side changes `timeout 60` and appends a block with `timeout 60`, the shortest diff is one
+    insertion. The other side's edit of that line would then reach the new block.
+    """
+    if not any(map(_has_new_parent, (original, changed), zip(*pairs, strict=True))):
+        return set()
+    old, new = _parents(original), _parents(changed)
+    kept, before, after = dict(pairs), Counter(original), Counter(changed)
+    strays: set[int] = set()
+    for a, b in pairs:
+        if a in old and b in new:
+            was, now = original[old[a]], changed[new[b]]
+            is_renamed = after[was] < before[was] and after[now] > before[now]
+            if old[a] in strays or not (was == now or is_renamed or kept.get(old[a]) == new[b]):
+                strays.add(a)
+    return strays
+
+
+def _has_new_parent(lines: list[str], unchanged: Sequence[int]) -> bool:
+    """Return whether a changed line is less indented than the next unchanged one. This is quick."""
+    for above, at in pairwise((-1, *unchanged)):
+        if at > above + 1:
+            own = [n for n in map(_level_in_block, lines[above + 1 : at]) if n is not None]
+            below = (_level_in_block(lines[n]) for n in range(at, len(lines)))
+            if own and min(own) < next((n for n in below if n is not None), -1):
+                return True
+    return False
+
+
+def _with_headers(lines: list[str], headers: set[str]) -> list[str]:
+    """Make the lines below these headers differ from equal lines elsewhere."""
+    parents = {n: lines[at] for n, at in _parents(lines).items() if lines[at] in headers}
+    return [line + parents.get(number, "") for number, line in enumerate(lines)]
+
+
+def _parents(lines: list[str]) -> dict[int, int]:
+    """Map each nested line to the header or less indented line that it belongs to."""
+    found: dict[int, int] = {}
+    stack: list[tuple[int, int]] = []
+    for number, line in enumerate(lines):
+        if (level := _level_in_block(line)) is not None:
+            while stack and stack[-1][1] >= level:
+                stack.pop()
+            if stack:
+                found[number] = stack[-1][0]
+            stack.append((number, level))
+    return found
+
+
+def _level_in_block(line: str) -> int | None:
+    """Return a line's level; None if its indentation says nothing, as in a comment or action."""
+    is_free = line.lstrip().startswith(("#", ";", "{{")) or _is_closing(line)
+    return None if is_free else level_of(line)
+
+
+def _split_at_block_end(original: list[str], edit: LineEdit) -> list[LineEdit]:
+    """Split an edit of the end of a block from the blocks that it inserts below."""
+    level = min(map(level_of, filter(str.strip, original[edit.start : edit.end])), default=-1)
+    lines = edit.lines
+    end = next((n for n, x in enumerate(lines) if x.strip() and level_of(x) < level), None)
+    header = next((line for line in lines[end:] if not _is_closing(line)), "")
+    if end is None or (header and level_of(header) >= level):  # either block may be the new one
+        return [edit]
+    return [edit._replace(lines=lines[:end]), LineEdit(edit.end, edit.end, lines[end:])]
 
 
 def slide_edits(
@@ -52,8 +148,9 @@ def slide_edits(
     for number, edit in enumerate(edits):
         up, down = _slide_limits(original, edit)
         lowest = edits[number + 1].start - 1 if number + 1 < len(edits) else len(original)
-        highest = found[-1].end if found else 0
-        places = range(-min(up, edit.start - highest), min(down, lowest - edit.end) + 1)
+        # Joined with the edit above, it would hide from `slides_over` how far it moved.
+        highest = min(found[-1].end + (placing == "high"), edit.start) if found else 0
+        places = range(-min(up, edit.start - highest), min(down, max(lowest - edit.end, 0)) + 1)
         if placing == "block" and len(places) > 1:
             moves = (_moved(edit, by) for by in places[-_MAX_SLIDE:])
             moved = min(reversed([*moves]), key=partial(_slide_penalty, original))
@@ -99,7 +196,7 @@ def _slide_penalty(original: list[str], edit: LineEdit) -> tuple[bool, int, bool
 def _start_penalty(line: str, above: str) -> tuple[bool, int, bool]:
     """Score a line as the start of a block; lower is better."""
     closes = _is_closing(line) and not line.rstrip().endswith(("{", "[", "("))
-    return closes, len(line) - len(line.lstrip()), not _is_closing(above)
+    return closes, level_of(line), not _is_closing(above)
 
 
 def _moved(edit: LineEdit, by: int) -> LineEdit:
@@ -278,9 +375,13 @@ def _slide_limits(original: list[str], edit: LineEdit) -> tuple[int, int]:
 
 
 def split_edit(original: list[str], edit: LineEdit) -> Iterator[LineEdit]:
-    """Split an edit at the lines that `same_lines` matches."""
+    """Split an edit at the lines that `same_lines` matches within one block."""
+    edit, *below = _split_at_block_end(original, edit)
     start, first = edit.start, 0
-    for i, j in same_lines(original[start : edit.end], edit.lines):
+    before, after = original[start : edit.end], [*edit.lines]
+    pairs = same_lines(before, after)
+    strays = _in_other_blocks(before, after, pairs)
+    for i, j in (pair for pair in pairs if pair[0] not in strays):
         line = edit.start + i
         if (start, first) != (line, j):
             yield LineEdit(start, line, edit.lines[first:j])
@@ -288,6 +389,7 @@ def split_edit(original: list[str], edit: LineEdit) -> Iterator[LineEdit]:
         start, first = line + 1, j + 1
     if (start, first) != (edit.end, len(edit.lines)):
         yield LineEdit(start, edit.end, edit.lines[first:])
+    yield from below
 
 
 def same_lines(before: Sequence[str], after: Sequence[str]) -> Pairs:

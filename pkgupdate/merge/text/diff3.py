@@ -11,7 +11,7 @@ import json
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
-from typing import Final, Literal, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeAlias
 
 from pkgupdate.document.values import MISSING, Missing
 from pkgupdate.lines import lines_of, newline_of
@@ -21,6 +21,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff import (
     PLACINGS,
     LineEdit,
+    Piece,
     align_insertions,
     edits_between,
     rewritten,
@@ -30,6 +31,9 @@ from pkgupdate.merge.text.diff import (
 )
 from pkgupdate.merge.three_way import Winner, decide, includes
 from pkgupdate.regex import regex
+
+if TYPE_CHECKING:
+    from pkgupdate.merge.text.additions import TextAdditions
 
 MarkerStyle: TypeAlias = Literal["merge", "diff3", "zdiff3"]
 
@@ -82,11 +86,13 @@ def merge_lines(
     labels: Sides[str] = _LABELS,
     marker_size: int = 7,
     adds_beside: bool = False,
+    additions: TextAdditions | None = None,
 ) -> TextMerge:
     """Merge three texts by line, keeping local line endings. The final newline merges separately.
 
     markers: write Git's conflict markers in place of the `on_conflict` winner.
     adds_beside: let an insertion combine with the other side's edit of an adjacent line.
+    additions: settles what both sides added to a config text, and collects what to report.
     """
     newline = newline_of(local)
     ends = [text.endswith("\n") for text in (original, upstream, local)]
@@ -101,6 +107,7 @@ def merge_lines(
             labels=labels,
             marker_size=marker_size,
             adds_beside=adds_beside,
+            additions=additions,
         )
         has_end = ends[2] if ends[0] == ends[1] else ends[1]
         if has_end or (markers and merged.collisions):
@@ -113,6 +120,7 @@ def merge_lines(
         on_conflict=on_conflict,
         markers=markers and _Markers(markers, labels, marker_size, "\n" if converts else newline),
         adds_beside=adds_beside,
+        additions=additions,
     )
     return merged._replace(text=merged.text.replace("\n", newline)) if converts else merged
 
@@ -132,31 +140,28 @@ def _merge(
     on_conflict: OnConflict,
     markers: _Markers | None,
     adds_beside: bool,
+    additions: TextAdditions | None,
 ) -> TextMerge:
-    out: list[str] = []
-    collisions: list[Hunk] = []
-    position = 0
     regions = _best_regions(original, upstream, local)
     if markers is None:
         regions = _balanced(original, regions)
-    for start, end, sides in _with_commas(regions):
-        out += original[position:start]
-        position = end
-        winner, collides = _winner(sides, on_conflict)
-        if collides and adds_beside and (both := with_additions(*sides)):
-            out += both
-            continue
-        if collides:
+    pieces = [*_pieces(original, _with_commas(regions), adds_beside)]
+    if additions:
+        pieces = additions.settle(pieces, Sides(original, upstream, local))
+    out: list[str] = []
+    collisions: list[Hunk] = []
+    for piece in pieces:
+        if sides := piece.collision:
             line, parts = len(out) + 1, sides.map("".join)
             if collisions and collisions[-1].line == line:  # adjacent to the previous collision
                 _, *before = collisions.pop()
                 parts = Sides(*(a + b for a, b in zip(before, parts, strict=True)))
             collisions.append(Hunk(line, *parts))
-        if collides and markers is not None:
+            piece.lines = getattr(sides, _winner(sides, on_conflict)[0])
+        if sides and markers is not None:
             out = markers.write(out, sides)
         else:
-            out += sides.upstream if winner == "upstream" else sides.local
-    out += original[position:]
+            out += piece.lines
     merge = TextMerge("".join(out), tuple(collisions))
     if collisions and markers is None:
         sides = Sides(tuple(original), tuple(upstream), tuple(local))
@@ -166,6 +171,25 @@ def _merge(
             )
             return TextMerge(text, (Hunk(1, *sides.map("".join)),))
     return merge
+
+
+def _pieces(original: list[str], regions: list[_Region], adds_beside: bool) -> Iterator[Piece]:
+    """Yield the entire merged text in pieces. A collision holds the local lines."""
+    position = 0
+    for start, end, sides in regions:
+        yield Piece(tuple(original[position:start]))
+        position = end
+        winner, collides = _winner(sides, OnConflict.RULES)
+        if collides and adds_beside and (both := with_additions(*sides)):
+            yield Piece(both)
+        elif collides:
+            yield Piece(sides.local, "local", sides)
+        else:
+            known = Counter(sides.local if winner == "upstream" else sides.upstream)
+            for line in getattr(sides, winner):
+                known[line] -= 1
+                yield Piece((line,), winner if known[line] < 0 else "")
+    yield Piece(tuple(original[position:]))
 
 
 def _keeps_json(sides: Sides[tuple[str, ...]], merge: TextMerge, on_conflict: OnConflict) -> bool:

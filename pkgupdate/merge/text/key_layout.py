@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Hashable, Iterator, Mapping
+from collections.abc import Container, Hashable, Iterator, Mapping
 
 from pkgupdate.document.alignment import align
 from pkgupdate.document.config_files.parse import ConfigFile
 from pkgupdate.document.config_files.statements import Name, Statement
 from pkgupdate.merge.sides import Sides
+from pkgupdate.regex import regex
+
+_SETTING = regex(r"[\s#;!]*+(?:export +)?([\w.-]+) *=")
 
 
 def lay_out(files: Sides[ConfigFile], merged: Mapping[Name, Statement]) -> str:
@@ -74,27 +77,42 @@ def _insertions(
         j: in_local[i] for j, i in was.items() if i in in_local
     }
     known, owners = {*shared.values(), *in_local.values()}, _owners(upstream)
+    twins = _commented_out(upstream, local, shared)
     keys: dict[int, list[Statement]] = defaultdict(list)
-    comments: dict[int, list[Statement]] = {}
+    comments: dict[int, list[Statement]] = defaultdict(list)
     pending: list[Statement] = []
     point = 0
     for j, statement in enumerate(upstream):
-        if j in shared:
-            above = was.get(j, 0) - 1
-            is_rewrite = above in in_local and above not in in_upstream and not original[above].path
-            at = in_local[above] if is_rewrite else shared[j]
-            comments[at], pending = pending, []
-            point = _after_additions(local, shared[j] + 1, known)
+        above = was.get(j, 0) - 1
+        is_rewrite = above in in_local and above not in in_upstream and not original[above].path
+        if j in twins and j not in was:
+            pending += [statement] * (not statement.path or statement.path in merged)
+        if (k := shared.get(j, twins.get(j))) is not None:
+            comments[in_local[above] if is_rewrite else k] += pending
+            pending, point = [], _after_additions(local, k + 1, known)
         elif statement.path in merged:
             keys[point] += [*pending, statement]
             pending = []
         elif j not in was and (not owners[j] or owners[j] in merged):
             pending.append(statement)
-    comments[len(local)] = pending
+    comments[len(local)] += pending
     return {
         at: _without_double_blank(keys[at] + comments.get(at, []), local, at)
         for at in {*keys, *comments}
     }
+
+
+def _commented_out(
+    upstream: list[Statement], local: list[Statement], shared: Mapping[int, int]
+) -> dict[int, int]:
+    """Match a setting on one side to its commented-out form on the other, such as `;port = 80`."""
+
+    def by_setting(statements: list[Statement], skipped: Container[int]) -> dict[str, int]:
+        found = ((_SETTING.match(s.text), i) for i, s in enumerate(statements) if i not in skipped)
+        return {setting[1]: i for setting, i in found if setting}
+
+    theirs, ours = by_setting(upstream, shared), by_setting(local, {*shared.values()})
+    return {j: ours[name] for name, j in theirs.items() if name in ours}
 
 
 def _without_double_blank(new: list[Statement], local: list[Statement], at: int) -> list[Statement]:

@@ -2,25 +2,35 @@
 
 from __future__ import annotations
 
+import json
+from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from typing import NamedTuple, TypeAlias
 
 from pkgupdate.document.config_files.parse import ConfigFile, format_value, parse_config
 from pkgupdate.document.config_files.statements import Name, Statement
-from pkgupdate.document.document import BOM
-from pkgupdate.document.values import MISSING, MaybeValue, Missing
+from pkgupdate.document.document import BOM, Document
+from pkgupdate.document.values import MISSING, MaybeValue, Missing, to_plain
+from pkgupdate.document.write.intent import apply_to_data
+from pkgupdate.errors import DocumentError
 from pkgupdate.lines import newline_of
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule
+from pkgupdate.merge.duplicates import duplicate_warning, duplicates_in
 from pkgupdate.merge.judge import Verdict
+from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.text.additions import TextAdditions
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.text.key_layout import lay_out
+from pkgupdate.merge.text.outline import is_listed
 from pkgupdate.merge.three_way import Outcome, contested, decide
 from pkgupdate.regex import regex
 
 _VARIABLE = regex(r"\$\{?(\w+)")
 JudgeKey: TypeAlias = Callable[[Outcome, Name, Sides[MaybeValue]], Verdict]
+MergeData: TypeAlias = "Callable[[Sides[Document | None], Policy], list[Decision]]"
+"""Merges three documents without a schema. Local is never None."""
 
 
 class KeyMerge(NamedTuple):
@@ -30,7 +40,17 @@ class KeyMerge(NamedTuple):
     decisions: list[Decision]
 
 
-def merge_keys(texts: Sides[str], format: str, judge: JudgeKey) -> KeyMerge | None:
+class _Combination(NamedTuple):
+    """A value with both sides' edits, and what to report about it."""
+
+    statement: Statement
+    note: str
+    duplicates: tuple[str, ...]
+
+
+def merge_keys(
+    texts: Sides[str], format: str, judge: JudgeKey, merge_data: MergeData
+) -> KeyMerge | None:
     """Merge three texts. Return None if one does not parse, or the result fails verification."""
     newline = newline_of(texts.local or texts.upstream)
     incoming = (text.replace("\r\n", "\n").replace("\n", newline) for text in texts[:2])
@@ -38,13 +58,24 @@ def merge_keys(texts: Sides[str], format: str, judge: JudgeKey) -> KeyMerge | No
     if not (original and upstream and local):
         return None
     files = Sides(original, upstream, local)
-    merged, decisions = _decide_all(files, format, judge)
+    if _adds_repeated_option(files, format):
+        return None
+    merged, decisions = _decide_all(files, format, judge, merge_data)
     values = {path: s.value for path, s in merged.items() if s.value is not MISSING}
     for text in _candidates(texts, files, merged):
         result = parse_config(text, format)
         if result and result.values == values and not _breaks_order(files, result, format):
             return KeyMerge(text, decisions)
     return None
+
+
+def _adds_repeated_option(files: Sides[ConfigFile], format: str) -> bool:
+    """Return whether both sides added an INI option that may repeat, such as PHP's `extension`."""
+    original, upstream, local = (file.values for file in files)
+    return format == "ini" and any(
+        upstream[path] != local[path] and is_listed("repeated_option", path[-1].replace("-", "_"))
+        for path in (upstream.keys() & local.keys()) - original.keys()
+    )
 
 
 def _breaks_order(files: Sides[ConfigFile], result: ConfigFile, format: str) -> bool:
@@ -69,7 +100,10 @@ def breaks_format(texts: Sides[str], merged: str, format: str) -> bool:
     original, upstream, local, result = (parse_config(text, format) for text in (*texts, merged))
     if not (original and upstream and local):
         return False
-    return not result or _breaks_order(Sides(original, upstream, local), result, format)
+    files = Sides(original, upstream, local)
+    if not result:
+        return not _adds_repeated_option(files, format)
+    return _breaks_order(files, result, format)
 
 
 def _candidates(
@@ -89,7 +123,7 @@ def _candidates(
 
 
 def _decide_all(
-    files: Sides[ConfigFile], format: str, judge: JudgeKey
+    files: Sides[ConfigFile], format: str, judge: JudgeKey, merge_data: MergeData
 ) -> tuple[dict[Name, Statement], list[Decision]]:
     """Return the resulting assignments and headers by path, and the decisions."""
     merged: dict[Name, Statement] = {}
@@ -103,15 +137,24 @@ def _decide_all(
         sides = Sides(*(f.named[path] if path in f.values else None for f in files))
         outcome, result = disputed.get(section_of[path]) or decide(*values), sides.local
         if outcome and outcome.kind in (Kind.APPLIED, Kind.COLLISION):
-            combined = _combined(sides, format) if outcome.rule is Rule.EDIT_EDIT else None
+            is_edited = outcome.rule is Rule.EDIT_EDIT
+            combined = _combined(sides, format, merge_data) if is_edited else None
             verdict = judge(
                 Outcome(Kind.APPLIED, Rule.TEXT, "upstream") if combined else outcome, path, values
             )
-            result = combined if verdict.rule is Rule.TEXT else _winner(verdict, sides, format)
-            decisions.append(verdict.decision(result=result.value if result else MISSING))
+            if combined and verdict.rule is Rule.TEXT:
+                result, note, duplicates = combined
+            else:
+                result, note, duplicates = _winner(verdict, sides, format), "", ()
+            decisions.append(
+                verdict.decision(result=result.value if result else MISSING, note=note)
+            )
+            decisions += (duplicate_warning(verdict.case, message) for message in duplicates)
         if result:
             merged[path] = _with_formatting(result, sides)
-    return dict(_headers(files, {section_of[path] for path in merged})) | merged, decisions
+    used = {section_of[path] for path in merged}
+    headers = {name: s for name, s in _headers(files, used) if name in used or name not in disputed}
+    return headers | merged, decisions
 
 
 def _headers(files: Sides[ConfigFile], used: set[Name]) -> Iterator[tuple[Name, Statement]]:
@@ -128,24 +171,82 @@ def _headers(files: Sides[ConfigFile], used: set[Name]) -> Iterator[tuple[Name, 
 
 
 def _deleted_and_edited_sections(files: Sides[ConfigFile]) -> Iterator[tuple[Name, Outcome]]:
-    """Yield sections whose keys all collide, because part of a section is rarely valid."""
+    """Yield sections whose keys all collide, because part of a section is rarely valid.
+
+    A TOML table includes its subtables, also those that one side added.
+    """
     original, upstream, local = files
     for rule, deleter, editor in (
         (Rule.DELETE_EDIT, upstream, local),
         (Rule.EDIT_DELETE, local, upstream),
     ):
-        for name in (original.sections.keys() & editor.sections.keys()) - deleter.sections.keys():
-            if any(s.value != original.values.get(s.path, MISSING) for s in editor.sections[name]):
-                yield name, contested(rule, "local")
+        deleted = _tables(original).difference(*map(_prefixes, deleter.named))
+        groups: dict[Name, list[Name]] = defaultdict(list)
+        for name in editor.sections.keys() - deleter.sections.keys():
+            if root := next(filter(deleted.__contains__, _prefixes(name)), None):
+                groups[root].append(name)
+            elif name in original.sections:
+                groups[name].append(name)
+        for names in groups.values():
+            statements = (s for name in names for s in editor.sections[name])
+            if any(s.value != original.values.get(s.path, MISSING) for s in statements):
+                yield from ((name, contested(rule, "local")) for name in names)
 
 
-def _combined(sides: Sides[Statement | None], format: str) -> Statement | None:
-    """Merge a multi-line value by line, if that is clean."""
+def _tables(file: ConfigFile) -> set[Name]:
+    """Return the paths that hold something. A namespace such as `tool` in `[tool.x]` is not one."""
+    found = {prefix for path in file.named for prefix in _prefixes(path)}
+    return {path for path in found if len(path) > 1 or path in file.named}
+
+
+def _prefixes(path: Name) -> list[Name]:
+    return [path[:end] for end in range(1, len(path) + 1)]
+
+
+def _combined(
+    sides: Sides[Statement | None], format: str, merge_data: MergeData
+) -> _Combination | None:
+    """Merge an array by item or a multi-line value by line, if that is clean."""
     original, upstream, local = sides
-    if not (original and upstream and local and "\n" in local.raw):
+    if not (upstream and local):
         return None
-    merge = merge_lines(original.raw, upstream.raw, local.raw)
-    return None if merge.collisions else _with_raw(local, merge.text, format)
+    by_lines = None
+    if original and "\n" in local.raw:
+        has_statements = format == "ini" or local.opens_section
+        additions = TextAdditions(f".{format}")
+        merge = merge_lines(
+            original.raw, upstream.raw, local.raw, additions=additions if has_statements else None
+        )
+        if not merge.collisions and (statement := _with_raw(local, merge.text, format)):
+            by_lines = _Combination(statement, *additions.report())
+    if not all(isinstance(s.value, list) and not s.opens_section for s in sides if s):
+        return by_lines
+    by_items = _combined_arrays(sides, local, merge_data)
+    if by_items and by_lines and by_items.statement.value == by_lines.statement.value:
+        return by_items._replace(statement=by_lines.statement)  # it has upstream's comments too
+    return by_items
+
+
+def _combined_arrays(
+    sides: Sides[Statement | None], local: Statement, merge_data: MergeData
+) -> _Combination | None:
+    """Merge TOML arrays as YAML lists; None if anything in them collides."""
+    from pkgupdate.document.config_files.toml import edit_array
+
+    key = local.path[-1]
+    data = sides.map(lambda s: {key: to_plain(s.value)} if s else {})
+    with suppress(ValueError, DocumentError):
+        documents = data.map(lambda side: Document(json.dumps(side, ensure_ascii=False)))
+        if any(s and d.data != {key: s.value} for s, d in zip(sides, documents, strict=True)):
+            return None  # JSON has no dates
+        decisions = merge_data(Sides(*documents), Policy(matching="exact"))
+        merged = apply_to_data(documents.local, [edit for d in decisions for edit in d.edits])
+        items = merged[key] if isinstance(merged, dict) else None
+        if isinstance(items, list) and not any(d.kind is Kind.COLLISION for d in decisions):
+            statement = _with_raw(local, edit_array(local.raw, items), "toml")
+            if statement and statement.value == items:
+                return _Combination(statement, "", duplicates_in(decisions))
+    return None
 
 
 def _winner(verdict: Verdict, sides: Sides[Statement | None], format: str) -> Statement | None:

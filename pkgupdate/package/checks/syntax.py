@@ -15,17 +15,28 @@ from pkgupdate.references.index import Manifest
 from pkgupdate.regex import regex
 
 _NAME: Final = r"[\"']?([\w./-]++)[\"']? *+:"
-_KEY: Final = regex(rf"\n( *+)((?:- +)*+){_NAME}(?=\s)(?: +[|>].*(?:\n\1  .*|\n(?=\n))*+)?")
+_KEY_LINE: Final = rf"\n( *+)((?:- +)*+){_NAME}(?=\s)(?: +[|>].*(?:\n\1  .*|\n(?=\n))*+)?"
+_KEY: Final = regex(_KEY_LINE)
 _FLOW_KEY: Final = rf"\s*+(?:#.{{0,200}}+\s++)?{_NAME}"
 _FLOW_MAP: Final = regex(rf"\{{{_FLOW_KEY}")
 _FLOW_TOKEN: Final = regex(rf"""([{{,}}])(?:{_FLOW_KEY}(?: *+(?:"(?:[^"\\]|\\.)*+"|'[^']*+'))?)?""")
 _ACTION: Final = regex(
     r"(?s)\{\{-?\s*(?:/\*.*?(?:\*/|\Z)|`[^`]*|(if|range|with|define|block|end)\b)"
 )
+_TEMPLATE_TOKEN: Final = regex(
+    rf"{_KEY_LINE}|\n---|\{{\{{-?\s*(?:/\*(?s:.*?)(?:\*/|\Z)|(if|range|with|define|block|else|end)\b)"
+)
 _TEMPLATES: Final = (".yaml", ".yml", ".tpl", ".tmpl", ".gotmpl", "NOTES.txt")
 
 
 def duplicate_keys(ctx: CheckContext) -> Iterator[Finding]:
+    """Report the keys that the update makes a YAML file or template repeat."""
+    found = [*_in_documents(ctx)]
+    yield from found
+    yield from _in_templates(ctx, {finding.place.file for finding in found})
+
+
+def _in_documents(ctx: CheckContext) -> Iterator[Finding]:
     """Report keys that a file repeats more often than before, once per document."""
     suspects = {
         m.file
@@ -94,6 +105,44 @@ def _may_repeat_block_key(text: str) -> bool:
             return True
         maps[-1][1].add(key)
     return False
+
+
+def _in_templates(ctx: CheckContext, reported: set[str]) -> Iterator[Finding]:
+    """Report keys that a merged template repeats in one map more often than either side does."""
+    for path in ctx.changed:
+        if not path.endswith(_TEMPLATES) or "{{" not in ctx.result.text(path):
+            continue
+        sides = [source.text(path) or "" for source in ctx.sources[1:]]
+        if (text := ctx.full_text(path)) in sides or path in reported:
+            continue
+        upstream, local = (Counter(key for key, _ in _template_duplicates(side)) for side in sides)
+        found = [*_template_duplicates(text)]
+        new = Counter(key for key, _ in found) - (upstream | local)
+        if places := [f"`{key}` (line {line})" for key, line in found if key in new]:
+            yield Finding(Place(path), "duplicate key " + ", ".join(places))
+
+
+def _template_duplicates(text: str) -> Iterator[tuple[str, int]]:
+    """Yield the keys that repeat in a block-style map, except in the branches of one `if`."""
+    maps: list[tuple[int, dict[str, list[dict[int, int]]]]] = [(-1, {})]
+    branches: dict[int, int] = {}  # for the start of each open action, that of its current branch
+    text = f"\n{text}"
+    for token in _TEMPLATE_TOKEN.finditer(text):
+        indent, dashes, key, action = token.groups()
+        if token[0] == "\n---" or action == "define":
+            maps = [(-1, {})]
+        if action:
+            start = branches.popitem()[0] if action in ("else", "end") and branches else token.end()
+            branches |= {} if action == "end" else {start: token.end()}
+        elif key:
+            while maps[-1][0] > len(indent):
+                maps.pop()
+            if maps[-1][0] < (column := len(indent) + len(dashes)):
+                maps.append((column, {}))
+            earlier = maps[-1][1].setdefault(key, [])
+            if any(all(branches.get(at, b) == b for at, b in other.items()) for other in earlier):
+                yield key, text.count("\n", 0, token.start() + 1)
+            earlier.append(branches.copy())
 
 
 def unbalanced_templates(ctx: CheckContext) -> Iterator[Finding]:

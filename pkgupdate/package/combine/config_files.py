@@ -3,16 +3,20 @@
 from __future__ import annotations
 
 from pkgupdate.document.config_files import format_of
+from pkgupdate.document.document import Document
 from pkgupdate.document.values import MaybeValue
-from pkgupdate.merge.decisions import Decision, Kind, Rule
+from pkgupdate.merge.decisions import Decision, Kind, Place, Rule
+from pkgupdate.merge.duplicates import UNNAMED
 from pkgupdate.merge.judge import Case, Verdict, judge, judge_key
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.text.keys import KeyMerge, merge_keys
 from pkgupdate.merge.three_way import Outcome
+from pkgupdate.merge.walk import merge_documents
 from pkgupdate.package.tree import fingerprint
 from pkgupdate.paths import Path
+from pkgupdate.schema import Schema
 from pkgupdate.secrets import hidden
 
 
@@ -27,10 +31,14 @@ def merge_config_file(texts: Sides[str], file: Case, policy: Policy) -> KeyMerge
             outcome = outcome._replace(winner="local")
         return judge_key(outcome, policy, Case(file.place, key, values=values))
 
-    merged = merge_keys(texts, format_of(file.place.file), judge_one)
+    def merge_data(documents: Sides[Document | None], policy: Policy) -> list[Decision]:
+        return merge_documents(documents, Place(""), Schema(is_known=False), policy)
+
+    merged = merge_keys(texts, format_of(file.place.file), judge_one, merge_data)
     if merged is None:
         return None
     decisions = [decision._replace(is_secret=_is_secret(decision)) for decision in merged.decisions]
+    decisions = [d._replace(note=UNNAMED) if d.check and d.is_secret else d for d in decisions]
     wants_markers = policy.conflict_markers and policy.on_conflict is OnConflict.RULES
     if wants_markers and any(d.is_unsettled for d in decisions) and merge_lines(*texts).collisions:
         return None

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.document.config_files import format_of
@@ -12,6 +13,7 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import MISSING, MaybeValue
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
+from pkgupdate.merge.duplicates import duplicate_warning
 from pkgupdate.merge.judge import Allowed, Case, Restriction, Verdict, applied_parts, judge
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
@@ -206,15 +208,17 @@ class FileMerger:
 
         A line merge that turns valid YAML into invalid YAML becomes a collision of the whole file.
         """
+        from pkgupdate.merge.text.additions import TextAdditions
         from pkgupdate.merge.text.diff3 import merge_lines
         from pkgupdate.secrets import holds_secret
 
         policy = self._policy
         has_markers = policy.conflict_markers and policy.on_conflict is OnConflict.RULES
         policy = replace(policy, prefer_newer=False) if has_markers else policy
-        merge = merge_lines(
-            *texts, on_conflict=OnConflict.LOCAL, markers="merge" if has_markers else None
-        )
+        additions = TextAdditions(file.path)
+        merge_texts = partial(merge_lines, *texts, on_conflict=OnConflict.LOCAL)
+        merge = merge_texts(markers="merge" if has_markers else None, additions=additions)
+        order_note, duplicates = additions.report()
         outcome = outcome._replace(rule=Rule.TEXT)
         if not merge.collisions:
             is_changed = merge.text != texts.local
@@ -232,13 +236,15 @@ class FileMerger:
             whole = judge(contested(Rule.NOT_YAML, "local"), policy, file.case)
             decisions.append(whole.decision(note=f"{why}; its lines cannot be merged"))
             return upstream if whole.winner == "upstream" else local
+        note = "; ".join(filter(None, (file.note, order_note)))
         if verdicts:
-            unmarked = merge_lines(*texts, on_conflict=OnConflict.LOCAL) if has_markers else merge
+            unmarked = merge_texts(additions=TextAdditions(file.path)) if has_markers else merge
             applied = applied_parts(Place(file.paths.local), texts.local, unmarked.text)
-            decisions += _hunk_decisions(verdicts, file.note, has_markers)
+            decisions += _hunk_decisions(verdicts, note, has_markers)
             decisions += (d._replace(is_secret=hides_values, text=()) for d in applied)
         else:
-            decisions.append(whole.decision(result=fingerprint(merge.text), note=file.note))
+            decisions.append(whole.decision(result=fingerprint(merge.text), note=note))
+        decisions += (duplicate_warning(Case(file.case.place), text) for text in duplicates)
         return FileState.whole(local.kind, text.encode())
 
 

@@ -54,9 +54,9 @@ def test_a_flag_keeps_one_value_in_either_form(original: str, winner: str) -> No
         ("{A: {}}, {B: {}}", "{C: {x: 1}}", "{C: {x: 2}}", True),
         ("{configMapRef: {}}", "{secretRef: {name: a}}", "{secretRef: {name: b}}", False),
         (
-            "{verbs: [x]}",
-            "{verbs: [get], resources: [a, b]}",
-            "{verbs: [get], resources: [a]}",
+            "{action: x}",
+            "{action: drop, source_labels: [a, b]}",
+            "{action: drop, source_labels: [a]}",
             True,
         ),
     ],

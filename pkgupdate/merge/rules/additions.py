@@ -1,0 +1,71 @@
+"""Rules for lists to which both sides added, or which both sides created."""
+
+from __future__ import annotations
+
+from itertools import islice, product
+
+from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
+from pkgupdate.matching.thresholds import MAX_ITEM_PAIRS
+from pkgupdate.merge.decisions import Kind
+from pkgupdate.merge.match.cli_flags import is_flag
+from pkgupdate.merge.match.item_names import fits_pattern
+from pkgupdate.merge.match.near_duplicates import is_near_duplicate
+from pkgupdate.merge.match.rows import ListMatching, items_of
+from pkgupdate.merge.rules.context import Node
+from pkgupdate.merge.slots import is_list
+from pkgupdate.paths import format_path
+
+
+def is_new_command_line(node: Node) -> bool:
+    """Return whether both sides created a command line, where one more word changes the meaning."""
+    if is_list(node.sides.original) or not all(map(is_list, node.sides[1:])):
+        return False
+    words = [item for side in node.sides for item in items_of(side) if not isinstance(item, dict)]
+    is_named = bool(node.path) and fits_pattern("command_pattern", str(node.path[-1]))
+    return bool(words) and not node.schema.list_rule and (is_named or any(map(is_flag, words)))
+
+
+def report_near_duplicates(node: Node, matching: ListMatching, first: int) -> None:
+    """Warn about local and upstream additions that are nearly the same, if the result has both.
+
+    first: the number of decisions before the list was merged.
+    """
+    added = [(s, r) for s, r in zip(matching.segments, matching.rows, strict=True) if r[0] is None]
+    ours = [(s, r.local) for s, r in added if r.upstream is None and r.local is not None]
+    theirs = [(s, r.upstream) for s, r in added if r.local is None and r.upstream is not None]
+    if not (ours and theirs) or matching.has_keys:
+        return
+    _, upstream, local = node.sides.map(items_of)
+    if any(map(is_flag, local + upstream)):  # a word's meaning depends on the flag before it
+        return
+    kinds = {(d.path, d.kind) for d in node.record.decisions[first:]}
+    for (own, k), (other, j) in islice(product(ours, theirs), MAX_ITEM_PAIRS):
+        path, new = (*node.path, own), (*node.path, other)
+        has_both = (new, Kind.APPLIED) in kinds and (path, Kind.APPLIED) not in kinds
+        if has_both and local[k] != upstream[j] and is_near_duplicate(local[k], upstream[j]):
+            name = format_path(new[-2:])
+            difference = _difference(local[k], upstream[j], node)
+            node.record.warn_of_duplicate(
+                path, f"both sides added nearly the same item; upstream's `{name}`{difference}"
+            )
+
+
+def _difference(local: Value, upstream: Value, node: Node) -> str:
+    from pkgupdate.secrets import hidden
+
+    def shown(value: MaybeValue) -> str:
+        if isinstance(value, dict | list) or (isinstance(value, str) and "\n" in value):
+            return "…"
+        if isinstance(value, Missing):
+            return "unset"
+        return f'"{value}"' if isinstance(value, str) else key_text(value)
+
+    ours, theirs = (hidden(item, (*node.path, 0)) for item in (local, upstream))
+    if not isinstance(local, dict) or not isinstance(upstream, dict):
+        return f" is {shown(theirs)}, the local one {shown(ours)}"
+    return " has " + ", ".join(
+        f"`{key_text(key)}` {shown(theirs.get(key, MISSING))}"
+        f" (local: {shown(ours.get(key, MISSING))})"
+        for key in local | upstream
+        if local.get(key) != upstream.get(key)
+    )

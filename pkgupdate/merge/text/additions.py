@@ -1,0 +1,188 @@
+"""Settle the lines that both sides added to a config text.
+
+Different statements at one point both stay. Within one section or block, wherever the two sides put
+it, an equal statement stays once, and an option with two values collides. Statements that may
+repeat both stay, and are reported if they are nearly the same.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Sequence
+from itertools import accumulate, chain, islice, product
+from typing import Final
+
+from pkgupdate.matching.thresholds import MAJORITY, MAX_ITEM_PAIRS
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.text.diff import Piece, level_of
+from pkgupdate.merge.text.outline import Entry, code_of, is_config, is_listed, nesting, outline
+from pkgupdate.merge.three_way import Winner
+from pkgupdate.regex import regex
+
+_TEMPLATE_STATEMENT: Final = regex(r"\{\{-?\s*(?:if|else|range|with|end)\b|\{%|<%")
+_SUBJECT: Final = regex(r"[\"']?([^\s=]+)[\s=]+\S")
+"""What a repeated option is about, as in `Environment=LANG=C` or `add_header Vary Origin`."""
+
+
+class TextAdditions:
+    """The additions in one merge of the file or string `name`. Pass it to `merge_lines`.
+
+    winner: the side that wins by default. Two values of one option collide at its line.
+    """
+
+    def __init__(self, name: str, winner: Winner = "local") -> None:
+        self._winner = winner
+        self._name = name.rpartition("/")[2]
+        self._is_flat = is_listed("flat_name", self._name)
+        self._pieces: list[Piece] = []
+        self._unordered: list[list[Piece]] = []
+        self._duplicates: list[tuple[str, Piece, Piece]] = []
+
+    def settle(self, pieces: list[Piece], texts: Sides[list[str]]) -> list[Piece]:
+        """Return the pieces with the rule for additions applied, if the text is a config text."""
+        if not all(is_config(self._name, lines) for lines in texts[1:]):
+            return pieces
+        ends_statements = any(code_of(line).endswith(";") for line in texts.local)
+        self._pieces = pieces = [*self._with_both_insertions(pieces, ends_statements)]
+        owners = [piece for piece in pieces for _ in piece.lines]
+        lines = [line for piece in pieces for line in piece.lines]
+        has_branches = any(map(_TEMPLATE_STATEMENT.search, lines))
+        repeated: set[str] | None = None
+        for ours, theirs in self._namesakes(outline(lines), owners):
+            repeated = self._repeated_keys(texts) if repeated is None else repeated
+            own, other = (_pieces_of(entry, owners) for entry in (ours, theirs))
+            is_same = _words(lines, ours) == _words(lines, theirs)
+            may_repeat = self._key(ours) in repeated or self._is_meant_to_repeat(ours)
+            if may_repeat and not is_same and not _are_similar(ours, theirs):
+                continue
+            if has_branches or not (own and other) or (may_repeat and not is_same):
+                self._duplicates.append((ours.key, owners[ours.start], owners[theirs.start]))
+            else:
+                _unite(own, other, None if is_same else self._winner)
+        return pieces
+
+    def report(self) -> tuple[str, tuple[str, ...]]:
+        """Return a note about guessed orders, and a warning for each near duplicate."""
+        starts = accumulate((len(piece.lines) for piece in self._pieces), initial=1)
+        line = dict(zip(self._pieces, starts, strict=False))
+        kept = ([p for p in run if p.added_by and code_of(p.lines[0])] for run in self._unordered)
+        places = ", ".join(str(line[run[0]]) for run in kept if run)
+        note = f"both sides added lines at one point; check the order at line {places}"
+        return note * bool(places), tuple(
+            f"both sides added `{key}`: local at line {line[ours]}, upstream at line {line[theirs]}"
+            for key, ours, theirs in self._duplicates
+        )
+
+    def _with_both_insertions(self, pieces: list[Piece], ends_statements: bool) -> Iterator[Piece]:
+        """Replace each collision of two self-contained insertions with both, local first."""
+        above = ""
+        for number, piece in enumerate(pieces):
+            order: Sequence[str] = ()
+            if (sides := piece.collision) and not sides.original and not above.endswith("\\"):
+                rest = chain.from_iterable(p.lines for p in islice(pieces, number + 1, None))
+                below = next(filter(code_of, rest), "[end]")
+                if all(_is_self_contained(side, below, ends_statements) for side in sides[1:]):
+                    order = _order(sides)
+            for side in order:
+                run = [Piece((line,), side) for line in getattr(sides, side)]
+                self._unordered += [run] * (side == "upstream")
+                yield from run
+            if not order:
+                yield piece
+            above = code_of(piece.lines[-1]) if piece.lines else above
+
+    def _namesakes(self, root: Entry, owners: list[Piece]) -> Iterator[tuple[Entry, Entry]]:
+        """Yield the local and upstream additions that have one parent and one key."""
+        for parent in root.walk():
+            added: dict[tuple[str, str], list[Entry]] = defaultdict(list)
+            for entry in parent.children:
+                if entry.key and (side := owners[entry.start].added_by):
+                    added[self._key(entry), side].append(entry)
+            for (key, side), ours in added.items():
+                theirs = added.get((key, "upstream"), []) if side == "local" else []
+                pairs = islice(product(ours, theirs), MAX_ITEM_PAIRS)
+                yield from (pair for pair in pairs if all(owners[e.start].added_by for e in pair))
+
+    def _key(self, entry: Entry) -> str:
+        """Normalize a key. MySQL, for one, reads `max-connections` as `max_connections`."""
+        is_word = not self._is_flat and " " not in entry.key
+        return entry.key.lower().replace("-", "_") if is_word else entry.key
+
+    def _repeated_keys(self, texts: Sides[list[str]]) -> set[str]:
+        """Return the keys that some version already repeats within a section or block."""
+        roots = () if self._is_flat else map(outline, texts)
+        counts = (Counter(map(self._key, p.children)) for root in roots for p in root.walk())
+        return {key for count in counts for key in count if count[key] > 1}
+
+    def _is_meant_to_repeat(self, entry: Entry) -> bool:
+        directives = "repeated_directive", "ordered_directive"
+        tables = ("repeated_option",) if entry.is_assignment else directives
+        return not self._is_flat and any(is_listed(table, self._key(entry)) for table in tables)
+
+
+def _is_self_contained(lines: Sequence[str], below: str, ends_statements: bool) -> bool:
+    """Return whether inserted lines are whole statements that leave the line `below` in its block.
+
+    ends_statements: the text ends each statement with a semicolon.
+    """
+    code = [*filter(None, map(code_of, lines))]
+    if not code:
+        return True
+    steps = (step for closes, opens in map(nesting, code) for step in (-closes, opens))
+    depths = [*accumulate(steps)]
+    last = code[-1][-1]
+    is_complete = last in ";}" if ends_statements else last not in "\\,[("
+    keys = (e.key.replace("-", "_") for e in outline(lines).children if not e.is_assignment)
+    return (
+        is_complete
+        and min(depths) == depths[-1] == 0
+        and level_of(below) <= min(map(level_of, filter(code_of, lines)))
+        and not any(map(_TEMPLATE_STATEMENT.search, lines))
+        and not any(is_listed(f"{t}_directive", key) for key in keys for t in ("ordered", "final"))
+    )
+
+
+def _order(sides: Sides[tuple[str, ...]]) -> Sequence[str]:
+    """Return an order of two insertions in which the second does not become part of the first."""
+    upstream, local = ([*map(level_of, filter(code_of, side))] for side in sides[1:])
+    if not (upstream and local) or upstream[0] <= min(local):
+        return "local", "upstream"
+    return ("upstream", "local") if local[0] <= min(upstream) else ()
+
+
+def _pieces_of(entry: Entry, owners: list[Piece]) -> list[Piece]:
+    """Return an entry's pieces with the comments added above it; none if it is not all new."""
+    start, side = entry.start, owners[entry.start].added_by
+    if any(p.added_by != side or p.collision for p in owners[start : entry.end]):
+        return []
+    while start and (above := owners[start - 1]).added_by == side and not above.collision:
+        if code_of(above.lines[0]) or above.lines[0].isspace():
+            break
+        start -= 1
+    return owners[start : entry.end]
+
+
+def _unite(local: list[Piece], upstream: list[Piece], collides_at: Winner | None) -> None:
+    """Remove upstream's copy of a statement, or replace both copies with one collision."""
+    theirs, ours = (tuple(piece.lines[0] for piece in side) for side in (upstream, local))
+    for piece in upstream + local if collides_at else upstream:
+        piece.lines, piece.added_by = (), ""
+    if collides_at:
+        piece = (local if collides_at == "local" else upstream)[0]
+        piece.lines, piece.collision = ours, Sides((), theirs, ours)
+
+
+def _words(lines: list[str], entry: Entry) -> list[str]:
+    """Return what a statement says, without comments, spacing and the spelling of its key."""
+    rest = " ".join(map(code_of, lines[entry.start + 1 : entry.end]))
+    return f"{entry.value} {rest}".split()
+
+
+def _are_similar(one: Entry, other: Entry) -> bool:
+    """Return whether two statements with a repeatable key are about the same thing."""
+    if one.children and other.children:
+        ours, theirs = ({(e.key.lower(), e.value) for e in b.children} for b in (one, other))
+        is_other = any(is_listed("block_identity", key) for key, _ in ours ^ theirs)
+        return not is_other and len(ours & theirs) >= MAJORITY * min(len(ours), len(theirs))
+    a, b = (_SUBJECT.match(entry.value) for entry in (one, other))
+    return bool(a and b and a[1] == b[1])

@@ -1,0 +1,120 @@
+"""Find the statements of a config text, and how they nest, without knowing its grammar.
+
+A statement contains the lines up to its closing brace or tag, the lines up to the next `[section]`,
+or the lines that are indented below it. That fits INI, properties, systemd units, Fluent Bit,
+HAProxy, nginx and Corefiles.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
+from functools import lru_cache
+from typing import Final
+
+from pkgupdate import profiles
+from pkgupdate.merge.text.diff import SECTION, level_of
+from pkgupdate.regex import regex
+
+_ASSIGNMENT: Final = regex(r"(?:export +)?(\w[\w.\-/\[\] \t]*+)(?:=|:(?=\s))\s*(.*)")
+_DIRECTIVE: Final = regex(r"(\w[^\s;<>=]*+)\s*(.*)")
+_BLOCK: Final = regex(r"(<[^/].*>$)|([^{\"']*\S)\s+\{(?:\s|$)|(.*)\{$")
+_NGINX: Final = regex(r"\}|[a-z_]+(?: [^=(].*| = .*\{| \(.*\{| ?\{|;)(?<=[;{}])")
+_ZONE: Final = regex(r"[\w.]+:\d+ \{")
+_OPTION: Final = regex(r"[\w.-]+ *=.*")
+_COMMENT: Final = regex(r"^\s*(?:[#;!]|//).*|\s#.*")
+_BRACED: Final = -2
+"""The level of a block that only its closing line ends; lower than any `level_of`."""
+
+
+@dataclass(slots=True)
+class Entry:
+    """A statement on the lines `start:end`, which include the entries nested in it.
+
+    key: the option, or the header of a section or block; empty if the line has neither.
+    """
+
+    start: int
+    end: int
+    key: str = ""
+    value: str = ""
+    is_assignment: bool = False
+    children: list[Entry] = field(default_factory=list)
+
+    def walk(self) -> Iterable[Entry]:
+        """Yield this entry and all that it contains."""
+        pending = [self]
+        while pending:
+            yield (entry := pending.pop())
+            pending += reversed(entry.children)
+
+
+@lru_cache(maxsize=1024)
+def is_listed(table: str, name: str) -> bool:
+    """Return whether a name matches a row of `profiles/config_texts.toml`."""
+    return bool(re.fullmatch("|".join(profiles.names("config_texts", table)), name, re.IGNORECASE))
+
+
+def code_of(line: str) -> str:
+    """Return a line without its comment and surrounding whitespace."""
+    return _COMMENT.sub("", line).strip()
+
+
+def is_config(name: str, lines: Sequence[str]) -> bool:
+    """Return whether a file or string is a config text, as opposed to a script, prose or data."""
+    code = [*filter(None, map(code_of, lines))]
+    if not code or lines[0].startswith("#!") or code[0] in "[{" or is_listed("script_name", name):
+        return False
+    if is_listed("config_name", name) or SECTION.fullmatch(code[0]) or _ZONE.fullmatch(code[0]):
+        return True
+    return all(map(_NGINX.fullmatch, code)) or all(map(_OPTION.fullmatch, code))
+
+
+def nesting(code: str) -> tuple[bool, bool]:
+    """Return whether a line closes a block, and whether it opens one."""
+    is_tag = code.startswith("<") and code.endswith(">") and "/" not in code[1] + code[-2]
+    return code.startswith(("}", "</")), is_tag or code.endswith("{")
+
+
+def outline(lines: Sequence[str]) -> Entry:
+    """Return an entry for the entire text."""
+    root = Entry(0, len(lines))
+    stack: list[tuple[Entry, int]] = [(root, _BRACED)]
+    is_continued = False
+    for number, line in enumerate(lines):
+        if not (code := code_of(line)):
+            continue
+        closes, opens = nesting(code)
+        if not (is_continued or closes):
+            entry = _entry(code, number)
+            level = level_of(line)
+            while stack[-1][1] >= level or _are_siblings(stack[-1][0], entry):
+                stack.pop()
+            stack[-1][0].children.append(entry)
+            stack.append((entry, _BRACED if opens else level))
+        while closes and stack[-1][1] != _BRACED:
+            stack.pop()
+        for entry, _ in stack[1:]:
+            entry.end = number + 1
+        if closes and not opens and len(stack) > 1:
+            stack.pop()
+        is_continued = code.endswith("\\")
+    return root
+
+
+def _are_siblings(above: Entry, entry: Entry) -> bool:
+    """Return whether an option follows a complete one, so that its indentation means nothing."""
+    return entry.is_assignment and above.is_assignment and above.value[-1:] not in "[{"
+
+
+def _entry(code: str, number: int) -> Entry:
+    lines = number, number + 1
+    if SECTION.fullmatch(code):
+        return Entry(*lines, code)
+    if block := _BLOCK.match(code):
+        return Entry(*lines, " ".join("".join(block.groups("")).split()), code[block.end() :])
+    if option := _ASSIGNMENT.match(code):
+        return Entry(*lines, option[1].strip(), option[2], is_assignment=True)
+    directive = None if code.endswith(",") else _DIRECTIVE.match(code)
+    return Entry(*lines, directive[1], directive[2]) if directive else Entry(*lines)

@@ -1,0 +1,329 @@
+"""One rule for additions: equal ones stay once, one key collides, and similar ones warn."""
+
+import configparser
+import json
+import tomllib
+from pathlib import Path
+from textwrap import indent
+
+import javaproperties
+import pytest
+import yaml
+
+from pkgupdate import Policy, merge_package, merge_yaml
+
+CASES = sorted((Path(__file__).parents[2] / "testdata/cases/additions").iterdir())
+SIDES = ("original", "upstream", "local")
+HEAD = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n"
+
+
+class Result:
+    """The merge of three texts, as a file or as a value of a ConfigMap."""
+
+    def __init__(self, name: str, *texts: str, embedded: bool = False, **options) -> None:
+        if embedded:
+            texts = tuple(f"{HEAD}  {name}: |2+\n{indent(text, '    ')}" for text in texts)
+        merged = merge_yaml(*texts, name="a.yaml" if embedded else name, policy=Policy(**options))
+        self.text = yaml.safe_load(merged.text)["data"][name] if embedded else merged.text
+        places = [place for decision in merged.decisions for place in decision.places]
+        self.collisions = [place for place in places if place.kind == "collision"]
+        self.notes = " ".join(place.note for place in (*merged.decisions, *places))
+        self.warnings = [f"{warning.check} {warning.text}" for warning in merged.warnings]
+
+
+def added(name: str, form: str, upstream: str, local: str, **options) -> Result:
+    """Merge additions at the marks `U` and `L` of a text."""
+    sides = ("", ""), (upstream, ""), ("", local)
+    return Result(name, *(form.replace("<U>", u).replace("<L>", k) for u, k in sides), **options)
+
+
+def read_ini(text: str) -> dict:
+    parser = configparser.ConfigParser(interpolation=None, allow_no_value=True)
+    parser.read_string(text)
+    return {name: dict(parser[name]) for name in parser.sections()}
+
+
+both_ways = pytest.mark.parametrize("embedded", [False, True], ids=["file", "string"])
+
+
+@pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
+def test_case(case: Path) -> None:
+    settings = json.loads((case / "case.json").read_text())
+    merged = merge_package(*(case / side for side in SIDES))
+    collisions = [d for d in merged.decisions if d.kind == "collision"]
+    if case.name.startswith("Q14"):  # the table does not follow the rename, so it must collide
+        assert any("SystemdCgroup" in d.path for d in collisions)
+        return
+    (change,) = merged.changes
+    expected = [(folder / change.path).read_bytes() for folder in case.glob("expected*")]
+    assert change.after.content in expected
+    assert len(collisions) == settings["expected_conflicts"]
+
+
+SOURCE = "{repoURL: https://git.example/app, ref: values, targetRevision: %s}"
+
+
+@pytest.mark.parametrize(
+    ("upstream", "local", "warns"),
+    [
+        (SOURCE % "v1", SOURCE % "v2", True),
+        (SOURCE % "2.9", SOURCE % "'2.9'", True),
+        ("{uses: actions/cache@v3}", "{name: Cache, uses: actions/cache@v4}", True),
+        ("{host: a.example, weight: 1}", "{host: a.example, weight: 2}", True),
+        ("redis:7.2", "redis:7.4", True),
+        ("./base", "base/", True),
+        ("db:5432", "db:5433", False),
+        (SOURCE % "v1", SOURCE.replace("app", "web") % "v1", False),
+        ("{repoURL: r, chart: a}", "{repoURL: r, ref: values}", False),
+        ("{port: 53, protocol: TCP}", "{port: 53, protocol: UDP}", False),
+        ("{secretRef: {name: a}}", "{secretRef: {name: b}}", False),
+        ("{type: Pods, value: 1}", "{type: Pods, value: 2}", False),
+    ],
+)
+@both_ways
+def test_similar_items_both_stay_with_a_warning(upstream, local, warns, embedded) -> None:
+    form = "sources:\n- first\n<L>- last\n<U>"
+    merged = added("app.yaml", form, f"- {upstream}\n", f"- {local}\n", embedded=embedded)
+    assert merged.text == f"sources:\n- first\n- {local}\n- last\n- {upstream}\n"
+    assert not merged.collisions
+    assert [w.split()[0] for w in merged.warnings] == ["possible-duplicate"] * warns
+
+
+@pytest.mark.parametrize(
+    ("name", "form", "item"),
+    [
+        ("a.yaml", "l:\n- a\n<L>- b\n<U>", "- {url: db, password: %s}\n"),
+        ("secret.toml", "l = [<L>{url = 'a'}<U>]\n", None),
+        (
+            "a.yaml",
+            HEAD.replace("ConfigMap", "Secret").replace("data", "stringData")
+            + "  a.yaml: |\n    - a\n<L>    - b\n<U>",
+            "    - {url: db, pin: %s}\n",
+        ),
+    ],
+)
+def test_warning_shows_no_secret(name: str, form: str, item: str | None) -> None:
+    table = "{url = 'db', pin = 'hunter2%s'}"
+    items = (item % "hunter2a", item % "hunter2b") if item else (", " + table % 1, table % 2 + ", ")
+    merged = added(name, form, *items)
+    assert len(merged.warnings) == 1
+    assert "hunter2" not in merged.warnings[0] + merged.notes
+
+
+@pytest.mark.parametrize(
+    ("key", "shorter", "longer", "combines"),
+    [
+        ("hosts", "[a, c]", "[a, b, c]", True),
+        ("rules", "[{verbs: [get], resources: [a]}]", "[{verbs: [get], resources: [a, b]}]", True),
+        ("hosts", "[c, a]", "[a, b, c]", False),
+        ("hosts", "[]", "[a]", False),
+        ("command", "[run]", "[run, fast]", False),
+        ("extraArgs", "[run]", "[run, fast]", False),
+        ("options", "[-v]", "[-v, -x]", False),
+    ],
+)
+def test_longer_of_two_new_lists_stays(key, shorter, longer, combines) -> None:
+    for lists in ((shorter, longer), (longer, shorter)):
+        merged = Result("a.yaml", "a: 1\n", *(f"a: 1\n{key}: {items}\n" for items in lists))
+        assert bool(merged.collisions) is not combines
+        assert not combines or merged.text == f"a: 1\n{key}: {longer}\n"
+
+
+@pytest.mark.parametrize(
+    ("upstream", "local", "warns"),
+    [
+        ("  paused: true\n", "  paused: {{ .Values.paused }}\n", True),
+        ("  {{- if .Values.a }}\n  paused: true\n  {{- end }}\n", "  paused: false\n", True),
+        ("  paused: true\n", "  other:\n    paused: true\n", False),
+    ],
+)
+def test_key_that_both_sides_add_to_a_template_warns(upstream, local, warns) -> None:
+    branches = "  {{- if .Values.b }}\n  size: 1\n  {{- else }}\n  size: 2\n  {{- end }}\n"
+    form = "kind: Deployment\nspec:\n<L>  replicas: 1\n" + branches + "  last: 1\n<U>"
+    merged = added("templates/web.yaml", form, upstream, local)
+    assert [w.startswith("broken-file") and "`paused`" in w for w in merged.warnings] == [
+        True
+    ] * warns
+
+
+APART = "[main]\n<L>a=1\nb=2\nc=3\n<U>\n[other]\nlimit=1\n"
+
+
+@pytest.mark.parametrize("name", ["my.cnf", "setup.cfg", "app.conf", "app.service", "settings"])
+@pytest.mark.parametrize("winner", ["upstream", "local"])
+@both_ways
+def test_option_with_two_values_collides(name: str, winner: str, embedded: bool) -> None:
+    sides = "limit=100\nnew=1\n", "limit = 500\n"
+    merged = added(name, APART, *sides, embedded=embedded, on_conflict=winner)
+    main = read_ini(merged.text)["main"]
+    assert (main["limit"], main["new"]) == ("100" if winner == "upstream" else "500", "1")
+    assert len(merged.collisions) == 1
+
+
+@pytest.mark.parametrize(
+    ("name", "form", "upstream", "local"),
+    [
+        ("my.cnf", APART, "max-connections=1\n", "max_connections=2\n"),
+        ("a.cfg", APART, "# why\ndeps =\n  a\n", "deps =\n  b\n"),
+        ("redis.conf", "<L>port 1\nsave 1 1\nsave 2 2\n<U>", "maxmemory 1g\n", "maxmemory 2g\n"),
+        ("a.conf", "server {\n<L>  listen 80;\n<U>}\n", "  gzip on;\n", "  gzip off;\n"),
+        ("a.cfg", "<L>[a]\nb=1\n<U>", "[new]\nc=1\n", "[new]\nc=2\n"),
+    ],
+)
+def test_collision_holds_the_entire_statement(name, form, upstream, local) -> None:
+    merged = added(name, form, upstream, local, on_conflict="upstream")
+    assert [(c.upstream, c.local) for c in merged.collisions] == [(upstream, local)]
+    assert merged.text == form.replace("<L>", upstream).replace("<U>", "")
+
+
+def test_option_with_two_values_gets_conflict_markers() -> None:
+    merged = added("my.cnf", APART, "x=1\n", "x=2\n", conflict_markers=True)
+    assert merged.text.startswith("[main]\n<<<<<<< local\nx=2\n=======\nx=1\n>>>>>>> upstream\na=1")
+
+
+def test_key_collides_in_properties_that_repeat_a_different_key() -> None:
+    merged = added("a.properties", "<L>a=1\na=2\nb=3\n<U>", "x=up\n", "x=own\n")
+    assert javaproperties.loads(merged.text)["x"] == "own"
+    assert len(merged.collisions) == 1
+
+
+@both_ways
+def test_equal_option_stays_once(embedded: bool) -> None:
+    merged = added("my.cnf", APART, "# theirs\nx=1\ny=2\n", "x = 1\n", embedded=embedded)
+    assert merged.text == APART.replace("<L>", "x = 1\n").replace("<U>", "y=2\n")
+    assert not merged.collisions + merged.warnings
+
+
+@pytest.mark.parametrize(
+    ("name", "form", "upstream", "local", "warns"),
+    [
+        ("a.service", APART, "Environment=A=1\n", "Environment=B=1\n", False),
+        ("a.service", APART, "Environment=A=1\n", "Environment=A=2\n", True),
+        ("my.cnf", APART, "replicate-do-db=a\n", "replicate-do-db=b\n", False),
+        ("php.ini", APART, "extension=gd\n", "extension=intl\n", False),
+        ("a.conf", APART + "peer=a\npeer=b\n", "peer=c\n", "peer=d\n", False),
+        ("a.conf", "a {\n<L>  b 1;\n<U>}\n", "  add_header A 1;\n", "  add_header A 2;\n", True),
+        ("a.conf", "a {\n<L>  b 1;\n}\nc {\n  b 1;\n<U>}\n", "  x 1;\n", "  x 2;\n", False),
+    ],
+)
+@both_ways
+def test_options_that_repeat_stay(name, form, upstream, local, warns, embedded) -> None:
+    merged = added(name, form, upstream, local, embedded=embedded)
+    assert merged.text == form.replace("<L>", local).replace("<U>", upstream)
+    assert not merged.collisions
+    assert len(merged.warnings) == warns
+
+
+NGINX = "server {\n  listen 80;\n  location / {\n    root /a;\n  }\n<L><U>}\n"
+LOCATION = "  location /%s {\n    root /a;\n  }\n"
+FILTERS = "[INPUT]\n    Name tail\n\n<L><U>[OUTPUT]\n    Name stdout\n"
+FILTER = "[FILTER]\n    Name %s\n    Match *\n    Remove %s\n\n"
+ZONE = "%s:53 {\n    forward . 10.0.0.1\n}\n"
+
+
+@pytest.mark.parametrize(
+    ("name", "form", "upstream", "local", "warns"),
+    [
+        ("default.conf", NGINX, LOCATION % "up", LOCATION % "own", False),
+        ("serverBlock", NGINX, LOCATION % "up", "  gzip on;\n", False),
+        ("filters", FILTERS, FILTER % ("nest", "a"), FILTER % ("modify", "a"), False),
+        ("filters", FILTERS, FILTER % ("modify", "a"), FILTER % ("modify", "b"), True),
+        ("Corefile", ".:53 {\n    errors\n}\n<L><U>", ZONE % "up", ZONE % "own", False),
+        ("Corefile", ".:53 {\n    errors\n<L><U>}\n", "    loop\n", "    log\n", False),
+        ("my.cnf", "[a]\nb=1\n<L><U>", "up=1\n", "own=1\n", False),
+        ("tox.ini", "[a]\ndeps =\n  b\n<L><U>c = 1\n", "  up\n", "  own\n", False),
+        (
+            "a.toml",
+            "[[a]]\nname = 'b'\n<L><U>",
+            "[[a]]\nname = 'c'\n",
+            "[[a]]\nname = 'd'\n",
+            False,
+        ),
+    ],
+)
+@both_ways
+def test_blocks_at_one_point_both_stay(name, form, upstream, local, warns, embedded) -> None:
+    merged = added(name, form, upstream, local, embedded=embedded)
+    assert merged.text == form.replace("<L>", local).replace("<U>", upstream)
+    assert not merged.collisions
+    assert "check the order" in merged.notes
+    assert len(merged.warnings) == warns
+
+
+def test_new_option_stays_above_the_other_sides_new_section() -> None:
+    merged = added("my.cnf", "[a]\nb=1\n<L><U>", "c=1\n", "\n[own]\nd=1\n")
+    assert read_ini(merged.text) == {"a": {"b": "1", "c": "1"}, "own": {"d": "1"}}
+
+
+@pytest.mark.parametrize(
+    ("name", "form", "upstream", "local"),
+    [
+        ("run.sh", "A=1\n<L><U>B=2\n", "C=1\n", "D=1\n"),
+        ("start", "#!/bin/sh\nA=1\n<L><U>", "C=1\n", "D=1\n"),
+        ("message", "Hello,\n<L><U>and goodbye.\n", "One line.\n", "Another.\n"),
+        ("a.conf", NGINX, LOCATION % "x", LOCATION.replace("/a", "/b") % "x"),
+        ("a.conf", NGINX, "  allow 10.0.0.1;\n", "  deny all;\n"),
+        ("a.conf", NGINX, "  if ($a) {\n", "  gzip on;\n"),
+        ("a.conf", "log_format a\n  '$a'\n<L><U>  '$b';\n", "  '$c'\n", "  '$d'\n"),
+        ("my.cnf", "[a]\nb=1\n<L><U>c=1\n", "[up]\nd=1\n", "e=1\n"),
+    ],
+)
+@both_ways
+def test_other_insertions_at_one_point_collide(name, form, upstream, local, embedded) -> None:
+    assert len(added(name, form, upstream, local, embedded=embedded).collisions) == 1
+
+
+@pytest.mark.parametrize(
+    ("original", "upstream", "local", "expected"),
+    [
+        ("['a']", "['a', 'b']", "['a', 'c'] # ours", ["a", "c", "b"]),
+        ("['a', 'b']", "['b', 'x']", "['x', 'a', 'b']", None),
+        ("[\n  'a',\n  'b',\n]", "[\n  'b',\n]", "[\n  'a',\n  'b', # why\n  'c',\n]", ["b", "c"]),
+        ("[\n  1,\n  2,\n]", "[\n  1,\n  2,\n  3,\n]", "[\n  1,\n  3,\n  2,\n]", [1, 3, 2]),
+        ("[{n = 1}]", "[{n = 1}, {n = 2}]", "[{n = 0}, {n = 1}]", [{"n": n} for n in range(3)]),
+    ],
+)
+@both_ways
+def test_toml_arrays_combine_like_yaml_lists(original, upstream, local, expected, embedded) -> None:
+    texts = [f"[t]\nl = {array}\n" for array in (original, upstream, local)]
+    as_yaml = Result("a.yaml", *(yaml.safe_dump(tomllib.loads(text)) for text in texts))
+    merged = Result("a.toml", *texts, embedded=embedded)
+    assert tomllib.loads(merged.text) == yaml.safe_load(as_yaml.text)
+    assert expected is None or tomllib.loads(merged.text)["t"]["l"] == expected
+    assert not merged.collisions
+    assert merged.text.count("#") == local.count("#")
+
+
+def test_two_versions_in_a_toml_array_collide_or_warn() -> None:
+    edited = Result("a.toml", *(f"l = ['a', 'click>={n}']\n" for n in (7, 8, 9)))
+    assert len(edited.collisions) == 1
+    (warning,) = added("a.toml", "l = ['a'<L><U>]\n", ", 'rich>=12'", ", 'rich>=13'").warnings
+    assert "rich>=12" in warning
+    assert "rich>=13" in warning
+
+
+def test_subtable_collides_with_the_removal_of_its_table() -> None:
+    kept, table, sub = "[tool.b]\nx = 1\n", "[tool.a]\ny = 1\n", "[tool.a.sub]\nz = 1\n"
+    for sides in ((kept, kept + table + sub), (kept + table + sub, kept)):
+        merged = Result("a.toml", kept + table, *sides)
+        assert merged.collisions
+        assert merged.text == sides[1]
+    sibling = Result("a.toml", "v = 1\n" + table, "v = 1\n", "v = 1\n" + table + kept)
+    assert (sibling.text, sibling.collisions) == ("v = 1\n" + kept, [])
+
+
+def test_comment_does_not_end_a_multi_line_value() -> None:
+    form = "[t]\ndeps =\n  a\n  # why\n  b\n%sname = x\n"
+    merged = Result("tox.ini", form % "", "[t]\nname = x\n", form % "  mine\n")
+    assert read_ini(merged.text)["t"]["deps"].split() == ["a", "b", "mine"]
+    assert len(merged.collisions) == 1
+
+
+@pytest.mark.parametrize("is_local", [True, False], ids=["local", "upstream"])
+@pytest.mark.parametrize("comment", ["# New\n", "# Old\n# More\n"])
+def test_comment_stays_above_an_uncommented_setting(is_local: bool, comment: str) -> None:
+    form = "[s]\na = 1\n\n%s%s\n\n# Last\n;b = 1\n"
+    original = form % ("# Old\n", ";url = a")
+    sides = [form % (comment, ";url = a"), form % ("# Old\n", "url = b")]
+    merged = Result("a.ini", original, *(sides if is_local else sides[::-1]))
+    assert merged.text == form % (comment, "url = b")
