@@ -78,3 +78,4 @@ nav:
           - No Windows: decisions/0006-no-windows.md
           - State in branches: decisions/0007-state-in-branches.md
           - Stages and tables: decisions/0008-stages-and-tables.md
+          - Libraries: decisions/0009-libraries.md

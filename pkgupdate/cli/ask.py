@@ -231,7 +231,65 @@ def _questions(decisions: Iterable[Decision], cache: ItemCache) -> list[tuple[De
     ]
 
 
-def flip(  # noqa: C901
+class _DecisionList:
+    """The numbered decisions that `flip` shows, with the current search and page.
+
+    has_all: list every decision, not only collisions and answered ones.
+    """
+
+    def __init__(self, dialog: Dialog, *, has_all: bool) -> None:
+        self._dialog, self._has_all = dialog, has_all
+        self._page = Page(dialog.page.width - len(_NUMBER), dialog.page.color)
+        self._words = ""
+        self._start = 0
+        self._messages: list[str] = []
+        self._seen: list[str] = []
+
+    def show(self, items: list[Item], answers: Choices) -> bool:
+        """Write the next page of the decisions that are new or changed; return if more follow."""
+        names = Names(items)
+        candidates = [
+            (number, item)
+            for number, item in enumerate(items, 1)
+            if self._has_all or item.decision.kind is Kind.COLLISION or item.decision.key in answers
+        ]
+        self._messages = [item.message for _, item in candidates]
+        listed = [
+            one
+            for one, message in zip(candidates, self._messages, strict=True)
+            if self._words.lower() in _search_text(one[1], names) and message not in self._seen
+        ]
+        if self._words and not (listed or self._seen):
+            hint = "" if self._has_all else f"; *{self._words} searches all"
+            self._dialog.write(f"  no match for {self._words!r}{hint}")
+        self._write_page(listed, names)
+        if (more := len(listed) - self._start) > 0:
+            self._dialog.write(f"      … and {more} more (+ shows them)")
+        return more > 0
+
+    def _write_page(self, listed: list[tuple[int, Item]], names: Names) -> None:
+        room, is_dense, rest = _PAGE, len(listed) > _FEW, listed[self._start :]
+        if is_dense and any(item.decision.kind is Kind.COLLISION for _, item in rest):
+            self._dialog.write(f"      {VALUES}")
+        for number, item in rest:
+            if room <= 0:
+                break
+            head = f"{number:>{len(_NUMBER)}}"
+            for line in decision_lines(item, names, self._page, is_dense=is_dense):
+                self._dialog.write(self._page.paint(Text(head) + line))
+                head, room = _NUMBER, room - 1
+            self._start += 1
+
+    def restart(self, word: str) -> None:
+        """Return to the first page. A search or `?` lists the unchanged decisions again."""
+        self._start, self._seen = 0, self._messages
+        if word[0] in "/*":
+            self._words, self._has_all = word[1:], self._has_all or word[0] == "*"
+        if word[0] in "/*" or word == "?":
+            self._seen = []
+
+
+def flip(
     merge: Callable[[Choices], Outcome],
     dialog: Dialog,
     protected: dict[DecisionKey, Target] | None = None,
@@ -245,78 +303,37 @@ def flip(  # noqa: C901
     The list starts with the collisions, if any. After an answer it shows the affected decisions.
     See `ask` for the parameters and errors.
     """
+
+    def revise(decision: Decision) -> Choices:
+        places: list[Target] = []
+        wanted = None if protected is None else places
+        given = ask([decision], dialog, wanted, read=read, begin_with=begin_with, is_done=is_done)
+        if given and protected is not None:
+            protected.pop(decision.key, None)
+            protected.update(zip(given, places, strict=False))
+        return given
+
     answers: dict[DecisionKey, Choice] = {}
-    outcome = merge(answers)
-    words, has_all = "", all(d.kind is not Kind.COLLISION for d in outcome.decisions)
-    shown: list[str] = []
-    start, cache = 0, ItemCache()
-    page = Page(dialog.page.width - len(_NUMBER), dialog.page.color)
-    while True:
-        questions = _questions(outcome.decisions, cache)
-        if not questions:
-            return outcome, answers
+    outcome, cache = merge(answers), ItemCache()
+    has_collisions = any(d.kind is Kind.COLLISION for d in outcome.decisions)
+    listing = _DecisionList(dialog, has_all=not has_collisions)
+    while questions := _questions(outcome.decisions, cache):
         questions.sort(key=lambda question: question[0].kind is not Kind.COLLISION)
-        items = [item for _, item in questions]
-        names = Names(items)
-        candidates = [
-            (number, item)
-            for number, item in enumerate(items, 1)
-            if has_all or item.decision.kind is Kind.COLLISION or item.decision.key in answers
-        ]
-        messages = [item.message for _, item in candidates]
-        listed = [
-            one
-            for one, message in zip(candidates, messages, strict=True)
-            if words.lower() in _search_text(one[1], names) and message not in shown
-        ]
-        if words and not (listed or shown):
-            dialog.write(
-                f"  no match for {words!r}" + ("" if has_all else f"; *{words} searches all")
-            )
-        room = _PAGE
-        is_dense = len(listed) > _FEW
-        if is_dense and any(item.decision.kind is Kind.COLLISION for _, item in listed[start:]):
-            dialog.write(f"      {VALUES}")
-        while start < len(listed) and room > 0:
-            number, item = listed[start]
-            head = f"{number:>{len(_NUMBER)}}"
-            for line in decision_lines(item, names, page, is_dense=is_dense):
-                dialog.write(page.paint(Text(head) + line))
-                head = _NUMBER
-                room -= 1
-            start += 1
-        more = len(listed) - start
-        if more > 0:
-            dialog.write(f"      … and {more} more (+ shows them)")
+        has_more = listing.show([item for _, item in questions], answers)
         word = _line(dialog, "a number, /WORD, ? for help, or Enter to finish: ")
-        if word == "+" and more > 0:
-            continue
-        start, shown = 0, messages
         if not word:
-            return outcome, answers
+            break
+        if word == "+" and has_more:
+            continue
+        listing.restart(word)
         if word.isdecimal() and 0 < int(word) <= len(questions):
-            decision = questions[int(word) - 1][0]
-            places: list[Target] = []
-            given = ask(
-                [decision],
-                dialog,
-                None if protected is None else places,
-                read=read,
-                begin_with=begin_with,
-                is_done=is_done,
-            )
-            if given and protected is not None:
-                protected.pop(decision.key, None)
-                protected |= zip(given, places, strict=False)
-            answers |= given
+            answers |= revise(questions[int(word) - 1][0])
             outcome = merge(answers)
-        elif word[0] in "/*":
-            words, has_all, shown = word[1:], has_all or word[0] == "*", []
         elif word == "?":
             dialog.write(_REVISE_HELP)
-            shown = []
-        else:
+        elif word[0] not in "/*":
             dialog.write(f"  there is no decision {word!r}: enter a number from the list")
+    return outcome, answers
 
 
 def _search_text(item: Item, names: Names) -> str:

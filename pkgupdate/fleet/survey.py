@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import chain
 from typing import Any, Final, NamedTuple
@@ -191,26 +191,9 @@ def _forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fork]:
     policies = {
         path.rpartition("/")[0]: entry.oid for path, entry in files.items() if is_policy_file(path)
     }
-    needed = {"", *policies} if "" in places else {*places, *policies}
-    tops = (place for place in needed if needed.isdisjoint(parent_directories(place)))
-    repository.ensure_all((tip, f"/{place}") for place in tops)
-    kptfiles: dict[str, Kptfile | PkgUpdateError] = {}
-    inner: dict[str, list[str]] = {}
-    for place, (_, content) in zip(places, repository.read(places.values()), strict=True):
-        outer = [folder for folder in parent_directories(place) if folder in inner]
-        is_member = member.has(place or ".")
-        if not outer and not is_member:
-            continue
-        kptfile = _read(content, path_in(place, KPTFILE))
-        is_broken = isinstance(kptfile, PkgUpdateError)
-        follows = None if isinstance(kptfile, PkgUpdateError) else kptfile.upstream
-        if follows:
-            for folder in outer:
-                inner[folder].append(follows.repo)
-        if is_member and (follows or is_broken or not outer):
-            kptfiles[place] = kptfile
-            if follows or is_broken:
-                inner[place] = []
+    repository.ensure_all((tip, f"/{place}") for place in _outermost({*places, *policies}))
+    contents = (content for _, content in repository.read(places.values()))
+    kptfiles, inner = _member_packages(member, zip(places, contents, strict=True))
     for place, kptfile in kptfiles.items():
         inherited = [policies[folder] for folder in parent_directories(place) if folder in policies]
         state = "\n".join((repository.tree_id(tip, f"/{place}"), *inherited))
@@ -229,6 +212,38 @@ def _forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fork]:
             content_id,
             _lock_error(kptfile),
         )
+
+
+def _outermost(folders: set[str]) -> list[str]:
+    """Return the folders that are not inside another one of them."""
+    return [folder for folder in folders if folders.isdisjoint(parent_directories(folder))]
+
+
+def _member_packages(
+    member: Member, contents: Iterable[tuple[str, bytes]]
+) -> tuple[dict[str, Kptfile | PkgUpdateError], dict[str, list[str]]]:
+    """Return the Kptfile of each fork, and the upstreams of the subpackages inside it.
+
+    contents: every Kptfile of the repository by folder, parents first.
+    """
+    kptfiles: dict[str, Kptfile | PkgUpdateError] = {}
+    inner: dict[str, list[str]] = {}
+    for place, content in contents:
+        outer = [folder for folder in parent_directories(place) if folder in inner]
+        is_member = member.has(place or ".")
+        if not outer and not is_member:
+            continue
+        kptfile = _read(content, path_in(place, KPTFILE))
+        is_broken = isinstance(kptfile, PkgUpdateError)
+        follows = None if isinstance(kptfile, PkgUpdateError) else kptfile.upstream
+        if follows:
+            for folder in outer:
+                inner[folder].append(follows.repo)
+        if is_member and (follows or is_broken or not outer):
+            kptfiles[place] = kptfile
+            if follows or is_broken:
+                inner[place] = []
+    return kptfiles, inner
 
 
 def _in_unusable_folder(place: str) -> Fork:

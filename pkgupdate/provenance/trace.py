@@ -204,6 +204,14 @@ class _CommitTracer:
     def run(self) -> None:
         """Put the new files into the trace, with their marks."""
         self._files.update(self._new)
+        self._defer_scalar_changes()
+        self._tracer.load(self._old, self._old)
+        split = self._mark_whole_files()
+        self._tracer.load(split, self._new)
+        self._mark_documents(split)
+
+    def _defer_scalar_changes(self) -> None:
+        """Settle the files that need no parsing yet, because only scalars changed."""
         both = [path for path in self._new if path in self._old and self._can_defer(path)]
         old_lines, new_lines = (
             self._tracer.lines({path: side[path].blob.oid for path in both})
@@ -212,7 +220,9 @@ class _CommitTracer:
         self._settled = {
             path for path in both if self._defer(path, old_lines[path], new_lines[path])
         }
-        self._tracer.load(self._old, self._old)
+
+    def _mark_whole_files(self) -> list[str]:
+        """Mark the files that have one origin, and return those that need a mark per document."""
         split = []
         for path, file in self._new.items():
             if path in self._settled:
@@ -225,7 +235,10 @@ class _CommitTracer:
                 split.append(path)
             else:
                 file.marks = self._file_mark(path, file, update)
-        self._tracer.load(split, self._new)
+        return split
+
+    def _mark_documents(self, split: list[str]) -> None:
+        """Match the documents of these files to the old ones, and carry their marks over."""
         before = {
             id(document): (document, part_of(file.marks, place))
             for file in self._old.values()
@@ -247,7 +260,10 @@ class _CommitTracer:
             file = self._new[path]
             marks = [found[id(document)] for document in file.documents or ()]
             file.marks = marks or self._file_mark(path, file, self._update_of(path))
-        kept = {id(document) for document in former.values()}
+        self._record_deletions(old, {id(document) for document in former.values()})
+
+    def _record_deletions(self, old: list[Resource], kept: set[int]) -> None:
+        """Record who deleted the old resources whose `id` is not in `kept`."""
         for document in old:
             if id(document) not in kept and document.identity:
                 self._tracer.trace.gone[resource_key(document)] = self._deletion_origin(
