@@ -110,7 +110,7 @@ class BaseFinder:
             return revisions
         self._original = self._original or upstream.resolve(self._address.ref, path)
         commit = self._original.commit
-        upstream.ensure_history([commit])
+        upstream.ensure_past_trees([commit])
         if not upstream.content_id(commit, path):
             known = (c for c in reversed(upstream.changes_to(path)) if upstream.content_id(c, path))
             path = upstream.path_at(commit, path, next(known, commit))

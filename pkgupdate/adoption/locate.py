@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
+from pathlib import PurePosixPath
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.features import (
@@ -16,6 +17,7 @@ from pkgupdate.adoption.features import (
 from pkgupdate.adoption.origins import CopiedFile, common_folder, copied_from, stem, total_fit
 from pkgupdate.adoption.releases import named_releases
 from pkgupdate.adoption.revisions import default_branch_at, revision_at
+from pkgupdate.adoption.scoring import Documents
 from pkgupdate.errors import UpstreamError
 from pkgupdate.upstream.refs import package_versions
 from pkgupdate.upstream.repository import Upstream
@@ -23,6 +25,8 @@ from pkgupdate.upstream.repository import Upstream
 SAMPLED_RELEASES: Final = 4
 MIN_LEAD: Final = 2
 """A path must fit better than the next one by this many lines."""
+NEARLY: Final = 0.9
+"""The share of the best fit from which another one counts as nearly as good."""
 SHOWN: Final = 4
 _VENDORED = {"vendor", "node_modules", "third_party"}
 
@@ -69,11 +73,24 @@ class PathSearch:
         empty: dict[str, list[Features]] = {}
         version = max(versions, key=lambda v: total_fit(copied_from(self._local, v)), default=empty)
         found: list[PathMatch] = []
-        while len(found) < SHOWN and (copied := copied_from(self._local, version)):
+        while len(found) < SHOWN and (copied := self._within_one_folder(version)):
             found.append(PathMatch(_path_of(copied, is_file=is_file), total_fit(copied)))
             for each in copied:
                 del version[each.name]
         return found
+
+    def _within_one_folder(self, version: Documents) -> list[CopiedFile]:
+        """Cover the copy from the deepest folder that fits nearly as well as the whole repository.
+
+        Otherwise one own file that resembles a test fixture would widen the path to the root.
+        """
+        copied = copied_from(self._local, version)
+        for folder in PurePosixPath(copied[0].name).parents[:-1] if len(copied) > 1 else ():
+            inside = {name: each for name, each in version.items() if name.startswith(f"{folder}/")}
+            found = copied_from(self._local, inside)
+            if total_fit(found) >= NEARLY * total_fit(copied):
+                return found
+        return copied
 
     def better_sibling(self, commit: str, path: str) -> str:
         """Return a file beside `path` that fits the copy better; empty if there is none."""

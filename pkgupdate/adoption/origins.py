@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from heapq import heappop, heappush
+from math import inf
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.features import Features, Key, is_manifest
@@ -50,20 +52,25 @@ def copied_from(local: Documents, version: Documents) -> list[CopiedFile]:
         name: list(_pairs(name, documents, by_key, by_stem)) for name, documents in version.items()
     }
     found: list[CopiedFile] = []
-    while fits := [fit for n, p in pairs.items() if p and (fit := _fit(n, version[n], p))]:
-        found.append(best := max(fits, key=lambda each: each.fit))
-        taken = pairs.pop(best.name)
-        keys = {pair.document.key for pair in taken if all(pair.document.key)}
-        documents_taken = {(pair.file, pair.document) for pair in taken}
-        pairs = {
-            name: [
-                pair
-                for pair in others
-                if (pair.file, pair.document) not in documents_taken
-                if pair.document.key not in keys or stem(pair.file) == stem(name)
-            ]
-            for name, others in pairs.items()
-        }
+    keys: set[Key] = set()
+    taken: set[tuple[str, Features]] = set()
+    queue = [(-inf, name) for name in sorted(pairs) if pairs[name]]
+    while queue:  # a fit only falls, so only the first file needs to be scored again
+        rank, name = heappop(queue)
+        free = [
+            pair
+            for pair in pairs[name]
+            if pair[:2] not in taken
+            if pair.document.key not in keys or stem(pair.file) == stem(name)
+        ]
+        if not (free and (best := _fit(name, version[name], free))):
+            continue
+        if -best.fit > rank:
+            heappush(queue, (-best.fit, name))
+        else:
+            found.append(best)
+            keys.update(pair.document.key for pair in free if all(pair.document.key))
+            taken.update(pair[:2] for pair in free)
     return found
 
 

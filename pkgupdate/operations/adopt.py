@@ -14,7 +14,7 @@ from typing import Final
 
 from pkgupdate.adoption.base import BaseFinder, Candidate, Coverage, FileBase, FoundBase
 from pkgupdate.adoption.features import FeatureReader
-from pkgupdate.adoption.locate import MIN_LEAD, PathMatch, PathSearch
+from pkgupdate.adoption.locate import MIN_LEAD, NEARLY, PathMatch, PathSearch
 from pkgupdate.adoption.scoring import Scorer, copied_files
 from pkgupdate.errors import PackageError, UpstreamError, UsageError
 from pkgupdate.git.process import Git
@@ -75,6 +75,8 @@ MIN_EXPLAINED: Final = 0.85
 """Heuristic: below this share of the copy's lines, the user has to name the base."""
 MIN_EXPLAINED_BY_NAME: Final = 0.4
 """The same share for a copy whose resources have upstream's kinds and names."""
+MAX_ROOT_FILES: Final = 500
+"""The root of a larger repository is followed only on request, or if most of it was copied."""
 
 
 @dataclass(slots=True)
@@ -341,12 +343,20 @@ def _locate(
     search = PathSearch(upstream, copy.contents, options.progress)
     commits = search.samples(copy.last_changed(), address.ref)
     if original:
-        upstream.ensure_history(commits := [original.commit])
+        upstream.ensure_past_trees(commits := [original.commit])
     if any(upstream.content_id(commit, f"/{KPTFILE}") for commit in commits):
         return address
     best, *others = search.best_paths(commits, is_file=copy.is_file) or [PathMatch("/", 0)]
     if best.path == "/":
-        return address
+        size = max((len(upstream.tree(commit, "/")) for commit in commits), default=0)
+        if size <= max(MAX_ROOT_FILES, 2 * len(copy.contents)):
+            return address
+        raise PackageError(
+            "base-not-found",
+            f"no single folder of {address._replace(ref='').redacted()} fits {copy.path}",
+            hint="add the path that you copied to the address, or adopt the files one by one\n"
+            "to follow the whole repository, add --whole-folder",
+        )
     if tied := [each for each in others if each.fit > best.fit - MIN_LEAD]:
         paths = (address._replace(directory=each.path, ref="").redacted() for each in (best, *tied))
         raise PackageError(
@@ -355,7 +365,8 @@ def _locate(
             why="\n".join(["the candidates are:", *map(printable, dict.fromkeys(paths))]),
             hint="run the command again with the address that you copied from",
         )
-    runner_up = f"; the next best is {others[0].path}" if others else ""
+    close = [each.path for each in others if each.fit >= NEARLY * best.fit]
+    runner_up = f"; check that it is not from {' or '.join(close)}" if close else ""
     notes.append(f"found the copy at {best.path}{runner_up}")
     return address._replace(directory=best.path)
 

@@ -125,9 +125,13 @@ class Fetcher:
         depth = [_WHOLE_HISTORY] if shallow else []
         return self._fetch(*depth, "--prune", REMOTE, *_EVERYTHING)
 
+    def omit_blobs(self) -> None:
+        """Fetch file contents only on demand from now on, even from this machine."""
+        self._cache.record(_PARTIAL)
+
     def all_trees(self) -> None:
         """Fetch the whole history without file contents, even from this machine."""
-        self._cache.record(_PARTIAL)
+        self.omit_blobs()
         self.everything()
 
     def deepen(self, commits: list[str]) -> None:

@@ -37,7 +37,7 @@ class _History(Protocol):
     def parents(self, ids: Sequence[str]) -> dict[str, list[str]]: ...
     def query(self, *args: str) -> str: ...
     def ensure_all(self, places: Iterable[tuple[str, str]]) -> None: ...
-    def ensure_history(self, commits: Iterable[str]) -> None: ...
+    def ensure_past_trees(self, commits: Iterable[str]) -> None: ...
 
 
 class AmbiguousMove(UpstreamError):
@@ -68,7 +68,7 @@ def trail(
         if path in chosen:
             path = chosen[path]
         elif path != "/" and _is_gone(upstream, path, known, target):
-            upstream.ensure_history([known, target])
+            upstream.ensure_past_trees([known, target])
             path, known = _next_name(upstream, path, known, target)
         else:
             break

@@ -406,6 +406,13 @@ class Upstream(CachedRepository):
         self.ensure_history([first, second])
         return self._recovering(lambda: commits.merge_base(self.git, first, second))
 
+    def ensure_past_trees(self, commits: Iterable[str]) -> None:
+        """Like `ensure_history`, but without file contents even from this machine."""
+        if not self._offline:
+            with self._locked():
+                self._fetcher.omit_blobs()
+        self.ensure_history(commits)
+
     def ensure_history(self, commits: Iterable[str]) -> None:
         """Cache the history of the commits with a single fetch.
 
