@@ -25,7 +25,7 @@ import yaml
 from pkgupdate.adoption.releases import Releases, named_releases
 from pkgupdate.adoption.revisions import revisions_of
 from pkgupdate.adoption.search import BaseSearch
-from pkgupdate.operations.adopt import MIN_EXPLAINED
+from pkgupdate.operations.adopt_copy import MIN_EXPLAINED
 from pkgupdate.upstream.address import parse_address
 from pkgupdate.upstream.repository import Upstream
 

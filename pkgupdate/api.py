@@ -21,7 +21,7 @@ from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree, MemoryTree, Tree, state_in
 
 if TYPE_CHECKING:
-    from pkgupdate.operations.adopt import Adoption
+    from pkgupdate.operations.adopt_copy import Adoption
     from pkgupdate.operations.frontend import Frontend
     from pkgupdate.planning.plan import Plan
     from pkgupdate.schema.entries import SchemaEntry

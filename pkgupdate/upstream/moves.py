@@ -48,9 +48,9 @@ class AmbiguousMove(UpstreamError):
         lines = (f"{printable(each)} ({scores[each]:.0f}% similar)" for each in best)
         super().__init__(
             "directory-missing",
-            f"upstream removed {printable(path)} in {commit[:12]}, and its successor is unclear",
+            f"there is no {printable(path)} at {commit[:12]}, and its successor is unclear",
             why="\n".join(["the candidates are:", *lines]),
-            hint=f"choose one with: update --moved {printable(quote(f'{path}={best[0]}'))}",
+            hint=f"choose one with: update --moved {printable(quote(path))}=CANDIDATE",
         )
 
 
@@ -101,11 +101,14 @@ def _is_gone(upstream: _History, path: str, known: str, target: str) -> bool:
 
 def _next_name(upstream: _History, path: str, known: str, target: str) -> tuple[str, str]:
     """Return the path's next name towards `target`, and a commit that has this name."""
+    listed: dict[str, float] = {}
     for old, new in _crossings(upstream, path, known, target):
-        if scores := _candidates(upstream, path, old, new):
-            if name := _choose(path, scores):
-                return name, new
-            raise AmbiguousMove(path, new, scores)
+        scores = _candidates(upstream, path, old, new)
+        if name := _choose(path, scores):
+            return name, new
+        listed = scores | listed
+    if listed:
+        raise AmbiguousMove(path, target, listed)
     return "", known
 
 
@@ -148,8 +151,13 @@ def _candidates(upstream: _History, path: str, old: str, new: str) -> dict[str, 
         if source in sources and len(parts) >= sources[source]:
             scores = found["/" + "/".join(parts[: len(parts) - sources[source]])]
             scores[source] = max(scores.get(source, 0), int(status[1:]))
-    means = {name: sum(scores.values()) / len(sources) for name, scores in found.items()}
-    return {name: mean for name, mean in means.items() if mean >= MIN_LISTED and name != path}
+    # A folder that was split has no single successor: files that went elsewhere count against it.
+    moved = {source for each in found.values() for source, n in each.items() if n >= MIN_FOLLOWED}
+    means = {}
+    for name, scores in found.items():
+        if (total := sum(scores.values())) >= MIN_LISTED * len(sources) and name != path:
+            means[name] = max(MIN_LISTED, (total - 100 * len(moved - scores.keys())) / len(sources))
+    return means
 
 
 def _added_files(upstream: _History, old: str, new: str, sources: Collection[str]) -> list[str]:

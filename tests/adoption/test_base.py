@@ -94,6 +94,12 @@ def test_the_path_is_found_in_the_repository(fork, repository, names, path):
     assert (report["base"]["tag"], report["base"]["path"]) == ("v1", path)
 
 
+def test_a_stray_match_does_not_widen_the_path(fork, repository):
+    fork.release({"tests/own.yaml": "a: 1\n", "deploy/c.yaml": resource("c")}, "v2")
+    fork.edit({f"{name}.yaml": resource(name) for name in "abc"} | {"own.yaml": "a: 1\n"})
+    assert pkgupdate.adopt("p", repository).base.path == "/p/deploy"
+
+
 def test_equal_paths_are_listed(fork, repository):
     fork.release({"y/b.yaml": resource("b")}, "v2")
     fork.edit({"b.yaml": resource("b")})

@@ -91,6 +91,17 @@ def test_a_readme_that_stays_behind_does_not_hide_the_move(fork):
     assert "two" in fork.read("a.yaml")
 
 
+def test_a_split_folder_is_not_followed(fork):
+    def manifests(folder, names):
+        return {f"{folder}/{name}.yaml": resource(name) for name in names}
+
+    fork.release(old := manifests("old", "abcde"), "v1")
+    fork.release(dict.fromkeys(old) | manifests("samples", "abc") | manifests("app", "de"), "v2")
+    fork.ok("get", f"{fork.address}/old@v1", "p")
+    error = fork.run("update", "p@v2", "--allow-dirty").err
+    assert "/p/samples (" in error and "/p/app (" in error
+
+
 @pytest.fixture
 def single(fork):
     fork.release({"app.yaml": resource("a", step="one"), "app-ha.yaml": resource("h")}, "v1")
@@ -104,7 +115,7 @@ def test_an_ambiguous_move_lists_the_candidates(single):
     variants = {f"{name}.yaml": resource("a", step=name) for name in ("red", "tan")}
     single.release({"app.yaml": None} | variants, "v2")
     error = single.run("update", "p@v2").err
-    assert "/p/tan.yaml (" in error and "--moved /p/app.yaml=/p/red.yaml" in error
+    assert "/p/tan.yaml (" in error and "--moved /p/app.yaml=CANDIDATE" in error
     assert (
         "no file /p/typo.yaml" in single.run("update", "p@v2", "--moved=p/app.yaml=p/typo.yaml").err
     )

@@ -16,7 +16,8 @@ from pkgupdate.cli import console
 from pkgupdate.cli.options import load, update_settings
 from pkgupdate.cli.source_options import ChartOption, source_input
 from pkgupdate.inspect.differences import difference_data, difference_lines, extent, extent_text
-from pkgupdate.operations.adopt import Adoption, adopt_package
+from pkgupdate.operations.adopt import adopt_package
+from pkgupdate.operations.adopt_copy import Adoption
 from pkgupdate.operations.next_steps import git_from_here
 from pkgupdate.operations.source_input import source_address
 from pkgupdate.printable import printable

@@ -1,0 +1,143 @@
+"""The local side of an adoption: the copied files, and their comparison with a base."""
+
+from __future__ import annotations
+
+import math
+import os
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from shlex import quote
+from typing import Final
+
+from pkgupdate.adoption.base import Candidate
+from pkgupdate.errors import PackageError, UsageError
+from pkgupdate.git.process import Git
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.kptfile.kptfile import (
+    NEW_KPTFILE,
+    read_kptfile,
+)
+from pkgupdate.kptfile.rewrite import set_name
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.comparison import Difference, differences
+from pkgupdate.package.tree import FileKind, FileState, Tree
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.packages import fetched_files, own_files
+from pkgupdate.planning.refusals import check_package
+from pkgupdate.planning.trees import Workspace
+from pkgupdate.planning.views import local_view
+from pkgupdate.printable import printable
+from pkgupdate.repository import find_repository
+from pkgupdate.settings.policy_file import POLICY_FILES, UNDEPLOYED_POLICY, policy_among
+from pkgupdate.upstream.versions import parse_version
+
+MIN_EXPLAINED: Final = 0.85
+"""Heuristic: below this share of the copy's lines, the user has to name the base."""
+
+
+@dataclass(slots=True)
+class Adoption:
+    """The result of `adopt`.
+
+    files: the adopted local files, unless the package owns its folder. notes: for the user.
+    """
+
+    root: Path
+    source: str
+    base: Candidate
+    runners_up: list[Candidate]
+    files: list[str]
+    local_changes: list[Difference]
+    changes: list[FileChange]
+    update_command: str
+    notes: list[str] = field(default_factory=list)
+
+
+class LocalCopy:
+    """The local files. `path` is a folder, or one file in the folder that gets the Kptfile."""
+
+    def __init__(self, path: Path) -> None:
+        self.path, self.root = path, path.parent if path.is_file() else path
+        self.is_file, self.is_addition = self.path != self.root, False
+        if not self.root.is_dir() or os.path.lexists(self.root / KPTFILE):
+            check_package(self.root)
+        self.checkout = Checkout(self.root)
+        self.tree, self.left_out = own_files(self.checkout)
+        self.workspace = Workspace(self.tree)
+        if KPTFILE not in self.workspace:
+            named = set_name(read_kptfile(NEW_KPTFILE), self.root.resolve().name)
+            self.workspace.plan(KPTFILE, FileState.whole(FileKind.FILE, named))
+        self.kptfile = read_kptfile(self.workspace.read(KPTFILE), str(self.root / KPTFILE))
+        listed = self.kptfile.tracking.get("files") or self.kptfile.tracking.get("file")
+        self.tracked = listed.split("\n") if listed else []
+        skipped = {KPTFILE, BASE_FILE, *POLICY_FILES}
+        names = [name for name in self.tree.entries if name not in skipped]
+        if path.is_file():
+            names = [name for name in names if name == path.name]
+        names = [name for name in names if name not in self.checkout.ignored] or names
+        self.contents = {name: self.tree.read(name) for name in names}
+        if not self.contents:
+            raise PackageError(
+                "base-not-found",
+                f"{path} has no files to adopt",
+                hint="fetch a new copy with: pkgupdate get",
+            )
+
+    def tracking(self, files: Sequence[str]) -> dict[str, str]:
+        """Return the annotations for the local layout. A kpt package keeps its policy file name."""
+        found = {"file": files[0], "files": "\n".join(files)} if files else {}
+        if self.is_file and not files:
+            raise UsageError(
+                "usage",
+                f"{self.path} is a file, but the upstream is a folder",
+                hint="name two files or two folders",
+            )
+        default = UNDEPLOYED_POLICY if KPTFILE not in self.tree.entries else ""
+        name = policy_among(self.tree.entries) or self.kptfile.tracking.get("policy-file", default)
+        return found | ({"policy-file": name} if name == UNDEPLOYED_POLICY else {})
+
+    def last_changed(self) -> float:
+        """Return the time of the copy's last commit; infinity if it has uncommitted changes."""
+        if not find_repository(self.root) or self.checkout.states.keys() & self.contents.keys():
+            return math.inf
+        path = f":(literal){self.path.name}" if self.is_file else "."
+        time = Git(self.root).run("rev-list", "-1", "--timestamp", "HEAD", "--", path).text
+        return int(time.split()[0]) if time else math.inf
+
+    def result(
+        self, source: str, candidates: Sequence[Candidate], files: list[str], base: Tree
+    ) -> Adoption:
+        """Compare the copy with its base, once the workspace has the new Kptfile."""
+        kptfile = read_kptfile(self.workspace.read(KPTFILE))
+        original = fetched_files(base, self.left_out, kptfile)
+        local = local_view(self.workspace.tree(""), kptfile, original)
+        found = differences(original, local)
+        lock = kptfile.require_lock()
+        is_pinned = lock.ref in (lock.commit, candidates[0].tag) or parse_version(lock.ref)
+        targets = {"generator": "@LABEL --from -", "url": "@VERSION"}
+        target = targets.get(kptfile.source_type, "@latest" * bool(is_pinned))
+        command = f"pkgupdate update {quote(str(self.path))}{target}"
+        return Adoption(
+            self.root,
+            source,
+            candidates[0],
+            list(candidates[1:]),
+            files,
+            found,
+            self.workspace.changes(),
+            command,
+        )
+
+
+def require_good_match(
+    copy: LocalCopy, source: str, candidates: Sequence[Candidate], remark: str = ""
+) -> None:
+    """Raise `base-not-found` with the candidates unless the first explains most of the copy."""
+    if candidates[0].explained < MIN_EXPLAINED:
+        raise PackageError(
+            "base-not-found",
+            f"no version of {source} explains {MIN_EXPLAINED:.0%} of {copy.path}",
+            why="\n".join(["the closest are:", *map(str, candidates), printable(remark)]),
+            hint="check the address; if it is right, choose the base with --original REF",
+        )

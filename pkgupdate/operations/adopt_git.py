@@ -1,0 +1,260 @@
+"""Adopt from a Git repository: complete the address, judge the base and write the Kptfile."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from shlex import quote
+from typing import Final
+
+from pkgupdate.adoption.base import BaseFinder, Candidate, Coverage, FileBase, FoundBase
+from pkgupdate.adoption.locate import MIN_LEAD, NEARLY, PathMatch, PathSearch
+from pkgupdate.errors import PackageError, UpstreamError, UsageError
+from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.kptfile import (
+    GIT_FILE,
+    GIT_FILES,
+    GIT_JOINED,
+    LockSection,
+    UpstreamSection,
+    read_kptfile,
+)
+from pkgupdate.kptfile.rewrite import set_tracking
+from pkgupdate.operations.adopt_copy import MIN_EXPLAINED, Adoption, LocalCopy, require_good_match
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.selected_files import (
+    SelectedFile,
+    as_selection,
+    format_paths,
+    locked_tree,
+    selected_files,
+)
+from pkgupdate.planning.strategies import DEFAULT_STRATEGY
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.planning.views import with_git_upstream
+from pkgupdate.printable import printable
+from pkgupdate.upstream.address import (
+    Address,
+    check_ref,
+    from_web_url,
+    normal_directory,
+    parse_address,
+    with_full_ref,
+)
+from pkgupdate.upstream.refs import ResolvedRef
+from pkgupdate.upstream.repository import Upstream
+
+MIN_EXPLAINED_BY_NAME: Final = 0.4
+"""The same share for a copy whose resources have upstream's kinds and names."""
+MAX_ROOT_FILES: Final = 500
+"""The root of a larger repository is followed only on request, or if most of it was copied."""
+
+
+def git_address(copy: LocalCopy, text: str | None) -> Address:
+    """Parse the given address, or else take it from the Kptfile."""
+    if text:
+        return parse_address(text)
+    if follows := copy.kptfile.upstream:
+        selected = selected_files(copy.kptfile.tracking) if "paths" in copy.kptfile.tracking else []
+        if len(own := [file.path for file in selected if file.local == copy.path.name]) == 1:
+            return Address(follows.repo, own[0], follows.ref)
+        return Address(follows.repo, normal_directory(follows.directory), follows.ref)
+    raise UsageError(
+        "usage",
+        "the address of the upstream is missing",
+        hint=f"pkgupdate adopt {quote(str(copy.path))} REPO.git/PATH",
+    )
+
+
+def adopt_from_git(
+    copy: LocalCopy,
+    text: str | None,
+    repositories: Repositories,
+    options: UpdateOptions,
+    coverage: Coverage,
+) -> Adoption:
+    """Search the history at the address `text`, and record the base in the copy's workspace."""
+    address = git_address(copy, text)
+    upstream = repositories.open(address.repo)
+    address = with_full_ref(address, [*upstream.refs().branches, *upstream.refs().tags])
+    original, notes = None, list[str]()
+    if options.original is not None:
+        original = upstream.resolve(check_ref(options.original or address.ref), address.directory)
+    if address.directory == "/" and coverage is not Coverage.WHOLE:
+        address = _locate(copy, upstream, address, original, options, notes)
+    finder = BaseFinder(upstream, address, copy.contents, original, options.progress)
+    found = finder.find(copy.last_changed(), coverage)
+    base, source = found.candidates[0], address._replace(ref="").redacted()
+    if original is None:
+        notes += _doubts(copy, upstream, source, found)
+    if base.path != address.directory:
+        notes.append(f"in that version the path is {base.path}; updates follow its renames")
+    if copy.is_addition:
+        files = _add_files(copy, upstream, found, notes)
+    else:
+        is_pasted = bool(text and from_web_url(text)) and f"@{address.ref}" not in (text or "")
+        ref = _ref_to_follow(upstream, address, base, is_pasted=is_pasted)
+        if is_pasted and address.ref in upstream.refs().branches and ref != address.ref:
+            notes.append(
+                f"pinned to {ref}, although the URL shows the branch {address.ref}; "
+                f"to follow the branch, update to @{address.ref}"
+            )
+        files = _record(copy, upstream, address._replace(ref=ref), found, notes)
+    kptfile = read_kptfile(copy.workspace.read(KPTFILE))
+    lock = kptfile.require_lock()
+    if kptfile.source_type != GIT_FILES:
+        upstream.ensure([lock.commit], lock.directory)
+    adoption = copy.result(source, found.candidates, files, locked_tree(upstream, lock, kptfile))
+    adoption.notes = notes
+    return adoption
+
+
+def _locate(
+    copy: LocalCopy,
+    upstream: Upstream,
+    address: Address,
+    original: ResolvedRef | None,
+    options: UpdateOptions,
+    notes: list[str],
+) -> Address:
+    """Complete the address of a whole repository. Raises `base-not-found` if paths tie."""
+    search = PathSearch(upstream, copy.contents, options.progress)
+    commits = search.samples(copy.last_changed(), address.ref)
+    if original:
+        upstream.ensure_past_trees(commits := [original.commit])
+    if any(upstream.content_id(commit, f"/{KPTFILE}") for commit in commits):
+        return address
+    best, *others = search.best_paths(commits, is_file=copy.is_file) or [PathMatch("/", 0)]
+    if best.path == "/":
+        size = max((len(upstream.tree(commit, "/")) for commit in commits), default=0)
+        if size <= max(MAX_ROOT_FILES, 2 * len(copy.contents)):
+            return address
+        raise PackageError(
+            "base-not-found",
+            f"no single folder of {address._replace(ref='').redacted()} fits {copy.path}",
+            hint="add the path that you copied to the address, or adopt the files one by one\n"
+            "to follow the whole repository, add --whole-folder",
+        )
+    if tied := [each for each in others if each.fit > best.fit - MIN_LEAD]:
+        paths = (address._replace(directory=each.path, ref="").redacted() for each in (best, *tied))
+        raise PackageError(
+            "base-not-found",
+            f"several paths of {address._replace(ref='').redacted()} fit {copy.path} equally well",
+            why="\n".join(["the candidates are:", *map(printable, dict.fromkeys(paths))]),
+            hint="run the command again with the address that you copied from",
+        )
+    close = [each.path for each in others if each.fit >= NEARLY * best.fit]
+    runner_up = f"; check that it is not from {' or '.join(close)}" if close else ""
+    notes.append(f"found the copy at {best.path}{runner_up}")
+    return address._replace(directory=best.path)
+
+
+def _doubts(copy: LocalCopy, upstream: Upstream, source: str, found: FoundBase) -> Iterator[str]:
+    """Yield the reasons to review a base. Raises `base-not-found` if it is not credible."""
+    base = found.candidates[0]
+    if not (found.has_same_names and MIN_EXPLAINED_BY_NAME <= base.explained < MIN_EXPLAINED):
+        require_good_match(copy, source, found.candidates)
+    else:
+        own = {name: copy.contents[name] for name in found.files}
+        if own and (sibling := PathSearch(upstream, own).better_sibling(base.commit, base.path)):
+            require_good_match(copy, source, found.candidates, f"{sibling} fits better")
+        yield (
+            f"the base explains only {int(100 * base.explained)}% of the copy; it was accepted "
+            "because kinds and names match. Check that the local changes are yours"
+        )
+    if found.is_first and len(found.candidates) > 1 and base.explained < 1:
+        yield (
+            "this is the first version of the path. If the copy is older, "
+            "upstream's earlier changes look like yours and will not be applied"
+        )
+
+
+def _selection(found: FoundBase) -> tuple[list[SelectedFile], list[str]]:
+    """Return the copied upstream files, and all local files that hold their content."""
+    parts = found.parts or [FileBase(found.files, found.candidates[0].path, found.candidates[0])]
+    parts = sorted(parts, key=lambda part: (part.local[0], part.path))
+    selected = [SelectedFile(part.local[0], part.path, part.base.commit) for part in parts]
+    return selected, list(dict.fromkeys(name for part in parts for name in part.local))
+
+
+def _record(
+    copy: LocalCopy, upstream: Upstream, address: Address, found: FoundBase, notes: list[str]
+) -> list[str]:
+    """Write the upstream and the lock. Returns the tracked files, unless all are tracked."""
+    base, files = found.candidates[0], found.files
+    if found.parts:
+        selected, files = _selection(found)
+        paths = format_paths(selected, base.commit)
+        tracking = copy.tracking(files) | {"type": GIT_FILES, "file": "", "paths": paths}
+        notes.append(
+            f"the copy has {len(selected)} of the folder's {len(selected) + found.omitted} files, "
+            "and only those are tracked; --whole-folder would also add upstream's new files"
+        )
+        notes += (
+            f"{part.local[0]} has its own base: {part.base}"
+            for part in found.parts
+            if part.base.commit != base.commit
+        )
+    elif copy.is_file and not files:
+        files = list(copy.contents)
+        tracking = copy.tracking(files) | {"type": GIT_JOINED}
+        notes.append(f"{files[0]} follows all manifests of the folder, including new ones")
+    else:
+        tracking = copy.tracking(files)
+    # kpt needs a folder that exists at the followed ref.
+    is_branch = address.ref in upstream.refs().branches
+    path = address.directory if is_branch and not files else base.path
+    strategy = "" if copy.kptfile.upstream else DEFAULT_STRATEGY
+    follows = UpstreamSection(address.public_repo, path, address.ref, strategy)
+    lock = LockSection(address.public_repo, base.path, address.ref, base.commit)
+    copy.workspace.rewrite(KPTFILE, with_git_upstream(copy.kptfile, follows, lock, tracking))
+    return files
+
+
+def _add_files(
+    copy: LocalCopy, upstream: Upstream, found: FoundBase, notes: list[str]
+) -> list[str]:
+    """Add files to a package that tracks others. Its lock stays, and they keep their own base."""
+    if not (found.parts or found.files):
+        raise PackageError(
+            "base-not-found",
+            f"{copy.path} matches no file in that folder",
+            hint="add the file that you copied to the address",
+        )
+    lock, tracking = copy.kptfile.require_lock(), copy.kptfile.tracking
+    added, files = _selection(found)
+    present = [f for f in as_selection(upstream, copy.kptfile) if f.local not in files]
+    if twice := {f.path for f in present} & {f.path for f in added}:
+        raise PackageError(
+            "already-tracked",
+            f"{copy.root} already follows {printable(min(twice))}",
+            hint="a second copy of one file needs its own folder",
+        )
+    # The new lines always name their commit: another branch may move the lock meanwhile.
+    paths = f"{format_paths(present, lock.commit)}\n{format_paths(added, '')}".strip()
+    listed = "\n".join(dict.fromkeys([*copy.tracked, *files]))
+    changed = {"type": GIT_FILES, "file": "", "files": listed, "paths": paths}
+    if copy.kptfile.source_type == GIT_FILE:
+        changed["path"] = lock.directory.rpartition("/")[0] or "/"
+    copy.workspace.rewrite(KPTFILE, set_tracking(copy.kptfile, tracking | changed))
+    notes.append(f"the package now tracks {listed.replace(chr(10), ', ')}; they update together")
+    return files
+
+
+def _ref_to_follow(
+    upstream: Upstream, address: Address, base: Candidate, *, is_pasted: bool
+) -> str:
+    """Follow a branch if the user named one or no release is newer; otherwise pin the base.
+
+    is_pasted: the address is a browser URL, whose branch is merely the one that was on display.
+    """
+    branch = address.ref if address.ref in upstream.refs().branches else ""
+    if branch and not is_pasted:
+        return branch
+    if base.tag:
+        return base.tag
+    pinned = LockSection(address.repo, base.path, base.commit, base.commit)
+    with suppress(UpstreamError):
+        if upstream.newest(base.commit, base.path, fetched=pinned).commit == base.commit:
+            return branch or upstream.resolve("", base.path).ref
+    return base.commit
