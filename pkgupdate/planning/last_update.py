@@ -28,6 +28,7 @@ from pkgupdate.merge.text.diff import lines_now
 from pkgupdate.package.assemble.manual_values import write_manual_values, written_at
 from pkgupdate.package.changes import FileChange, Stats
 from pkgupdate.package.load.resource_index import resources_of
+from pkgupdate.package.load.templates import LocalVersion
 from pkgupdate.package.model.sources import PackageVersion, path_in
 from pkgupdate.package.model.subpackages import kptfile_in
 from pkgupdate.package.package_merge import merge_trees
@@ -162,8 +163,9 @@ class LastUpdate:
     def standing(self) -> Choices:
         """The answers implied by the current files, where they differ from the default result."""
         found: dict[DecisionKey, Choice] = {}
-        files = PackageVersion(self._now, Stats())
+        as_text, as_yaml = PackageVersion(self._now, Stats()), LocalVersion(self._now, Stats())
         for decision in (q for d in self.plan({}).collisions for q in d.questions):
+            files = as_text if decision.subject is Subject.FILE else as_yaml
             if decision.is_whole:
                 value = _whole_at(files, decision)
             elif decision.is_about_lines:
@@ -213,9 +215,8 @@ class LastUpdate:
 
     def _lines_at(self, files: PackageVersion, decision: Decision) -> MaybeValue | None:
         """Return the current text of colliding lines; None if they cannot be located."""
-        before, now = (
-            _enclosing_text(source, decision) for source in (self._with_local_wins, files)
-        )
+        local_wins = type(files)(self._with_local_wins, Stats())
+        before, now = (_enclosing_text(source, decision) for source in (local_wins, files))
         *_, line = decision.path
         if not (isinstance(before, str) and isinstance(now, str) and isinstance(line, int)):
             return None
@@ -224,11 +225,11 @@ class LastUpdate:
         return MISSING if lines == "" else lines
 
     @cached_property
-    def _with_local_wins(self) -> PackageVersion:
+    def _with_local_wins(self) -> Tree:
         """The result with local winning, which the decisions' line numbers refer to."""
         policy = Policy(on_conflict=OnConflict.LOCAL)
         plan = plan_tree(self.before, self._options._replace(policy=policy))
-        return PackageVersion(changed_tree(self.before, plan.changes), Stats())
+        return changed_tree(self.before, plan.changes)
 
     def _with(self, choices: Choices) -> UpdateOptions:
         policy = replace(self._options.policy, choices=choices)

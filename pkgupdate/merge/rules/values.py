@@ -11,7 +11,7 @@ from pkgupdate.document.write.edits import Content, FromData, FromEntry
 from pkgupdate.merge.comments.by_node import lost_local_note, lost_upstream_note, no_room_note
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule
 from pkgupdate.merge.judge import PROTECTED, Restriction, Verdict
-from pkgupdate.merge.rules import scalars
+from pkgupdate.merge.rules import expressions, scalars
 from pkgupdate.merge.rules.context import Node, Proposal
 from pkgupdate.merge.rules.embedded import Combined
 from pkgupdate.merge.rules.in_use import why_mounted, why_port_used
@@ -129,6 +129,8 @@ VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str 
     (scalars.deleted_upstream, None),
     (scalars.config_keys, "merges_lines"),
     (scalars.combine_edits, None),
+    (expressions.retyped_expression, None),
+    (expressions.templated_image_name, "splits_images"),
     (scalars.shared_words, "marks_words"),
     (_lost_setter, None),
     (_hardcoded_name, "fills_setters"),

@@ -1,0 +1,33 @@
+"""Value rules for a string in which local replaced literal text with a template expression."""
+
+from __future__ import annotations
+
+from pkgupdate.document.template_tags import has_own_expression
+from pkgupdate.merge.decisions import Kind, Rule
+from pkgupdate.merge.rules.context import Node, Proposal
+from pkgupdate.merge.rules.embedded import Combined
+from pkgupdate.merge.three_way import Outcome, contested
+from pkgupdate.references.image_fields import image_keys
+from pkgupdate.references.image_ref import parse_image
+
+
+def retyped_expression(node: Node, proposal: Proposal) -> Proposal | None:
+    """Collide if upstream changed the type of a value, because an expression's type is unknown."""
+    is_retyped = proposal.rule is Rule.TYPE and has_own_expression(*node.values)
+    return Proposal(contested(Rule.EDIT_EDIT, "upstream")) if is_retyped else None
+
+
+def templated_image_name(node: Node, proposal: Proposal) -> Proposal | None:
+    """Apply upstream's new tag to an image such as `{{ registry }}/web:v1`."""
+    if proposal.rule is not Rule.EDIT_EDIT or not has_own_expression(*node.values):
+        return None
+    original, upstream = map(parse_image, node.values[:2])
+    local = node.values.local
+    is_image = bool(node.path) and node.path[-1] in image_keys()
+    if not (is_image and original and upstream and isinstance(local, str)):
+        return None
+    old, new = "".join(original.version), "".join(upstream.version)
+    if original.name != upstream.name or not (old and new and local.endswith(old)):
+        return None
+    combined = Combined(local.removesuffix(old) + new, Rule.IMAGE_PARTS, False, "")
+    return Proposal(Outcome(Kind.APPLIED, Rule.IMAGE_PARTS, "upstream"), combined)
