@@ -26,6 +26,7 @@ class Limits:
     max_yaml_size: characters in one YAML text, and in its expanded aliases.
     max_entries: files and directories in an upstream directory.
     max_values: values in one YAML document, with aliases expanded.
+    max_lines: lines in one file that is merged.
     """
 
     stall_timeout: float = 60.0
@@ -33,6 +34,7 @@ class Limits:
     max_yaml_size: int = 64 << 20
     max_entries: int = 200_000
     max_values: int = 2_000_000
+    max_lines: int = 1_000_000
 
 
 LIMITS = Limits()
@@ -43,6 +45,18 @@ def read_limited(file: BinaryIO, name: str) -> bytes:
     content = file.read(LIMITS.max_file_size + 1)
     check_size(len(content), name)
     return content
+
+
+def check_lines(content: bytes, name: str) -> None:
+    """Raise PkgUpdateError `too-large` if a file has too many lines. Each costs memory to merge."""
+    if len(content) > LIMITS.max_lines and content.count(b"\n") > LIMITS.max_lines:
+        raise PkgUpdateError(
+            "too-large",
+            "a file has too many lines to be merged",
+            where=Location(name),
+            why=f"the limit is {LIMITS.max_lines:,} lines (setting maxLines)",
+            hint="split the file, or raise the limit",
+        )
 
 
 def check_size(size: int, name: str) -> None:

@@ -14,7 +14,7 @@ from pkgupdate.regex import regex
 
 _BEFORE_COMMENT = frozenset(" \t\r\n,[]{}\"'")
 _REST_OF_LINE = regex(r"[ \t]*(?:(,)[ \t]*)?(#[^\r\n]*)?(?=\r?\n)")
-_COMMENT_LINES = regex(r"(?:[ \t]*#[^\n]*\n)*")
+_COMMENT_LINES = regex(r"(?:[ \t]*#[^\n]*\n)*+")
 
 
 CommentPlace: TypeAlias = Literal["head", "line", "foot", "opening", "closing"]

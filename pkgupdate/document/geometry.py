@@ -16,7 +16,8 @@ from pkgupdate.regex import regex
 _BLANK = " \t\r\n"
 _REST_OF_LINE = regex(r"[ \t]*(?:[ \t]#[^\n]*|(?<=[\s:-])#[^\n]*)?\r?$", re.MULTILINE)
 _COMMENT_OR_BLANK = regex(r"([ \t]*)(#[^\n]*)?\r?(?:\n|\Z)")
-_BLANK_LINES = regex(r"(?:[ \t]*\r?\n)*")
+# Possessive, as are all patterns that span lines: backtracking costs memory for each line.
+_BLANK_LINES = regex(r"(?:[ \t]*\r?\n)*+")
 _PROPERTY = regex(r"(?:!<[^>\s]*>|[&!][^ \t\r\n,\]}]*)[ \t\r\n]*")
 _LINE_COMMENT = regex(r"[ \t]#[^\r\n]*")
 
@@ -204,6 +205,7 @@ class Geometry:
             position = match.end()
             if match[2]:
                 end = position
+            position = self.blank_lines_end(position)
         return end
 
     def head(self, collection: Collection, index: int) -> int:

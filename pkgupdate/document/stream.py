@@ -21,18 +21,18 @@ from pkgupdate.regex import regex
 
 # A pattern is found several times faster by a first character than by `^`, in large texts.
 _MARKER = regex(r"\n(---|\.\.\.)(?=[ \t\r\n]|\Z)")
-_NO_CONTENT = regex(r"(?:[ \t]*(?:#[^\n]*)?\r?(?:\n|\Z))*\Z")
-_PRELUDE = regex(r"(?:[ \t]*(?:[#%][^\n]*)?\r?\n)*")
+_NO_CONTENT = regex(r"(?:[ \t]*(?:#[^\n]*)?\r?(?:\n|\Z))*+\Z")
+_PRELUDE = regex(r"(?:[ \t]*(?:[#%][^\n]*)?\r?\n)*+")
 _START = regex(rf"(?P<before>{_PRELUDE.pattern})---(?:(?P<nothing>[ \t]*\r?(?:\n|\Z))|(?=[ \t\r]))")
 _MARKER_LINE = regex(r"---[ \t]*\r?\n")
 _ENDS = regex(r"(?:---|\.\.\.)(?=[ \t\r\n]|\Z)")
 _END_ONLY = regex(r"\.\.\.[ \t]*(?:#[^\n]*)?\r?\n")
 _NOTHING = regex(r"[ \t]*(?:#[^\n]*)?\r?\n")
-_DIRECTIVES = regex(r"(?:[ \t]*(?:#[^\n]*)?\r?\n)*%")
+_DIRECTIVES = regex(r"(?:[ \t]*(?:#[^\n]*)?\r?\n)*+%")
 _ALIAS = regex(r"\*(?<=[\s,:\[{]\*)[\w-]")
 _ANCHOR = regex(r"&(?<=[\s,:\[{]&)[\w-]")
 _NO_CONTENT_TO_END = regex(
-    r"(?:[ \t]*(?:#[^\n]*)?\r?(?:\n|\Z))*(?:\Z|^\.\.\.(?:[ \t][^\n]*)?\r?(?:\n|\Z))", re.MULTILINE
+    r"(?:[ \t]*(?:#[^\n]*)?\r?(?:\n|\Z))*+(?:\Z|^\.\.\.(?:[ \t][^\n]*)?\r?(?:\n|\Z))", re.MULTILINE
 )
 
 

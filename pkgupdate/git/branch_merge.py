@@ -11,8 +11,9 @@ from typing import TYPE_CHECKING, TypeAlias, TypeVar
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.errors import DocumentError, PkgUpdateError
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Rule, Subject
+from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Rule, Subject, Then
 from pkgupdate.merge.policy import OnConflict, Policy
+from pkgupdate.merge.policy_rules import Asked, ConditionFailed, PolicyRule
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Winner
 from pkgupdate.merge.warnings import only_checks
@@ -29,6 +30,7 @@ _COMMENTS_AND_ORDER = (
     Subject.COMMENT_LINE,
     Subject.COMMENT_FOOT,
 )
+_GUARDED = (Rule.PROTECTED, Rule.POLICY_RULE)
 _BY_LINES = (Rule.NOT_YAML, Rule.BINARY, Rule.LINK)
 
 
@@ -43,6 +45,7 @@ class TwoWays:
     decisions: those of the merge that ours wins.
     spans: ranges of our lines whose differences form a single conflict.
     guesses: if the text is Git's line merge, the decisions that it settled by position alone.
+    may_mix: the later lock won, but the cache cannot show that it has the other's changes.
     """
 
     upstream: str
@@ -50,6 +53,7 @@ class TwoWays:
     decisions: list[Decision] = field(default_factory=list)
     spans: Sequence[tuple[int, int]] = ()
     guesses: Sequence[Decision] = ()
+    may_mix: bool = False
 
     @property
     def is_clean(self) -> bool:
@@ -63,8 +67,8 @@ class TwoWays:
 
     @property
     def protected(self) -> list[Decision]:
-        """The other branch's changes to protected values."""
-        return [p for d in self.decisions for p in d.places if p.rule is Rule.PROTECTED]
+        """The other branch's changes to values that a protection or policy rule guards."""
+        return [p for d in self.decisions for p in d.places if p.rule in _GUARDED]
 
 
 Result = TypeVar("Result")
@@ -87,6 +91,29 @@ def known_ancestor(repo: str, older: str, newer: str) -> bool:
     except (GitFailure, PkgUpdateError):
         return False
     return True
+
+
+def branch_rules(rules: Sequence[PolicyRule]) -> tuple[PolicyRule, ...]:
+    """Adapt policy rules to a merge of branches, where a rule can only ask for a conflict.
+
+    `then: upstream` exempts a value from later rules. It must not undo our own edit. A rule
+    that cannot be evaluated applies.
+    """
+
+    def guard(rule: PolicyRule, earlier: Sequence[PolicyRule]) -> PolicyRule:
+        exemptions = [r for r in earlier if r.then is Then.UPSTREAM and not r.asks_history]
+
+        def holds(asked: Asked) -> bool:
+            try:
+                is_exempt = any(r.holds(asked) for r in exemptions)
+                return not is_exempt and (rule.asks_history or rule.holds(asked))
+            except ConditionFailed:
+                return True
+
+        name = rule.name + " (it reads history, which a merge cannot evaluate)" * rule.asks_history
+        return PolicyRule(name, holds, Then.WITHHOLD)
+
+    return tuple(guard(r, rules[:i]) for i, r in enumerate(rules) if r.then is not Then.UPSTREAM)
 
 
 def merge_file(
@@ -135,7 +162,7 @@ def merge_twice(
         return local, local, decisions
     if disputed:
         local, _ = merge(_policy_for("local", policy, disputed))
-    upstream, _ = merge(_policy_for("upstream", replace(policy, protected=()), disputed))
+    upstream, _ = merge(_policy_for("upstream", replace(policy, protected=(), rules=()), disputed))
     return upstream, local, decisions
 
 
@@ -160,7 +187,7 @@ def is_disputed(decision: Decision) -> bool:
 
 def _drops_edit(decision: Decision) -> bool:
     """Return whether a deletion or protection drops an edit, even without a collision."""
-    rules = (Rule.EDIT_DELETE, Rule.DELETE_EDIT, Rule.PROTECTED)
+    rules = (Rule.EDIT_DELETE, Rule.DELETE_EDIT, *_GUARDED)
     return any(place.rule in rules for place in decision.places)
 
 
@@ -186,12 +213,18 @@ def _merge_resources(texts: Sides[str], path: str, policy: Policy) -> tuple[str,
 
 
 def _merge_base(texts: Sides[str]) -> TwoWays:
-    """Take one side's stored base whole: a mixture would match neither lock."""
+    """Take one side's stored base whole: a mixture would match neither lock.
+
+    The higher version wins if it has all changes of the other, which Git merges into the files.
+    """
+    from pkgupdate.git.leftovers import drops_changes
     from pkgupdate.kptfile import lock
+    from pkgupdate.package.tree import MemoryTree
     from pkgupdate.sources.base_file import parse_base
 
     try:
         theirs, ours = parse_base(texts.upstream), parse_base(texts.local)
+        before = parse_base(texts.original).files if texts.original else {}
     except PkgUpdateError as error:
         raise NotStructural(error.what) from error
     winner = (
@@ -199,6 +232,10 @@ def _merge_base(texts: Sides[str]) -> TwoWays:
     )
     if texts.original in (texts.upstream, texts.local):
         winner = "upstream" if texts.original == texts.local else "local"
+    elif winner and drops_changes(
+        Sides(*map(MemoryTree, (before, theirs.files, ours.files))), winner
+    ):
+        winner = None
     if winner:
         return TwoWays(getattr(texts, winner), getattr(texts, winner))
     return TwoWays(texts.upstream, texts.local, spans=[(0, texts.local.count("\n"))])
@@ -212,8 +249,11 @@ def _merge_kptfile(
 
     documents = lock.with_changed_status(texts.map(lambda text: Document(text, name=path)))
     winner = lock.later_side(documents, is_ancestor)
-    if winner is not None:
-        return _merge_around(documents, winner, winner, policy)
+    pins = documents.map(lock.unit_of)
+    are_both_new = pins.original != pins.upstream != pins.local != pins.original
+    mixes = _leaves_leftovers(texts, winner) if winner and are_both_new else False
+    if winner and not mixes:
+        return replace(_merge_around(documents, winner, winner, policy), may_mix=mixes is None)
     merged = _merge_around(documents, "upstream", "local", policy)
     return TwoWays(
         merged.upstream,
@@ -221,6 +261,21 @@ def _merge_kptfile(
         merged.decisions,
         lock.line_spans(Document(merged.local, name=path)),
     )
+
+
+def _leaves_leftovers(kptfiles: Sides[str], winner: Winner) -> bool | None:
+    """Compare the locked commits; None if they are not cached. A stored base is judged apart."""
+    from pkgupdate.git.leftovers import both_updated, drops_changes, locked_versions
+    from pkgupdate.package.model.subpackages import kptfile_in
+    from pkgupdate.package.tree import MemoryTree, Tree
+
+    packages: Sides[Tree] = kptfiles.map(lambda text: MemoryTree({KPTFILE: text.encode()}))
+    parsed = packages.map(kptfile_in)
+    is_git = parsed.local is not None and not parsed.local.stores_base
+    if not (is_git and both_updated(parsed)):
+        return False
+    versions = locked_versions(packages)
+    return drops_changes(versions, winner) if versions else None
 
 
 def _merge_around(

@@ -18,6 +18,7 @@ from pkgupdate.document.values import Value
 from pkgupdate.errors import DocumentError, PackageError, PkgUpdateError, UpstreamError
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.markers import MARK, read_conflicts
+from pkgupdate.git.repair import leftover_problems
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.function_identity import short_name
 from pkgupdate.kptfile.functions import SECTIONS
@@ -40,6 +41,7 @@ from pkgupdate.settings.policy_file import folders_with
 _UPSTREAM_FIELDS = ("repo", "directory", "ref")
 _SINGLE_VERSION_CHECKS = ("invalid-combination", "broken-file")
 _TEMPLATE = "{{"
+_RESTORE_BASE = "to restore the locked base from Git history, run: pkgupdate check --fix"
 
 
 def check_package(tree: Tree) -> list[PackageProblem]:
@@ -171,9 +173,13 @@ def _check_base(tree: Tree, kptfile: Kptfile) -> Iterator[PackageProblem]:
         if kptfile.stores_base:
             from pkgupdate.sources.base_file import read_base
 
-            read_base(tree, kptfile)
+            if read_base(tree, kptfile).version != kptfile.tracking.get("version"):
+                text = "the stored base is not of the version that the Kptfile names"
+                hint = "run `pkgupdate update`, or restore both files from one side"
+                yield PackageProblem(Code.LOCK, BASE_FILE, 0, text, hint)
     except PkgUpdateError as error:
-        yield PackageProblem(Code.LOCK, BASE_FILE, 0, f"{error.what}: {error.why}", error.hint)
+        hint = _RESTORE_BASE if error.code == "base-damaged" else error.hint
+        yield PackageProblem(Code.LOCK, BASE_FILE, 0, f"{error.what}: {error.why}", hint)
 
 
 def _check_lock(kptfile: Kptfile) -> Iterator[PackageProblem]:
@@ -266,7 +272,8 @@ def check_packages(roots: Iterable[Path], start: Path) -> list[PackageProblem]:
     for root in roots:
         with readable(root):
             tree, directory = _own_files(root, start)
-            found += placed(check_package(tree), directory)
+            problems = placed(check_package(tree), directory)
+            found += problems or leftover_problems(root, directory)
     return found
 
 

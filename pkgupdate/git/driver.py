@@ -85,7 +85,7 @@ def main(words: Sequence[str]) -> int:
         cause = ": ".join(filter(None, map(str, (error.where, error.what, error.why))))
         return _hold(git, arguments, settings, f"cannot read the policy: {cause}")
     by_lines, status = _merge_as_git(git, arguments)
-    is_guarded = bool(policy.protected) and (
+    is_guarded = bool(policy.protected or policy.rules) and (
         is_large or _may_be_protected(arguments.path, contents.local, policy)
     )
     if by_lines is not None and not is_guarded:
@@ -107,7 +107,7 @@ def main(words: Sequence[str]) -> int:
 
 
 def _read_policy(folder: Path, settings: Settings) -> Policy:
-    """Read `protect`, `matching` and `preferNewer` from the policy files in and above a folder.
+    """Read `protect`, `rules`, `matching` and `preferNewer` from the policies of a folder.
 
     `folder` and the returned targets are relative to the top of the work tree, where Git runs
     the driver. Raises PolicyError or DocumentError.
@@ -116,9 +116,14 @@ def _read_policy(folder: Path, settings: Settings) -> Policy:
     files = {"/".join(f.parts): found for f in folders if (found := read_policy_file(f))}
     config = load_config(flags={"prefer_newer": settings.prefer_newer}, policies=[*files.values()])
     protected = (t._replace(directory=at) for at, file in files.items() for t in file.protected)
-    return Policy(
+    policy = Policy(
         protected=tuple(protected), prefer_newer=config["prefer_newer"], matching=config["matching"]
     )
+    if rules := [rule.outside(at) for at, file in files.items() for rule in file.rules]:
+        from pkgupdate.git.branch_merge import branch_rules
+
+        return replace(policy, rules=branch_rules(rules))
+    return policy
 
 
 def _may_be_protected(path: str, content: bytes, policy: Policy) -> bool:
@@ -255,10 +260,17 @@ def _merge_structurally(
             _report(
                 arguments.path, decision, f"{winner} taken" if winner else "both sides changed it"
             )
+    if merged.spans or merged.may_mix:
+        from pkgupdate.git.repair import repair_command
+
+        command = repair_command(arguments.path.rpartition("/")[0])
+        _say(f"{arguments.path}: both branches changed the locked version; the files may mix both")
+        _say(f"once the Kptfile and the manifests are merged, run: {command}")
     if merged.is_clean or winner:
         return CLEAN
     for decision in merged.protected:
-        _report(arguments.path, decision, "protected, but the other branch changed it")
+        guard = f"guarded by {decision.ruling.name}" if decision.ruling else "protected"
+        _report(arguments.path, decision, f"{guard}, but the other branch changed it")
     _say("to resolve interactively: pkgupdate resolve")
     return CONFLICT
 

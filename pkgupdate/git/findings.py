@@ -27,6 +27,7 @@ class Code(StrEnum):
     LOCK = "lock-mismatch"
     CONFIG = "config-clash"
     INVALID_PIPELINE = "invalid-pipeline"
+    LEFTOVER = "merge-leftover"
 
 
 _DESCRIPTIONS: Final = {
@@ -38,6 +39,7 @@ _DESCRIPTIONS: Final = {
     Code.LOST_FUNCTION: "A merge lost a function that neither side removed.",
     Code.LOCK: "A package's upstream and lock are inconsistent.",
     Code.INVALID_PIPELINE: "kpt rejects the Kptfile or its pipeline.",
+    Code.LEFTOVER: "A merge kept changes of a version that the lock does not record.",
     Code.CONFIG: "A function has more than one kind of configuration.",
 }
 

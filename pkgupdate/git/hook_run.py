@@ -12,6 +12,7 @@ from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.merge_builds import check_merged_builds
 from pkgupdate.git.merge_state import MergeState, read_merge_state
 from pkgupdate.git.process import Git, top_level
+from pkgupdate.git.repair import leftover_problems
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -58,6 +59,8 @@ def run_hook(
         if findings and fix:
             _fix(git, root, state, package, inner)
             outcome.fixed.append(package)
+        staged = state.index.below(package, without=inner)
+        findings = findings or list(leftover_problems(root / package, package, staged))
         outcome.findings += findings
         if not findings and len(state.theirs) == 1:
             trees = (state.index, state.base, state.theirs[0], state.ours)
@@ -92,6 +95,7 @@ def _check(state: MergeState, package: str, inner: set[str]) -> list[PackageProb
 
 
 def _fix(git: Git, root: Path, state: MergeState, package: str, inner: set[str]) -> None:
+    from pkgupdate.git.branch_merge import branch_rules
     from pkgupdate.git.driver import read_settings
     from pkgupdate.git.markers import MarkerForm
     from pkgupdate.git.remerge import remerge, stage
@@ -114,7 +118,10 @@ def _fix(git: Git, root: Path, state: MergeState, package: str, inner: set[str])
     settings = read_settings(git)
     config = load_config(root / package, {"prefer_newer": settings.prefer_newer})
     policy = Policy(
-        protected=config.protected, prefer_newer=config["prefer_newer"], matching=config["matching"]
+        rules=branch_rules(config.rules),
+        protected=config.protected,
+        prefer_newer=config["prefer_newer"],
+        matching=config["matching"],
     )
     stage(git, root, package, remerge(sides, MarkerForm(settings.style), policy=policy))
 

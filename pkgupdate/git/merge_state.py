@@ -83,6 +83,14 @@ def read_merge_state(git: Git) -> MergeState | None:
     )
 
 
+def merged_commits(git: Git) -> Sides[str] | None:
+    """Return the base, theirs and ours of the two-sided merge, pick or revert in progress."""
+    base, heads = _merged(git) or ("", [])
+    if not heads and (reverted := _commit_of(git, "REVERT_HEAD")):
+        base, heads = reverted, [_commit_of(git, f"{reverted}^")]
+    return Sides(base, heads[0], "HEAD") if base and len(heads) == 1 and heads[0] else None
+
+
 def how_to_go_on(git: Git) -> str:
     """Return the command to run after resolving; empty if none is needed, as after `stash pop`."""
     return next(

@@ -52,8 +52,10 @@ OWN_FIELDS: Final[tuple[Path, ...]] = (
 STATUS: Final[Path] = ("status",)
 """The result of the last render. Of a subpackage's own fields, only this one is ignored."""
 
-NEW_KPTFILE: Final = b"apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: package\n"
-"""The Kptfile for an upstream that has none."""
+_BARE_KPTFILE: Final = b"apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: package\n"
+_LOCAL_CONFIG: Final = "config.kubernetes.io/local-config"
+NEW_KPTFILE: Final = _BARE_KPTFILE + f'  annotations:\n    {_LOCAL_CONFIG}: "true"\n'.encode()
+"""The Kptfile for an upstream that has none. The annotation keeps kustomize from deploying it."""
 
 TRACKING_PREFIX: Final = "pkgupdate.dev/"
 SOURCE_KEYS: Final = ("type", "source", "path", "version", "commit", "digest", "base", "helm")
@@ -302,6 +304,11 @@ def kptfile_of(package: Folder) -> Kptfile:
     path = package / KPTFILE
     with open_file(path) as file:
         return read_kptfile(read_limited(file, str(path)), str(path))
+
+
+def created_like(kptfile: Kptfile) -> bytes:
+    """Return the new Kptfile that this one began as. Before 0.3.0, it had no annotation."""
+    return NEW_KPTFILE if _LOCAL_CONFIG in kptfile.document.text else _BARE_KPTFILE
 
 
 def read_kptfile(content: bytes, file: str = KPTFILE) -> Kptfile:

@@ -217,6 +217,7 @@ class _FunctionRun:
 
     def _merge_sets(self, settings: Config, dry_run: bool) -> _Merged:
         from pkgupdate.package.package_merge import merge_trees
+        from pkgupdate.planning.policy_guard import keep_local_policy
 
         original, upstream = (
             ItemPackage(self._items, self._sets[side], is_required=False)
@@ -229,6 +230,7 @@ class _FunctionRun:
             schema_entries=settings.schema,
             merge_comments=settings["merge_comments"],
         )
+        merge = keep_local_policy(merge, self._local, has_policy=bool(settings.policies))
         report = make_report(
             "fn", merge.decisions, merge.changes, dry_run=dry_run, warnings=merge.warnings
         )

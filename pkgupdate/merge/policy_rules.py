@@ -46,6 +46,15 @@ class PolicyRule(NamedTuple):
 
         return self._replace(holds=holds)
 
+    def outside(self, directory: str) -> PolicyRule:
+        """Adapt the rule of a subdirectory to file paths that start above it."""
+
+        def holds(asked: Asked) -> bool:
+            place = asked.place._replace(file=asked.place.file.removeprefix(f"{directory}/"))
+            return self.holds(asked._replace(place=place))
+
+        return self._replace(holds=holds)
+
 
 def ruling(
     rules: tuple[PolicyRule, ...], asked: Asked, *, has_history: bool = True

@@ -15,10 +15,14 @@ from pathlib import Path
 from shlex import quote
 from typing import TYPE_CHECKING, Any, Final
 
-from pkgupdate.document.encoding import decode_utf8
+from pkgupdate.document.encoding import decode_utf8, lenient_text
 from pkgupdate.errors import DocumentError, Location, PackageError, UsageError, newer_format
 from pkgupdate.journal.state import make_state_directory
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.lines import bare_lines
+from pkgupdate.merge.decisions import Rule
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
 from pkgupdate.operations.target import default_plan_path, package_around
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, blob_id, state_in
@@ -27,6 +31,7 @@ from pkgupdate.planning.write_file import write_file
 from pkgupdate.report.as_json import API_VERSION, report_data
 from pkgupdate.report.stored import odd_values, read_report
 from pkgupdate.repository import place_in_repository
+from pkgupdate.settings.policy_file import folders_around, policy_path, read_policy_files
 
 if TYPE_CHECKING:
     from pkgupdate.report.report import Report
@@ -55,6 +60,39 @@ def package_hash(root: Path, plan: Path) -> str:
     return digest.hexdigest()
 
 
+def _policy_hash(root: Path) -> str:
+    """Hash the policy files of the parent folders, which `package_hash` does not cover."""
+    files = [(below, policy_path(folder)) for folder, below in folders_around(root) if below]
+    texts = [(below, bare_lines(lenient_text(f.read_bytes()))) for below, f in files if f.is_file()]
+    return hashlib.sha256(json.dumps(texts).encode()).hexdigest()
+
+
+def _check_policy(folder: Path, planned: str | None, changes: Sequence[FileChange]) -> None:
+    """Raise PackageError `plan-outdated` if the inherited policy has changed."""
+    if _overrules_policy(folder, changes) if planned is None else planned != _policy_hash(folder):
+        raise PackageError(
+            "plan-outdated",
+            "the policy has changed since the package was planned",
+            where=Location(str(folder)),
+            why="a policy file in a parent folder changed since",
+            hint=f"make a new plan: pkgupdate plan {quote(str(folder))}",
+        )
+
+
+def _overrules_policy(folder: Path, changes: Sequence[FileChange]) -> bool:
+    """Return whether a plan without `policyHash` changes what a parent folder protects."""
+    from pkgupdate.package.package_merge import merge_trees
+    from pkgupdate.planning.trees import changed_tree
+
+    inherited = [file for file in read_policy_files(folder) if file.path != policy_path(folder)]
+    policy = Policy(protected=tuple(target for file in inherited for target in file.protected))
+    if not policy.protected:
+        return False
+    tree = DiskTree(folder)
+    merge = merge_trees(Sides(tree, changed_tree(tree, changes), tree), policy=policy)
+    return any(place.rule is Rule.PROTECTED for d in merge.decisions for place in d.places)
+
+
 def plan_data(root: Path, report: Report, plan: Path) -> dict[str, Any]:
     """Serialize an update for storage at `plan`."""
     data = report_data(report)
@@ -66,6 +104,7 @@ def plan_data(root: Path, report: Report, plan: Path) -> dict[str, Any]:
         "kind": KIND,
         "folder": _place_for(root, plan),
         "packageHash": package_hash(root, plan),
+        "policyHash": _policy_hash(root),
         "files": [
             {"path": change.path, "before": _before(change), "after": _after(change)}
             for change in report.changes
@@ -147,6 +186,7 @@ def _stored(path: Path, data: dict[str, Any], root: Path | None) -> StoredPlan:
             else f"give its new path: pkgupdate apply {quote(str(path))} PKG",
         )
     changes = [FileChange(p, state_in(tree, p), after) for p, _, after in files]
+    _check_policy(folder, data.get("policyHash"), changes)
     directory = place_in_repository(folder)
     report = read_report(data, changes, command="plan", directory=directory)
     return StoredPlan(folder, changes, report)

@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
 from shlex import join, quote
 
-from pkgupdate.document.encoding import encode_for, lenient_text
+from pkgupdate.document.encoding import encode_for, encode_like, lenient_text
 from pkgupdate.errors import Location, PackageError, PkgUpdateError, PolicyError, UsageError
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile.kptfile import read_kptfile
+from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.policy import Target
 from pkgupdate.operations.named_places import NamedPlaces
 from pkgupdate.operations.next_steps import git_from_here
+from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.checkout import IGNORED, Checkout
 from pkgupdate.planning.packages import packages_in
@@ -22,7 +26,10 @@ from pkgupdate.planning.write_file import store_schema, write_file
 from pkgupdate.review.answers import list_around
 from pkgupdate.settings.policy_edit import with_protection, without_protection
 from pkgupdate.settings.policy_file import (
+    POLICY_FILE,
     POLICY_FILES,
+    SCHEMA,
+    UNDEPLOYED_POLICY,
     folders_with,
     policy_path,
     read_policy_file,
@@ -30,6 +37,7 @@ from pkgupdate.settings.policy_file import (
     schema_place,
 )
 
+_YAML_POLICIES = tuple(name for name in POLICY_FILES if name != UNDEPLOYED_POLICY)
 Note = Callable[[str], None]
 _SYNTAX_HINT = "name it as reports do, or as RESOURCE PATH: Deployment/web spec.replicas"
 
@@ -43,8 +51,13 @@ def list_protections(package: Path) -> list[str]:
     return own + [f"{target} (in {file})" for target, file in _inherited(package)]
 
 
-def add_protection(package: Path, words: list[str], note: Note, *, anyway: bool) -> None:
-    """Protect the location that `words` name. anyway: even if it does not exist yet."""
+def add_protection(
+    package: Path, words: list[str], note: Note, *, anyway: bool, undeployed: bool = False
+) -> None:
+    """Protect the location that `words` name.
+
+    anyway: even if it does not exist yet. undeployed: see `use_undeployed_policy`.
+    """
     policy = read_policy_file(package)
     protected = policy.protected if policy else ()
     _check(package, "protect", *words)
@@ -57,6 +70,8 @@ def add_protection(package: Path, words: list[str], note: Note, *, anyway: bool)
             error.hint = f"to protect it in advance: {command}" if command else _SYNTAX_HINT
         raise
     target = places.without_indexes(target)
+    if undeployed:
+        use_undeployed_policy(package, note)
     if target in protected:
         note(f"already protected: {target}")
         return
@@ -71,11 +86,38 @@ def add_protection(package: Path, words: list[str], note: Note, *, anyway: bool)
         store_schema(package)
     _write(package, with_protection(_text(package) if policy else "", package, target))
     note(f"protected: {target} (in {policy_path(package)})")
+    if policy is None and _breaks_kubectl(package):
+        command = join(["pkgupdate", "protect", "--package", str(package), "--undeployed"])
+        note(
+            f"note: `kubectl apply -f` fails on {POLICY_FILE}; if you deploy that way, "
+            f"move it to {UNDEPLOYED_POLICY}: {command}"
+        )
     if is_wider:
         note("note: the entire string is protected; its lines cannot be protected separately")
     if anyway and (unknown := places.unknown(target)):
         note(f"note: {unknown}")
-    note_commit(package, "Add a protection", note)
+    note_commit(package, "Add a protection", note, is_moved=undeployed)
+
+
+def use_undeployed_policy(package: Path, note: Note) -> None:
+    """Declare `pkgupdate.policy` in the Kptfile, and move an existing policy file there."""
+    _check(package, "protect", "--undeployed")
+    old, path = policy_path(package), package / KPTFILE
+    text = _text(package) if read_policy_file(package) else ""
+    kptfile = read_kptfile(path.read_bytes(), str(path))
+    declared = set_tracking(kptfile, kptfile.tracking | {"policy-file": UNDEPLOYED_POLICY})
+    write_file(path, FileState.whole(FileKind.FILE, encode_like(path.read_bytes(), declared)))
+    if text and old.name != UNDEPLOYED_POLICY:
+        old.rename(package / UNDEPLOYED_POLICY)
+        _write(package, re.sub(rf"# yaml-language-server: .*{re.escape(SCHEMA)}\s*", "", text))
+        _remove_schema(package)
+    note(f"the policy file is {package / UNDEPLOYED_POLICY}, which kubectl ignores")
+
+
+def _breaks_kubectl(package: Path) -> bool:
+    """Return whether the policy file lies among manifests that no kustomization lists."""
+    names = (file.name for file in package.iterdir())
+    return policy_path(package).name != UNDEPLOYED_POLICY and not any(map(is_kustomization, names))
 
 
 def remove_protection(package: Path, words: list[str], note: Note) -> None:
@@ -111,13 +153,17 @@ def remove_protection(package: Path, words: list[str], note: Note) -> None:
     note_commit(package, "Remove a protection", note)
 
 
-def note_commit(package: Path, title: str, note: Note) -> None:
-    """Suggest a command that commits the policy file and its schema, if they changed."""
+def note_commit(package: Path, title: str, note: Note, *, is_moved: bool = False) -> None:
+    """Suggest a command that commits the policy file and its schema, if they changed.
+
+    is_moved: also commit the Kptfile's declaration and the removal of the former file.
+    """
     policy = policy_path(package)
+    others = [package / name for name in (KPTFILE, *POLICY_FILES) if name != policy.name]
     with suppress(PkgUpdateError):
         files = [
             file
-            for file in (policy, schema_place(package))
+            for file in (policy, schema_place(package), *(others if is_moved else ()))
             if Checkout(file.parent).states.get(file.name, IGNORED) != IGNORED
         ]
         if policy in files:
@@ -158,7 +204,7 @@ def _remove_schema(package: Path) -> None:
     top = place.parent.parent
     with suppress(PkgUpdateError, OSError):
         is_new = Checkout(place.parent).states.get(place.name) == "??"
-        if is_new and not any(folders_with(POLICY_FILES, top)):
+        if is_new and not any(folders_with(_YAML_POLICIES, top)):
             place.unlink()
             place.parent.rmdir()
 

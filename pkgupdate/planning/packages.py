@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.kptfile.kptfile import NEW_KPTFILE, Kptfile, LockSection, kptfile_of, read_kptfile
+from pkgupdate.kptfile.kptfile import Kptfile, LockSection, created_like, kptfile_of, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.package.model.subpackages import package_dirs, without
 from pkgupdate.package.tree import MemoryTree, Overlay, Tree
@@ -101,7 +101,7 @@ def fetched_files(tree: Tree, left_out: Iterable[str], kptfile: Kptfile) -> Tree
     tree = upstream_view(without(tree, left_out), kptfile.tracking)
     if KPTFILE in tree.entries:
         return tree
-    made = NEW_KPTFILE
+    made = created_like(kptfile)
     if kptfile.tracking:
         made = set_tracking(read_kptfile(made), kptfile.tracking)
     return Overlay(tree, MemoryTree({KPTFILE: made}))

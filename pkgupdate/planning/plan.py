@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.journal.state import check_not_pending, locked, pending
+from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.warnings import MergeWarning, warning_refusal
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
@@ -19,6 +20,7 @@ from pkgupdate.planning.refusals import check_clean, check_package
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.preload import preload
+from pkgupdate.settings.policy_file import is_policy_file
 
 if TYPE_CHECKING:
     from pkgupdate.builds.outcome import Build
@@ -209,6 +211,7 @@ def plan_tree(
             plan.is_rendered = bool(rendering.ran)
             plan.skipped_functions = rendering.left_out
         plan.changes = workspace.changes()
+        _guard_policies(plan, tree, has_policy=options.has_policy)
         plan.packages[0].warnings += render_warnings(tree, plan.changes, plan.warnings, options)
         if any(positions_in(target.path) for target in options.policy.protected):
             from pkgupdate.planning.protected_positions import displaced
@@ -251,6 +254,22 @@ def plan_in_checkout(
             plan.builds = report.builds
             plan.notes += report.notes
     return plan
+
+
+def _guard_policies(plan: Plan, local: Tree, *, has_policy: bool) -> None:
+    """Withhold the changes of all merges and functions that would weaken a policy."""
+    if not any(is_policy_file(c.path) or c.path.endswith(f"/{KPTFILE}") for c in plan.changes):
+        return
+    from pkgupdate.planning.policy_guard import withheld_policy_changes
+
+    withheld = withheld_policy_changes(plan.changes, local, has_policy=has_policy)
+    if paths := {decision.file for decision in withheld}:
+        plan.changes = [change for change in plan.changes if change.path not in paths]
+        for package in plan.packages:
+            package.decisions = [
+                d for d in package.decisions if path_in(package.directory, d.file) not in paths
+            ]
+        plan.packages[0].decisions += withheld
 
 
 def apply_plan(plan: Plan, *, is_step: bool = False) -> None:

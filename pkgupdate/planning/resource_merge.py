@@ -48,12 +48,14 @@ def setters_above(root: Path | None) -> Mapping[str, str]:
 def merge_alone(sides: Sides[Tree], options: UpdateOptions) -> PackageMerge:
     """Merge trees as an update with these options does."""
     from pkgupdate.merge.rules.setters import Setters
+    from pkgupdate.planning.policy_guard import keep_local_policy
 
     above = setters_above(options.root)
     settings = MergeSettings(
         options.policy, options.schema_entries, options.merge_comments, Setters(above, above)
     )
-    return resource_merge(sides, settings)
+    merge = resource_merge(sides, settings)
+    return keep_local_policy(merge, sides.local, has_policy=options.has_policy)
 
 
 def resource_merge(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:

@@ -68,6 +68,7 @@ class UpdateOptions(NamedTuple):
     recorded: the package after this update, whose stored base replaces a download.
     replay_images: globs of the images that upstream's commit trailers may start.
     after_merge: when rendering, amends the root package's merge. See `StepReplay.extend`.
+    has_policy: a policy file applies, whose settings upstream must not override.
     build: build the kustomizations that use the package. False notes that builds were skipped;
         None does not look for any.
     moved: the successors of upstream paths, where renames are ambiguous; empty means deleted.
@@ -103,6 +104,7 @@ class UpdateOptions(NamedTuple):
     recorded: Tree | None = None
     replay_images: tuple[str, ...] = ()
     after_merge: Callable[..., PackageMerge] | None = None
+    has_policy: bool = False
     moved: Mapping[str, str] = {}
     build: bool | None = None
 
@@ -134,6 +136,7 @@ class UpdateOptions(NamedTuple):
             prereleases=config["prereleases"],
             replay_images=config["replay_images"],
             require_signed=config["require_signed"],
+            has_policy=bool(config.policies),
             build=config["build"],
         )
 

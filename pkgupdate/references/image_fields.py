@@ -26,7 +26,7 @@ REGISTRY: Final = "registry"
 REPOSITORY: Final = "repository"
 _HAS_REPOSITORY: Final = regex(rf"{REPOSITORY}[\"']?: *[\"']?\w")
 _PROSE: Final = regex(
-    r"(?m)^([ \t]*)(?:#.*|description:[ \t]+\S.*(?:\n(?:\1[ \t]+\S.*|[ \t\r]*$))*)"
+    r"(?m)^([ \t]*)(?:#.*|description:[ \t]+\S.*(?:\n(?:\1[ \t]+\S.*|[ \t\r]*$))*+)"
 )
 """Comments and CRD descriptions. Images mentioned there are not run."""
 

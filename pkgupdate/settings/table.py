@@ -49,6 +49,7 @@ _LIMIT_KINDS: Final[dict[str, Kind]] = {
     "max_yaml_size": "size",
     "max_entries": "number",
     "max_values": "number",
+    "max_lines": "number",
 }
 _UNITS: Final = {"": 0, "k": 10, "m": 20, "g": 30}
 

@@ -113,7 +113,7 @@ def test_get_uses_the_default_branch_and_creates_a_kptfile(shop: Repo, tmp_path:
     get(shop, "/other", tmp_path / "o")
     commit = git(shop.path, "rev-parse", "main")
     assert (tmp_path / "o/Kptfile").read_text() == kptfile(
-        "o",
+        'o\n  annotations:\n    config.kubernetes.io/local-config: "true"',
         upstream=f"{shop.path}|/other|main",
         lock=f"{shop.path}|/other|main|{commit}",
     )

@@ -15,7 +15,10 @@ from pathlib import Path
 import pytest
 import yaml
 
+from pkgupdate.package.tree import DiskTree
 from pkgupdate.sources.addresses import parse_source
+from pkgupdate.sources.base_file import parse_base
+from pkgupdate.sources.masking import Masker
 from tests.cli.test_schemas import checked
 from tests.support.example import git
 from tests.support.forks import config_map
@@ -99,7 +102,11 @@ def test_update_in_a_shallow_clone_with_crlf(generated, pipe, tmp_path):
 
 def test_the_stored_format(generated):
     recorded = Path(__file__).parents[2] / "testdata/stored-base-1"
-    assert generated.read(BASE) == (recorded / BASE).read_text()
+    written, old = parse_base(generated.read(BASE)), parse_base((recorded / BASE).read_text())
+    files = Masker(written.salt).restore(written.files, DiskTree(generated.local / "p"))
+    with_old_salt = written._replace(salt=old.salt, files=Masker(old.salt).mask(files))
+    assert with_old_salt.dump() == (recorded / BASE).read_bytes()
+    assert written.dump().decode() == generated.read(BASE)
 
 
 def test_commands(generated, pipe):

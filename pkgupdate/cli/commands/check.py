@@ -36,6 +36,9 @@ def check(
         bool | None,
         typer.Option("--fail-on-warning/--no-fail-on-warning", help="Exit 3 on a warning."),
     ] = None,
+    fix: Annotated[
+        bool, typer.Option("--fix", help="First make files and base match the lock after a merge.")
+    ] = False,
 ) -> int:
     """Check for conflict markers, invalid YAML, duplicate resources and inconsistent Kptfiles.
 
@@ -43,6 +46,7 @@ def check(
     """
     from pkgupdate.git import findings
     from pkgupdate.git.checks import check_packages, find_packages, package_warnings
+    from pkgupdate.git.repair import repair
     from pkgupdate.merge.warnings import warning_refusal
     from pkgupdate.report.display import count
     from pkgupdate.repository import find_repository
@@ -52,6 +56,9 @@ def check(
     for path in paths or [Path()]:
         note_interruption(path)
     roots = find_packages(paths or [Path()])
+    for root in roots if fix else ():
+        for note in repair(root):
+            console.note(note)
     repository = (
         find_repository(Path()) if form in (CheckFormat.GITHUB, CheckFormat.SARIF) else None
     )

@@ -62,6 +62,8 @@ def advice_on(findings: Sequence[PackageProblem]) -> str:
 
     if any(finding.code is Code.MARKERS for finding in findings):
         return "not everything is merged yet\nnext: pkgupdate resolve   # then commit"
+    if all(finding.code is Code.LEFTOVER for finding in findings):
+        return "the merge mixes two upstream versions; repair the package, stage it and commit"
     return (
         "the merge leaves a package half merged; correct it and commit, or merge it again\n"
         "next: pkgupdate hook run pre-commit --fix"

@@ -16,6 +16,7 @@ from pkgupdate.merge.warnings import warning_refusal
 from pkgupdate.operations.three_sides import ThreeSides
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
+from pkgupdate.planning.policy_guard import keep_local_policy
 from pkgupdate.planning.update import refusal
 from pkgupdate.report.report import make_report
 
@@ -64,12 +65,13 @@ def merge(
     config = load(context, package, tree=None if package else sides.trees.local)
 
     def run(choices: Choices) -> PackageMerge:
-        return merge_trees(
+        merged = merge_trees(
             sides.trees,
             policy=config.policy(choices),
             schema_entries=config.schema,
             merge_comments=merge_comments,
         )
+        return keep_local_policy(merged, sides.trees.local, has_policy=bool(config.policies))
 
     merged = merge_with_answers(config, None, run)
     refused = refusal(config, merged.decisions) or warning_refusal(merged.warnings)

@@ -38,12 +38,21 @@ def protect(
         bool, typer.Option("--anyway", help="Protect it even if it does not exist yet.")
     ] = False,
     package: PackageOption = Path(),
+    undeployed: Annotated[
+        bool,
+        typer.Option("--undeployed", help="Use pkgupdate.policy, which `kubectl apply` ignores."),
+    ] = False,
 ) -> None:
     """Always keep the local value of a field, resource or file.
 
     Upstream changes to it are reported as withheld, and are not applied.
     """
-    from pkgupdate.operations.protect import add_protection, list_protections
+    from pkgupdate.operations.protect import (
+        add_protection,
+        list_protections,
+        note_commit,
+        use_undeployed_policy,
+    )
 
     package = package_around(package)
     note_interruption(package)
@@ -53,7 +62,10 @@ def protect(
         if not lines:
             console.note("nothing is protected")
     elif words:
-        add_protection(package, words, console.note, anyway=anyway)
+        add_protection(package, words, console.note, anyway=anyway, undeployed=undeployed)
+    elif undeployed:
+        use_undeployed_policy(package, console.note)
+        note_commit(package, "Move the policy file", console.note, is_moved=True)
     else:
         raise UsageError(
             "usage",

@@ -22,7 +22,7 @@ from pkgupdate.document.write.verify import same_value
 from pkgupdate.regex import regex
 
 _START_LINE = regex(r"^---(?=[ \t\r\n]|\Z)", re.MULTILINE)
-_COMMENT_LINES = regex(r"^[ \t]*#.*(?:\n(?:[ \t]*(?:#[^\n]*)?\r?\n)*[ \t]*#.*)?\n?", re.M)
+_COMMENT_LINES = regex(r"^[ \t]*#.*(?:\n(?:[ \t]*\r?\n)*+[ \t]*#.*)*+\n?", re.M)
 
 
 def document_comment(document: Document, place: DocumentCommentPlace) -> tuple[str, ...]:

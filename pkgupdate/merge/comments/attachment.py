@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 EntryId: TypeAlias = tuple[int, int]
 """The id of a collection and an index into it."""
 
-_LINE_BELOW: Final = regex(r"[^\n]*\n(?:(?:---)?[ \t]*(?:#[^\n]*)?\r?\n)*[ \t]*([^\n#]*)")
+_LINE_BELOW: Final = regex(r"[^\n]*\n(?:(?:---)?[ \t]*(?:#[^\n]*)?\r?\n)*+[ \t]*([^\n#]*)")
 
 
 def entries_with_changed_comments(documents: Sides[Document | None]) -> set[EntryId]:

@@ -15,7 +15,7 @@ from pkgupdate.regex import regex
 
 MAX_EMBEDDED_JSON: Final = 4096
 _KEY_START: Final = regex(r"\n( +)[\w.-]*")
-_FIRST_KEY: Final = regex(r"(?:[ \t\r]*(?:#.*)?\n(?:---)?)+( *)\w")
+_FIRST_KEY: Final = regex(r"(?:[ \t\r]*(?:#.*)?\n(?:---)?)++( *)\w")
 _INDIRECT: Final = regex(r"""[-:,\[] *\*\w|\n *(?:["']\w+["']|\w+ +):""")
 """An alias, or a key that a search for `key:` would miss."""
 _SIGNIFICANT_METADATA: Final = regex(r"&|/ingress\.class")

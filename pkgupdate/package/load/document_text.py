@@ -12,9 +12,9 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.lines import with_line_ends_of
 from pkgupdate.regex import regex
 
-_METADATA = regex(r"^metadata:[ \t]*(?:#[^\n]*)?\r?\n(?:[ \t][^\n]*\n)*", re.MULTILINE)
+_METADATA = regex(r"^metadata:[ \t]*(?:#[^\n]*)?\r?\n(?:[ \t][^\n]*\n)*+", re.MULTILINE)
 _BLOCK_SCALAR = regex(r"[|>][-+0-9]*[ \t]*(?:#[^\n]*)?(?:\n|\Z)")
-_TOP = regex(r"(?:\r?\n)*(?:---[ \t]*\r?\n)?(?:\r?\n)*")
+_TOP = regex(r"(?:\r?\n)*+(?:---[ \t]*\r?\n)?(?:\r?\n)*+")
 
 
 def core_text(text: str) -> str:

@@ -19,7 +19,7 @@ from pkgupdate.package.model.sources import PackageVersion, PackageVersions
 from pkgupdate.regex import regex
 
 _ITEMS = regex(
-    r"(?m)^items:[ \t]*(?:#.*)?\r?\n((?:[ \t]*(?:#.*)?\r?\n)*( *- +).*\n(?:[ #\r-].*\n|\n)*)"
+    r"(?m)^items:[ \t]*(?:#.*)?\r?\n((?:[ \t]*(?:#.*)?\r?\n)*+( *- +).*\n(?:[ #\r-].*\n|\n)*+)"
 )
 """The block of items, and the prefix of each item's first line."""
 _COMMENT = regex(r"(?<!\S)#(?! kpt-merge:).*\n")

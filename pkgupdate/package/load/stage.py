@@ -8,6 +8,7 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.document.template_tags import without_template_suffix
+from pkgupdate.limits import check_lines
 from pkgupdate.merge.decisions import MatchedBy
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.secrets import is_encrypted
@@ -153,6 +154,7 @@ def load(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Loaded:
         loaded.deleted, decisions = decide_subpackages(sources, policy, loaded.pipeline_edits)
         loaded.decisions += decisions
     loaded.changed = sorted(set(_changed_paths(sources, policy)))
+    _check_lengths(loaded)
     has_gaps = not sources.local.paths >= sources.original.paths.intersection(loaded.changed)
     added = sorted(sources.local.paths - sources.original.paths) if has_gaps else []
     if converted := [
@@ -164,6 +166,18 @@ def load(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Loaded:
     align_headers(sources, (p for p in loaded.changed if sources.local.route(p) is Route.RESOURCES))
     loaded.merge_as_text({path: why for path in loaded.changed if (why := _why_text(path, loaded))})
     return loaded
+
+
+def _check_lengths(loaded: Loaded) -> None:
+    """Refuse files with too many lines, except text that is copied or kept as it is."""
+    sources = loaded.sources
+    for path in loaded.changed:
+        entries = [source.entry(path) for source in sources]
+        is_merged = len(set(entries) - {None}) > 1 and entries[2] not in (None, *entries[:2])
+        if is_merged or (route_of(path) is Route.RESOURCES and not loaded.ignore.covers(path)):
+            for source, entry in zip(sources, entries, strict=True):
+                if entry and entry.kind.is_file:
+                    check_lines(source.read(path), path)
 
 
 def _changed_paths(sources: PackageVersions, policy: Policy) -> Iterator[str]:

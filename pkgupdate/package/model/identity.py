@@ -105,7 +105,7 @@ def identity_when_fetched(part: Part, current: Identity | None) -> Identity | No
 _SCALAR = r"""(?:"(?P<{0}_d>[^"\\\n]*)"|'(?P<{0}_s>[^'\n]*)'|(?P<{0}_p>[A-Za-z][\w./:-]*))"""
 _END = r"[ \t]*(?:[ \t]#[^\n]*)?\r?$"
 _TOP = regex(rf"\n(?P<key>apiVersion|kind):[ \t]+{_SCALAR.format('v')}{_END}", re.MULTILINE)
-_METADATA = regex(rf"\nmetadata:{_END}\n(?P<body>(?:(?:[ \t]+[^\n]*|#[^\n]*|\r?)\n)*)", re.M)
+_METADATA = regex(rf"\nmetadata:{_END}\n(?P<body>(?:(?:[ \t]+[^\n]*|#[^\n]*|\r?)\n)*+)", re.M)
 _FIELD = regex(rf"(?P<key>name|namespace|generateName):[ \t]+{_SCALAR.format('v')}{_END}")
 
 

@@ -1,0 +1,90 @@
+"""Find upstream changes that a Git merge keeps although the merged lock does not have them.
+
+If two branches update a package, Git combines the files of both updates, but the lock can record
+only one version. Whatever only the other version has would count as a local edit for ever.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.kptfile.kptfile import Kptfile
+from pkgupdate.merge.policy import OnConflict, Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.three_way import Winner
+from pkgupdate.merge.warnings import only_checks
+from pkgupdate.package.changes import PackageMerge
+from pkgupdate.package.model.subpackages import kptfile_in, package_dirs
+from pkgupdate.package.package_merge import merge_trees
+from pkgupdate.package.tree import FileKind, MemoryTree, Tree, state_in
+from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.trees import changed_tree, fetched_trees
+from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.planning.views import upstream_view
+from pkgupdate.settings.config import load_config
+
+
+def locked_commit(kptfile: Kptfile | None) -> str:
+    """Return the commit or the id of the stored base that a Kptfile locks; empty if none."""
+    with suppress(PkgUpdateError):
+        return kptfile.lock.commit if kptfile and kptfile.lock else ""
+    return ""
+
+
+def both_updated(kptfiles: Sides[Kptfile | None]) -> bool:
+    """Return whether the merge base and the two branches lock three different versions."""
+    return len(set(kptfiles.map(locked_commit)) - {""}) == len(kptfiles)
+
+
+def drops_changes(versions: Sides[Tree], winner: Winner) -> bool:
+    """Return whether the losing version has changes that the winner lacks."""
+    original, theirs, ours = versions
+    dropped, locked = (theirs, ours) if winner == "local" else (ours, theirs)
+    return mixture(original, dropped, locked) is not None
+
+
+def locked_versions(
+    packages: Sides[Tree], secrets: Sequence[Tree] = (), *, offline: bool = True
+) -> Sides[Tree] | None:
+    """Return the upstream files that three versions of a package lock; None if unavailable.
+
+    secrets: the trees from which masked values are restored.
+    """
+    kptfiles = [kptfile for tree in packages if (kptfile := kptfile_in(tree))]
+    with suppress(PkgUpdateError):
+        if all(kptfile.stores_base for kptfile in kptfiles):
+            from pkgupdate.sources.base_file import read_base
+            from pkgupdate.sources.masking import Masker
+
+            bases = map(read_base, packages, kptfiles)
+            return Sides(*(MemoryTree(Masker(b.salt).restore(b.files, *secrets)) for b in bases))
+        locks = [kptfile.require_lock() for kptfile in kptfiles if not kptfile.stores_base]
+        options = UpdateOptions.of(load_config(None, {"offline": offline or None}))
+        with Repositories(options) as repositories:
+            found = fetched_trees(repositories, locks)
+            if len(found) == len(packages):
+                views = (upstream_view(found[lock], kptfiles[-1].tracking) for lock in locks)
+                return Sides(*map(_in_memory, views))
+    return None
+
+
+def mixture(original: Tree, dropped: Tree, locked: Tree) -> Tree | None:
+    """Return the upstream files as a merge combines them; None if they equal the locked version."""
+    changes = merge_keeping_local(Sides(original, dropped, locked), Policy()).changes
+    return changed_tree(locked, changes) if changes else None
+
+
+def merge_keeping_local(sides: Sides[Tree], policy: Policy) -> PackageMerge:
+    """Merge upstream's side into the local side, whose edited and protected values stay."""
+    inner = [path for path, is_independent in package_dirs(sides.local).items() if is_independent]
+    policy = Policy(
+        on_conflict=OnConflict.LOCAL, protected=policy.protected, warning_rules=only_checks()
+    )
+    return merge_trees(sides, policy=policy, exclude_dirs=inner)
+
+
+def _in_memory(tree: Tree) -> Tree:
+    files = (path for path, entry in tree.entries.items() if entry.kind is not FileKind.SUBMODULE)
+    return MemoryTree({path: state for path in files if (state := state_in(tree, path))})

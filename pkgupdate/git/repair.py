@@ -1,0 +1,165 @@
+"""Detect and repair a package whose files, lock and stored base disagree after a Git merge."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+from shlex import quote
+from typing import Final
+
+from pkgupdate.document.encoding import lenient_text
+from pkgupdate.errors import PkgUpdateError
+from pkgupdate.git.findings import Code, PackageProblem
+from pkgupdate.git.leftovers import (
+    both_updated,
+    locked_commit,
+    locked_versions,
+    merge_keeping_local,
+    mixture,
+)
+from pkgupdate.git.merge_state import commit_tree, merged_commits
+from pkgupdate.git.process import Git
+from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.sides import Sides
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.model.subpackages import kptfile_in
+from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree, Tree, state_in
+from pkgupdate.planning.checkout import Checkout
+from pkgupdate.planning.policy_guard import keep_local_policy
+from pkgupdate.planning.views import local_view
+from pkgupdate.printable import printable
+from pkgupdate.repository import find_repository
+from pkgupdate.settings.config import load_config
+
+MAX_MERGES: Final = 20
+"""How many merge commits since the lock last changed are searched for two updates."""
+
+
+def repair_command(package: str) -> str:
+    """Return the command that repairs a package."""
+    return f"pkgupdate check --fix {quote(printable(package) or '.')}"
+
+
+def leftover_problems(
+    root: Path, shown_as: str, staged: Tree | None = None
+) -> Iterator[PackageProblem]:
+    """Report the files that keep changes of a version that the lock does not record.
+
+    staged: a hook's files, which replace the work tree. A hook fetches nothing.
+    """
+    for change in _leftovers(root, staged):
+        yield PackageProblem(
+            Code.LEFTOVER,
+            path_in(shown_as, change.path),
+            0,
+            "two branches updated the package, and this file does not match the locked version",
+            f"run: {repair_command(shown_as)}",
+        )
+
+
+def repair(root: Path) -> list[str]:
+    """Restore the base that the Kptfile locks, remove leftovers, and return notes for the user."""
+    from pkgupdate.journal.journal import apply_changes
+    from pkgupdate.planning.plan import exclusive
+
+    base = _locked_base(root)
+    if not (changes := [*base, *_leftovers(root)]):
+        return []
+    with exclusive(root):
+        apply_changes(root, changes)
+    notes = [f"repaired: {printable(os.path.relpath(root / c.path))}" for c in changes]
+    if (kptfile := kptfile_in(DiskTree(root))) and kptfile.source_type == "helm":
+        package = quote(printable(os.path.relpath(root)))
+        notes.append(f"next: pkgupdate update {package} --allow-dirty   # with the merged values")
+    return notes
+
+
+def _leftovers(root: Path, staged: Tree | None = None) -> list[FileChange]:
+    checkout = Checkout(root)
+    local = staged or DiskTree(root)
+    kptfile = kptfile_in(local)
+    packages = _two_updates(root, locked_commit(kptfile), in_history=staged is None)
+    versions = packages and locked_versions(packages, [local, *packages], offline=bool(staged))
+    if not (kptfile and versions and (mixed := mixture(*versions))):
+        return []
+    locked = versions.local
+    sides = Sides(mixed, locked, local_view(staged or checkout.files, kptfile, mixed, locked))
+    policy = Policy()
+    with suppress(PkgUpdateError):  # a half-merged policy file has a finding of its own
+        policy = load_config(root).policy()
+    merge = merge_keeping_local(sides if staged else checkout.as_stored("", sides), policy)
+    changes = keep_local_policy(merge, local, has_policy=True).changes
+    if kptfile.stores_base:
+        from pkgupdate.sources.masking import placeholders
+
+        changes = [c for c in changes if not (c.after and placeholders({c.path: c.after}))]
+    return changes if staged else checkout.on_disk(changes)
+
+
+def _two_updates(root: Path, commit: str, *, in_history: bool) -> Sides[Tree] | None:
+    """Find the merge of two updates that led to the locked commit.
+
+    Returns the package at the merge base, on the side whose lock lost, and on the side that won.
+    """
+    if not commit or not (found := find_repository(root)):
+        return None
+    git, folder = Git(found[0]), _folder_of(root, found[0])
+    path = path_in(folder, KPTFILE)
+    for merge in _merges(git, path, commit, in_history=in_history):
+        blobs = git.read_blobs(f"{side}:{path}" for side in merge)
+        texts = (blobs.get(f"{side}:{path}", b"") for side in merge)
+        kptfiles = Sides(*(kptfile_in(MemoryTree({KPTFILE: text})) for text in texts))
+        locks = kptfiles.map(locked_commit)
+        if both_updated(kptfiles) and commit in locks[1:]:
+            base, *sides = merge
+            ordered = sides if locks.local == commit else sides[::-1]
+            return Sides(*(commit_tree(git, side).below(folder) for side in (base, *ordered)))
+    return None
+
+
+def _merges(git: Git, path: str, commit: str, *, in_history: bool) -> Iterator[Sides[str]]:
+    """Yield the merge in progress, then the merge commits since the lock became `commit`."""
+    if merging := merged_commits(git):
+        yield merging
+    log = ("--literal-pathspecs", "log", "--no-show-signature", "--no-follow")
+    since = git.run(*log, "-1", "--format=%H", f"-S{commit}", "--", path).text if in_history else ""
+    if since:
+        merges = ("--merges", "--full-history", "--reverse", "--format=%P")
+        for line in git.run(*log, *merges, f"{since}..", "--", path).text.split("\n")[:MAX_MERGES]:
+            ours, theirs, *_ = (*line.split(), "", "")
+            if theirs and (base := git.run("merge-base", ours, theirs).text):
+                yield Sides(base, theirs, ours)
+
+
+def _locked_base(root: Path) -> list[FileChange]:
+    """Return the change that replaces a damaged base by the committed one that the lock names."""
+    from pkgupdate.sources.base_file import parse_base
+
+    local = DiskTree(root)
+    kptfile, found = kptfile_in(local), find_repository(root)
+    if not (kptfile and kptfile.stores_base and found):
+        return []
+
+    def is_locked(content: bytes) -> bool:
+        with suppress(PkgUpdateError):
+            return parse_base(lenient_text(content)).id == locked_commit(kptfile)
+        return False
+
+    before = state_in(local, BASE_FILE)
+    if before and is_locked(before.content):
+        return []
+    git, path = Git(found[0]), path_in(_folder_of(root, found[0]), BASE_FILE)
+    heads = [side for side in merged_commits(git) or ["HEAD"] if side]
+    listing = git.run("--literal-pathspecs", "rev-list", "--full-history", *heads, "--", path)
+    for commit in listing.text.split():
+        if is_locked(content := git.run("cat-file", "blob", f"{commit}:{path}").stdout):
+            return [FileChange(BASE_FILE, before, FileState.whole(FileKind.FILE, content))]
+    return []
+
+
+def _folder_of(root: Path, top: Path) -> str:
+    return "/".join(root.resolve().relative_to(top).parts)
