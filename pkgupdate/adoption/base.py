@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum, auto
+from math import inf
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.features import is_manifest
@@ -161,13 +162,12 @@ class BaseFinder:
         self, copied: CopiedFile, revisions: Sequence[Revision], folder: Revision, base: Candidate
     ) -> FileBase:
         """Give a file its own base if it was copied at a different time than the others."""
-        if own := limited_to(revisions, [copied.name]):
-            common = limited_to([folder], [copied.name])
-            if not common or any(self._search.is_closer(r, common[0], copied.local) for r in own):
-                found, ranking = self._found(own, copied.local)
-                best = ranking.best[0].revision
-                if not common or self._search.is_closer(best, common[0], copied.local):
-                    base = found.candidates[0]
+        own, common = (limited_to(each, [copied.name]) for each in (revisions, [folder]))
+        distance = self._search.distance(common[0], copied.local) if common else (inf,)
+        if own and any(distance):
+            found, ranking = self._found(own, copied.local)
+            if self._search.distance(ranking.best[0].revision, copied.local) < distance:
+                base = found.candidates[0]
         return FileBase(copied.local, f"{base.path.rstrip('/')}/{copied.name}", base)
 
     def _describe(self, ranked: Ranked, releases: Releases | None) -> Candidate:

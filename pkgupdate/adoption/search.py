@@ -119,11 +119,10 @@ class BaseSearch:
         """Guess the base without reading any file: the newest with the most identical files."""
         return max(reversed(revisions), key=self._equal_files)
 
-    def is_closer(self, one: Revision, other: Revision, paths: Collection[str]) -> bool:
-        """Return whether some local files are closer to a revision, in more than comments."""
-        scorer, versions = Scorer(self._documents(paths)), self._read([one, other])
-        first, second = (scorer.distance(versions[r], by_name=True)[:2] for r in (one, other))
-        return first < second
+    def distance(self, revision: Revision, paths: Collection[str]) -> tuple[float, ...]:
+        """Return the distance of some local files from a revision, ignoring comments."""
+        version = self._read([revision])[revision]
+        return Scorer(self._documents(paths)).distance(version, by_name=True)[:2]
 
     def _documents(self, paths: Iterable[str], *, parses: bool = False) -> Documents:
         return {path: self._readers[parses].read(self._local[path]) for path in paths}
