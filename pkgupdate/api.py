@@ -79,7 +79,7 @@ def merge_package(
     `no-such-folder`, `unsafe-path`.
     """
     return merge_trees(
-        Sides(original, upstream, local).map(_tree),
+        Sides(original, upstream, local).map(_as_tree),
         policy=policy or Policy(),
         schema_entries=schema,
         merge_comments=merge_comments,
@@ -192,7 +192,7 @@ def adopt(
     )
 
 
-def _tree(files: Files) -> Tree:
+def _as_tree(files: Files) -> Tree:
     if files is None:
         return EMPTY_TREE
     if isinstance(files, Mapping):

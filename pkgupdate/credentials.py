@@ -38,7 +38,7 @@ def credentials_in(text: str) -> list[Credential]:
     """Return the credentials in a text, in order. Overlapping ones are joined."""
     if len(text) < _SHORTEST:
         return []
-    lower, table = _lower(text), _detectors()
+    lower, table = _lower_same_length(text), _detectors_by_keyword()
     searches = {
         (detector, (0, len(text)) if detector.is_multiline else line)
         for keyword in table
@@ -63,7 +63,7 @@ def credentials_in(text: str) -> list[Credential]:
 def is_credential(name: str, value: str, siblings: Container[object] = ()) -> bool:
     """Return whether a named value is a credential. siblings: the other keys of its map."""
     return (
-        any(re.match(row.get("value", ""), value) for row in _rows_for(name))
+        any(re.match(row.get("value", ""), value) for row in _profile_rows_for(name))
         and not re.match(rf"{REFERENCE}|\Z", value)
         and not any(
             row["name"] == name and row["beside"] in siblings
@@ -74,7 +74,7 @@ def is_credential(name: str, value: str, siblings: Container[object] = ()) -> bo
 
 def may_name_credential(text: str) -> bool:
     """Check cheaply whether YAML or JSON text may have a key or variable with such a name."""
-    lower = _lower(text)
+    lower = _lower_same_length(text)
     keywords, pattern = _name_search()
     # The end of a name may be followed by its `:` or `value` on the next line.
     return any(
@@ -88,15 +88,15 @@ def may_name_credential(text: str) -> bool:
 @cache
 def password_names() -> str:
     """Return a pattern for the lowercase name suffixes that always mark a credential."""
-    return _suffixes(row for row in rows("credentials", "name") if "value" not in row)
+    return _suffix_pattern(row for row in rows("credentials", "name") if "value" not in row)
 
 
-def _suffixes(names: Iterable[Row]) -> str:
+def _suffix_pattern(names: Iterable[Row]) -> str:
     return f"(?:{'|'.join(row['suffix'] for row in names)})"
 
 
 @lru_cache(1 << 12)
-def _rows_for(name: str) -> tuple[Row, ...]:
+def _profile_rows_for(name: str) -> tuple[Row, ...]:
     lower = name.lower()
     return tuple(
         row
@@ -111,12 +111,12 @@ def _name_search() -> tuple[set[str], re.Pattern[str]]:
     names = rows("credentials", "name")
     return {keyword for row in names for keyword in row["keywords"]}, regex(
         rf"{password_names()}['\"\\]{{0,9}}\s{{0,9}}(?:[:,}}\n]|\Z)"
-        rf"|{_suffixes(names)}['\"]?[\s,]{{1,99}}['\"]?value['\"]?:"
+        rf"|{_suffix_pattern(names)}['\"]?[\s,]{{1,99}}['\"]?value['\"]?:"
     )
 
 
 @cache
-def _detectors() -> dict[str, list[_Detector]]:
+def _detectors_by_keyword() -> dict[str, list[_Detector]]:
     """Return the detectors by keyword."""
     table: dict[str, list[_Detector]] = {}
     for row in rows("credentials", "name"):
@@ -135,7 +135,7 @@ def _detectors() -> dict[str, list[_Detector]]:
     return table
 
 
-def _lower(text: str) -> str:
+def _lower_same_length(text: str) -> str:
     """Lowercase a text without changing its length, as `str.lower` may."""
     return (text if text.isascii() else text.encode("ascii", "replace").decode()).lower()
 

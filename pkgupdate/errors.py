@@ -59,7 +59,7 @@ class PkgUpdateError(Exception):
 
     def __reduce__(self) -> tuple[Any, ...]:
         """Pickle all attributes, regardless of the subclass's constructor."""
-        return _restored, (type(self), self.args, self.__dict__)
+        return _unpickle_error, (type(self), self.args, self.__dict__)
 
     def __str__(self) -> str:
         lines = [f"error[{self.code}]: {self.what}"]
@@ -112,7 +112,7 @@ class WriteCheckError(ApplyError):
     exit_code = 4
 
 
-def _restored(
+def _unpickle_error(
     kind: type[PkgUpdateError], args: tuple[Any, ...], state: dict[str, Any]
 ) -> PkgUpdateError:
     error = kind.__new__(kind, *args)

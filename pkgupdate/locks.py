@@ -40,7 +40,7 @@ def locked_file(path: Path, seconds: float) -> Iterator[None]:
     if path in held:
         yield
         return
-    lock = _acquire(path, time.monotonic() + seconds)
+    lock = _acquire_lock(path, time.monotonic() + seconds)
     try:
         held.add(path)
         yield
@@ -66,14 +66,14 @@ def replacing(path: Path) -> Iterator[Path]:
         raise
 
 
-def _acquire(path: Path, end: float) -> int:
+def _acquire_lock(path: Path, end: float) -> int:
     """Open and lock the file, retrying if the previous holder removed it."""
     while True:
         if os.path.lexists(path) and not path.is_file():
             path.rmdir() if path.is_dir() and not path.is_symlink() else path.unlink()
         lock = os.open(path, os.O_RDWR | os.O_CREAT | os.O_NONBLOCK, 0o600)
         try:
-            _wait_for(lock, end)
+            _wait_for_lock(lock, end)
             with suppress(FileNotFoundError):
                 if os.path.samestat(os.fstat(lock), path.stat()):
                     return lock
@@ -83,7 +83,7 @@ def _acquire(path: Path, end: float) -> int:
         os.close(lock)
 
 
-def _wait_for(lock: int, end: float) -> None:
+def _wait_for_lock(lock: int, end: float) -> None:
     while True:
         try:
             return fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)

@@ -63,11 +63,11 @@ _PLAIN_VALUE = regex(r"[^\s\[\]=,\"'\\]+")
 _QUOTED = regex(r'"((?:[^"\\]|\\.)*)"')
 
 
-def _quote(text: str) -> str:
+def _quote_segment(text: str) -> str:
     return '"' + text.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n") + '"'
 
 
-def _unquote(text: str) -> str:
+def _unquote_segment(text: str) -> str:
     return re.sub(r"\\(.)", lambda m: "\n" if m[1] == "n" else m[1], text)
 
 
@@ -84,13 +84,14 @@ def format_path(path: Pattern | Path) -> str:
             out.append(f"[{segment.sign}{segment.position}]")
         elif isinstance(segment, Keyed):
             pairs = (
-                f"{k}={v if _PLAIN_VALUE.fullmatch(v) else _quote(v)}" for k, v in segment.pairs
+                f"{k}={v if _PLAIN_VALUE.fullmatch(v) else _quote_segment(v)}"
+                for k, v in segment.pairs
             )
             out.append("[" + ",".join(pairs) + "]")
         elif _PLAIN_KEY.fullmatch(segment):
             out.append(("." if out else "") + segment)
         else:
-            out.append("[" + _quote(segment) + "]")
+            out.append("[" + _quote_segment(segment) + "]")
     return "".join(out)
 
 
@@ -104,11 +105,11 @@ def parse_pattern(text: str) -> Pattern:
     pos = 1 if text.startswith(".") else 0
     while pos < len(text):
         if text[pos] == "[":
-            segment, pos = _bracket(text, pos + 1)
+            segment, pos = _parse_bracket(text, pos + 1)
         else:
             if text[pos] == ".":
                 if not segments:
-                    raise _syntax(text, pos)
+                    raise _syntax_error(text, pos)
                 pos += 1
             if text.startswith("**", pos):
                 segment, pos = ANY_DEPTH, pos + 2
@@ -117,14 +118,14 @@ def parse_pattern(text: str) -> Pattern:
             elif m := _PLAIN_KEY.match(text, pos):
                 segment, pos = m[0], m.end()
             else:
-                raise _syntax(text, pos)
+                raise _syntax_error(text, pos)
         segments.append(segment)
         if pos < len(text) and text[pos] not in ".[":
-            raise _syntax(text, pos)
+            raise _syntax_error(text, pos)
     return tuple(segments)
 
 
-def _bracket(text: str, pos: int) -> tuple[Segment | Wildcard, int]:
+def _parse_bracket(text: str, pos: int) -> tuple[Segment | Wildcard, int]:
     """Return the segment inside brackets that opened just before `pos`, and the offset after
     them.
     """
@@ -134,18 +135,18 @@ def _bracket(text: str, pos: int) -> tuple[Segment | Wildcard, int]:
         position = int(m[2])
         return Foreign("+" if m[1] == "+" else "~", position) if m[1] else position, m.end()
     if m := re.compile(_QUOTED.pattern + r"\]").match(text, pos):
-        return _unquote(m[1]), m.end()
+        return _unquote_segment(m[1]), m.end()
     pairs: list[tuple[str, str]] = []
     pair = re.compile(rf'([^\s\[\]=,"]+)=(?:{_QUOTED.pattern}|({_PLAIN_VALUE.pattern}))([,\]])')
     while m := pair.match(text, pos):
-        pairs.append((m[1], m[3] if m[3] is not None else _unquote(m[2])))
+        pairs.append((m[1], m[3] if m[3] is not None else _unquote_segment(m[2])))
         pos = m.end()
         if m[4] == "]":
             return Keyed(tuple(pairs)), pos
-    raise _syntax(text, pos)
+    raise _syntax_error(text, pos)
 
 
-def _syntax(text: str, pos: int) -> UsageError:
+def _syntax_error(text: str, pos: int) -> UsageError:
     return UsageError(
         "path-syntax",
         f"cannot read the path {text!r}",
@@ -156,12 +157,12 @@ def _syntax(text: str, pos: int) -> UsageError:
 
 def matches(pattern: Pattern, path: Path) -> bool:
     """Return whether `pattern` matches exactly `path`."""
-    return len(pattern) in _positions(pattern, path)[-1]
+    return len(pattern) in _reachable_positions(pattern, path)[-1]
 
 
 def covers(pattern: Pattern, path: Path) -> bool:
     """Return whether `pattern` matches `path` or one of its ancestors."""
-    return not pattern or any(len(pattern) in each for each in _positions(pattern, path))
+    return not pattern or any(len(pattern) in each for each in _reachable_positions(pattern, path))
 
 
 def naming(pattern: Pattern, path: Path, names: Iterable[Segment]) -> Iterator[Pattern]:
@@ -169,16 +170,20 @@ def naming(pattern: Pattern, path: Path, names: Iterable[Segment]) -> Iterator[P
 
     Only merge keys select a specific item; wildcards do not count.
     """
-    for position in _positions(pattern, path)[-1]:
+    for position in _reachable_positions(pattern, path)[-1]:
         end = pattern[position:]
-        if end and isinstance(end[0], Keyed) and any(_same(end[0], name) for name in names):
+        if (
+            end
+            and isinstance(end[0], Keyed)
+            and any(_segment_matches(end[0], name) for name in names)
+        ):
             yield end
 
 
-def _positions(pattern: Pattern, path: Path) -> list[set[int]]:
+def _reachable_positions(pattern: Pattern, path: Path) -> list[set[int]]:
     """Return the pattern positions reachable after each prefix of the path."""
 
-    def closed(positions: set[int]) -> set[int]:
+    def skip_wildcards(positions: set[int]) -> set[int]:
         found = set()
         for position in positions:
             found.add(position)
@@ -187,7 +192,7 @@ def _positions(pattern: Pattern, path: Path) -> list[set[int]]:
                 found.add(position)
         return found
 
-    found = [closed({0})]
+    found = [skip_wildcards({0})]
     for segment in path:
         after: set[int] = set()
         for position in found[-1]:
@@ -196,9 +201,9 @@ def _positions(pattern: Pattern, path: Path) -> list[set[int]]:
             want = pattern[position]
             if want is ANY_DEPTH:
                 after.add(position)
-            elif _same(want, segment):
+            elif _segment_matches(want, segment):
                 after.add(position + 1)
-        found.append(closed(after))
+        found.append(skip_wildcards(after))
     return found
 
 
@@ -209,12 +214,12 @@ def may_cover_below(pattern: Pattern, path: Path) -> bool:
             return True
         if i == len(path):
             return True
-        if not _same(want, path[i]):
+        if not _segment_matches(want, path[i]):
             return False
     return False
 
 
-def _same(want: Segment | Wildcard, have: Segment) -> bool:
+def _segment_matches(want: Segment | Wildcard, have: Segment) -> bool:
     if want is ANY:
         return True
     if isinstance(want, Keyed) and isinstance(have, Keyed):

@@ -96,8 +96,12 @@ def hidden(value: Any, path: Path = (), places: Places = _NOWHERE) -> Any:
     """
     if isinstance(value, Missing):
         return value
-    part, steps = _at(path, places)
-    name = _name(path[-1], _fields(path[-2]) if len(path) > 1 else {}) if path else None
+    part, steps = _context_at(path, places)
+    name = (
+        _value_name(path[-1], _merge_key_fields(path[-2]) if len(path) > 1 else {})
+        if path
+        else None
+    )
     if _is_password(name, value):
         part = _Context.HIDDEN
     return _Redactor(lambda _: HIDDEN).value(value, part, steps, places)
@@ -105,7 +109,7 @@ def hidden(value: Any, path: Path = (), places: Places = _NOWHERE) -> Any:
 
 def is_hidden(path: Path, places: Places) -> bool:
     """Return whether the path leads to a hidden value of one of these Secrets."""
-    return _at(path, places)[0] is _Context.HIDDEN
+    return _context_at(path, places)[0] is _Context.HIDDEN
 
 
 def secret_places(versions: Iterable[Any]) -> Places:
@@ -121,13 +125,13 @@ def secret_places(versions: Iterable[Any]) -> Places:
 
 def places_of_kind(*kinds: str) -> Places:
     """Return `secret_places` for a resource of which only the kind is known."""
-    part = _context_of(_Context.ORDINARY, kinds)
+    part = _map_context(_Context.ORDINARY, kinds)
     return {} if part is _Context.ORDINARY else {(): part}
 
 
 def may_be_redacted(text: str) -> bool:
     """Check cheaply whether reports could hide any part of a YAML or JSON text."""
-    plain = _unescaped(text)
+    plain = _unescape_text(text)
     return (
         _names_secret(plain)
         or _PACKED in plain
@@ -138,7 +142,7 @@ def may_be_redacted(text: str) -> bool:
 
 def may_hold_secret(text: str) -> bool:
     """Check cheaply whether the text could contain a Secret."""
-    return _names_secret(_unescaped(text))
+    return _names_secret(_unescape_text(text))
 
 
 def holds_secret(text: str) -> bool:
@@ -197,12 +201,12 @@ class _Redactor:
             shown = self.value(value.value, part, steps, places)
             return value if shown is value.value else value._replace(value=shown, text="")
         if _may_nest_secret(part):
-            kinds = list(_kinds(value.items())) if isinstance(value, dict) else []
-            part = _context_of(part, kinds) if kinds else places.get(steps, part)
+            kinds = list(_declared_kinds(value.items())) if isinstance(value, dict) else []
+            part = _map_context(part, kinds) if kinds else places.get(steps, part)
         if isinstance(value, dict):
             shown = {
-                self._key(key): self.value(
-                    item, _below_map(part, key, value), (*steps, _step(key)), places
+                self._redact_key(key): self.value(
+                    item, _below_map(part, key, value), (*steps, _segment_key(key)), places
                 )
                 for key, item in value.items()
             }
@@ -210,14 +214,14 @@ class _Redactor:
         if part is _Context.HIDDEN or (isinstance(value, list) and part is _Context.SECRET):
             return value if value in _NULLS else self._label(value)
         if isinstance(value, list):
-            below, inner = (*steps, None), _below(part, None)
+            below, inner = (*steps, None), _child_context(part, None)
             items = [self.value(item, inner, below, places) for item in value]
             return value if all(a is b for a, b in zip(value, items, strict=True)) else items
         if isinstance(value, str):
             return self.text(value)
-        return self._key(value)
+        return self._redact_key(value)
 
-    def _key(self, key: Any) -> Any:
+    def _redact_key(self, key: Any) -> Any:
         """Redact a key or a non-string scalar."""
         if isinstance(key, str):
             return self._without_credentials(key)
@@ -244,11 +248,11 @@ class _Redactor:
         return self._without_credentials(text)
 
     def _needs_parsing(self, text: str) -> bool:
-        plain = _unescaped(text)
+        plain = _unescape_text(text)
         if _names_secret(plain) or may_name_credential(plain):
             return True
         shown = plain if plain is text else redact(plain)
-        return shown != plain and shown != _unescaped(redact(text))  # escapes hide some
+        return shown != plain and shown != _unescape_text(redact(text))  # escapes hide some
 
     def _without_credentials(self, text: str) -> str:
         return redact(text, mark=self._label)
@@ -263,24 +267,26 @@ class _Redactor:
             if not is_read:
                 out.append(part.text)
             elif _is_yaml(part):
-                out.append(self._document(part.document))
+                out.append(self._redact_document(part.document))
             else:
-                out.append(self._unparsed(part.text, text))
+                out.append(self._redact_unparsed(part.text, text))
         return "".join(out)
 
-    def _unparsed(self, text: str, context: str) -> str:
+    def _redact_unparsed(self, text: str, context: str) -> str:
         """Redact unparsed text: entirely if it may hold a Secret, otherwise its passwords."""
         if self._is_example or not _looks_secret(context):
             return re.sub(
-                _named(_PASSWORD_LINE), lambda match: match[1] + self._label(match[2]), text
+                _expand_name_pattern(_PASSWORD_LINE),
+                lambda match: match[1] + self._label(match[2]),
+                text,
             )
         return self._label(text) + ("\n" if text.endswith("\n") else "")
 
-    def _document(self, document: Document) -> str:
+    def _redact_document(self, document: Document) -> str:
         """Return the text of a document with labels."""
         root, text = document.root, document.text
         if root is None or (isinstance(root, Scalar) and root.text == text.strip()):
-            return self._unparsed(text, text)  # comments or prose
+            return self._redact_unparsed(text, text)  # comments or prose
         spans = _Spans(text, self._label, self.text, self._without_credentials)
         spans.visit(root, _Context.ORDINARY, len(text))
         shown = spans.applied(document.all_comments)
@@ -312,26 +318,26 @@ class _Spans:
                 self._entered.add((id(node.target), part))
                 self.visit(node.target, part, node.target.end)
         elif isinstance(node, Map) and node.entries:
-            self._map(node, part, end)
+            self._visit_map(node, part, end)
         elif part is _Context.HIDDEN:
             if node.data != NULL:
                 self._labels[node.start, node.end] = self._label(node.data)
         elif isinstance(node, Map | List):
-            for entry, next_start in _with_ends(node, end):
-                self.visit(entry.value, _below(part, None), next_start)
+            for entry, next_start in _entries_with_ends(node, end):
+                self.visit(entry.value, _child_context(part, None), next_start)
         else:
-            self._scalar(node)
+            self._visit_scalar(node)
 
-    def _map(self, node: Map, part: _Context, end: int) -> None:
+    def _visit_map(self, node: Map, part: _Context, end: int) -> None:
         pairs = [(key_data(entry), entry.value.data) for entry in node.entries]
-        part = _context_of(part, _kinds(pairs)) if _may_nest_secret(part) else part
+        part = _map_context(part, _declared_kinds(pairs)) if _may_nest_secret(part) else part
         before, is_closed = node.start, part is _Context.HIDDEN
         data = dict(pairs)
-        for (entry, next_start), (key, _) in zip(_with_ends(node, end), pairs, strict=True):
+        for (entry, next_start), (key, _) in zip(_entries_with_ends(node, end), pairs, strict=True):
             below = _below_map(part, key, data)
             assert entry.key is not None
             # Comments may contain previous values.
-            if _below(part, key) is _Context.HIDDEN and not is_closed:
+            if _child_context(part, key) is _Context.HIDDEN and not is_closed:
                 is_closed = True
                 self._closed.append((before, entry.key.end, end))
             if not isinstance(entry.key, Scalar):
@@ -339,7 +345,7 @@ class _Spans:
             self.visit(entry.value, below, next_start)
             before = entry.value.end
 
-    def _scalar(self, node: Scalar) -> None:
+    def _visit_scalar(self, node: Scalar) -> None:
         shown = self._cover(node.text)
         if shown == node.text:
             return
@@ -347,7 +353,7 @@ class _Spans:
         if shown == self._without_credentials(node.text) and "\\" not in source:
             label = self._without_credentials(source)
         elif node.style == "|":
-            label = _as_block(source, node.text, shown)
+            label = _replace_block_content(source, node.text, shown)
         else:
             label = self._label(node.data)
         self._labels[node.start, node.end] = label
@@ -381,7 +387,7 @@ def _is_yaml(part: Part) -> bool:
         return False
 
 
-def _as_block(source: str, content: str, shown: str) -> str:
+def _replace_block_content(source: str, content: str, shown: str) -> str:
     """Replace the content of a literal block scalar."""
     head, _, body = source.partition("\n")
     written, first = (next(line for line in lines_of(t) if line.strip()) for t in (body, content))
@@ -390,7 +396,7 @@ def _as_block(source: str, content: str, shown: str) -> str:
     return f"{head}\n{''.join(lines)}".rstrip("\n")
 
 
-def _with_ends(collection: Collection, end: int) -> Iterator[tuple[Entry, int]]:
+def _entries_with_ends(collection: Collection, end: int) -> Iterator[tuple[Entry, int]]:
     """Pair each entry with the offset at which the next entry starts."""
     starts = [(entry.key or entry.value).start for entry in collection.entries]
     return zip(collection.entries, [*starts, end][1:], strict=True)
@@ -400,35 +406,35 @@ def _find(value: Any, steps: _Steps, found: dict[_Steps, _Context]) -> None:
     if isinstance(value, Typed):
         value = value.value
     if isinstance(value, dict):
-        part = _context_of(_Context.ORDINARY, _kinds(value.items()))
+        part = _map_context(_Context.ORDINARY, _declared_kinds(value.items()))
         if part is not _Context.ORDINARY:
             found[steps] = part
             return
         for key, item in value.items():
-            _find(item, (*steps, _step(key)), found)
+            _find(item, (*steps, _segment_key(key)), found)
     elif isinstance(value, list):
         for item in value:
             _find(item, (*steps, None), found)
 
 
-def _at(path: Path, places: Places) -> tuple[_Context, _Steps]:
+def _context_at(path: Path, places: Places) -> tuple[_Context, _Steps]:
     part = _Context.ORDINARY
     steps: _Steps = ()
     kind = None
     for segment in path:
         if _may_nest_secret(part):
-            part = _context_of(part, [kind]) if kind else places.get(steps, part)
-        part, steps = _below(part, segment), (*steps, _step(segment))
-        kind = _fields(segment).get("kind")
+            part = _map_context(part, [kind]) if kind else places.get(steps, part)
+        part, steps = _child_context(part, segment), (*steps, _segment_key(segment))
+        kind = _merge_key_fields(segment).get("kind")
     return part, steps
 
 
-def _fields(segment: object) -> Mapping[str, str]:
+def _merge_key_fields(segment: object) -> Mapping[str, str]:
     """Return the merge key fields of a path segment."""
     return dict(segment.pairs) if isinstance(segment, Keyed) else {}
 
 
-def _step(segment: object) -> object:
+def _segment_key(segment: object) -> object:
     """Return a map key, or None for a list item (including a JSON pointer's numeric segment)."""
     return segment if isinstance(segment, str) and not segment.isdecimal() else None
 
@@ -438,7 +444,7 @@ def _may_nest_secret(part: _Context) -> bool:
     return part in (_Context.ORDINARY, _Context.SHOWN, _Context.GENERATOR)
 
 
-def _context_of(part: _Context, kinds: Iterable[str]) -> _Context:
+def _map_context(part: _Context, kinds: Iterable[str]) -> _Context:
     """Return the context of a map, given the enclosing context and the map's `kind`."""
     for kind in kinds:
         if kind == "Secret":
@@ -450,7 +456,7 @@ def _context_of(part: _Context, kinds: Iterable[str]) -> _Context:
     return part
 
 
-def _below(part: _Context, step: object) -> _Context:
+def _child_context(part: _Context, step: object) -> _Context:
     """Return the context of the value at a key, or of a list item (None)."""
     if part is _Context.SECRET:
         return _Context.SHOWN if step in _SHOWN_FIELDS else _Context.HIDDEN
@@ -469,11 +475,11 @@ def _below(part: _Context, step: object) -> _Context:
 
 def _below_map(part: _Context, key: Any, data: Mapping[Any, Any]) -> _Context:
     """Return the context of a map's value, also considering password-like names."""
-    is_password = _is_password(_name(key, data), data[key], data)
-    return _Context.HIDDEN if is_password else _below(part, key)
+    is_password = _is_password(_value_name(key, data), data[key], data)
+    return _Context.HIDDEN if is_password else _child_context(part, key)
 
 
-def _name(key: Any, others: Mapping[Any, Any]) -> Any:
+def _value_name(key: Any, others: Mapping[Any, Any]) -> Any:
     """Return the name of a value: its key, or the sibling `name` in a name/value pair."""
     return others.get("name", key) if key == "value" else key
 
@@ -484,12 +490,12 @@ def _is_password(name: Any, value: Any, siblings: Container[object] = ()) -> boo
     return is_scalar and isinstance(name, str) and is_credential(name, str(plain), siblings)
 
 
-def _named(pattern: str) -> str:
+def _expand_name_pattern(pattern: str) -> str:
     """Replace NAME in a pattern by the names of credentials."""
     return pattern.replace("NAME", password_names())
 
 
-def _kinds(entries: Iterable[tuple[Any, Any]]) -> Iterator[str]:
+def _declared_kinds(entries: Iterable[tuple[Any, Any]]) -> Iterator[str]:
     """Yield every `kind` of a map, including those from duplicate keys and `<<` merges."""
     for key, value in entries:
         if isinstance(key, Typed):
@@ -497,7 +503,7 @@ def _kinds(entries: Iterable[tuple[Any, Any]]) -> Iterator[str]:
         if key == "<<":
             for merged in value if isinstance(value, list) else [value]:
                 if isinstance(merged, dict):
-                    yield from _kinds(merged.items())
+                    yield from _declared_kinds(merged.items())
         elif key == "kind":
             yield str(value.value if isinstance(value, Typed) else value).strip()
 
@@ -512,18 +518,18 @@ def _names_secret(text: str) -> bool:
 
 def _looks_secret(text: str) -> bool:
     """Guess whether possibly invalid YAML contains secrets that span lines."""
-    plain = _unescaped(text)
+    plain = _unescape_text(text)
     return any(
         re.search(*pair)
-        for pair in ((_LOOKS_SECRET, plain), (_named(_LONG_PASSWORD), plain.lower()))
+        for pair in ((_LOOKS_SECRET, plain), (_expand_name_pattern(_LONG_PASSWORD), plain.lower()))
     )
 
 
-def _unescaped(text: str) -> str:
+def _unescape_text(text: str) -> str:
     """Return the text as it reads with the escapes of quoted strings resolved."""
 
-    def char(match: re.Match[str]) -> str:
+    def unescape_match(match: re.Match[str]) -> str:
         code = match[1] or match[2] or match[3]
         return chr(int(code, 16)) if code else (match[4] or "").replace("n", "\n")
 
-    return re.sub(_ESCAPE, char, text) if "\\" in text else text
+    return re.sub(_ESCAPE, unescape_match, text) if "\\" in text else text

@@ -121,7 +121,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("if is_retired and any(", "if any("),
         (" - had_new.keys()", ""),
         ("namesakes_followed and", ""),
-        ("and not _named({**had_new, **has_new}, names[1])", ""),
+        ("and not _users_with_name({**had_new, **has_new}, names[1])", ""),
         ("and is_own", ""),
         ("if now and common_strings(user.strings, now.strings, old, new) is not None", "if now"),
     ),
@@ -160,7 +160,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("if not _is_ours(found[e.path], e)]", "if False]"),
         ("if not is_same(found, entry.after)]", "if False]"),
         ("done.pop()", "pass"),
-        ("folder, Purpose.UNDO,", "folder, Purpose.UPDATE,"),
+        ("folder, ChangePurpose.UNDO,", "folder, ChangePurpose.UPDATE,"),
         ("check_write(change.path, change.after)", "pass"),
         ("folder.prune(parent)\n\n\ndef _roll_back", "pass\n\n\ndef _roll_back"),
         ("_roll_back(folder, state, record, done)", "pass"),
@@ -168,7 +168,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
     ("upstream/failures.py", SERVERS): (
         ("if failure.timed_out:", "if False:"),
         ("returned error: 40[13]", "returned error: 409"),
-        ("_NOT_FOUND) and not _matches(failure, _NO_CONNECTION)", "_NO_CONNECTION)"),
+        ("_NOT_FOUND) and not _stderr_matches(failure, _NO_CONNECTION)", "_NO_CONNECTION)"),
         (
             '        "fetch-interrupted",\n        _INTERRUPTED,',
             '        "git-failed",\n        "x{99}",',

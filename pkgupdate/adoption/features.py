@@ -56,11 +56,11 @@ class FeatureReader:
         found = []
         for text in split_documents(content):
             if (key := hash(text)) not in self._documents:
-                self._documents[key] = self._features(text)
+                self._documents[key] = self._extract_features(text)
             found.append(self._documents[key])
         return [document for document in found if document.lines]
 
-    def _features(self, text: str) -> Features:
+    def _extract_features(self, text: str) -> Features:
         found, lines = Features(key_of(text), Counter(), Counter(), set()), text.split("\n")
         if self._parses:
             with suppress(DocumentError):

@@ -69,12 +69,12 @@ class PathSearch:
 
     def best_paths(self, commits: Iterable[str], *, is_file: bool) -> list[PathMatch]:
         """Rank the paths of the commit that fits best. is_file: the copy is a single file."""
-        versions = (self._manifests(commit, "/") for commit in commits)
+        versions = (self._related_manifests(commit, "/") for commit in commits)
         empty: dict[str, list[Features]] = {}
         version = max(versions, key=lambda v: total_fit(copied_from(self._local, v)), default=empty)
         found: list[PathMatch] = []
         while len(found) < SHOWN and (copied := self._within_one_folder(version)):
-            found.append(PathMatch(_path_of(copied, is_file=is_file), total_fit(copied)))
+            found.append(PathMatch(_copied_path(copied, is_file=is_file), total_fit(copied)))
             for each in copied:
                 del version[each.name]
         return found
@@ -95,11 +95,11 @@ class PathSearch:
     def better_sibling(self, commit: str, path: str) -> str:
         """Return a file beside `path` that fits the copy better; empty if there is none."""
         folder, _, name = path.rpartition("/")
-        version = self._manifests(commit, folder or "/", is_flat=True)
+        version = self._related_manifests(commit, folder or "/", is_flat=True)
         copied = [each.name for each in copied_from(self._local, version)]
         return f"{folder}/{copied[0]}" if copied and name not in copied else ""
 
-    def _manifests(
+    def _related_manifests(
         self, commit: str, folder: str, *, is_flat: bool = False
     ) -> dict[str, list[Features]]:
         """Read the manifests that share a resource or their name with the copy."""
@@ -129,7 +129,7 @@ class PathSearch:
             yield from self._reader.read(content)
 
 
-def _path_of(copied: list[CopiedFile], *, is_file: bool) -> str:
+def _copied_path(copied: list[CopiedFile], *, is_file: bool) -> str:
     """Name one copied file, or the folder of several. A copy of the root keeps following it."""
     folder = common_folder(copied)
     is_single = len(copied) == 1 and (is_file or folder)

@@ -49,7 +49,8 @@ def copied_from(local: Documents, version: Documents) -> list[CopiedFile]:
             by_key[document.key].append((file, document))
             by_stem[stem(file), document.key[0]].append((file, document))
     pairs = {
-        name: list(_pairs(name, documents, by_key, by_stem)) for name, documents in version.items()
+        name: list(_closest_document_pairs(name, documents, by_key, by_stem))
+        for name, documents in version.items()
     }
     found: list[CopiedFile] = []
     keys: set[Key] = set()
@@ -63,7 +64,7 @@ def copied_from(local: Documents, version: Documents) -> list[CopiedFile]:
             if pair[:2] not in taken
             if pair.document.key not in keys or stem(pair.file) == stem(name)
         ]
-        if not (free and (best := _fit(name, version[name], free))):
+        if not (free and (best := _score_copied_file(name, version[name], free))):
             continue
         if -best.fit > rank:
             heappush(queue, (-best.fit, name))
@@ -74,7 +75,7 @@ def copied_from(local: Documents, version: Documents) -> list[CopiedFile]:
     return found
 
 
-def _pairs(
+def _closest_document_pairs(
     name: str,
     documents: Iterable[Features],
     by_key: dict[Key, list[tuple[str, Features]]],
@@ -95,7 +96,9 @@ def _pairs(
             yield best
 
 
-def _fit(name: str, documents: Iterable[Features], pairs: Sequence[_Pair]) -> CopiedFile | None:
+def _score_copied_file(
+    name: str, documents: Iterable[Features], pairs: Sequence[_Pair]
+) -> CopiedFile | None:
     shares: dict[str, int] = defaultdict(int)
     for pair in pairs:
         shares[pair.file] += pair.shared

@@ -47,7 +47,7 @@ class Releases:
 
         A named release comes first, and prereleases come last.
         """
-        return self._by_content.get(self._content(revision.commit, revision.path), [])
+        return self._releases_by_content.get(self._content_ids(revision.commit, revision.path), [])
 
     def named_among(self, revisions: Iterable[Revision]) -> list[Revision]:
         """Return the revisions that a named release contains."""
@@ -97,15 +97,15 @@ class Releases:
         return not (is_ancestor and _contrast_in_resources(scorer, version, versions[best]).stale)
 
     @cached_property
-    def _by_content(self) -> dict[tuple[str, ...], list[tuple[Version, str]]]:
+    def _releases_by_content(self) -> dict[tuple[str, ...], list[tuple[Version, str]]]:
         refs, found = self._upstream.refs(), defaultdict(list)
         versions = package_versions(refs, self._paths[0], "")
         for version in sorted(versions, key=lambda v: (v not in self.named, v.is_prerelease)):
             for path in self._paths:
-                found[self._content(refs.tags[version.tag], path)].append((version, path))
+                found[self._content_ids(refs.tags[version.tag], path)].append((version, path))
         return found
 
-    def _content(self, commit: str, path: str) -> tuple[str, ...]:
+    def _content_ids(self, commit: str, path: str) -> tuple[str, ...]:
         paths = [f"{path.rstrip('/')}/{name}" for name in self._only] or [path]
         return tuple(self._upstream.content_id(commit, each) for each in paths)
 

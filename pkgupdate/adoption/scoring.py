@@ -59,12 +59,12 @@ class Scorer:
 
     def __init__(self, local: Documents) -> None:
         self._local = local
-        self._difference = cache(_difference)
-        self._pooled = _pool(local)
+        self._difference = cache(_feature_distance)
+        self._pooled = _pooled_features(local)
 
     def matches_by_name(self, version: Documents) -> bool:
         """Return whether enough resources have the same kind and name on both sides."""
-        ours, theirs = _keys(self._local), _keys(version)
+        ours, theirs = _resource_keys(self._local), _resource_keys(version)
         return len(ours & theirs) >= MIN_MATCHED_SHARE * min(len(ours), len(theirs)) > 0
 
     def has_same_resources(self, version: Documents) -> bool:
@@ -72,7 +72,7 @@ class Scorer:
 
         Resources that either side has in addition do not count; renamed ones do.
         """
-        ours, theirs = _keys(self._local), _keys(version)
+        ours, theirs = _resource_keys(self._local), _resource_keys(version)
         kinds = Counter(kind for kind, _ in ours) & Counter(kind for kind, _ in theirs)
         shared = ours & theirs
         matched = {p: [d for d in each if d.key in shared] for p, each in self._local.items()}
@@ -85,9 +85,9 @@ class Scorer:
         The logarithm keeps one heavily edited document from outweighing many exact ones.
         """
         if not by_name:
-            return _difference(self._pooled, _pool(version), OMISSION_COST)
+            return _feature_distance(self._pooled, _pooled_features(version), OMISSION_COST)
         costs, used = [], set()
-        for _, document, matches in self._matches(version):
+        for _, document, matches in self._counterpart_features(version):
             best = min(matches, key=partial(self._difference, document), default=_NOTHING)
             costs.append(self._difference(document, best))
             used.add(best)
@@ -101,13 +101,13 @@ class Scorer:
         """Return the share of local lines found in a version, ignoring purely local files."""
         ours = self._pooled
         if self.matches_by_name(version):
-            paths = {path for path, _, matches in self._matches(version) if matches}
-            ours = _pool({path: self._local[path] for path in paths})
-        return (ours.masked & _pool(version).masked).total() / (ours.masked.total() or 1)
+            paths = {path for path, _, matches in self._counterpart_features(version) if matches}
+            ours = _pooled_features({path: self._local[path] for path in paths})
+        return (ours.masked & _pooled_features(version).masked).total() / (ours.masked.total() or 1)
 
     def contrast(self, version: Documents, base: Documents) -> Contrast:
         """Count the lines in which a version differs from a base."""
-        ours, one, other = self._pooled, _pool(version), _pool(base)
+        ours, one, other = self._pooled, _pooled_features(version), _pooled_features(base)
         gained, lost = one.masked - other.masked, other.masked - one.masked
         shared, before = ours.masked & one.masked, ours.masked & other.masked
         found, missed = (shared - before).total(), (before - shared).total()
@@ -121,7 +121,9 @@ class Scorer:
             one.lines != other.lines,
         )
 
-    def _matches(self, version: Documents) -> Iterator[tuple[str, Features, list[Features]]]:
+    def _counterpart_features(
+        self, version: Documents
+    ) -> Iterator[tuple[str, Features, list[Features]]]:
         """Yield each local document's counterparts: by kind and name, else by kind and file."""
         by_key, by_file = defaultdict(list), defaultdict(list)
         is_single = 1 in (len(version), len(self._local))
@@ -144,11 +146,11 @@ def copied_files(local: Documents, versions: Iterable[Documents]) -> list[str]:
     lines: Counter[str] = Counter()
     keys: set[Key] = set()
     for version in versions:
-        lines |= _pool(version).masked
-        keys |= _keys(version)
+        lines |= _pooled_features(version).masked
+        keys |= _resource_keys(version)
 
     def similarity(path: str) -> tuple[bool, float]:
-        own = _pool({path: local[path]}).masked
+        own = _pooled_features({path: local[path]}).masked
         shared = (own & lines).total()
         return any(d.key in keys for d in local[path]), shared * shared / (own.total() or 1)
 
@@ -164,11 +166,11 @@ def copied_files(local: Documents, versions: Iterable[Documents]) -> list[str]:
 _NOTHING: Final = Features(("", ""), Counter(), Counter(), set())
 
 
-def _keys(files: Documents) -> set[Key]:
+def _resource_keys(files: Documents) -> set[Key]:
     return {d.key for documents in files.values() for d in documents if all(d.key)}
 
 
-def _pool(files: Documents) -> Features:
+def _pooled_features(files: Documents) -> Features:
     pooled = Features(("", ""), Counter(), Counter(), set())
     for document in chain.from_iterable(files.values()):
         pooled.lines.update(document.lines)
@@ -177,10 +179,14 @@ def _pool(files: Documents) -> Features:
     return pooled
 
 
-def _difference(ours: Features, theirs: Features, omission: float = 1) -> tuple[float, ...]:
-    def differing(local: Counter[str], upstream: Counter[str]) -> float:
+def _feature_distance(ours: Features, theirs: Features, omission: float = 1) -> tuple[float, ...]:
+    def weighted_difference(local: Counter[str], upstream: Counter[str]) -> float:
         added = sum(max(0, n - upstream[line]) for line, n in local.items() - upstream.items())
         return added + omission * (upstream.total() - local.total() + added)
 
     comments = len(ours.comments - theirs.comments)
-    return differing(ours.masked, theirs.masked), differing(ours.lines, theirs.lines), comments
+    return (
+        weighted_difference(ours.masked, theirs.masked),
+        weighted_difference(ours.lines, theirs.lines),
+        comments,
+    )

@@ -79,14 +79,14 @@ class BuildComparison:
 
     def _local_overrides(self, old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
         versions = self.before.bases.source_of(old), self.after.bases.source_of(new), old, new
-        if not any(_problem(field, path) for path, field in _fields(versions)):
+        if not any(_describe_override(field, path) for path, field in _changed_fields(versions)):
             return  # without building the unedited package
         twin = self._upstream_twins.get(old)
-        for path, field in _fields(versions, twin):
+        for path, field in _changed_fields(versions, twin):
             is_upstreams = twin is not None and field.unedited == field.old_built
-            if (problem := _problem(field, path)) and not is_upstreams:
+            if (problem := _describe_override(field, path)) and not is_upstreams:
                 check = HIDDEN_CHANGE if problem == HIDDEN_CHANGE else "stale-override"
-                yield self._finding(check, new, path, f"the build of {self.name} {problem}")
+                yield self._make_warning(check, new, path, f"the build of {self.name} {problem}")
 
     @cached_property
     def _upstream_twins(self) -> Mapping[Manifest, Manifest]:
@@ -99,11 +99,15 @@ class BuildComparison:
         original = predecessors(self.unedited(local.file), [local]).get(local)
         if original and original.text == local.text:
             return
-        for path, field in _fields((local, self.after.files.source_of(new), old, new), original):
+        for path, field in _changed_fields(
+            (local, self.after.files.source_of(new), old, new), original
+        ):
             is_edited = field.unedited != field.old_source
             if is_edited and field.gains_override and not _only_decorates(field, path):
                 message = f"the build of {self.name} now overrides this local value"
-                yield self._finding("stale-override", new, path, message)._replace(hint=_HIDES_EDIT)
+                yield self._make_warning("stale-override", new, path, message)._replace(
+                    hint=_HIDES_EDIT
+                )
 
     def _returning_resources(self) -> Iterator[MergeWarning]:
         """Report resources that a local patch used to delete."""
@@ -118,7 +122,7 @@ class BuildComparison:
                 continue
             if self.upstreams is None or Layers([self.upstreams()]).source_of(old):
                 message = f"the build of {self.name} no longer removes this resource"
-                yield self._finding("stale-override", new, (), message)
+                yield self._make_warning("stale-override", new, (), message)
 
     def resource_warnings(
         self, base: Iterable[Manifest], crds: Sequence[Sequence[Manifest]], policy: Policy
@@ -132,10 +136,12 @@ class BuildComparison:
             [*version.built, *(crd for crd in extra if not version.files.source_of(crd))]
             for version, extra in zip((self.before, self.after), crds, strict=True)
         )
-        sides = Sides(_tree(base), _tree(before), _tree(before))
+        sides = Sides(
+            _resources_as_tree(base), _resources_as_tree(before), _resources_as_tree(before)
+        )
         by_id = {m.id: (m, side) for side in (self.before, self.after) for m in side.built}
         policy = replace(policy, warning_rules=_RESOURCE_CHECKS)
-        for warning in check_result(sides, _tree(after), policy):
+        for warning in check_result(sides, _resources_as_tree(after), policy):
             warning = warning._replace(
                 file=warning.file.removesuffix(".yaml"),
                 message=f"{warning.message}, in the build of {self.name}",
@@ -146,27 +152,27 @@ class BuildComparison:
             elif not warning.resource:
                 yield warning
 
-    def _finding(self, check: str, built: Manifest, path: Path, message: str) -> MergeWarning:
+    def _make_warning(self, check: str, built: Manifest, path: Path, message: str) -> MergeWarning:
         source = self.after.files.source_of(built) or built
         return MergeWarning(check, source.file, source.id, path, message)
 
 
-def _fields(
+def _changed_fields(
     versions: Sequence[Manifest | None], unedited: Manifest | None = None
 ) -> Iterator[tuple[Path, FieldVersions]]:
     texts = [version.text for version in versions if version]
     if len(texts) == 4 and texts[:2] != texts[2:] and texts[::2] != texts[1::2]:
         yield from overridden_fields(
-            FieldVersions(*(m and _data(m) for m in (*versions, unedited)))
+            FieldVersions(*(m and _resource_data(m) for m in (*versions, unedited)))
         )
 
 
 @lru_cache(maxsize=4096)
-def _data(resource: Manifest) -> Any:
+def _resource_data(resource: Manifest) -> Any:
     return kubernetes_data(resource.value)
 
 
-def _problem(field: FieldVersions, path: Path) -> str:
+def _describe_override(field: FieldVersions, path: Path) -> str:
     """Describe an override that the update disables or redirects. Values may be secret."""
     if path == ("metadata", "name"):  # the hash of a generated name
         return ""
@@ -186,7 +192,7 @@ def _only_decorates(field: FieldVersions, path: Path) -> bool:
     return is_name and isinstance(source, str) and isinstance(built, str) and source in built
 
 
-def _tree(resources: Iterable[Manifest]) -> Tree:
+def _resources_as_tree(resources: Iterable[Manifest]) -> Tree:
     """Group resources by file. The suffix keeps JSON files and generated resources readable."""
     files = defaultdict(list)
     for resource in resources:

@@ -57,28 +57,28 @@ def overridden_fields(field: FieldVersions, at: Path = ()) -> Iterator[tuple[Pat
         for key in {key: None for each in maps[:4] for key in each}:
             yield from overridden_fields(FieldVersions(*(m.get(key) for m in maps)), (*at, key))
     elif isinstance(new_built, list) and old_built is not None:
-        for segment, item in _items([v if isinstance(v, list) else [] for v in field]):
+        for segment, item in _track_list_items([v if isinstance(v, list) else [] for v in field]):
             yield from overridden_fields(item, (*at, segment))
     else:
         yield at, field
 
 
-def _items(lists: Sequence[list[Any]]) -> Iterator[tuple[Segment, FieldVersions]]:
+def _track_list_items(lists: Sequence[list[Any]]) -> Iterator[tuple[Segment, FieldVersions]]:
     """Follow each item through the four lists by content, since positions are what shifts."""
     old_source, new_source, old_built, new_built, unedited = lists
-    updated, old_use = _aligned(old_source, new_source), _aligned(old_source, old_built)
-    new_use = _aligned(new_source, new_built)
+    updated, old_use = _align_items(old_source, new_source), _align_items(old_source, old_built)
+    new_use = _align_items(new_source, new_built)
     rows: list[tuple[int | None, ...]] = [
         (n, updated.get(n), old_use.get(n), new_use.get(updated.get(n, -1)))
         for n in range(len(old_source))
     ]
-    own = _aligned(old_built, new_built)
+    own = _align_items(old_built, new_built)
     sources = {built: source for source, built in new_use.items()}
     for n in sorted({*range(len(old_built))} - {*old_use.values()}):
         rows.append((None, sources.get(own.get(n, -1)), n, own.get(n)))
     added = {*range(len(new_source))} - {row[1] for row in rows}
     rows += ((None, n, None, new_use.get(n)) for n in sorted(added))
-    of_source, of_built = _aligned(old_source, unedited), _aligned(old_built, unedited)
+    of_source, of_built = _align_items(old_source, unedited), _align_items(old_built, unedited)
     for row in rows:
         twins, position = (of_built, row[2]) if row[0] is None else (of_source, row[0])
         row += (None if position is None else twins.get(position),)
@@ -89,18 +89,18 @@ def _items(lists: Sequence[list[Any]]) -> Iterator[tuple[Segment, FieldVersions]
         yield segment, FieldVersions(*items)
 
 
-def _identifier(item: Any) -> object:
+def _item_identifier(item: Any) -> object:
     """Return the name of a list item, or the option of `--option=value`."""
     if isinstance(item, str) and "=" in item:
         return item.partition("=")[0]
     return name if isinstance(name := get(item, "name"), str) else None
 
 
-def _aligned(left: list[Any], right: list[Any]) -> dict[int, int]:
+def _align_items(left: list[Any], right: list[Any]) -> dict[int, int]:
     """Match positions: equal items, then equal names, then the most similar unnamed maps."""
     found: dict[int, int] = {}
     free = dict(enumerate(right))
-    keys: tuple[Callable[[Any], object], ...] = (_canonical, _identifier)
+    keys: tuple[Callable[[Any], object], ...] = (_canonical_form, _item_identifier)
     for key in keys:
         candidates: dict[object, list[int]] = {}
         for position, item in reversed(free.items()):
@@ -110,13 +110,13 @@ def _aligned(left: list[Any], right: list[Any]) -> dict[int, int]:
                 found[position] = candidates[name].pop()
                 del free[found[position]]
     rest = {n: item for n, item in enumerate(left) if n not in found}
-    return found | _similar(rest, free)
+    return found | _match_similar_items(rest, free)
 
 
-def _similar(left: dict[int, Any], right: dict[int, Any]) -> dict[int, int]:
+def _match_similar_items(left: dict[int, Any], right: dict[int, Any]) -> dict[int, int]:
     """Heuristic: match maps that share enough values, or that are the only ones left."""
     ours, theirs = (
-        {n: _features(item) for n, item in side.items() if isinstance(item, dict)}
+        {n: _item_features(item) for n, item in side.items() if isinstance(item, dict)}
         for side in (left, right)
     )
     if len(ours) * len(theirs) > _MAX_SIMILAR_PAIRS:
@@ -124,13 +124,13 @@ def _similar(left: dict[int, Any], right: dict[int, Any]) -> dict[int, int]:
     found: dict[int, int] = {}
     scores = [(-similarity(ours[a], theirs[b]), abs(a - b), a, b) for a in ours for b in theirs]
     for score, _, a, b in sorted(scores):
-        is_only = len(scores) == 1 and not _identifier(left[a])
+        is_only = len(scores) == 1 and not _item_identifier(left[a])
         if (is_only or -score >= _MIN_SIMILARITY) and a not in found and b not in found.values():
             found[a] = b
     return found
 
 
-def _features(item: Any) -> Features:
+def _item_features(item: Any) -> Features:
     return Counter(
         (tuple(step for step in path if isinstance(step, str)), str(value))
         for path, value in select(item, "**")
@@ -138,8 +138,8 @@ def _features(item: Any) -> Features:
     )
 
 
-def _canonical(item: Any) -> object:
+def _canonical_form(item: Any) -> object:
     """Return a hashable form that ignores the order of keys, which kustomize sorts."""
     if isinstance(item, dict):
-        return frozenset((key, _canonical(value)) for key, value in item.items())
-    return tuple(map(_canonical, item)) if isinstance(item, list) else (item,)
+        return frozenset((key, _canonical_form(value)) for key, value in item.items())
+    return tuple(map(_canonical_form, item)) if isinstance(item, list) else (item,)

@@ -73,10 +73,10 @@ class _Collector:
             return
         self._seen.add((folder, user))
         for path in (path_in(folder, name) for name in KUSTOMIZATIONS):
-            if (text := self._add_file(self._resolved(path))) is None:
+            if (text := self._add_file(self._resolve_symlinks(path))) is None:
                 continue
             self.inputs.folders.add(folder)
-            for data in _documents(text):
+            for data in _parse_documents(text):
                 if folder == self.inputs.folder:
                     self.inputs.is_component = get(data, "kind") == "Component"
                 if user is not None and data.keys() - _ONLY_LISTS:  # could compose an address
@@ -85,7 +85,7 @@ class _Collector:
             self.inputs.kustomization = path  # the outermost call comes last
 
     def _add_references(self, data: Any, folder: str, user: str | None) -> None:
-        for keys, name in _references(data, ()):
+        for keys, name in _referenced_paths(data, ()):
             is_plugin = keys[-1] in profiles.names("file_references", "plugin_field")
             if is_plugin and "kind" in name and ("\n" in name or name.startswith("{")):
                 self._add_plugins(name, folder)
@@ -95,7 +95,7 @@ class _Collector:
                 self._add_path(keys, name, folder, folder if is_plugin else user)
 
     def _add_path(self, keys: tuple[str, ...], name: str, folder: str, user: str | None) -> None:
-        path = self._resolved(joined(folder, name))
+        path = self._resolve_symlinks(joined(folder, name))
         if path is None:
             return
         self.inputs.named.add(path)
@@ -113,7 +113,7 @@ class _Collector:
     def _add_plugins(self, text: str, folder: str) -> None:
         if (text, folder) not in self._seen:
             self._seen.add((text, folder))
-            for data in _documents(text):
+            for data in _parse_documents(text):
                 self._add_references({str(get(data, "kind")): data}, folder, None)
 
     def _add_file(self, path: str | None) -> str | None:
@@ -122,7 +122,7 @@ class _Collector:
         self.inputs.files[path] = file
         return lenient_text(file.content)
 
-    def _resolved(self, path: str) -> str | None:
+    def _resolve_symlinks(self, path: str) -> str | None:
         """Follow and record the symlinks in a path. Return None if it leaves the repository."""
         for _ in range(_MAX_LINKS):
             steps = path.split("/")
@@ -140,25 +140,29 @@ class _Collector:
 
 
 @lru_cache(maxsize=1024)  # overlays share their bases, and most are the same in all versions
-def _documents(text: str) -> list[dict[str, Any]]:
+def _parse_documents(text: str) -> list[dict[str, Any]]:
     return [m.data for m in split("", text) if isinstance(m.data, dict)]
 
 
-def _references(data: Any, keys: tuple[str, ...]) -> Iterator[tuple[tuple[str, ...], str]]:
+def _referenced_paths(data: Any, keys: tuple[str, ...]) -> Iterator[tuple[tuple[str, ...], str]]:
     """Yield each path with the keys that lead to it, in lower case: kustomize ignores case."""
     if isinstance(data, dict):
         for key, value in data.items():
-            yield from _references(value, (*keys, str(key).lower()))
+            yield from _referenced_paths(value, (*keys, str(key).lower()))
     elif isinstance(data, list):
         for item in data:
-            yield from _references(item, keys)
-    elif isinstance(data, str) and keys[-1] in _fields() and _data_fields().isdisjoint(keys):
+            yield from _referenced_paths(item, keys)
+    elif (
+        isinstance(data, str)
+        and keys[-1] in _path_field_names()
+        and _data_fields().isdisjoint(keys)
+    ):
         has_key = keys[-1] in profiles.names("file_references", "keyed_field")
         yield keys, data.split("=", 1)[-1] if has_key and not _REMOTE.match(data) else data
 
 
 @lru_cache(maxsize=1)
-def _fields() -> set[str]:
+def _path_field_names() -> set[str]:
     tables = (profiles.names("file_references", table) for table in ("field", "build_field"))
     return {name.lower() for names in tables for name in names}
 

@@ -71,7 +71,7 @@ class Builder:
             raise BuildSkipped(f"takes more than {SECONDS_PER_BUILD} seconds") from None
         except OSError as error:
             raise BuildSkipped(f"cannot be run: {error.strerror}") from error
-        return BuildOutput(error=_message(output.error, inputs)) if output.error else output
+        return BuildOutput(error=_error_message(output.error, inputs)) if output.error else output
 
 
 @lru_cache(maxsize=128)  # prompts, reviews and walks plan the same files repeatedly
@@ -111,7 +111,7 @@ def origin_path(annotated: str) -> str:
     return annotated.removeprefix(f"../{_COPY}/")
 
 
-def _message(error: str, inputs: BuildInputs) -> str:
+def _error_message(error: str, inputs: BuildInputs) -> str:
     """Return the innermost cause on one line. Kustomize quotes its input, so secrets are masked."""
     secrets: set[str] = set()
     for path, file in inputs.files.items():

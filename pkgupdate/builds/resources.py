@@ -52,15 +52,15 @@ def resources_in(path: str, content: bytes) -> list[Manifest]:
     return list(filter(is_deployed, split(path, lenient_text(content))))
 
 
-def _stem(resource: Manifest) -> str:
+def _name_without_hash(resource: Manifest) -> str:
     return _HASH.sub("", resource.name) if resource.file == GENERATED else resource.name
 
 
 _KEYS: Final[Sequence[Callable[[Manifest], object]]] = (
-    lambda m: (m.file, m.namespace, _stem(m)),
-    lambda m: (m.namespace, _stem(m)),
-    lambda m: (m.file, _stem(m)),
-    _stem,
+    lambda m: (m.file, m.namespace, _name_without_hash(m)),
+    lambda m: (m.namespace, _name_without_hash(m)),
+    lambda m: (m.file, _name_without_hash(m)),
+    _name_without_hash,
     lambda m: m.file,
     lambda m: None,
 )
@@ -102,10 +102,15 @@ class Layers:
     def source_of(self, built: Manifest) -> Manifest | None:
         """Return the nearest input of a resource, whose name may have got a prefix or suffix."""
         candidates = self._by_file.get((built.kind, built.file), [])
-        named = [(depth, m) for depth, m in candidates if _stem(m) in _stem(built)]
+        named = [
+            (depth, m)
+            for depth, m in candidates
+            if _name_without_hash(m) in _name_without_hash(built)
+        ]
         if not named:  # a patch renamed it
             is_unique = len({depth for depth, _ in candidates}) == len(candidates)
             return candidates[0][1] if candidates and is_unique and built.file else None
         return max(
-            named, key=lambda c: (len(_stem(c[1])), -c[0], c[1].namespace == built.namespace)
+            named,
+            key=lambda c: (len(_name_without_hash(c[1])), -c[0], c[1].namespace == built.namespace),
         )[1]

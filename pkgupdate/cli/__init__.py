@@ -40,11 +40,11 @@ def _run(words: list[str]) -> int:
         return merge_driver(words[1:])
     from pkgupdate.cli.exit_codes import guarded
 
-    def command() -> int:
+    def run_command() -> int:
         from pkgupdate.cli.app import application
 
         options = {"prog_name": "pkgupdate", "standalone_mode": False}
         code = application().main(args=words, **options, obj=tuple(words))
         return code if isinstance(code, int) else 0
 
-    return guarded(command)
+    return guarded(run_command)

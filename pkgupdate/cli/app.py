@@ -31,7 +31,7 @@ _WITHOUT_VALUE = {"update": ("--walk", "--render"), "plan": ("--render",)}
 def application() -> Any:
     """Return the root command, whose `main(args=…)` runs the program."""
     console.reset()
-    command = _group("", _ABOUT)
+    command = _build_group("", _ABOUT)
     command.shared = ("common",)
     return command
 
@@ -61,7 +61,7 @@ class _WithShared:
         if not (self._has_shared or self._skips_shared):
             self._has_shared = True
             for group in self.shared:
-                self.params.extend(_shared(group))
+                self.params.extend(_shared_options(group))
         return [skip_validation(parameter) for parameter in super().get_params(ctx)]  # type: ignore[misc]
 
 
@@ -122,7 +122,7 @@ class LazyGroup(_WithShared, TyperGroup):
         name = self.prefix + cmd_name
         if name not in GROUPS and name not in COMMANDS:
             return None
-        command = _group(name + " ", GROUPS[name]) if name in GROUPS else _command(name)
+        command = _build_group(name + " ", GROUPS[name]) if name in GROUPS else _command(name)
         command.hidden = not self.prefix and not any(name in names for names in SECTIONS.values())
         return command
 
@@ -154,7 +154,7 @@ class LazyGroup(_WithShared, TyperGroup):
 
 
 @cache
-def _group(prefix: str, help_text: str) -> Any:
+def _build_group(prefix: str, help_text: str) -> Any:
     """Build a command group. The root group has `--version` and completion."""
     group_class = type("Group", (LazyGroup,), {"prefix": prefix})
     app = typer.Typer(
@@ -165,7 +165,7 @@ def _group(prefix: str, help_text: str) -> Any:
         add_completion=not prefix,
         context_settings=_CONTEXT,
     )
-    app.callback()(_root if not prefix else _require_command)
+    app.callback()(_root_callback if not prefix else _require_command)
     return typer.main.get_command(app)
 
 
@@ -175,7 +175,7 @@ def _print_version(wanted: bool) -> None:
         raise typer.Exit
 
 
-def _root(
+def _root_callback(
     context: typer.Context,
     version: Annotated[
         bool,
@@ -202,7 +202,7 @@ def _command(name: str) -> Any:
     return command
 
 
-def _shared(group: str) -> Iterator[Any]:
+def _shared_options(group: str) -> Iterator[Any]:
     """Yield a group of shared options. Its function's docstring is the heading in the help."""
     module = "source_options" if group == "source" else "options"
     function = _load(f"pkgupdate.cli.{module}:{group}_options")

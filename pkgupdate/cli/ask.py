@@ -154,7 +154,7 @@ def terminal_dialog() -> Dialog:
             "for a Git conflict, edit the marked blocks, then run: git add FILE",
         )
     page = Page(console.width(sys.stderr), console.has_color(sys.stderr))
-    return Dialog(console.answer, console.say, _edit, page)
+    return Dialog(console.answer, console.say, _edit_text, page)
 
 
 def ask(
@@ -178,7 +178,7 @@ def ask(
     is_done: the update was already applied; see `answer_to`.
     Raises PkgUpdateError `stopped` if the user quits.
     """
-    questions = _questions(decisions, ItemCache())
+    questions = _changeable_decisions(decisions, ItemCache())
     items = {decision.key: item for decision, item in questions}
     names = Names(items.values())
     decisions = [decision for decision, _ in questions]
@@ -196,7 +196,7 @@ def ask(
         shown = item.decision
         if shown.is_whole and versions:
             shown = versions(shown)._replace(subject=Subject.VALUE)
-        answer = _answer(
+        answer = _prompt_for_decision(
             decision, shown, dialog, edit, can_protect=protected is not None, are_lines=are_lines
         )
         if answer is not None:
@@ -221,7 +221,9 @@ def ask(
     return found
 
 
-def _questions(decisions: Iterable[Decision], cache: ItemCache) -> list[tuple[Decision, Item]]:
+def _changeable_decisions(
+    decisions: Iterable[Decision], cache: ItemCache
+) -> list[tuple[Decision, Item]]:
     """Pair each decision that the user can change with its report item."""
     return [
         (place, item)
@@ -317,10 +319,10 @@ def flip(
     outcome, cache = merge(answers), ItemCache()
     has_collisions = any(d.kind is Kind.COLLISION for d in outcome.decisions)
     listing = _DecisionList(dialog, has_all=not has_collisions)
-    while questions := _questions(outcome.decisions, cache):
+    while questions := _changeable_decisions(outcome.decisions, cache):
         questions.sort(key=lambda question: question[0].kind is not Kind.COLLISION)
         has_more = listing.show([item for _, item in questions], answers)
-        word = _line(dialog, "a number, /WORD, ? for help, or Enter to finish: ")
+        word = _read_answer(dialog, "a number, /WORD, ? for help, or Enter to finish: ")
         if not word:
             break
         if word == "+" and has_more:
@@ -342,7 +344,7 @@ def _search_text(item: Item, names: Names) -> str:
     return f"{shown}\n{item.message}".lower()
 
 
-def _line(dialog: Dialog, prompt: str) -> str:
+def _read_answer(dialog: Dialog, prompt: str) -> str:
     """Read one answer. End of input quits."""
     try:
         word = dialog.read(prompt).strip()
@@ -353,7 +355,7 @@ def _line(dialog: Dialog, prompt: str) -> str:
     return word
 
 
-def _answer(
+def _prompt_for_decision(
     decision: Decision,
     shown: Decision,
     dialog: Dialog,
@@ -368,7 +370,7 @@ def _answer(
     left_out = {"[e]dit": not is_value, "[p]rotect": not can_protect}
     prompt = ", ".join(key for key in keys if not left_out.get(key))
     while True:
-        word = _line(dialog, f"  {prompt}, [?]: ")
+        word = _read_answer(dialog, f"  {prompt}, [?]: ")
         if word.lower() in _SIDES:
             return _Answer(decision, _SIDES[word.lower()], is_for_kind=word[0].isupper())
         if word in ("s", "skip"):
@@ -383,7 +385,7 @@ def _answer(
                 dialog.write(f"  protects {what}")
             return _Answer(decision, "protect")
         if word in ("d", "diff"):
-            for line in _differences(shown):
+            for line in _side_diffs(shown):
                 dialog.write(f"    {line}")
         elif word in ("e", "edit") and is_value:
             value = edit(decision, shown)
@@ -404,7 +406,7 @@ def _protection_extent(decision: Decision) -> str:
     return f"{place}, {'all of it' if decision.is_whole else 'the whole text'}"
 
 
-def _differences(shown: Decision) -> Iterator[str]:
+def _side_diffs(shown: Decision) -> Iterator[str]:
     """Yield a diff of each side against the original."""
     if shown.is_whole:
         yield "it is decided as a whole; `pkgupdate diff PKG@REF --diff-type 3way` has details"
@@ -415,16 +417,16 @@ def _differences(shown: Decision) -> Iterator[str]:
     if looks_alike(shown):
         yield ALIKE
         return
-    before = _lines(shown.original)
+    before = _value_lines(shown.original)
     for name, value in (("upstream", shown.upstream), ("local", shown.local)):
         if isinstance(value, Missing):
             yield f"{name}: deleted"
             continue
-        diff = unified_diff(before, _lines(value), "original", name, lineterm="")
+        diff = unified_diff(before, _value_lines(value), "original", name, lineterm="")
         yield from map(printable, diff)
 
 
-def _lines(value: MaybeValue) -> list[str]:
+def _value_lines(value: MaybeValue) -> list[str]:
     """Split a string, or a value formatted as YAML, into lines."""
     return bare_lines(value if isinstance(value, str) else as_yaml(value))
 
@@ -447,7 +449,7 @@ def _edit_value(
     if draft:
         text = draft
     elif are_lines or decision.is_about_lines:
-        text = "\n".join(_lines(value)) + "\n"
+        text = "\n".join(_value_lines(value)) + "\n"
     else:
         known = written_at(read(decision.file), decision, value)
         text = known or as_yaml(value).rstrip("\n") + "\n"
@@ -484,10 +486,10 @@ def _context_comments(shown: Decision) -> Iterator[str]:
     for name in ("original", "upstream", "local"):
         value = getattr(shown, name)
         yield f"# {name}:" + (" (absent)" if isinstance(value, Missing) else "")
-        yield from (f"#   {printable(line)}" for line in _lines(value))
+        yield from (f"#   {printable(line)}" for line in _value_lines(value))
 
 
-def _edit(text: str) -> str | None:
+def _edit_text(text: str) -> str | None:
     """Edit text in the user's editor, or at a prompt if there is none."""
     editor = os.environ.get("VISUAL") or os.environ.get("EDITOR")
     if not editor:

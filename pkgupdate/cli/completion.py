@@ -19,7 +19,7 @@ _MAX_FOLDERS = 2000
 def complete_package(incomplete: str) -> list[str]:
     """List the package folders that start with `incomplete`."""
     here = "./" if incomplete.startswith("./") else ""
-    found = (here + path for path in _packages(incomplete))
+    found = (here + path for path in _complete_package_paths(incomplete))
     return [path for path in found if path.startswith(incomplete)]
 
 
@@ -30,10 +30,10 @@ def complete_target(incomplete: str) -> list[str]:
     folder, ref = split_at(incomplete)
     if ref is None:
         return complete_package(incomplete)
-    return [f"{folder}@{name}" for name in _refs(Path(folder)) if name.startswith(ref)]
+    return [f"{folder}@{name}" for name in _cached_refs(Path(folder)) if name.startswith(ref)]
 
 
-def _packages(incomplete: str) -> Iterator[str]:
+def _complete_package_paths(incomplete: str) -> Iterator[str]:
     start = incomplete.rpartition("/")[0]
     base = Path(start + "/") if incomplete.startswith("/") else Path(start)
     pending = [(base, 0)]
@@ -54,7 +54,7 @@ def _packages(incomplete: str) -> Iterator[str]:
             pending += [(folder / name, depth + 1) for name in below]
 
 
-def _refs(root: Path) -> list[str]:
+def _cached_refs(root: Path) -> list[str]:
     from pkgupdate.settings.config import load_config
 
     try:

@@ -215,22 +215,22 @@ def task(text: str) -> None:
     global _task
     _task = text
     if shows_progress():
-        signal.signal(signal.SIGALRM, _draw)
-        _refresh()
+        signal.signal(signal.SIGALRM, _draw_progress)
+        _schedule_redraw()
 
 
 def progress(detail: str) -> None:
     """Show the task's current step, or clear it with an empty string. Thread-safe."""
     global _detail
     _detail = detail
-    _refresh()
+    _schedule_redraw()
 
 
 def listener() -> Callable[[str], None] | None:
     """Return `progress` if progress is visible, else None."""
     if not shows_progress():
         return None
-    signal.signal(signal.SIGALRM, _draw)
+    signal.signal(signal.SIGALRM, _draw_progress)
     return progress
 
 
@@ -243,16 +243,16 @@ def shows_progress() -> bool:
     return current_thread() is main_thread()
 
 
-def _refresh() -> None:
+def _schedule_redraw() -> None:
     if _is_drawn:
-        _draw()
+        _draw_progress()
         return
     has_timer = signal.getitimer(signal.ITIMER_REAL)[0] > 0
-    if signal.getsignal(signal.SIGALRM) is _draw and not has_timer:
+    if signal.getsignal(signal.SIGALRM) is _draw_progress and not has_timer:
         signal.setitimer(signal.ITIMER_REAL, _PROGRESS_DELAY)
 
 
-def _draw(*_signal: object) -> None:
+def _draw_progress(*_signal: object) -> None:
     global _is_drawn
     from pkgupdate.printable import printable
 

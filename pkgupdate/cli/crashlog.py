@@ -48,12 +48,12 @@ def crash_text(error: BaseException, arguments: Sequence[str]) -> str:
         reason = f": {seen.strerror}" if isinstance(seen, OSError) and seen.strerror else ""
         lines.append(type(seen).__name__ + reason)
         frames = traceback.extract_tb(seen.__traceback__)
-        lines += [f"  {_short(f.filename)}:{f.lineno} {f.name}: {f.line}" for f in frames]
+        lines += [f"  {_shorten_path(f.filename)}:{f.lineno} {f.name}: {f.line}" for f in frames]
         seen = seen.__cause__ or seen.__context__
     return "\n".join(lines) + "\n"
 
 
-def _short(filename: str) -> str:
+def _shorten_path(filename: str) -> str:
     """Drop the leading folders of a path, which may contain a user name."""
     parts = Path(filename).parts
     return "/".join(parts[-3:])

@@ -57,9 +57,9 @@ def guarded(run: Callable[[], int]) -> int:  # noqa: C901
         sys.stdout.flush()
         return code
     except PkgUpdateError as e:
-        return _report(e)
+        return _report_error(e)
     except (KeyboardInterrupt, Interrupted) as e:
-        return _interrupted(e)
+        return _report_interruption(e)
     except BrokenPipeError:
         return _pipe_closed()
     except SystemExit as e:
@@ -68,20 +68,20 @@ def guarded(run: Callable[[], int]) -> int:  # noqa: C901
         raise
     except Exception as e:
         if isinstance(e, OSError) and e.errno in _ENVIRONMENT_ERRORS:
-            return _report(_refused(e))
+            return _report_error(_convert_os_error(e))
         if isinstance(e, FileNotFoundError) and _cwd_is_deleted():
-            return _report(_CWD_DELETED)
+            return _report_error(_CWD_DELETED)
         if isinstance(e, RuntimeError) and _has_no_home():
             from pkgupdate.user_folders import no_home
 
-            return _report(no_home())
+            return _report_error(no_home())
         import typer
 
         usage_error = typer.BadParameter.__base__  # Typer has no public name for it
         if isinstance(e, usage_error or ()):
-            return _report(_usage(e))
+            return _report_error(_convert_usage_error(e))
         if isinstance(e, typer.Abort):  # Typer's wrapper for Ctrl-C
-            return _interrupted(e.__cause__ or e)
+            return _report_interruption(e.__cause__ or e)
         return _report_crash(e)
 
 
@@ -117,12 +117,14 @@ def _pipe_closed() -> int:
     return _PIPE_CLOSED
 
 
-def _interrupted(error: BaseException) -> int:
-    _say(f"interrupted; {error}" if str(error) else "interrupted; nothing more was written")
+def _report_interruption(error: BaseException) -> int:
+    _print_to_stderr(
+        f"interrupted; {error}" if str(error) else "interrupted; nothing more was written"
+    )
     return INTERRUPTED
 
 
-def _refused(error: OSError) -> PkgUpdateError:
+def _convert_os_error(error: OSError) -> PkgUpdateError:
     return PkgUpdateError(
         "system-refused",
         "the system refused to read or write",
@@ -131,7 +133,7 @@ def _refused(error: OSError) -> PkgUpdateError:
     )
 
 
-def _usage(error: Exception) -> UsageError:
+def _convert_usage_error(error: Exception) -> UsageError:
     """Convert Typer's usage error."""
     context = getattr(error, "ctx", None)
     command = context.command_path if context is not None else "pkgupdate"
@@ -140,8 +142,8 @@ def _usage(error: Exception) -> UsageError:
     return UsageError("usage", text, hint=f"see `{command} --help`")
 
 
-def _report(error: PkgUpdateError) -> int:
-    _say(render_error(error), is_needed=isinstance(error, UsageError))
+def _report_error(error: PkgUpdateError) -> int:
+    _print_to_stderr(render_error(error), is_needed=isinstance(error, UsageError))
     return error.exit_code
 
 
@@ -172,11 +174,11 @@ def _report_crash(error: Exception) -> int:
     lines.append(
         "  hint: please report it with the log; `pkgupdate recover` repairs a partial update"
     )
-    _say("\n".join(lines))
+    _print_to_stderr("\n".join(lines))
     return FAULT
 
 
-def _say(text: str, *, is_needed: bool = False) -> None:
+def _print_to_stderr(text: str, *, is_needed: bool = False) -> None:
     from pkgupdate.cli.console import say
 
     with suppress(OSError):  # a failed write must not change the exit code

@@ -217,7 +217,7 @@ _VARIABLES: Final = {setting.name: [setting.variable] for setting in SETTINGS} |
 def usage(command: Any) -> list[str]:
     """Return the usage line after the command name."""
     arguments = [p for p in command.params if p.param_type_name == "argument"]
-    names = ((_name(p), "..." if p.nargs == -1 else "", p.required) for p in arguments)
+    names = ((_argument_name(p), "..." if p.nargs == -1 else "", p.required) for p in arguments)
     return ["[OPTIONS]", *(f"{n}{more}" if needed else f"[{n}]{more}" for n, more, needed in names)]
 
 
@@ -227,7 +227,7 @@ def spelling(parameter: Any, context: Any) -> str:
     Typer marks types in its own way, which differs from version to version: ``<text|json>``.
     """
     if parameter.param_type_name == "argument":
-        return _name(parameter)
+        return _argument_name(parameter)
     record: str = parameter.get_help_record(context)[0]
     return re.sub(r"[<[](\w.*)[]>]$", lambda m: m[1] if "|" in m[1] else m[1].upper(), record)
 
@@ -264,6 +264,6 @@ def write_options(command: Any, context: Any, formatter: Any) -> None:
                 formatter.write_dl([(f"{n:{column}}", text) for n, text in rows], col_max=column)
 
 
-def _name(argument: Any) -> str:
+def _argument_name(argument: Any) -> str:
     name: str = argument.metavar or argument.name.upper()
     return name

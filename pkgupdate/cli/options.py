@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 _FLAGS = "pkgupdate.flags"
 
 
-def _keep(context: typer.Context, param: typer.CallbackParam, value: Any) -> None:
+def _store_on_context(context: typer.Context, param: typer.CallbackParam, value: Any) -> None:
     if value is not None and value is not param.default:
         context.meta.setdefault(_FLAGS, {})[param.name] = value
 
@@ -100,9 +100,11 @@ class Strategy(StrEnum):
     COPY_MERGE = "copy-merge"
 
 
-def _flag(names: str, help_text: str, **more: Any) -> Any:
+def _declare_flag(names: str, help_text: str, **more: Any) -> Any:
     """Declare an option whose value is stored on the context."""
-    return typer.Option(names, help=help_text, callback=_keep, expose_value=False, **more)
+    return typer.Option(
+        names, help=help_text, callback=_store_on_context, expose_value=False, **more
+    )
 
 
 _PLACE = "RESOURCE:PATH"
@@ -110,14 +112,16 @@ _PLACE = "RESOURCE:PATH"
 
 FailOnWarningOption = Annotated[
     bool | None,
-    _flag("--fail-on-warning/--no-fail-on-warning", "On a warning, exit 3 and write nothing."),
+    _declare_flag(
+        "--fail-on-warning/--no-fail-on-warning", "On a warning, exit 3 and write nothing."
+    ),
 ]
 
 
 def policy_options(
     on_conflict: Annotated[
         OnConflictChoice | None,
-        _flag(
+        _declare_flag(
             "--on-conflict",
             "Who wins a collision. With `rules` (the default), upstream wins if both sides edited; "
             "local wins in Secrets, config files and setters, or if one side deleted. "
@@ -126,50 +130,56 @@ def policy_options(
     ] = None,
     protect: Annotated[
         list[str] | None,
-        _flag("--protect", "Keep this local field. Repeatable.", metavar=_PLACE),
+        _declare_flag("--protect", "Keep this local field. Repeatable.", metavar=_PLACE),
     ] = None,
     scope: Annotated[
         list[str] | None,
-        _flag("--scope", "Update only this resource or field. Repeatable.", metavar=_PLACE),
+        _declare_flag("--scope", "Update only this resource or field. Repeatable.", metavar=_PLACE),
     ] = None,
     where: Annotated[
         str | None,
-        _flag("--where", "Apply only upstream changes that match this expression.", metavar="CEL"),
+        _declare_flag(
+            "--where", "Apply only upstream changes that match this expression.", metavar="CEL"
+        ),
     ] = None,
     keep_local: Annotated[
         bool,
-        _flag("--keep-local", "Withhold upstream changes that overlap a local change."),
+        _declare_flag("--keep-local", "Withhold upstream changes that overlap a local change."),
     ] = False,
     pipeline_fallback: Annotated[
         PipelineFallback | None,
-        _flag("--pipeline-fallback", "How to merge Kptfile functions that cannot be matched."),
+        _declare_flag(
+            "--pipeline-fallback", "How to merge Kptfile functions that cannot be matched."
+        ),
     ] = None,
     matching: Annotated[
         MatchingMode | None,
-        _flag("--matching", "With exact, changes collide instead of following a guessed match."),
+        _declare_flag(
+            "--matching", "With exact, changes collide instead of following a guessed match."
+        ),
     ] = None,
     kpt_compat: Annotated[
         bool | None,
-        _flag("--kpt-compat/--no-kpt-compat", "Use kpt's coarser merge rules."),
+        _declare_flag("--kpt-compat/--no-kpt-compat", "Use kpt's coarser merge rules."),
     ] = None,
     fail_on_warning: FailOnWarningOption = None,
     keep_secrets: Annotated[
         bool | None,
-        _flag(
+        _declare_flag(
             "--keep-secrets/--no-keep-secrets",
             "Keep the local value if both sides edited a Secret value.",
         ),
     ] = None,
     prefer_newer: Annotated[
         bool | None,
-        _flag(
+        _declare_flag(
             "--prefer-newer/--no-prefer-newer",
             "Take the higher version if both sides changed a version number.",
         ),
     ] = None,
     conflict_markers: Annotated[
         bool | None,
-        _flag(
+        _declare_flag(
             "--conflict-markers/--no-conflict-markers",
             "Write Git's conflict markers where lines of a text file collide.",
         ),
@@ -180,28 +190,28 @@ def policy_options(
 
 def update_options(
     strategy: Annotated[
-        Strategy | None, _flag("--strategy", "Override the Kptfile's update strategy.")
+        Strategy | None, _declare_flag("--strategy", "Override the Kptfile's update strategy.")
     ] = None,
     save_strategy: Annotated[
         bool | None,
-        _flag(
+        _declare_flag(
             "--save-strategy/--no-save-strategy",
             "Write the strategy into the Kptfile; so does --kpt-compat.",
         ),
     ] = None,
     allow_dirty: Annotated[
         bool | None,
-        _flag("--allow-dirty/--no-allow-dirty", "Allow uncommitted changes."),
+        _declare_flag("--allow-dirty/--no-allow-dirty", "Allow uncommitted changes."),
     ] = None,
     build: Annotated[
         bool | None,
-        _flag("--build/--no-build", "Check the kustomize builds that use the package."),
+        _declare_flag("--build/--no-build", "Check the kustomize builds that use the package."),
     ] = None,
 ) -> None:
     """Update strategy."""
 
 
-def _squash(context: typer.Context, param: typer.CallbackParam, value: bool) -> None:
+def _disable_walk(context: typer.Context, param: typer.CallbackParam, value: bool) -> None:
     if value:
         context.meta.setdefault(_FLAGS, {})["walk"] = "false"
 
@@ -209,7 +219,7 @@ def _squash(context: typer.Context, param: typer.CallbackParam, value: bool) -> 
 def walk_options(
     walk: Annotated[
         WalkChoice | None,
-        _flag(
+        _declare_flag(
             "--walk",
             "Merge and commit each upstream commit separately. =tags: only releases. "
             "=all: include merged branches.",
@@ -221,7 +231,7 @@ def walk_options(
         typer.Option(
             "--squash",
             help="Update in one step, even if the policy sets `walk`.",
-            callback=_squash,
+            callback=_disable_walk,
             expose_value=False,
         ),
     ] = False,
@@ -232,7 +242,7 @@ def walk_options(
 def render_options(
     render: Annotated[
         RenderChoice | None,
-        _flag(
+        _declare_flag(
             "--render",
             "Also run the Kptfile's functions. =best-effort: skip unavailable ones.",
             metavar="[=best-effort]",
@@ -245,7 +255,7 @@ def render_options(
 def function_options(
     allow_exec: Annotated[
         bool | None,
-        _flag("--allow-exec/--no-allow-exec", "Allow `exec` functions in the pipeline."),
+        _declare_flag("--allow-exec/--no-allow-exec", "Allow `exec` functions in the pipeline."),
     ] = None,
 ) -> None:
     """Function execution."""
@@ -254,22 +264,28 @@ def function_options(
 def upstream_options(
     recurse: Annotated[
         bool | None,
-        _flag("--recurse/--no-recurse", "Include subpackages that have their own upstream."),
+        _declare_flag(
+            "--recurse/--no-recurse", "Include subpackages that have their own upstream."
+        ),
     ] = None,
     merge_comments: Annotated[
         bool | None,
-        _flag("--merge-comments/--no-merge-comments", "Add `# kpt-merge:` to new resources."),
+        _declare_flag(
+            "--merge-comments/--no-merge-comments", "Add `# kpt-merge:` to new resources."
+        ),
     ] = None,
     allow_outside_links: Annotated[
         bool | None,
-        _flag(
+        _declare_flag(
             "--allow-outside-links/--no-allow-outside-links",
             "Allow symlinks that point outside the package.",
         ),
     ] = None,
     require_signed: Annotated[
         bool | None,
-        _flag("--require-signed/--no-require-signed", "Verify the tag or commit signature."),
+        _declare_flag(
+            "--require-signed/--no-require-signed", "Verify the tag or commit signature."
+        ),
     ] = None,
 ) -> None:
     """Upstream content."""
@@ -282,17 +298,20 @@ def network_options(
             "--prereleases/--no-prereleases",
             "--prerelease",
             help="Let @latest and version ranges match prereleases.",
-            callback=_keep,
+            callback=_store_on_context,
             expose_value=False,
         ),
     ] = None,
-    offline: Annotated[bool | None, _flag("--offline/--no-offline", "Use only the cache.")] = None,
+    offline: Annotated[
+        bool | None, _declare_flag("--offline/--no-offline", "Use only the cache.")
+    ] = None,
     timeout: Annotated[
         float | None,
-        _flag("--timeout", "The network timeout.", metavar="SECONDS", min=0.1),
+        _declare_flag("--timeout", "The network timeout.", metavar="SECONDS", min=0.1),
     ] = None,
     cache_dir: Annotated[
-        Path | None, _flag("--cache-dir", "Where fetched repositories are kept.", metavar="FOLDER")
+        Path | None,
+        _declare_flag("--cache-dir", "Where fetched repositories are kept.", metavar="FOLDER"),
     ] = None,
 ) -> None:
     """Fetching."""
@@ -384,7 +403,7 @@ ExitCodeOption = Annotated[
 
 def flags_of(context: typer.Context) -> dict[str, Any]:
     """Return the given flags by setting name."""
-    return {name: _plain(value) for name, value in context.meta.get(_FLAGS, {}).items()}
+    return {name: _unwrap_enum(value) for name, value in context.meta.get(_FLAGS, {}).items()}
 
 
 def load(
@@ -447,7 +466,7 @@ def update_settings(
     )
 
 
-def _plain(value: Any) -> Any:
+def _unwrap_enum(value: Any) -> Any:
     return value.value if isinstance(value, StrEnum) else value
 
 

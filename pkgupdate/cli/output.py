@@ -46,7 +46,7 @@ def rendered(report: Report, form: Format, policy: Policy | None = None, **extra
 
         return render_json(report, **extra)
     if form == "sarif":
-        return _sarif([report])
+        return _render_sarif([report])
     if form == "markdown":
         from pkgupdate.report.markdown import render_markdown
 
@@ -79,7 +79,7 @@ def rendered(report: Report, form: Format, policy: Policy | None = None, **extra
     )
 
 
-def _sarif(reports: Iterable[Report]) -> str:
+def _render_sarif(reports: Iterable[Report]) -> str:
     from pkgupdate.git.findings import as_sarif
 
     return as_sarif([], [w.below(report.directory) for report in reports for w in report.warnings])
@@ -169,7 +169,7 @@ def print_reports(
     if form == "json":
         text = several.render_json(done)
     elif form == "sarif":
-        text = _sarif(package.report for package in done if package.report)
+        text = _render_sarif(package.report for package in done if package.report)
     elif form == "markdown":
         text = several.render_markdown(done)
     elif form == "diff":

@@ -22,7 +22,7 @@ def page(text: str) -> bool:
     """Page text that is taller than the terminal; return whether it was shown."""
     if text.count("\n") < shutil.get_terminal_size().lines:
         return False
-    command = _command()
+    command = _pager_command()
     if not command or shutil.which(command[0]) is None:
         return False
     environment = {"LESS": _LESS, "LV": "-c", **os.environ}
@@ -35,7 +35,7 @@ def page(text: str) -> bool:
     return pager.returncode != _NOT_FOUND
 
 
-def _command() -> list[str]:
+def _pager_command() -> list[str]:
     named = [os.environ[name] for name in VARIABLES if name in os.environ]
     try:
         command = shlex.split(named[0] if named else _DEFAULT)

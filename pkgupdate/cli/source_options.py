@@ -22,39 +22,46 @@ ChartOption = Annotated[
 ]
 
 
-def _keep(context: typer.Context, param: typer.CallbackParam, value: Any) -> None:
+def _store_on_context(context: typer.Context, param: typer.CallbackParam, value: Any) -> None:
     if value:
         context.meta.setdefault(_KEY, {})[param.name] = value
 
 
-def _option(name: str, help_text: str, metavar: str | None = None) -> Any:
-    return typer.Option(name, help=help_text, metavar=metavar, callback=_keep, expose_value=False)
+def _declare_option(name: str, help_text: str, metavar: str | None = None) -> Any:
+    return typer.Option(
+        name, help=help_text, metavar=metavar, callback=_store_on_context, expose_value=False
+    )
 
 
 def source_options(
     paths: Annotated[
         list[str] | None,
-        _option("--from", "A generator's output: a file, a folder, or - for stdin.", "PATH"),
+        _declare_option(
+            "--from", "A generator's output: a file, a folder, or - for stdin.", "PATH"
+        ),
     ] = None,
-    release: Annotated[str | None, _option("--release", "The Helm release name.", "NAME")] = None,
+    release: Annotated[
+        str | None, _declare_option("--release", "The Helm release name.", "NAME")
+    ] = None,
     namespace: Annotated[
-        str | None, _option("--namespace", "The release namespace.", "NAME")
+        str | None, _declare_option("--namespace", "The release namespace.", "NAME")
     ] = None,
     values: Annotated[
-        list[str] | None, _option("--values", "A Helm values file. Repeatable.", "FILE")
+        list[str] | None, _declare_option("--values", "A Helm values file. Repeatable.", "FILE")
     ] = None,
     kube_version: Annotated[
-        str | None, _option("--kube-version", "The Kubernetes version to render for.", "VERSION")
+        str | None,
+        _declare_option("--kube-version", "The Kubernetes version to render for.", "VERSION"),
     ] = None,
     api_versions: Annotated[
         list[str] | None,
-        _option("--api-versions", "An API that the chart may assume. Repeatable.", "API"),
+        _declare_option("--api-versions", "An API that the chart may assume. Repeatable.", "API"),
     ] = None,
     rotate: Annotated[
-        bool, _option("--rotate", "Replace generated passwords and certificates.")
+        bool, _declare_option("--rotate", "Replace generated passwords and certificates.")
     ] = False,
     accept_digest: Annotated[
-        bool, _option("--accept-digest", "Accept changed content for the current version.")
+        bool, _declare_option("--accept-digest", "Accept changed content for the current version.")
     ] = False,
 ) -> None:
     """Generators, URLs, charts and OCI artifacts."""

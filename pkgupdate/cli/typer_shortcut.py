@@ -22,7 +22,7 @@ def skip_validation(parameter: Any) -> Any:
     def process_value(*arguments: Any, **keywords: Any) -> Any:
         try:
             context, given = (*arguments, *keywords.values())
-            value, callback = _converted(parameter, given), parameter.callback
+            value, callback = _convert_value(parameter, given), parameter.callback
         except (AttributeError, TypeError, ValueError):
             return validate(*arguments, **keywords)
         return callback(context, parameter, value) if callback else value
@@ -31,7 +31,7 @@ def skip_validation(parameter: Any) -> Any:
     return parameter
 
 
-def _converted(parameter: Any, value: Any) -> Any:
+def _convert_value(parameter: Any, value: Any) -> Any:
     """Convert a value as Typer would. Raises ValueError or TypeError if Typer has to look at it."""
     wanted = parameter.type_descriptor.annotation
     if value is None and not parameter.required:
@@ -40,16 +40,16 @@ def _converted(parameter: Any, value: Any) -> Any:
         return list(value)
     if isinstance(wanted, EnumType):
         return wanted(value)
-    if wanted is Path and _accepts(parameter, [value]):
+    if wanted is Path and _accepts_paths(parameter, [value]):
         return Path(value)
-    if wanted == list[Path] and _accepts(parameter, value):
+    if wanted == list[Path] and _accepts_paths(parameter, value):
         return [Path(item) for item in value]
     if type(value) is not wanted:
         raise ValueError(value)
     return value
 
 
-def _accepts(parameter: Any, paths: Iterable[Any]) -> bool:
+def _accepts_paths(parameter: Any, paths: Iterable[Any]) -> bool:
     """Return whether Typer takes these paths as they are. It refuses unreadable ones."""
     info = parameter.type_descriptor.parameter_info
     is_checked = info.exists or info.resolve_path or not (info.file_okay and info.dir_okay)

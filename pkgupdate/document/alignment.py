@@ -36,9 +36,9 @@ def align(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
         left, right = a[a0:a1], b[b0:b1]
         anchors = align_unique(left, right)
         if not anchors and len(left) * len(right) <= _EXACT_CELLS:
-            pairs += ((a0 + i, b0 + j) for i, j in _longest(left, right))
+            pairs += ((a0 + i, b0 + j) for i, j in _longest_common_subsequence(left, right))
             continue
-        anchors = anchors or _anchors(_ranked(left), _ranked(right))
+        anchors = anchors or _anchor_pairs(_number_repeats(left), _number_repeats(right))
         if not anchors:
             continue
         i, j = a0, b0
@@ -63,14 +63,14 @@ def align_longest(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
     if len(left) * len(right) > _MAX_CELLS:
         return align(a, b)
     pairs = [(i, i) for i in range(start)]
-    pairs += ((start + i, start + j) for i, j in _longest(left, right))
+    pairs += ((start + i, start + j) for i, j in _longest_common_subsequence(left, right))
     pairs += ((len(a) - i, len(b) - i) for i in range(tail, 0, -1))
     return pairs
 
 
 def align_unique(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
     """Align only the elements that occur once on each side."""
-    return _anchors(_unique(a), _unique(b))
+    return _anchor_pairs(_unique_positions(a), _unique_positions(b))
 
 
 def align_most(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
@@ -81,17 +81,17 @@ def align_most(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
     pairs = align(a, b)
     is_short = len(a) * len(b) <= _EXACT_CELLS
     if is_short and len(pairs) < (Counter(a) & Counter(b)).total():
-        return max(pairs, _longest(a, b), key=len)
+        return max(pairs, _longest_common_subsequence(a, b), key=len)
     return pairs
 
 
-def _unique(part: Sequence[Hashable]) -> dict[Hashable, int]:
+def _unique_positions(part: Sequence[Hashable]) -> dict[Hashable, int]:
     """Return the elements that occur once, with their position."""
     counts = Counter(part)
     return {item: i for i, item in enumerate(part) if counts[item] == 1}
 
 
-def _ranked(part: Sequence[Hashable]) -> dict[Hashable, int]:
+def _number_repeats(part: Sequence[Hashable]) -> dict[Hashable, int]:
     """Number repeated elements, so that the third `x` matches the third `x`."""
     seen: Counter[Hashable] = Counter()
     ranked: dict[Hashable, int] = {}
@@ -101,11 +101,11 @@ def _ranked(part: Sequence[Hashable]) -> dict[Hashable, int]:
     return ranked
 
 
-def _anchors(left: dict[Hashable, int], right: dict[Hashable, int]) -> Pairs:
-    return _increasing((i, right[item]) for item, i in left.items() if item in right)
+def _anchor_pairs(left: dict[Hashable, int], right: dict[Hashable, int]) -> Pairs:
+    return _longest_increasing_run((i, right[item]) for item, i in left.items() if item in right)
 
 
-def _increasing(pairs: Iterable[tuple[int, int]]) -> Pairs:
+def _longest_increasing_run(pairs: Iterable[tuple[int, int]]) -> Pairs:
     """Return the longest run of pairs, sorted by their first part, that also increases in the
     second.
     """
@@ -125,7 +125,7 @@ def _increasing(pairs: Iterable[tuple[int, int]]) -> Pairs:
     return run[::-1]
 
 
-def _longest(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
+def _longest_common_subsequence(a: Sequence[Hashable], b: Sequence[Hashable]) -> Pairs:
     """Return a longest common subsequence, of which each pair comes as early as it can.
 
     The table of its lengths is kept as one number for each element of `b`, whose bits say where in

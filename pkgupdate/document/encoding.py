@@ -21,7 +21,7 @@ def decode(data: bytes) -> str | None:
     A UTF-8 byte order mark stays in the text. That of UTF-16 is part of the encoding.
     """
     try:
-        text = data.decode(_codec(data))
+        text = data.decode(_detect_codec(data))
     except UnicodeDecodeError:
         return None
     return None if "\0" in text else text
@@ -34,7 +34,7 @@ def decode_utf8(data: bytes) -> str | None:
 
 def lenient_text(data: bytes) -> str:
     """Return the text of a file, with U+FFFD for each invalid byte."""
-    return data.decode(_codec(data), "replace")
+    return data.decode(_detect_codec(data), "replace")
 
 
 def encode(text: str, encoding: str) -> bytes:
@@ -57,7 +57,7 @@ def encode_for(file: Path, text: str) -> bytes:
 def decoding_problem(data: bytes) -> tuple[int, str]:
     """Return the line and a description of the first byte for which `decode` rejects a file."""
     try:
-        before = data.decode(_codec(data)).partition("\0")[0]
+        before = data.decode(_detect_codec(data)).partition("\0")[0]
         problem = "a NUL character"
     except UnicodeDecodeError as error:
         before, byte = lenient_text(data[: error.start]), data[error.start]
@@ -66,5 +66,5 @@ def decoding_problem(data: bytes) -> tuple[int, str]:
     return line, f"it is not UTF-8 text: line {line} has {problem}"
 
 
-def _codec(data: bytes) -> str:
+def _detect_codec(data: bytes) -> str:
     return "utf-16" if data[:2] in _BY_MARK else UTF_8

@@ -77,7 +77,7 @@ def parse_tree(text: str) -> ParseTree:
 
 
 class _Builder:
-    """Builds the trees of one text; `_loop` is one loop because it is the hot path."""
+    """Builds the trees of one text; `_consume_events` is one loop because it is the hot path."""
 
     def __init__(self, text: str) -> None:
         self.text = text
@@ -99,11 +99,11 @@ class _Builder:
         except Exception as e:
             raise _syntax_error(e, self.text) from e
         try:
-            return self._loop(get, codes)
+            return self._consume_events(get, codes)
         except error as e:
             raise _syntax_error(e, self.text) from e
 
-    def _loop(self, get: Callable[[], Any], codes: dict[type, int]) -> ParseTree:  # noqa: C901
+    def _consume_events(self, get: Callable[[], Any], codes: dict[type, int]) -> ParseTree:  # noqa: C901
         anchors, tree, code_of = self.anchors, self.tree, codes.get
         # The open collection (None at the top), its data so far, a key awaiting its value, and the
         # value budget when it was opened. Enclosing collections are on the stack.
@@ -130,7 +130,7 @@ class _Builder:
             if code == _SCALAR:
                 start, end = event.start_mark.index, event.end_mark.index
                 if end <= start or event.style or event.tag is not None or event.anchor is not None:
-                    node = self._scalar(event, start, end)
+                    node = self._build_scalar(event, start, end)
                 else:
                     value = event.value
                     node = Scalar(start, end, value, "", "", "", resolve_plain(value))
@@ -155,7 +155,7 @@ class _Builder:
                 continue
             elif code == _ALIAS:
                 self.left = left
-                node = self._alias(event)
+                node = self._build_alias(event)
                 left = self.left
             else:
                 assert current is not None
@@ -189,7 +189,7 @@ class _Builder:
                 current.entries.append(Entry(None, node))
                 data.append(node.data)
 
-    def _scalar(self, event: Any, start: int, end: int) -> Scalar:
+    def _build_scalar(self, event: Any, start: int, end: int) -> Scalar:
         """Return a scalar that is quoted, in a block, tagged, anchored or empty."""
         text, value, style, tag = self.text, event.value, event.style or "", str(event.tag or "")
         if end <= start:  # nothing is written; the parsers differ in how far they looked
@@ -209,7 +209,7 @@ class _Builder:
             self._check_anchors(event)
         return node
 
-    def _alias(self, event: Any) -> Alias:
+    def _build_alias(self, event: Any) -> Alias:
         name: str = event.anchor
         target = self.anchors.get(name)
         if target is None:

@@ -93,9 +93,9 @@ def read_template(source: str) -> Template | None:
     if _BLANK in source:
         return None
     with suppress(UnsafeTemplate, DocumentError):
-        lines = [*_classified(source.removeprefix(BOM))]
+        lines = [*_classify_lines(source.removeprefix(BOM))]
         _hide_alternatives(lines)
-        template = _template(source, lines)
+        template = _build_template(source, lines)
         if all(map(_is_yaml, Stream(template.yaml).parts)):
             return template
     return None
@@ -110,7 +110,7 @@ def _is_yaml(part: Part) -> bool:
     return not any(isinstance(entry.key, Mapping) for node in maps for entry in node.entries)
 
 
-def _classified(text: str) -> Iterator[_Line]:
+def _classify_lines(text: str) -> Iterator[_Line]:
     """Decide for each line whether it is YAML. Block scalars keep the tags indented in them."""
     blanked = lines_of(TAG.sub(lambda tag: _BLANK * len(tag[0]), text))
     position, above, block = 0, "", None
@@ -155,7 +155,7 @@ def _lacks_value(above: str, blanked: list[str], number: int) -> bool:
     return indent_of(below) + below.lstrip().startswith("- ") <= _key_column(above)
 
 
-def _nodes(lines: list[_Line]) -> Iterator[tuple[Document, Node]]:
+def _parse_nodes(lines: list[_Line]) -> Iterator[tuple[Document, Node]]:
     """Parse the blanked YAML, and yield its nodes. Lines count from 0."""
     for part in Stream("".join(line.blanked or "" for line in lines), first_line=0).parts:
         if root := part.document.root:
@@ -165,7 +165,7 @@ def _nodes(lines: list[_Line]) -> Iterator[tuple[Document, Node]]:
 def _hide_alternatives(lines: list[_Line]) -> None:
     """Hide each entry that repeats a key after a statement, as an `else` branch does."""
     visible = [i for i, line in enumerate(lines) if line.blanked is not None]
-    for document, node in [*_nodes(lines)] if len(visible) < len(lines) else ():
+    for document, node in [*_parse_nodes(lines)] if len(visible) < len(lines) else ():
         for entry in node.entries if isinstance(node, Mapping) and document.tree.repeated else ():
             assert isinstance(node, Mapping)
             first = node.entries[node.index(key_data(entry))]
@@ -180,7 +180,7 @@ def _hide_alternatives(lines: list[_Line]) -> None:
                     lines[i] = _Line(lines[i].source or lines[i].text, None)
 
 
-def _template(source: str, lines: list[_Line]) -> Template:
+def _build_template(source: str, lines: list[_Line]) -> Template:
     visible = [i for i, line in enumerate(lines) if line.blanked is not None]
     texts, hidden, depth = [lines[i].text for i in visible], [], 0
     if any("\n" in text[:-1] for text in texts):
@@ -197,17 +197,17 @@ def _template(source: str, lines: list[_Line]) -> Template:
             depth += opens - closes
     if depth:
         raise UnsafeTemplate
-    quoted = _quote(texts, lines)
+    quoted = _quote_tagged_scalars(texts, lines)
     indented = {line.text: line.source for line in lines if line.source}
     pinned = {(n, at) for n, i in enumerate(visible) if (at := lines[i].pinned) is not None}
     yaml = BOM * source.startswith(BOM) + "".join(texts)
     return Template(source, yaml, hidden, quoted, indented, pinned)
 
 
-def _quote(texts: list[str], lines: list[_Line]) -> dict[tuple[int, int], str]:
+def _quote_tagged_scalars(texts: list[str], lines: list[_Line]) -> dict[tuple[int, int], str]:
     """Quote, in `texts`, the one-line scalars in which YAML could misread a tag."""
     quoted, growth = {}, [0] * len(texts)
-    for document, node in _nodes(lines):
+    for document, node in _parse_nodes(lines):
         if not isinstance(node, Scalar) or _BLANK not in node.text or node.style in ("|", ">"):
             continue
         number = document.line_of(node.start)

@@ -37,7 +37,7 @@ def libyaml() -> EventParser:
     from yaml import YAMLError, events
     from yaml._yaml import CParser
 
-    return EventParser(lambda text: CParser(text).get_event, _codes(events), YAMLError)
+    return EventParser(lambda text: CParser(text).get_event, _event_codes(events), YAMLError)
 
 
 def pure() -> EventParser:
@@ -49,10 +49,10 @@ def pure() -> EventParser:
         iterator = iter(YAML(typ="safe", pure=True).parse(text))
         return lambda: next(iterator, None)
 
-    return EventParser(read, _codes(events), YAMLError)
+    return EventParser(read, _event_codes(events), YAMLError)
 
 
-def _codes(events: Any) -> dict[type, int]:
+def _event_codes(events: Any) -> dict[type, int]:
     return {getattr(events, name): code for code, name in enumerate(EVENTS)}
 
 

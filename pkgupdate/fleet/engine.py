@@ -64,7 +64,7 @@ class Engine(AbstractContextManager["Engine"]):
 
     def __exit__(self, *_: object) -> None:
         """Wait for running work, even after an error."""
-        with _ignored(signal.SIGINT):  # a second Ctrl-C would leave the workers hanging
+        with _ignore_signal(signal.SIGINT):  # a second Ctrl-C would leave the workers hanging
             self._stop()
 
     def _stop(self) -> None:
@@ -84,7 +84,7 @@ class Engine(AbstractContextManager["Engine"]):
         waiting = deque((item, 0) for item in items)
         running: dict[Future[_R], tuple[_T, int]] = {}
         is_broken = False
-        with self._interruption(only_reads=only_reads) as interrupted:
+        with self._defer_signals(only_reads=only_reads) as interrupted:
             while running or (waiting and not interrupted):
                 if is_broken and not running:
                     self._stop()
@@ -110,7 +110,7 @@ class Engine(AbstractContextManager["Engine"]):
                     except BrokenExecutor:
                         is_broken = True
                         if tries == RETRIES:
-                            yield item, _lost()
+                            yield item, _worker_lost_error()
                         else:
                             waiting.append((item, tries + 1))
                     except Exception as error:  # a bug in one item must not stop the others
@@ -119,11 +119,11 @@ class Engine(AbstractContextManager["Engine"]):
             raise KeyboardInterrupt
 
     @contextmanager
-    def _interruption(self, *, only_reads: bool) -> Iterator[list[int]]:
+    def _defer_signals(self, *, only_reads: bool) -> Iterator[list[int]]:
         """Defer SIGINT and SIGTERM, recording them in the yielded list."""
         interrupted: list[int] = []
 
-        def note(number: int, _: object) -> None:
+        def record_signal(number: int, _: object) -> None:
             if self._listener and not interrupted:
                 self._listener("interrupted: finishing the work in progress", True)
             interrupted.append(number)
@@ -131,7 +131,7 @@ class Engine(AbstractContextManager["Engine"]):
                 for process in multiprocessing.active_children():
                     os.kill(process.ident or 0, _ABORT_SIGNAL)
 
-        before = {number: signal.signal(number, note) for number in _STOP_SIGNALS}
+        before = {number: signal.signal(number, record_signal) for number in _STOP_SIGNALS}
         try:
             yield interrupted
         finally:
@@ -144,7 +144,7 @@ def reportable_error(error: Exception) -> PkgUpdateError:
     if isinstance(error, PkgUpdateError):
         return error
     if type(error).__name__ == "KilledWorker":
-        return _lost()
+        return _worker_lost_error()
     if isinstance(error, CancelledError):  # only a lost scheduler cancels running work
         return _no_scheduler()
     frame = traceback.extract_tb(error.__traceback__)[-1:]
@@ -157,7 +157,7 @@ def reportable_error(error: Exception) -> PkgUpdateError:
     )
 
 
-def _lost() -> PkgUpdateError:
+def _worker_lost_error() -> PkgUpdateError:
     return PkgUpdateError(
         "worker-lost",
         "the worker process died repeatedly",
@@ -180,7 +180,7 @@ def open_engine(name: str, workers: int | None, listener: Listener | None = None
     `workers` defaults to the number of CPUs. Raises UsageError `usage` or `dask-unavailable`.
     """
     if name == "local":
-        return Engine(lambda stack: _local(stack, workers or cpus(), listener), listener)
+        return Engine(lambda stack: _start_local_pool(stack, workers or cpus(), listener), listener)
     scheme, _, address = name.partition("://")
     if scheme != _DASK:
         raise UsageError(
@@ -195,7 +195,9 @@ def open_engine(name: str, workers: int | None, listener: Listener | None = None
             why=error.msg,
             hint="pip install 'pkgupdate[fleet]', on this machine and on the workers",
         ) from error
-    return Engine(lambda stack: _dask(stack, address, workers or cpus(), listener), listener)
+    return Engine(
+        lambda stack: _connect_to_dask(stack, address, workers or cpus(), listener), listener
+    )
 
 
 def cpus() -> int:
@@ -205,7 +207,7 @@ def cpus() -> int:
     return os.cpu_count() or 1
 
 
-def _local(
+def _start_local_pool(
     stack: ExitStack, workers: int, listener: Listener | None
 ) -> tuple[Executor, Callable[[], int]]:
     # Use a pipe: a worker killed while writing to a queue would never release its lock.
@@ -232,14 +234,14 @@ def _forward_events(events: Connection, listener: Listener) -> None:
             listener(*event)
 
 
-def _dask(
+def _connect_to_dask(
     stack: ExitStack, address: str, workers: int, listener: Listener | None
 ) -> tuple[Executor, Callable[[], int]]:
     """Connect to Dask. Local workers get one thread each, because merging is CPU-bound."""
     from distributed import Client, LocalCluster
 
     if not address:
-        with _ignored(signal.SIGINT):  # inherited by the workers
+        with _ignore_signal(signal.SIGINT):  # inherited by the workers
             cluster = LocalCluster(
                 n_workers=workers, threads_per_worker=1, dashboard_address=None, silence_logs=50
             )
@@ -256,17 +258,17 @@ def _dask(
         client.subscribe_topic(_TOPIC, lambda event: listener(*event[1]))
     executor = client.get_executor(pure=False, retries=RETRIES)
 
-    def number() -> int:
+    def count_workers() -> int:
         try:
             return max(1, sum(client.nthreads().values()))
         except Exception as error:  # the type depends on the client's state
             raise _no_scheduler() from error
 
-    return executor, number
+    return executor, count_workers
 
 
 @contextmanager
-def _ignored(number: signal.Signals) -> Iterator[None]:
+def _ignore_signal(number: signal.Signals) -> Iterator[None]:
     """Ignore a signal in this process and in children started meanwhile."""
     before = signal.signal(number, signal.SIG_IGN)
     try:
@@ -285,7 +287,7 @@ def _init_worker(events: Connection | None) -> None:
     _events = events
     gc.enable()  # the short-lived parent disables it
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    signal.signal(_ABORT_SIGNAL, _abort)
+    signal.signal(_ABORT_SIGNAL, _abort_work)
     signal.signal(signal.SIGTERM, signal.SIG_DFL)  # a broken pool stops its workers with it
     signal.pthread_sigmask(signal.SIG_UNBLOCK, _STOP_SIGNALS)
     with suppress(OSError):
@@ -294,7 +296,7 @@ def _init_worker(events: Connection | None) -> None:
     threading.Thread(target=_exit_with_parent, daemon=True).start()
 
 
-def _abort(*_: object) -> None:
+def _abort_work(*_: object) -> None:
     """Abort the current work, which may be waiting for a slow server."""
     if _tasks:
         raise KeyboardInterrupt

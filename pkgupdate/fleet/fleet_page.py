@@ -55,25 +55,25 @@ def fleet_page(
         summary(outcomes),
         standing_rows(standing),
         rows_of(outcomes, short, verbose=True),
-        [SharedBlock(_names(names), text) for text, names in errors.items()],
+        [SharedBlock(_format_names(names), text) for text, names in errors.items()],
         [
-            SharedBlock(_names(names), text, pages.get(text))
+            SharedBlock(_format_names(names), text, pages.get(text))
             for text, names in by_details.items()
             if text
         ],
     )
 
 
-def _names(names: Iterable[str]) -> str:
+def _format_names(names: Iterable[str]) -> str:
     return some(sorted(names), everybody=False)
 
 
 def fleet_markdown(page: FleetPage) -> str:
     """Render the report as GitHub-flavored Markdown."""
-    return "\n".join(_markdown(page)) + "\n"
+    return "\n".join(_markdown_lines(page)) + "\n"
 
 
-def _markdown(page: FleetPage) -> Iterator[str]:
+def _markdown_lines(page: FleetPage) -> Iterator[str]:
     yield f"# Fleet\n\n**{escape(page.summary)}**\n"
     for title, (head, *rows) in (("Updates", page.outcomes), ("Versions", page.standing)):
         if rows:

@@ -198,48 +198,48 @@ class _InventoryReader(FieldReader):
         found = self.nodes_of(root, ("apiVersion", "kind", "metadata", "repositories", "groups"))
         if "repositories" not in found:
             raise self.error("policy-shape", "an inventory needs repositories", root)
-        members = tuple(map(self._member, self.items(found["repositories"])))
+        members = tuple(map(self._read_member, self.items(found["repositories"])))
         if "groups" not in found:
             return Fleet(members)
-        return Fleet(members, tuple(map(self._group, self.items(found["groups"]))))
+        return Fleet(members, tuple(map(self._read_group, self.items(found["groups"]))))
 
-    def _member(self, node: nodes.Node) -> Member:
+    def _read_member(self, node: nodes.Node) -> Member:
         found = self.nodes_of(node, ("url", "branch", "packages"))
-        url = self._text(found, "url")
+        url = self._read_string(found, "url")
         if not url:
             raise self.error("policy-shape", "a repository needs a url", node)
         with self.located(found["url"]):
             parse_remote(url)
-        branch = self._text(found, "branch")
+        branch = self._read_string(found, "branch")
         with self.located(node):
             check_ref(branch)
-        packages = self._texts(found, "packages")
+        packages = self._read_strings(found, "packages")
         with self.located(found.get("packages", node)):
             for glob in packages:
                 normal_directory(glob)
         return Member(url, branch, packages)
 
-    def _group(self, node: nodes.Node) -> PackageGroup:
+    def _read_group(self, node: nodes.Node) -> PackageGroup:
         known = ("name", "select", "target", "policy", "waves", "handIn")
         found = self.nodes_of(node, known)
-        target = self._text(found, "target").removeprefix("@")
+        target = self._read_string(found, "target").removeprefix("@")
         with self.located(found.get("target", node)):
             check_ref(target)
         waves = self.items(found["waves"]) if "waves" in found else ()
         return PackageGroup(
-            self._text(found, "name") or "all",
-            self._select(found),
+            self._read_string(found, "name") or "all",
+            self._read_selector(found),
             target,
-            self._policy(found),
-            tuple(map(self._wave, waves)),
-            self._hand_in(found["handIn"]) if "handIn" in found else HandIn(),
+            self._read_policy(found),
+            tuple(map(self._read_wave, waves)),
+            self._read_hand_in(found["handIn"]) if "handIn" in found else HandIn(),
         )
 
-    def _policy(self, found: Mapping[str, nodes.Node]) -> str:
+    def _read_policy(self, found: Mapping[str, nodes.Node]) -> str:
         """Validate the group's policy file and return its text."""
         from pkgupdate.settings.policy_file import read_policy
 
-        name = self._text(found, "policy")
+        name = self._read_string(found, "policy")
         if not name:
             return ""
         path = self.path.parent / name
@@ -247,7 +247,7 @@ class _InventoryReader(FieldReader):
             raise self.error("policy-shape", f"there is no file {path}", found["policy"])
         return settings_text(path.read_bytes(), str(path))
 
-    def _select(self, found: Mapping[str, nodes.Node]) -> Selector:
+    def _read_selector(self, found: Mapping[str, nodes.Node]) -> Selector:
         if "select" not in found:
             return Selector()
         node = found["select"]
@@ -255,38 +255,47 @@ class _InventoryReader(FieldReader):
         labels = labels_in(fields.get("labels"))
         if "labels" in fields and not labels:
             raise self.error("policy-shape", "labels must be a map: `tier: web`", fields["labels"])
-        repo, directory = self._text(fields, "repo"), self._text(fields, "directory")
+        repo, directory = self._read_string(fields, "repo"), self._read_string(fields, "directory")
         with self.located(node):
             normal_directory(directory)
             if repo:
                 parse_remote(repo)
         return Selector(repo, directory, tuple(labels.items()))
 
-    def _wave(self, node: nodes.Node) -> Wave:
+    def _read_wave(self, node: nodes.Node) -> Wave:
         found = self.nodes_of(node, ("select", "size", "maxFailures", "pause"))
-        size = self._matching(found, "size", r"[1-9]\d*%?", "a number or a percentage") or "100%"
-        failures = self._matching(found, "maxFailures", r"\d+", "a number")
+        size = (
+            self._read_matching_mode(found, "size", r"[1-9]\d*%?", "a number or a percentage")
+            or "100%"
+        )
+        failures = self._read_matching_mode(found, "maxFailures", r"\d+", "a number")
         return Wave(
-            self._select(found),
+            self._read_selector(found),
             size,
             int(failures or 0),
-            self._seconds(found, "pause"),
+            self._read_duration(found, "pause"),
         )
 
-    def _hand_in(self, node: nodes.Node) -> HandIn:
+    def _read_hand_in(self, node: nodes.Node) -> HandIn:
         with_command = ("updateCommand", "interval", "maxWait")
         found = self.nodes_of(node, ("pushOptions", "refsFor", "command", *with_command))
-        review = self._matching(found, "refsFor", "true|false", "true or false") == "true"
+        review = self._read_matching_mode(found, "refsFor", "true|false", "true or false") == "true"
         if review and "command" in found:
             raise self.error("policy-shape", "command needs a branch, and refsFor makes none", node)
-        command, update = self._command(found, "command"), self._command(found, "updateCommand")
+        command, update = (
+            self._read_command(found, "command"),
+            self._read_command(found, "updateCommand"),
+        )
         for key in with_command:
             if key in found and not command:
                 raise self.error("policy-shape", f"{key} requires command", found[key])
         is_gh = command[1:3] == ("pr", "create") and Path(command[0]).name == "gh"
-        interval, max_wait = self._seconds(found, "interval"), self._seconds(found, "maxWait")
+        interval, max_wait = (
+            self._read_duration(found, "interval"),
+            self._read_duration(found, "maxWait"),
+        )
         return HandIn(
-            self._texts(found, "pushOptions"),
+            self._read_strings(found, "pushOptions"),
             review,
             command,
             _gh_edit_command(command) if is_gh and "updateCommand" not in found else update,
@@ -294,27 +303,29 @@ class _InventoryReader(FieldReader):
             _MAX_WAIT if max_wait is None else max_wait,
         )
 
-    def _command(self, found: Mapping[str, nodes.Node], key: str) -> tuple[str, ...]:
+    def _read_command(self, found: Mapping[str, nodes.Node], key: str) -> tuple[str, ...]:
         import shlex
 
         try:
-            return tuple(shlex.split(self._text(found, key)))
+            return tuple(shlex.split(self._read_string(found, key)))
         except ValueError as error:
             raise self.error("policy-shape", f"cannot parse {key}: {error}", found[key]) from error
 
-    def _seconds(self, found: Mapping[str, nodes.Node], key: str) -> int | None:
-        text = self._matching(found, key, r"\d{1,9}[smhd]?", "a duration such as 30m, 24h or 2d")
+    def _read_duration(self, found: Mapping[str, nodes.Node], key: str) -> int | None:
+        text = self._read_matching_mode(
+            found, key, r"\d{1,9}[smhd]?", "a duration such as 30m, 24h or 2d"
+        )
         return int(text.rstrip("smhd")) * _UNITS.get(text[-1], 1) if text else None
 
-    def _matching(
+    def _read_matching_mode(
         self, found: Mapping[str, nodes.Node], key: str, pattern: str, wanted: str
     ) -> str:
-        text = self._text(found, key)
+        text = self._read_string(found, key)
         if text and not re.fullmatch(pattern, text):
             raise self.error("policy-shape", f"{key} must be {wanted}, not {text!r}", found[key])
         return text
 
-    def _text(self, found: Mapping[str, nodes.Node], key: str) -> str:
+    def _read_string(self, found: Mapping[str, nodes.Node], key: str) -> str:
         """Return a scalar as written; empty if it is missing."""
         from pkgupdate.document.nodes import Scalar
 
@@ -325,5 +336,5 @@ class _InventoryReader(FieldReader):
             raise self.error("policy-shape", f"{key} must be a string", node)
         return node.text
 
-    def _texts(self, found: Mapping[str, nodes.Node], key: str) -> tuple[str, ...]:
+    def _read_strings(self, found: Mapping[str, nodes.Node], key: str) -> tuple[str, ...]:
         return tuple(str(self.plain(n)) for n in self.items(found[key])) if key in found else ()

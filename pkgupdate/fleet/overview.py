@@ -128,7 +128,7 @@ def render_outcomes(
     text = io.StringIO()
     known: _Known = {}
     for rendered, names in groups.items():
-        rendered = rendered if verbose else _without_known(rendered, min(names), known)
+        rendered = rendered if verbose else _omit_repeated_changes(rendered, min(names), known)
         text.write(f"==> {some(sorted(names), everybody=verbose)} <==\n\n{rendered}\n\n")
     if outcomes:
         text.write(f"{names_table(width, rows_of(outcomes, short, verbose=verbose))}\n\n")
@@ -139,7 +139,7 @@ def render_outcomes(
     return text.getvalue()
 
 
-def _without_known(rendered: str, name: str, known: _Known) -> str:
+def _omit_repeated_changes(rendered: str, name: str, known: _Known) -> str:
     """Omit applied changes shown for an earlier package, if at least half of them are the same.
 
     Records this package in `known`.

@@ -46,7 +46,7 @@ _schedules: dict[str, _Schedule] = {}
 
 
 @contextmanager
-def _schedule_of(host: str) -> Iterator[_Schedule]:
+def _open_host_schedule(host: str) -> Iterator[_Schedule]:
     schedule, file = _schedules.setdefault(host, _Schedule()), None
     with ExitStack() as stack:
         with suppress(OSError, ValueError, PkgUpdateError):
@@ -71,22 +71,22 @@ class RequestCommand(NamedTuple):
 
     def open(self) -> str:
         """Open the pull request and return its URL. Raises PkgUpdateError `hand-in-failed`."""
-        failed, output = self._paced(self.settings.command)
+        failed, output = self._run_rate_limited(self.settings.command)
         if failed and not _EXISTS.search(output):
             raise request_failed(self.settings.command[0], _last_lines(output))
         if failed:  # the branch may have been replaced since
             self.refresh()
-        return _url_in(output)
+        return _find_url(output)
 
     def refresh(self) -> str:
         """Rewrite the pull request's description. Returns and raises as `open` does."""
         command = self.settings.update_command
-        failed, output = self._paced(command) if command else (False, "")
+        failed, output = self._run_rate_limited(command) if command else (False, "")
         if failed:
             raise request_failed(command[0], _last_lines(output), "refresh")
-        return _url_in(output)
+        return _find_url(output)
 
-    def _paced(self, command: Sequence[str]) -> tuple[bool, str]:
+    def _run_rate_limited(self, command: Sequence[str]) -> tuple[bool, str]:
         """Run a command when its turn comes, and retry while it is rate-limited."""
         waited = 0
         while self._await_turn():
@@ -95,7 +95,7 @@ class RequestCommand(NamedTuple):
                 return failed, output
             delay = min(waited + _FIRST_WAIT, self.settings.max_wait - waited)
             waited += delay
-            with _schedule_of(self.host) as schedule:
+            with _open_host_schedule(self.host) as schedule:
                 schedule.start = max(schedule.start, time.time() + delay)
                 if not delay:
                     schedule.abandoned_by = self.run
@@ -106,7 +106,7 @@ class RequestCommand(NamedTuple):
         """Wait for the host's next slot. Return False if this run has given up on the host."""
         longest = max(self.settings.interval, self.settings.max_wait)
         while True:
-            with _schedule_of(self.host) as schedule:
+            with _open_host_schedule(self.host) as schedule:
                 if schedule.abandoned_by == self.run:
                     return False
                 delay = schedule.start - time.time()
@@ -139,7 +139,7 @@ def _last_lines(output: str) -> str:
     return "\n".join(bare_lines(said(output))[-_ERROR_LINES:])
 
 
-def _url_in(output: str) -> str:
+def _find_url(output: str) -> str:
     return "".join(_URL.findall(clean(output, environment_secrets()))[-1:])
 
 

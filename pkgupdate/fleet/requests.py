@@ -101,7 +101,7 @@ def with_trailers(message: str, purpose: RequestPurpose, plan: str) -> str:
 def sealed(repository: Downstream, commit: str) -> str:
     """Return a commit's message with the seal, for recreating that commit."""
     head, text = repository.message(commit)
-    return f"{text}Pkgupdate-Seal: {_seal(head, text)}\n"
+    return f"{text}Pkgupdate-Seal: {_compute_seal(head, text)}\n"
 
 
 def change_id(*words: str) -> str:
@@ -123,7 +123,7 @@ def read_requests(
     requests = []
     for request in found:
         if not request.is_ours:
-            request = _from_messages(request, messages[request.commit])
+            request = _complete_from_messages(request, messages[request.commit])
         if request.has_landed and request.commit in new:
             is_update = request.is_branch or bool(request.purpose.package)
             place = normal_directory(request.purpose.package).strip("/")
@@ -144,7 +144,7 @@ def _read(repository: Downstream, ref: str, commit: str, tip: str) -> Request:
     """Parse a sealed request. Its `has_landed` is provisional if true."""
     head, message = repository.message(commit)
     found = _TRAILERS.search(message)
-    if found and _seal(head, message[: found.start("last")]) == found["seal"]:
+    if found and _compute_seal(head, message[: found.start("last")]) == found["seal"]:
         change = _CHANGE.search(message)
         return Request(
             ref,
@@ -157,7 +157,7 @@ def _read(repository: Downstream, ref: str, commit: str, tip: str) -> Request:
     return Request(ref, commit)
 
 
-def _from_messages(request: Request, messages: Sequence[str]) -> Request:
+def _complete_from_messages(request: Request, messages: Sequence[str]) -> Request:
     """Complete an unsealed request from its commit messages, newest first."""
     if request.ref.startswith("refs/changes/"):  # each commit is a change of its own
         messages = messages[:1]
@@ -170,7 +170,7 @@ def _from_messages(request: Request, messages: Sequence[str]) -> Request:
     )
 
 
-def _seal(head: str, text: str) -> str:
+def _compute_seal(head: str, text: str) -> str:
     digest = hashlib.sha256(f"{head}\n\n{text}".encode("utf-8", "surrogateescape"))
     return digest.hexdigest()[:_SEAL_LENGTH]
 

@@ -98,26 +98,28 @@ class Rollout:
             if package.group is None and package.fork.follows:
                 continue
             if package.error:
-                outcome = replace(_outcome(package), error=package.error)
+                outcome = replace(_package_outcome(package), error=package.error)
             elif package.target is None:
                 continue
             elif package.is_current:
-                outcome = replace(_outcome(package), state=UpdateState.CURRENT)
+                outcome = replace(_package_outcome(package), state=UpdateState.CURRENT)
             else:
                 try:
-                    order = self._order(number)
+                    order = self._make_order(number)
                 except PkgUpdateError as error:  # from a subpackage's upstream
-                    self.outcomes[number] = replace(_outcome(package), error=error)
+                    self.outcomes[number] = replace(_package_outcome(package), error=error)
                     continue
-                state = _state(order)
+                state = _order_state(order)
                 if state is UpdateState.PLANNED and number in with_parent:
-                    self.outcomes[number] = replace(_outcome(package), state=UpdateState.WAITING)
+                    self.outcomes[number] = replace(
+                        _package_outcome(package), state=UpdateState.WAITING
+                    )
                     self.notes[""] = "subpackages wait if their parent's update also changes them"
                     continue
                 if state is UpdateState.PLANNED or self.again:
                     self._orders[number], self._states[number] = order, state
                     continue
-                outcome = replace(_outcome(package), state=state, branch=order.branch_name)
+                outcome = replace(_package_outcome(package), state=state, branch=order.branch_name)
             self.outcomes[number] = outcome
 
     @property
@@ -146,7 +148,7 @@ class Rollout:
                 error = empty[package.group]
                 branch = self._orders[number].branch_name
                 waiting = replace(
-                    _outcome(package), state=UpdateState.WAITING, branch=branch, error=error
+                    _package_outcome(package), state=UpdateState.WAITING, branch=branch, error=error
                 )
                 self.outcomes[number] = waiting
                 yield waiting
@@ -208,7 +210,7 @@ class Rollout:
         groups: dict[Member, list[int]] = defaultdict(list)
         for number in numbers:
             groups[self.packages[number].survey.member].append(number)
-        needs = self._needs()
+        needs = self._upstream_reads()
         name = uuid.uuid4().hex
         batches = []
         for member, members in groups.items():
@@ -234,14 +236,16 @@ class Rollout:
             for position, order in enumerate(batch.orders):
                 package = self.packages[order.number]
                 if isinstance(result, PkgUpdateError):
-                    failed = replace(_outcome(package), branch=order.branch_name, error=result)
+                    failed = replace(
+                        _package_outcome(package), branch=order.branch_name, error=result
+                    )
                     yield order.number, failed
                 else:
                     outcome = result[position]
                     taken = dict.fromkeys((*_taken_over(package), *outcome.taken_over))
-                    yield order.number, _placed(outcome, package, tuple(taken))
+                    yield order.number, _with_branch_details(outcome, package, tuple(taken))
 
-    def _order(self, number: int) -> Order:
+    def _make_order(self, number: int) -> Order:
         package = self.packages[number]
         survey, fork, group, target = package.survey, package.fork, package.group, package.target
         assert group and target
@@ -285,7 +289,7 @@ class Rollout:
             seconds > 0,
         )
 
-    def _needs(self) -> Needs:
+    def _upstream_reads(self) -> Needs:
         """Collect all reads from each upstream, so that a worker fetches only once."""
         needs: dict[str, dict[tuple[str, str], None]] = defaultdict(dict)
         for order in self._orders.values():
@@ -317,7 +321,7 @@ class Rollout:
                 continue
             if any(self.outcomes[n].state is not UpdateState.CURRENT for n in left):
                 return f"wave {number} is not merged yet"
-            landed = max((self._landed_at(self.packages[n]) for n in left), default=0)
+            landed = max((self._merge_time(self.packages[n]) for n in left), default=0)
             if time.time() - landed < earlier.pause:
                 return f"wave {number} was merged too recently"
         return ""
@@ -336,7 +340,7 @@ class Rollout:
                 )
         return None
 
-    def _landed_at(self, package: Package) -> int:
+    def _merge_time(self, package: Package) -> int:
         """Return when a package's update reached the target branch.
 
         A fast-forward keeps the commit's date, so it counts from when a run first saw it.
@@ -357,7 +361,7 @@ class Rollout:
             return sys.maxsize
 
 
-def _state(order: Order) -> UpdateState:
+def _order_state(order: Order) -> UpdateState:
     """Return an order's state from its existing request."""
     present = order.present
     if present is None:
@@ -381,12 +385,12 @@ def _taken_over(package: Package) -> tuple[str, ...]:
     )
 
 
-def _outcome(package: Package) -> PackageOutcome:
+def _package_outcome(package: Package) -> PackageOutcome:
     outcome = new_outcome(package.survey.member, package.fork, package.target)
-    return _placed(outcome, package, _taken_over(package))
+    return _with_branch_details(outcome, package, _taken_over(package))
 
 
-def _placed(
+def _with_branch_details(
     outcome: PackageOutcome, package: Package, taken_over: tuple[str, ...]
 ) -> PackageOutcome:
     survey = package.survey

@@ -61,25 +61,25 @@ def standing_of(
     for package in packages:
         follows, lock = package.fork.follows, package.fork.lock
         if package.error:
-            errors.append((_name(package, short), package.error))
+            errors.append((_package_label(package, short), package.error))
         if follows is None:
-            without += [] if package.error else [_name(package, short)]
+            without += [] if package.error else [_package_label(package, short)]
             continue
         target = package.target.commit if package.target else ""
         at = (lock.ref, lock.commit) if lock else ("", "")
         groups.setdefault((source_of(follows), *at, target), []).append(package)
     fetch_histories((first for first, *_ in groups.values()), repositories)
-    versions = [_version(members, short, repositories) for members in groups.values()]
+    versions = [_fork_version(members, short, repositories) for members in groups.values()]
     versions.sort(key=lambda v: (v.upstream, v.behind is None, v.behind, v.ref))
     return Standing(tuple(versions), tuple(without), tuple(errors))
 
 
-def _name(package: Package, short: Mapping[str, str]) -> str:
+def _package_label(package: Package, short: Mapping[str, str]) -> str:
     survey = package.survey
     return place(survey.member.name, package.fork.directory, short, survey.other_branch)
 
 
-def _version(
+def _fork_version(
     members: Sequence[Package], short: Mapping[str, str], repositories: Repositories
 ) -> ForkVersion:
     first = members[0]
@@ -89,12 +89,12 @@ def _version(
         address_of(follows._replace(ref="")),
         lock.ref or lock.commit if lock else "",
         first.target.ref if first.target else "",
-        _behind(first, repositories),
-        tuple(_name(member, short) for member in members),
+        _count_commits_behind(first, repositories),
+        tuple(_package_label(member, short) for member in members),
     )
 
 
-def _behind(package: Package, repositories: Repositories) -> int | None:
+def _count_commits_behind(package: Package, repositories: Repositories) -> int | None:
     follows, lock, target = package.fork.follows, package.fork.lock, package.target
     if package.is_current:
         return 0
@@ -134,10 +134,10 @@ def behind_text(commits: int) -> str:
 
 def render_standing(standing: Standing, width: int | None, *, verbose: bool) -> str:
     """Render the status as text. `verbose` lists every package."""
-    return "\n\n".join(_blocks(standing, width, verbose=verbose)) + "\n"
+    return "\n\n".join(_text_blocks(standing, width, verbose=verbose)) + "\n"
 
 
-def _blocks(standing: Standing, width: int | None, *, verbose: bool) -> Iterator[str]:
+def _text_blocks(standing: Standing, width: int | None, *, verbose: bool) -> Iterator[str]:
     if standing.versions or standing.without_upstream:
         yield names_table(width, standing_rows(standing, all_names=verbose))
     yield standing_summary(standing)

@@ -78,10 +78,10 @@ def submit(batch: Batch, repository: Downstream, prepared: list[Prepared]) -> li
     for number, state in _pushed_concurrently(batch, repository, prepared, tips).items():
         outcomes[number] = replace(outcomes[number], state=state)
         del tips[number]
-    return _push(batch, repository, prepared, outcomes, tips)
+    return _push_and_open_requests(batch, repository, prepared, outcomes, tips)
 
 
-def _push(
+def _push_and_open_requests(
     batch: Batch,
     repository: Downstream,
     prepared: list[Prepared],
@@ -91,9 +91,9 @@ def _push(
     """Push the branches with their markers, then open or refresh the pull requests."""
     markers = _make_markers(batch, repository, prepared, tips)
     unopened: dict[int, str] = {}
-    for options, numbers in _pushes(batch, prepared, tips):
+    for options, numbers in _group_by_push_options(batch, prepared, tips):
         changes = [
-            c for n in numbers for c in _changes(batch, prepared[n], tips[n], markers.get(n))
+            c for n in numbers for c in _ref_changes(batch, prepared[n], tips[n], markers.get(n))
         ]
         try:
             refused = repository.push(changes, options)
@@ -103,11 +103,11 @@ def _push(
                 markers.pop(number, None)  # the state of the server is unknown
             continue
         for number in numbers:
-            outcomes[number] = _result(batch, repository, prepared[number], refused)
+            outcomes[number] = _push_outcome(batch, repository, prepared[number], refused)
             reply = refused.get(prepared[number].order.branch, "")
             if reply.startswith(NOT_ASKED) and not prepared[number].order.is_open:
                 markers[number], unopened[number] = "", reply.removeprefix(NOT_ASKED)
-            if why := refused.get(_pending(prepared[number].order)):
+            if why := refused.get(_pending_ref(prepared[number].order)):
                 markers[number] = ""
                 if (
                     why == STALE and outcomes[number].state is UpdateState.HANDED_IN
@@ -128,11 +128,11 @@ def _pushed_concurrently(
     orders = {n: prepared[n].order for n in tips if _needs_command(prepared[n].order)}
     if not orders:
         return {}
-    names = [name for order in orders.values() for name in (order.branch, _pending(order))]
+    names = [name for order in orders.values() for name in (order.branch, _pending_ref(order))]
     _, refs = repository.all_refs(names)
     found = {}
     for number, order in orders.items():
-        marker = refs.get(_pending(order), "")
+        marker = refs.get(_pending_ref(order), "")
         is_new = marker not in ("", order.pending)
         if is_new and _marker_message(repository, marker) == _marker_subject(batch, order):
             prepared[number] = replace(prepared[number], order=order._replace(pending=marker))
@@ -161,7 +161,9 @@ def _marker_subject(batch: Batch, order: Order) -> str:
     return f"{_REFRESH if order.refreshes else 'Hand in: '}run {batch.run}\n"
 
 
-def _released(repository: Downstream, order: Order, tip: str, marker: str) -> RefChange | None:
+def _retry_ref_change(
+    repository: Downstream, order: Order, tip: str, marker: str
+) -> RefChange | None:
     """Return the ref change that makes the next run retry a failed command."""
     if not marker:  # deleting the branch of an existing pull request would close it
         return None if order.refreshes else RefChange(order.branch, "", tip)
@@ -170,7 +172,7 @@ def _released(repository: Downstream, order: Order, tip: str, marker: str) -> Re
         (tip,) = repository.make_commits(
             [CommitDraft(tip, expired, expired, f"{_REFRESH}failed\n", ())]
         )
-    return RefChange(_pending(order), tip, marker)
+    return RefChange(_pending_ref(order), tip, marker)
 
 
 def _make_markers(
@@ -217,15 +219,17 @@ def _is_unchanged(batch: Batch, repository: Downstream, order: Order, tip: str) 
     )
 
 
-def _pushes(
+def _group_by_push_options(
     batch: Batch, prepared: Sequence[Prepared], tips: Mapping[int, str]
 ) -> Iterator[tuple[tuple[str, ...], list[int]]]:
     """Group the updates by push options."""
     found: dict[tuple[str, ...], list[int]] = {}
     for number in tips:
         order = prepared[number].order
-        values = _placeholders(batch, prepared[number])
-        options = tuple(_option(text, values) for text in order.hand_in.push_options)
+        values = _placeholder_values(batch, prepared[number])
+        options = tuple(
+            _substitute_push_option(text, values) for text in order.hand_in.push_options
+        )
         if order.hand_in.for_review:
             options += (f"topic={values['branch']}",)
             options += ("force-push=true",) if _is_pull(order) else ()
@@ -236,7 +240,9 @@ def _pushes(
             yield options, numbers[start : start + size]
 
 
-def _changes(batch: Batch, prepared: Prepared, tip: str, marker: str | None) -> Iterable[RefChange]:
+def _ref_changes(
+    batch: Batch, prepared: Prepared, tip: str, marker: str | None
+) -> Iterable[RefChange]:
     order = prepared.order
     present = order.present
     if order.hand_in.for_review:
@@ -245,7 +251,7 @@ def _changes(batch: Batch, prepared: Prepared, tip: str, marker: str | None) -> 
         return
     yield RefChange(order.branch, tip, present.commit if present else "")
     if marker:
-        yield RefChange(_pending(order), marker, order.pending)
+        yield RefChange(_pending_ref(order), marker, order.pending)
 
 
 def _is_pull(order: Order) -> bool:
@@ -260,11 +266,11 @@ def _needs_command(order: Order) -> bool:
     )
 
 
-def _pending(order: Order) -> str:
+def _pending_ref(order: Order) -> str:
     return PENDING + order.branch.removeprefix(BRANCHES)
 
 
-def _result(
+def _push_outcome(
     batch: Batch, repository: Downstream, prepared: Prepared, refused: Mapping[str, str]
 ) -> PackageOutcome:
     ref = f"refs/for/{batch.base}" if prepared.order.hand_in.for_review else prepared.order.branch
@@ -316,18 +322,18 @@ def _open_requests(
     done = []
     for number, marker in markers.items():
         order, tip = prepared[number].order, tips[number]
-        end = RefChange(_pending(order), "", marker) if marker else None
+        end = RefChange(_pending_ref(order), "", marker) if marker else None
         if outcomes[number].state is UpdateState.HANDED_IN:
             try:
                 if why := unopened.get(number):
                     raise request_failed(batch.member.name, why)
-                values = _placeholders(batch, prepared[number])
+                values = _placeholder_values(batch, prepared[number])
                 command = RequestCommand(order.hand_in, batch.member.key[0], batch.run, values)
                 answer = command.refresh() if order.refreshes else command.open()
                 outcomes[number] = replace(outcomes[number], answer=answer)
             except PkgUpdateError as error:
                 outcomes[number] = replace(outcomes[number], state=UpdateState.FAILED, error=error)
-                end = _released(repository, order, tip, marker)
+                end = _retry_ref_change(repository, order, tip, marker)
         if end:
             done.append(end)
     if done:
@@ -341,7 +347,7 @@ def _open_requests(
                 failure.hint = f"the server keeps the branch: delete it, {failure.hint}"
 
 
-def _placeholders(batch: Batch, prepared: Prepared) -> dict[str, str]:
+def _placeholder_values(batch: Batch, prepared: Prepared) -> dict[str, str]:
     """Return the values of the placeholders."""
     return {
         "branch": prepared.outcome.branch,
@@ -350,11 +356,11 @@ def _placeholders(batch: Batch, prepared: Prepared) -> dict[str, str]:
         "package": prepared.order.fork.place,
         "version": prepared.order.target.ref,
         "title": commit_title([prepared.report]),
-        "body": _body(prepared.report),
+        "body": _pull_request_body(prepared.report),
     }
 
 
-def _body(report: Report) -> str:
+def _pull_request_body(report: Report) -> str:
     text = render_markdown(report)
     whole = text.encode()
     if len(whole) <= _MAX_BODY:
@@ -362,7 +368,7 @@ def _body(report: Report) -> str:
     return f"{whole[:_MAX_BODY].decode('utf-8', 'ignore')}\n\n…\n"
 
 
-def _option(text: str, values: Mapping[str, str]) -> str:
+def _substitute_push_option(text: str, values: Mapping[str, str]) -> str:
     """Fill in a push option, which must be a single line."""
     name, marker, value = text.partition(_ENCODED)
     if marker:

@@ -111,12 +111,12 @@ def survey(member: Member, flags: Mapping[str, Any], *, reviews: bool = False) -
     try:
         options = UpdateOptions.of(load_config(None, flags))
         with working_on(member.name), open_member(member, options) as repository:
-            return _survey(member, repository, reviews)
+            return _survey_repository(member, repository, reviews)
     except PkgUpdateError as error:
         return Survey(member, member.branch, error=error, is_default=not member.branch)
 
 
-def _survey(member: Member, repository: Downstream, reviews: bool) -> Survey:
+def _survey_repository(member: Member, repository: Downstream, reviews: bool) -> Survey:
     patterns = ("refs/heads/*", f"{PENDING}*", f"{LANDED}*", *(REVIEWS if reviews else ()))
     default, refs = repository.all_refs(patterns)
     branch = member.branch or default
@@ -131,10 +131,10 @@ def _survey(member: Member, repository: Downstream, reviews: bool) -> Survey:
             hint = "set `branch:` in the inventory; "
         known = ", ".join(map(printable, names[:5]))
         raise UpstreamError("ref-unknown", what, hint=f"{hint}among its branches: {known}")
-    ours = [(ref, refs[ref]) for ref in _requests(refs)]
+    ours = [(ref, refs[ref]) for ref in _request_refs(refs)]
     pending = {ref: commit for ref, commit in refs.items() if ref.startswith(PENDING)}
     repository.ensure_trees([tip, *(commit for _, commit in ours), *pending.values()])
-    forks, is_default = tuple(_forks(member, repository, tip)), branch == default
+    forks, is_default = tuple(_find_forks(member, repository, tip)), branch == default
     starts = {branch_prefix(fork.directory, fork.name): fork.place for fork in forks}
     branches = {ref.removeprefix("refs/heads/") for ref in refs if ref.startswith("refs/heads/")}
     found = read_requests(repository, ours, tip)
@@ -165,7 +165,7 @@ def _survey(member: Member, repository: Downstream, reviews: bool) -> Survey:
     )
 
 
-def _requests(refs: Collection[str]) -> list[str]:
+def _request_refs(refs: Collection[str]) -> list[str]:
     """Return the update branches, then the latest ref of each review."""
     last: dict[int, tuple[int, str]] = {}
     for ref in refs:
@@ -176,7 +176,7 @@ def _requests(refs: Collection[str]) -> list[str]:
     return branches + [last[number][1] for number in sorted(last)]
 
 
-def _forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fork]:
+def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fork]:
     """Yield the fleet's packages. A subpackage without an upstream is part of its parent fork."""
     tree = repository.tree(tip, "/")
     files = {path: entry for path, entry in tree.items() if path.isprintable()}
@@ -205,7 +205,7 @@ def _forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fork]:
         yield Fork(
             place,
             kptfile.name,
-            _labels(kptfile),
+            _kptfile_labels(kptfile),
             kptfile.upstream,
             kptfile.lock,
             tuple(sorted({*inner.get(place, ())})),
@@ -283,7 +283,7 @@ def _lock_error(kptfile: Kptfile) -> PkgUpdateError | None:
     return None
 
 
-def _labels(kptfile: Kptfile) -> Mapping[str, str]:
+def _kptfile_labels(kptfile: Kptfile) -> Mapping[str, str]:
     root = kptfile.document.root
     metadata = root.get("metadata") if isinstance(root, MappingNode) else None
     return labels_in(metadata.get("labels")) if isinstance(metadata, MappingNode) else {}

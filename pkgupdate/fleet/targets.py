@@ -87,18 +87,18 @@ def find_packages_of(
     """
     packages: dict[tuple[object, ...], Package] = {}
     for survey in surveys:
-        for fork in survey.forks or _unread(survey):
+        for fork in survey.forks or _unreadable_forks(survey):
             place = (survey.member.key, survey.branch, fork.directory)
             packages.setdefault(place, Package(survey, fork))
-    chosen = [_with_group(package, fleet.groups) for package in packages.values()]
+    chosen = [_assign_group(package, fleet.groups) for package in packages.values()]
     follows = {p.fork.follows.repo: None for p in chosen if p.fork.follows}
     _prefetch_refs(repositories, follows)
     found: dict[tuple[object, ...], ResolvedRef | PkgUpdateError] = {}
-    targeted = [_with_target(package, repositories, flags, found) for package in chosen]
-    return _in_waves(_with_contents(targeted, repositories))
+    targeted = [_assign_target(package, repositories, flags, found) for package in chosen]
+    return _assign_waves(_ignore_unrelated_commits(targeted, repositories))
 
 
-def _unread(survey: Survey) -> Iterator[Fork]:
+def _unreadable_forks(survey: Survey) -> Iterator[Fork]:
     if survey.error:
         for glob in survey.member.packages or ("*",):
             yield Fork(normal_directory(glob).strip("/"), error=survey.error)
@@ -120,7 +120,7 @@ def missing_packages(
 def _prefetch_refs(repositories: Repositories, addresses: Iterable[str]) -> None:
     """List the refs of all upstreams concurrently. Errors recur when the refs are used."""
 
-    def ask(upstream: Upstream) -> None:
+    def list_refs(upstream: Upstream) -> None:
         with suppress(PkgUpdateError):
             upstream.refs()
 
@@ -128,10 +128,10 @@ def _prefetch_refs(repositories: Repositories, addresses: Iterable[str]) -> None
     for address in addresses:
         with suppress(PkgUpdateError):
             opened.append(repositories.open(address))
-    run_concurrently(ask, dict.fromkeys(opened))
+    run_concurrently(list_refs, dict.fromkeys(opened))
 
 
-def _with_group(package: Package, groups: Iterable[PackageGroup]) -> Package:
+def _assign_group(package: Package, groups: Iterable[PackageGroup]) -> Package:
     fork = package.fork
     package = package._replace(error=fork.error)
     if fork.follows is None:
@@ -143,7 +143,7 @@ def _with_group(package: Package, groups: Iterable[PackageGroup]) -> Package:
         return package._replace(fork=replace(fork, follows=None), error=error)
 
 
-def _with_target(
+def _assign_target(
     package: Package,
     repositories: Repositories,
     flags: Mapping[str, object],
@@ -157,7 +157,7 @@ def _with_target(
     if key not in found:
         try:
             prereleases = group_settings(group or PackageGroup(), flags)["prereleases"]
-            found[key] = _target(
+            found[key] = _resolve_target(
                 fork.follows, fork.lock, group.target if group else "", repositories, prereleases
             )
         except PkgUpdateError as error:
@@ -168,7 +168,7 @@ def _with_target(
     return package._replace(target=result)
 
 
-def _target(
+def _resolve_target(
     follows: UpstreamSection,
     lock: LockSection | None,
     wanted: str,
@@ -197,7 +197,9 @@ def fetch_histories(packages: Iterable[Package], repositories: Repositories) -> 
             repositories.open(repo).ensure_history(sorted(commits))
 
 
-def _with_contents(packages: Sequence[Package], repositories: Repositories) -> list[Package]:
+def _ignore_unrelated_commits(
+    packages: Sequence[Package], repositories: Repositories
+) -> list[Package]:
     """Make packages that follow a branch ignore commits that do not touch them."""
     following = [p for p in packages if p.target and p.target.kind == "branch"]
     fetch_histories(following, repositories)
@@ -208,13 +210,13 @@ def _with_contents(packages: Sequence[Package], repositories: Repositories) -> l
         if follows and lock and target and target.kind == "branch" and not package.is_current:
             key = (follows, lock, target)
             if key not in found:
-                found[key] = _content(follows, lock, target, repositories)
+                found[key] = _target_and_tree_id(follows, lock, target, repositories)
             target, content = found[key]
             placed[number] = package._replace(target=target, content=content)
     return placed
 
 
-def _content(
+def _target_and_tree_id(
     follows: UpstreamSection, lock: LockSection, target: ResolvedRef, repositories: Repositories
 ) -> tuple[ResolvedRef, str]:
     """Return the target and its tree ID. The target is the lock if the tree has not changed."""
@@ -232,7 +234,7 @@ def _content(
     return target, content
 
 
-def _in_waves(packages: Sequence[Package]) -> list[Package]:
+def _assign_waves(packages: Sequence[Package]) -> list[Package]:
     """Assign packages to waves. An implicit last wave takes the rest."""
     members: dict[PackageGroup, list[int]] = defaultdict(list)
     for number, package in enumerate(packages):
@@ -275,7 +277,7 @@ def updated_with_parent(packages: Sequence[Package], repositories: Repositories)
     ]
     wanted: dict[str, dict[tuple[str, str], None]] = defaultdict(dict)
     for _, outer in pairs:
-        follows, versions = _versions(outer)
+        follows, versions = _lock_and_target(outer)
         wanted[follows.repo] |= dict.fromkeys(versions)
     for repo, places in wanted.items():
         with suppress(PkgUpdateError):  # the update reports it
@@ -293,7 +295,7 @@ def _follows_branch(package: Package) -> bool:
     return bool(follows and target and target.kind == "branch" and target.ref == follows.ref)
 
 
-def _versions(package: Package) -> tuple[UpstreamSection, list[tuple[str, str]]]:
+def _lock_and_target(package: Package) -> tuple[UpstreamSection, list[tuple[str, str]]]:
     """Return the upstream, and the commit and directory of the lock and the target."""
     follows, lock, target = package.fork.follows, package.fork.lock, package.target
     assert follows and lock and target
@@ -302,7 +304,7 @@ def _versions(package: Package) -> tuple[UpstreamSection, list[tuple[str, str]]]
 
 
 def _brings_along(outer: Package, inner: Fork, repositories: Repositories) -> bool:
-    follows, versions = _versions(outer)
+    follows, versions = _lock_and_target(outer)
     assert outer.target
     place = inner.directory.removeprefix(outer.fork.directory).lstrip("/")
     with suppress(PkgUpdateError):

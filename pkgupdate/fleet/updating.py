@@ -83,7 +83,7 @@ class _WorkerRun(threading.local):
 _run = _WorkerRun()
 
 
-def _upstreams(batch: Batch, options: UpdateOptions) -> Repositories:
+def _prefetch_upstreams(batch: Batch, options: UpdateOptions) -> Repositories:
     """Return the upstreams, after one fetch from each of all that the run needs."""
     repositories = _run.repositories
     if _run.name != batch.run or repositories is None:
@@ -102,7 +102,7 @@ def update_repository(batch: Batch) -> list[PackageOutcome]:
     """Prepare a repository's updates, and submit them unless this is a dry run."""
     options = UpdateOptions.of(load_config(None, batch.flags))
     try:
-        upstreams = _upstreams(batch, options)
+        upstreams = _prefetch_upstreams(batch, options)
         with open_member(batch.member, options) as repository:
             repository.ensure_all((batch.tip, f"/{order.fork.directory}") for order in batch.orders)
             files = repository.tree(batch.tip, "/")
@@ -113,14 +113,16 @@ def update_repository(batch: Batch) -> list[PackageOutcome]:
                     try:
                         prepared.append(_update(batch, order, repository, upstreams, policies))
                     except Exception as error:  # one package must not stop the others
-                        failed = replace(_outcome(batch, order), error=reportable_error(error))
+                        failed = replace(
+                            _initial_outcome(batch, order), error=reportable_error(error)
+                        )
                         prepared.append(Prepared(order, failed, Report("update")))
             return submit(batch, repository, prepared)
     except PkgUpdateError as error:
-        return [replace(_outcome(batch, order), error=error) for order in batch.orders]
+        return [replace(_initial_outcome(batch, order), error=error) for order in batch.orders]
 
 
-def _outcome(batch: Batch, order: Order) -> PackageOutcome:
+def _initial_outcome(batch: Batch, order: Order) -> PackageOutcome:
     outcome = new_outcome(batch.member, order.fork, order.target)
     return replace(outcome, branch=order.branch_name)
 
@@ -137,27 +139,29 @@ def _update(
     options = UpdateOptions.of(config, order.target.ref)._replace(source=values)
     tree = CommitTree(repository, batch.tip, f"/{order.fork.directory}")
     if config["walk"] != "false" and not batch.dry_run:
-        return _walk(batch, order, tree, options, config, upstreams)
+        return _prepare_walk(batch, order, tree, options, config, upstreams)
     plan = plan_tree(tree, options, repositories=upstreams)
     if plan.changes and any(map(is_kustomization, tree.entries)):
         plan.notes.append("builds were skipped: fleets have no work tree")
-    changelog = _changelog(plan, upstreams)
+    changelog = _upstream_changelog(plan, upstreams)
     report = report_plan("update", plan, dry_run=batch.dry_run, changelog=changelog)
     report = report._replace(directory=order.fork.directory)
     outcome = replace(
-        _outcome(batch, order),
+        _initial_outcome(batch, order),
         state=UpdateState.PLANNED,
         files=len(plan.changes),
         counts=dict(report.counts),
         details=text_details(report, batch.width) if batch.detail else "",
     )
     if batch.detail is Detail.DOCUMENTS:
-        outcome = replace(outcome, page=_page(report, plan, tree, upstreams))
+        outcome = replace(outcome, page=_render_package_page(report, plan, tree, upstreams))
     if refusal := _why_refused(plan, config):
         return Prepared(order, replace(outcome, state=UpdateState.REFUSED, error=refusal), report)
     if batch.dry_run and not order.is_replacing:
         return Prepared(order, outcome, report)
-    return Prepared(order, outcome, report, [_draft(batch, order, plan.changes, report, changelog)])
+    return Prepared(
+        order, outcome, report, [_draft_commit(batch, order, plan.changes, report, changelog)]
+    )
 
 
 def _read_values(repository: Downstream, tip: str, package: str, name: str) -> bytes:
@@ -171,7 +175,9 @@ def _read_values(repository: Downstream, tip: str, package: str, name: str) -> b
     return repository.read_one(repository.tree_id(tip, path))
 
 
-def _page(report: Report, plan: Plan, tree: Tree, upstreams: Repositories) -> PackagePage:
+def _render_package_page(
+    report: Report, plan: Plan, tree: Tree, upstreams: Repositories
+) -> PackagePage:
     """Render the changed documents."""
     from pkgupdate.review.package_texts import upstream_versions
     from pkgupdate.review.page import report_page
@@ -186,17 +192,17 @@ def _why_refused(plan: Plan, config: Config) -> PkgUpdateError | None:
     """Return the error for undecided collisions or fatal warnings, if there are any."""
     fails = config["on_conflict"] in ("fail", "ask")
     if any(decision.keeps_from_writing(collisions_fail=fails) for decision in plan.decisions):
-        return _refusal(plan.collisions)
+        return _collisions_error(plan.collisions)
     return warning_refusal(plan.warnings)
 
 
-def _refusal(collisions: Sequence[Decision]) -> PkgUpdateError:
+def _collisions_error(collisions: Sequence[Decision]) -> PkgUpdateError:
     error = refused_for(collisions)
     error.hint = f"update it in a clone, and push that: {error.hint}"
     return error
 
 
-def _walk(
+def _prepare_walk(
     batch: Batch,
     order: Order,
     tree: Tree,
@@ -206,24 +212,24 @@ def _walk(
 ) -> Prepared:
     """Prepare the update with one commit per upstream step."""
 
-    def decide(merge: Callable[[Policy], Plan]) -> UpdateResult:
+    def decide_step(merge: Callable[[Policy], Plan]) -> UpdateResult:
         plan = merge(options.policy)
         return UpdateResult(plan, _why_refused(plan, config))
 
     kptfile = read_kptfile(tree.read(KPTFILE))
     way = route(kptfile, None, order.target.ref, Pace(config["walk"]), upstreams, options)
     state = StoppedWalk(order.target.ref, {}, "", "")
-    walk = Walk(Path(), way, options, upstreams, decide, state, dry_run=True, tree=tree)
+    walk = Walk(Path(), way, options, upstreams, decide_step, state, dry_run=True, tree=tree)
     is_complete = walk.run()
     report = walk.report((), ())._replace(directory=order.fork.directory)
     outcome = replace(
-        _outcome(batch, order),
+        _initial_outcome(batch, order),
         state=UpdateState.PLANNED,
         files=len(report.changes),
         counts=dict(report.counts),
     )
     if not is_complete:
-        refusal = warning_refusal(report.warnings) or _refusal(
+        refusal = warning_refusal(report.warnings) or _collisions_error(
             [item.decision for item in report.of_kind(Kind.COLLISION)]
         )
         return Prepared(order, replace(outcome, state=UpdateState.REFUSED, error=refusal), report)
@@ -234,7 +240,7 @@ def _walk(
             batch.committer,
             step_message(report_plan("update", plan), step.commit, step.ref)
             + replay.trailers(order.fork.directory),
-            list(_edits(order.fork.directory, plan.changes)),
+            list(_file_edits(order.fork.directory, plan.changes)),
         )
         for step, plan, replay in walk.merged
     ]
@@ -261,7 +267,7 @@ def _config(
     return load_config(None, batch.flags, policies=found)
 
 
-def _changelog(plan: Plan, upstreams: Repositories) -> Changelog:
+def _upstream_changelog(plan: Plan, upstreams: Repositories) -> Changelog:
     """Return the upstream commits of each updated package; none if its history is unavailable."""
     found = {}
     for package in plan.packages:
@@ -276,7 +282,7 @@ def _changelog(plan: Plan, upstreams: Repositories) -> Changelog:
     return found
 
 
-def _draft(
+def _draft_commit(
     batch: Batch,
     order: Order,
     changes: Sequence[FileChange],
@@ -285,7 +291,7 @@ def _draft(
 ) -> CommitDraft:
     """Return the commit of an update. Raises WriteCheckError `write-check`."""
     message = _full_message(batch, order, commit_message([report], [changelog]))
-    edits = list(_edits(order.fork.directory, changes))
+    edits = list(_file_edits(order.fork.directory, changes))
     return CommitDraft(batch.tip, batch.author, batch.committer, message, edits)
 
 
@@ -295,7 +301,7 @@ def _full_message(batch: Batch, order: Order, message: str) -> str:
     return with_trailers(message, order.purpose, order.plan)
 
 
-def _edits(place: str, changes: Sequence[FileChange]) -> Iterator[FileEdit]:
+def _file_edits(place: str, changes: Sequence[FileChange]) -> Iterator[FileEdit]:
     for change in changes:
         check_write(change.path, change.after)
         after = change.after

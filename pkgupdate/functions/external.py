@@ -43,11 +43,11 @@ def run_externally(
         if item.path in kptfiles and item.path in changed:
             is_own = item.path == step.kptfile and configs is resources
             new = read_items(output, item.path)[0].read()
-            item.write(_restored(item.read(), new, step if is_own else None))
+            item.write(_restore_pipeline(item.read(), new, step if is_own else None))
     return result
 
 
-def _restored(old: Map, new: Map, step: PipelineStep | None) -> Map:
+def _restore_pipeline(old: Map, new: Map, step: PipelineStep | None) -> Map:
     """Give a rendered Kptfile its other functions back, and drop the status of the partial run."""
     returned = map_at(new.pop("pipeline", None)).get("mutators") or []
     if "pipeline" in old:

@@ -64,17 +64,19 @@ class Invocation(NamedTuple):
     def pipeline_entry(self) -> dict[str, Any]:
         """Return the equivalent Kptfile mutator. Raises UsageError `usage`."""
         if not _IMAGE.fullmatch(self.image):
-            raise _invalid("--image needs an image reference")
+            raise _usage_error("--image needs an image reference")
         entry: dict[str, Any] = {"image": self.image}
         if self.arguments:
-            entry["configMap"] = dict(_pair(word, "an argument") for word in self.arguments)
+            entry["configMap"] = dict(
+                _parse_key_value(word, "an argument") for word in self.arguments
+            )
         for flag, value in self.selectors:
             if not value:  # an empty selector would select everything
-                raise _invalid(f"{flag} needs a value")
+                raise _usage_error(f"{flag} needs a value")
             section, field = _SELECTOR_FLAGS[flag]
             (selector,) = entry.setdefault(section, [{}])
             if field in _MAP_FIELDS:
-                selector.setdefault(field, {}).update([_pair(value, flag)])
+                selector.setdefault(field, {}).update([_parse_key_value(value, flag)])
             else:
                 selector[field] = value
         return entry
@@ -127,7 +129,7 @@ def recorded_invocations(body: str) -> list[Invocation]:
     """Parse the trailers in a commit message's body. Raises UsageError `usage`."""
     values = trailer_values(body)
     if len(values) > MAX_INVOCATIONS:
-        raise _invalid(f"a commit may record at most {MAX_INVOCATIONS} functions")
+        raise _usage_error(f"a commit may record at most {MAX_INVOCATIONS} functions")
     return [parse_invocation(value) for value in values]
 
 
@@ -144,13 +146,13 @@ def function_names(body: str) -> str:
 def parse_invocation(text: str) -> Invocation:
     """Parse a trailer's value. Raises UsageError `usage`, which never quotes the text."""
     if len(text) > MAX_TRAILER_LENGTH:
-        raise _invalid(f"the invocation is longer than {MAX_TRAILER_LENGTH} characters")
+        raise _usage_error(f"the invocation is longer than {MAX_TRAILER_LENGTH} characters")
     if "***" in text:  # commit messages are redacted when they are read
-        raise _invalid("the invocation contains a masked credential")
+        raise _usage_error("the invocation contains a masked credential")
     try:
         words = iter(shlex.split(text))
     except ValueError as error:
-        raise _invalid("a quote or escape is not closed") from error
+        raise _usage_error("a quote or escape is not closed") from error
     image, selectors, directories = "", [], []
     for word in words:
         flag, equals, value = word.partition("=")
@@ -163,25 +165,25 @@ def parse_invocation(text: str) -> Invocation:
         elif flag in _SELECTOR_FLAGS:
             selectors.append((flag, value if equals else next(words, "")))
         else:
-            raise _invalid("only --image, --match-* and --exclude-* are supported")
-    invocation = Invocation(image, tuple(selectors), tuple(words), _directory(directories))
+            raise _usage_error("only --image, --match-* and --exclude-* are supported")
+    invocation = Invocation(image, tuple(selectors), tuple(words), _parse_directory(directories))
     invocation.pipeline_entry()
     return invocation
 
 
-def _directory(words: Sequence[str]) -> str:
+def _parse_directory(words: Sequence[str]) -> str:
     path = posixpath.normpath(words[0] if words else ".")
     if len(words) > 1 or path.partition("/")[0] in ("", ".."):
-        raise _invalid("expected one directory, relative to the repository root")
+        raise _usage_error("expected one directory, relative to the repository root")
     return "" if path == "." else path
 
 
-def _pair(word: str, subject: str) -> tuple[str, str]:
+def _parse_key_value(word: str, subject: str) -> tuple[str, str]:
     key, equals, value = word.partition("=")
     if not (key and equals):
-        raise _invalid(f"{subject} must have the form key=value")
+        raise _usage_error(f"{subject} must have the form key=value")
     return key, value
 
 
-def _invalid(what: str) -> UsageError:
+def _usage_error(what: str) -> UsageError:
     return UsageError("usage", what, hint="see `pkgupdate eval --help`")

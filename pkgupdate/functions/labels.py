@@ -16,13 +16,16 @@ _FIELD_SPEC: Final = ("group", "version", "kind", "path", "create")
 
 def set_annotations(resources: Sequence[Map], config: Map) -> None:
     """Annotate all resources and their pod templates, including local config."""
-    specs = [*_custom_specs(config, "additionalAnnotationFields"), *_specs("annotations")]
+    specs = [
+        *_custom_specs(config, "additionalAnnotationFields"),
+        *_profile_field_specs("annotations"),
+    ]
     _set_by_specs(resources, config, "annotations", specs)
 
 
 def set_labels_v01(resources: Sequence[Map], config: Map) -> None:
     """Label all resources, including local config, and extend every selector that exists."""
-    specs = [*_custom_specs(config, "additionalLabelFields"), *_specs("labels-v0.1")]
+    specs = [*_custom_specs(config, "additionalLabelFields"), *_profile_field_specs("labels-v0.1")]
     _set_by_specs(resources, config, "labels", specs)
 
 
@@ -30,10 +33,10 @@ def set_labels_v02(resources: Sequence[Map], config: Map) -> None:
     """Label deployable resources. In optional selectors, only existing labels are updated."""
     if "metadata" in config and not config.get("labels") and not config.get("data"):
         raise Unsupported("its config has no labels")
-    values = _values(config, "labels")
-    specs = [{"path": "metadata/labels", "create": True}, *_specs("labels-v0.2")]
+    values = _sorted_config_values(config, "labels")
+    specs = [{"path": "metadata/labels", "create": True}, *_profile_field_specs("labels-v0.2")]
     deployable = [resource for resource in resources if not is_local_config(resource)]
-    for resource, path, create in _targets(deployable, specs):
+    for resource, path, create in _selected_fields(deployable, specs):
         # This version creates the metadata of a template, but never the template.
         split = path.index("metadata") if "metadata" in path else 0
         for labels in maps_at(list(maps_at(resource, path[:split])), path[split:], create=create):
@@ -41,14 +44,16 @@ def set_labels_v02(resources: Sequence[Map], config: Map) -> None:
 
 
 def _set_by_specs(resources: Sequence[Map], config: Map, field: str, specs: list[Map]) -> None:
-    values = _values(config, field)
+    values = _sorted_config_values(config, field)
     own = {"path": f"metadata/{field}", "create": True}
-    for resource, path, create in _targets(resources, [own, *specs]):
+    for resource, path, create in _selected_fields(resources, [own, *specs]):
         for target in maps_at(resource, path, create=create):
             target.update(values)
 
 
-def _targets(resources: Sequence[Map], specs: list[Map]) -> Iterator[tuple[Map, list[str], bool]]:
+def _selected_fields(
+    resources: Sequence[Map], specs: list[Map]
+) -> Iterator[tuple[Map, list[str], bool]]:
     """Yield each resource with the path and `create` option of each spec that selects it."""
     for resource in resources:
         own = identifiers(resource)
@@ -57,14 +62,14 @@ def _targets(resources: Sequence[Map], specs: list[Map]) -> Iterator[tuple[Map, 
                 yield resource, spec["path"].split("/"), bool(spec.get("create"))
 
 
-def _values(config: Map, field: str) -> Map:
+def _sorted_config_values(config: Map, field: str) -> Map:
     values = map_at(config, "data" if config["kind"] == "ConfigMap" else field)
     if not values:
         raise InvalidConfig(f"it has no {field}")
     return dict(sorted(values.items()))
 
 
-def _specs(implementation: str) -> Iterator[Map]:
+def _profile_field_specs(implementation: str) -> Iterator[Map]:
     """Yield the profile's fields in the form of kustomize field specs."""
     for row in profiles.rows("functions", "field"):
         for name in row["types"] if implementation in row["runs"] else ():

@@ -25,11 +25,11 @@ def set_namespace_v01(resources: Sequence[Map], config: Map) -> None:
     new = _new_namespace(config)
     for resource in resources:
         if resource["kind"] == "Namespace":
-            _metadata(resource)["name"] = new
+            _ensure_metadata(resource)["name"] = new
         if not is_cluster_scoped(resource):
-            _metadata(resource)["namespace"] = new
-        defaults = (s for s in _subjects(resource) if s.get("name") == "default")
-        for reference in (*_services(resource), *defaults):
+            _ensure_metadata(resource)["namespace"] = new
+        defaults = (s for s in _binding_subjects(resource) if s.get("name") == "default")
+        for reference in (*_service_references(resource), *defaults):
             reference["namespace"] = new
 
 
@@ -38,7 +38,7 @@ def set_namespace_v02(resources: Sequence[Map], config: Map) -> None:
     set_namespace_v01(resources, config)
     accounts = [identifiers(r)["name"] for r in resources if r["kind"] == "ServiceAccount"]
     for resource in resources:
-        for subject in _subjects(resource):
+        for subject in _binding_subjects(resource):
             if subject.get("kind") == "ServiceAccount" and subject.get("name") in accounts:
                 subject["namespace"] = _new_namespace(config)
 
@@ -46,7 +46,7 @@ def set_namespace_v02(resources: Sequence[Map], config: Map) -> None:
 def set_namespace_v041(resources: Sequence[Map], config: Map) -> None:
     """Move deployable, namespaced resources and every subject that has a namespace."""
     new = _new_namespace(config, from_context=True)
-    if "namespaceMatcher" in _arguments(config):
+    if "namespaceMatcher" in _config_arguments(config):
         raise Unsupported("this version ignores namespaceMatcher")
     moved = [r for r in resources if not is_local_config(r) and any(_namespace_fields(r))]
     fields = [field for resource in moved for field in _namespace_fields(resource)]
@@ -65,7 +65,7 @@ def set_namespace_v041(resources: Sequence[Map], config: Map) -> None:
 def set_namespace_v043(resources: Sequence[Map], config: Map) -> None:
     """Move deployable resources, or only those in the namespace that `namespaceMatcher` gives."""
     new = _new_namespace(config, from_context=True)
-    only = _arguments(config).get("namespaceMatcher")
+    only = _config_arguments(config).get("namespaceMatcher")
     deployable = [resource for resource in resources if not is_local_config(resource)]
     _require_independent_of_origin(deployable, has_matcher=bool(only))
     targets = {
@@ -94,14 +94,14 @@ def _require_independent_of_origin(resources: Sequence[Map], *, has_matcher: boo
         raise Unsupported(f"the result depends on {_ORIGIN} annotations")
 
 
-def _arguments(config: Map) -> Map:
+def _config_arguments(config: Map) -> Map:
     return map_at(config, "data") if config["kind"] == "ConfigMap" else config
 
 
 def _new_namespace(config: Map, *, from_context: bool = False) -> str:
-    new = _arguments(config).get("namespace")
+    new = _config_arguments(config).get("namespace")
     if not new and from_context and identifiers(config)["name"] == PACKAGE_CONTEXT_NAME:
-        new = _arguments(config).get("name")
+        new = _config_arguments(config).get("name")
     if not new or not isinstance(new, str):
         raise InvalidConfig("it has no namespace")
     return new
@@ -110,11 +110,11 @@ def _new_namespace(config: Map, *, from_context: bool = False) -> str:
 def _namespace_fields(resource: Map) -> Iterator[tuple[Map, str]]:
     """Yield the map and key of each namespace that v0.4 replaces."""
     if (resource.get("apiVersion"), resource["kind"]) == ("v1", "Namespace"):
-        yield _metadata(resource), "name"
+        yield _ensure_metadata(resource), "name"
     elif _is_namespaced(resource):
-        yield _metadata(resource), "namespace"
-    yield from ((service, "namespace") for service in _services(resource))
-    yield from ((s, "namespace") for s in _subjects(resource) if "namespace" in s)
+        yield _ensure_metadata(resource), "namespace"
+    yield from ((service, "namespace") for service in _service_references(resource))
+    yield from ((s, "namespace") for s in _binding_subjects(resource) if "namespace" in s)
 
 
 def _move_dependencies(
@@ -127,16 +127,16 @@ def _move_dependencies(
             annotations[_DEPENDS_ON] = f"{found[1]}/namespaces/{new}/{found[3]}/{found[4]}"
 
 
-def _metadata(resource: Map) -> Map:
+def _ensure_metadata(resource: Map) -> Map:
     return next(maps_at(resource, ["metadata"], create=True), {})
 
 
-def _subjects(resource: Map) -> Iterator[Map]:
+def _binding_subjects(resource: Map) -> Iterator[Map]:
     if resource["kind"] in ("RoleBinding", "ClusterRoleBinding"):
         yield from maps_at(resource, ["subjects"])
 
 
-def _services(resource: Map) -> Iterator[Map]:
+def _service_references(resource: Map) -> Iterator[Map]:
     for row in profiles.rows("functions", "service"):
         if row["kind"] == resource["kind"]:
             yield from maps_at(resource, row["path"].split("/"))

@@ -82,7 +82,7 @@ def render(
             if after:
                 resources = after
                 result.ran.append(step.name)
-    result.changes = list(_changes(tree, resources.tree()))
+    result.changes = list(_file_changes(tree, resources.tree()))
     return result
 
 
@@ -139,7 +139,7 @@ def _decline_runtime_annotations(data: object) -> None:
         raise Unsupported(f"it uses the annotation {found[0]}, which only kpt provides")
 
 
-def _changes(before: Tree, after: Tree) -> Iterator[FileChange]:
+def _file_changes(before: Tree, after: Tree) -> Iterator[FileChange]:
     if after is before:
         return
     for path in sorted(before.entries.keys() | after.entries.keys()):

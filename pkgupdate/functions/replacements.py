@@ -63,7 +63,7 @@ def apply_replacements(resources: Sequence[Map], config: Map, *, match_all: bool
         for entry in list_of(replacement["targets"], "targets"):
             target = known_fields(entry, ("select", "reject", "fieldPaths", "options"), "a target")
             options = _options(target)._replace(match_all=match_all)
-            for resource in _selected(resources, target):
+            for resource in _selected_resources(resources, target):
                 for path in list_of(target.get("fieldPaths"), "fieldPaths") or [_DEFAULT_PATH]:
                     _replace(resource, str(path), value, options)
 
@@ -81,19 +81,22 @@ def _source_value(resources: Sequence[Map], source: Map) -> Any:
     path = str(source.get("fieldPath") or _DEFAULT_PATH)
     if len(found) != 1:
         raise InvalidConfig(f"the source of {path} matches {len(found)} resources instead of one")
-    value = next((field.value for field in _fields(found[0], _steps(path), _Options())), None)
+    value = next(
+        (field.value for field in _resolve_fields(found[0], _parse_field_path(path), _Options())),
+        None,
+    )
     if value in (None, {}, []):
         raise InvalidConfig(f"the source has no value at {path}")
     options = _options(source)
     if not options.delimiter:
         return value
-    parts = _text(value).split(options.delimiter)
+    parts = _scalar_to_string(value).split(options.delimiter)
     if not 0 <= options.part < len(parts):
         raise InvalidConfig(f"options.index {options.part} is out of range for {path}")
     return _typed_like(value, parts[options.part])
 
 
-def _selected(resources: Sequence[Map], target: Map) -> Iterator[Map]:
+def _selected_resources(resources: Sequence[Map], target: Map) -> Iterator[Map]:
     """Yield a target's resources. In `reject`, identifiers and selectors each suffice."""
     if target.get("select") is None:
         raise InvalidConfig("a target needs `select`")
@@ -128,7 +131,7 @@ def _has_labels(resource: Map, selector: Map) -> bool:
 def _replace(resource: Map, path: str, value: Any, options: _Options) -> None:
     own = identifiers(resource)
     try:
-        fields = list(_fields(resource, _steps(path), options))
+        fields = list(_resolve_fields(resource, _parse_field_path(path), options))
         if options.match_all and not fields:
             raise InvalidConfig("there is no such field")
         for field in fields:
@@ -140,12 +143,12 @@ def _replace(resource: Map, path: str, value: Any, options: _Options) -> None:
 def _new_value(old: Any, value: Any, options: _Options) -> Any:
     keeps_type = options.match_all and not isinstance(old, dict | list)
     if options.delimiter:
-        parts = _text(old).split(options.delimiter)
+        parts = _scalar_to_string(old).split(options.delimiter)
         # An index before the start adds a prefix, and one past the end a suffix.
-        parts[max(options.part, 0) : max(options.part + 1, 0)] = [_text(value)]
+        parts[max(options.part, 0) : max(options.part + 1, 0)] = [_scalar_to_string(value)]
         return _typed_like(old if keeps_type else value, options.delimiter.join(parts))
     if not isinstance(value, dict | list):
-        return _typed_like(old, _text(value)) if keeps_type else value
+        return _typed_like(old, _scalar_to_string(value)) if keeps_type else value
     if keeps_type and old is not None:
         raise Unsupported("a map or list would replace a scalar")
     return deepcopy(value)
@@ -155,13 +158,13 @@ def _typed_like(model: Any, text: str) -> Any:
     return text if isinstance(model, str) else kubernetes_data(resolve_plain(text))
 
 
-def _text(value: Any) -> str:
+def _scalar_to_string(value: Any) -> str:
     if isinstance(value, dict | list):
         raise InvalidConfig("options.delimiter applies only to scalars")
     return scalar_text(value)
 
 
-def _steps(path: str) -> list[_Step]:
+def _parse_field_path(path: str) -> list[_Step]:
     """Parse a path such as `spec.containers.[name=web].args.0`."""
     dotted = "." + path.removeprefix(".")
     if _STEP.sub("", dotted):
@@ -175,24 +178,24 @@ def _steps(path: str) -> list[_Step]:
     return steps
 
 
-def _fields(data: Any, steps: Sequence[_Step], options: _Options) -> Iterator[_Field]:
+def _resolve_fields(data: Any, steps: Sequence[_Step], options: _Options) -> Iterator[_Field]:
     step, rest = steps[0], steps[1:]
     if data is None:
         if options.create and options.match_all:
             raise Unsupported("a field would be created below null")
         return
     size = len(data) if isinstance(data, list) else 0
-    for key in _keys(data, step, options):
+    for key in _selected_keys(data, step, options):
         if not rest:
             yield _Field(data, key)
             continue
         if key not in data if isinstance(data, dict) else step == size:
             is_index = options.match_all and isinstance(rest[0], int)
             data[key] = [] if is_index or isinstance(rest[0], tuple) else {}
-        yield from _fields(data[key], rest, options)
+        yield from _resolve_fields(data[key], rest, options)
 
 
-def _keys(data: Any, step: _Step, options: _Options) -> Sequence[str | int]:
+def _selected_keys(data: Any, step: _Step, options: _Options) -> Sequence[str | int]:
     """Return the keys or indexes that a step selects. `create` may append a list item."""
     is_key = isinstance(step, str) and step != ("*" if options.match_all else "-")
     if not isinstance(data, dict if is_key else list):

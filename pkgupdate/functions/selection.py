@@ -73,12 +73,12 @@ def is_cluster_scoped(resource: Map) -> bool:
 def is_selected(resource: Map, entry: Map) -> bool:
     """Apply `selectors` and `exclude` of a pipeline entry. An empty exclusion is ignored."""
     exclusions = [s for s in entry.get("exclude") or () if s and any(s.values())]
-    return any(_matches(resource, s or {}) for s in entry.get("selectors") or [{}]) and not any(
-        _matches(resource, s) for s in exclusions
-    )
+    return any(
+        _matches_selector(resource, s or {}) for s in entry.get("selectors") or [{}]
+    ) and not any(_matches_selector(resource, s) for s in exclusions)
 
 
-def _matches(resource: Map, selector: Map) -> bool:
+def _matches_selector(resource: Map, selector: Map) -> bool:
     return has_identifiers(identifiers(resource), selector) and all(
         key in (own := map_at(resource, "metadata", field))
         and scalar_text(own[key]) == scalar_text(value)
@@ -90,11 +90,13 @@ def _matches(resource: Map, selector: Map) -> bool:
 def matches_label_selector(labels: Map, selector: str) -> bool:
     """Evaluate a Kubernetes label selector, such as `tier in (web, db),!canary`."""
     requirements = re.findall(r"(?:\([^()]*\)|[^,])+", selector.strip())
-    results = [_satisfies(labels, text.strip()) for text in requirements]  # validates them all
+    results = [
+        _satisfies_requirement(labels, text.strip()) for text in requirements
+    ]  # validates them all
     return all(results)
 
 
-def _satisfies(labels: Map, requirement: str) -> bool:
+def _satisfies_requirement(labels: Map, requirement: str) -> bool:
     found = _REQUIREMENT.fullmatch(requirement)
     if not found:
         raise Unsupported(f"cannot parse the selector {requirement!r}")

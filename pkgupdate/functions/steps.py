@@ -96,10 +96,10 @@ def steps_of(tree: Tree) -> list[PipelineStep]:
     paths = sorted({KPTFILE, *(path_in(d, KPTFILE) for d in kptfile_dirs(tree.entries))})
     paths.sort(key=lambda path: path.count("/"), reverse=not is_top_down)
     kptfiles = [item for path in paths for item in read_items(tree, path)[:1]]
-    return [step for kptfile in kptfiles for step in _steps_in(kptfile, tree)]
+    return [step for kptfile in kptfiles for step in _mutator_steps(kptfile, tree)]
 
 
-def _steps_in(kptfile: FileResource, tree: Tree) -> Iterator[PipelineStep]:
+def _mutator_steps(kptfile: FileResource, tree: Tree) -> Iterator[PipelineStep]:
     data, directory = kptfile.document.data, dirname(kptfile.path)
     unknown: dict[int, str] = {}
     for problem in problems_of(data, lambda path: path_in(directory, path) in tree.entries):

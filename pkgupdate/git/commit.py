@@ -68,11 +68,13 @@ def check_commit(root: Path) -> None:
     for name, what in _IN_PROGRESS.items():
         is_ref = name.endswith("_HEAD")  # with reftable, refs are not files
         if is_present(git, name) if is_ref else _git_path(git, name).exists():
-            raise _impossible(f"{what} is in progress", f"finish it first: git {what} --continue")
+            raise _cannot_commit_error(
+                f"{what} is in progress", f"finish it first: git {what} --continue"
+            )
     check_index(git)
-    for hook in _hooks(git):
+    for hook in _commit_hooks(git):
         if why := _start_problem(hook, top):
-            raise _impossible(
+            raise _cannot_commit_error(
                 f"the hook {hook} cannot be started: {why}",
                 "fix it, or check `git config core.hooksPath`",
             )
@@ -81,7 +83,7 @@ def check_commit(root: Path) -> None:
         empty = git.need("hash-object", "-t", "tree", "-w", "--stdin").text
         trial = ("commit-tree", "-S", "-m", "can this be signed?", empty)
         if (signed := git.run(*trial, seconds=None)).status:
-            raise _impossible(
+            raise _cannot_commit_error(
                 signed.reason, "fix commit signing, or disable it: git config commit.gpgSign false"
             )
 
@@ -105,7 +107,7 @@ def identity(place: Path | None = None) -> tuple[str, str]:
     found = [Git(place).run("var", name) for name in ("GIT_AUTHOR_IDENT", "GIT_COMMITTER_IDENT")]
     for answer in found:
         if answer.status:
-            raise _impossible(
+            raise _cannot_commit_error(
                 answer.reason, "git config user.name NAME; git config user.email ADDRESS"
             )
     return found[0].text, found[1].text
@@ -148,7 +150,7 @@ def commit_updates(
             undo(root, edited_too=True)  # a hook may have reformatted the files
         if not isinstance(error, PkgUpdateError):
             raise
-        hooks = ", ".join(map(str, _hooks(git)))
+        hooks = ", ".join(map(str, _commit_hooks(git)))
         raise ApplyError(
             "commit-failed",
             "the update could not be committed",
@@ -222,20 +224,20 @@ def _partly_staged(
         staged, before = blobs.get(f":./{path}"), blobs.get(f"HEAD:./{path}")
         if staged is None or staged == before:
             return False
-        had, *_ = held = [_lines_in(content) for content in contents[path]]
-        lines = _lines_in(staged)
-        was_clean = before is not None and _lines_in(before) == had
+        had, *_ = held = [_distinct_lines(content) for content in contents[path]]
+        lines = _distinct_lines(staged)
+        was_clean = before is not None and _distinct_lines(before) == had
         return lines <= set().union(*held) and (was_clean or not lines <= had)
 
     return set(filter(is_of_update, paths))
 
 
-def _lines_in(content: bytes) -> set[bytes]:
+def _distinct_lines(content: bytes) -> set[bytes]:
     """Return a file's distinct lines, ignoring line endings."""
     return set(content.replace(b"\r\n", b"\n").split(b"\n"))
 
 
-def _hooks(git: Git) -> list[Path]:
+def _commit_hooks(git: Git) -> list[Path]:
     """Return the executable hooks that Git runs before a commit."""
     places = (_git_path(git, f"hooks/{name}") for name in _HOOKS)
     return [hook for hook in places if os.access(hook, os.X_OK)]
@@ -268,7 +270,7 @@ def _restore_index(index: Path, content: bytes | None) -> None:
     new.replace(index)
 
 
-def _impossible(why: str, hint: str) -> PkgUpdateError:
+def _cannot_commit_error(why: str, hint: str) -> PkgUpdateError:
     what = "the update could not be committed, so nothing was written"
     return PackageError("commit-impossible", what, why=why, hint=hint)
 
@@ -279,12 +281,12 @@ def commit_message(reports: Sequence[Report], changelogs: Sequence[Changelog]) -
     Issue numbers and mentions are neutralized, since they mean something else in this repository.
     """
     packages = [
-        "\n".join(_package(package, changelog.get(package.directory, ())))
+        "\n".join(_package_section(package, changelog.get(package.directory, ())))
         for report, changelog in zip(reports, changelogs, strict=True)
         for package in report.packages
     ]
     changes = map(inert_prose, dict.fromkeys(packages))
-    return _message([commit_title(reports), *changes, *_report_blocks(reports)])
+    return _join_message_blocks([commit_title(reports), *changes, *_report_blocks(reports)])
 
 
 _STEP = "Upstream-Commit"
@@ -309,10 +311,10 @@ def step_message(report: Report, commit: Commit, ref: str) -> str:
         if printable(value) == value and not has_skip_marker(value)  # exact, or omitted
     )
     subject = inert_subject(printable(commit.subject)) or commit_title([report])
-    return _message([subject, *_report_blocks([report]), lines])
+    return _join_message_blocks([subject, *_report_blocks([report]), lines])
 
 
-def _message(blocks: Iterable[str]) -> str:
+def _join_message_blocks(blocks: Iterable[str]) -> str:
     return "\n\n".join(filter(None, blocks)) + "\n"
 
 
@@ -352,10 +354,10 @@ def read_changelog(
 
 def commit_title(reports: Sequence[Report]) -> str:
     """Return a commit or pull request title, with mentions and issue numbers neutralized."""
-    return inert_prose(_title(reports))
+    return inert_prose(_default_title(reports))
 
 
-def _title(reports: Sequence[Report]) -> str:
+def _default_title(reports: Sequence[Report]) -> str:
     if len(reports) > 1:
         refs = {report.packages[0].to_ref for report in reports}
         end = f" to {printable(refs.pop())}" if len(refs) == 1 else ""
@@ -369,7 +371,7 @@ def _title(reports: Sequence[Report]) -> str:
     )
 
 
-def _package(package: PackageLine, commits: Sequence[Commit]) -> Iterator[str]:
+def _package_section(package: PackageLine, commits: Sequence[Commit]) -> Iterator[str]:
     yield package_line(package)
     yield printable(f"  {package.repo} {package.upstream_directory}".rstrip())
     for commit in commits[:_MAX_COMMITS]:

@@ -83,7 +83,11 @@ def state(directory: Path) -> list[HookState]:
     for name in HOOKS:
         hook, place = directory / name, _hook_file(directory, name)
         text = _read(place)
-        others = place != hook or _without_block(text, name) or _exists(_aside(hook, name))
+        others = (
+            place != hook
+            or _without_block(text, name)
+            or _exists_or_is_symlink(_backup_path(hook, name))
+        )
         is_ours = _has_block(text, name)
         found.append(HookState(name, hook, is_ours, is_ours and bool(others)))
     return found
@@ -149,7 +153,7 @@ def _without_block(text: str, name: str) -> str:
     return "" if end == _MADE and before + after == _SHEBANG else before + after
 
 
-def _block(name: str, *, made: bool) -> str:
+def _hook_block(name: str, *, made: bool) -> str:
     """Return our block. made: we created the file, so it also runs any hook moved aside."""
     return "".join(
         (
@@ -163,9 +167,9 @@ def _block(name: str, *, made: bool) -> str:
 
 
 def _install_block(path: Path, name: str) -> None:
-    text, aside = _read(path), _aside(path, name)
-    is_new = _exists(path) and not _has_block(text, name)
-    if is_new and _exists(aside) and not _same(path, aside):
+    text, aside = _read(path), _backup_path(path, name)
+    is_new = _exists_or_is_symlink(path) and not _has_block(text, name)
+    if is_new and _exists_or_is_symlink(aside) and not _are_identical(path, aside):
         raise ApplyError(
             "hook-aside-exists",
             f"the hook {name} was replaced, but a backup of an earlier hook still exists",
@@ -174,17 +178,17 @@ def _install_block(path: Path, name: str) -> None:
         )
     others = _without_block(text, name)
     first = _SHELL.match(others)
-    if _exists(aside):
+    if _exists_or_is_symlink(aside):
         _link_under_own_name(aside, name)
     if first and os.access(path, os.X_OK):
         end = first.end()
-        lines = _block(name, made=_exists(aside))
+        lines = _hook_block(name, made=_exists_or_is_symlink(aside))
         _write(path, others[:end] + lines + others[end:], path.stat().st_mode)
         return
     if is_new:
         path.replace(aside)
         _link_under_own_name(aside, name)
-    _write(path, _SHEBANG + _block(name, made=True), 0o755)
+    _write(path, _SHEBANG + _hook_block(name, made=True), 0o755)
 
 
 def _link_under_own_name(aside: Path, name: str) -> None:
@@ -195,10 +199,10 @@ def _link_under_own_name(aside: Path, name: str) -> None:
 
 
 def _remove_block(path: Path, name: str) -> None:
-    rest, aside = _without_block(_read(path), name), _aside(path, name)
+    rest, aside = _without_block(_read(path), name), _backup_path(path, name)
     if rest:
         _write(path, rest, path.stat().st_mode)
-    elif _exists(aside):
+    elif _exists_or_is_symlink(aside):
         aside.replace(path)
         link = path.with_name(_OWN_NAMES) / name
         link.unlink(missing_ok=True)
@@ -208,18 +212,18 @@ def _remove_block(path: Path, name: str) -> None:
         path.unlink()
 
 
-def _aside(path: Path, name: str) -> Path:
+def _backup_path(path: Path, name: str) -> Path:
     return path.with_name(name + _ASIDE)
 
 
-def _same(one: Path, other: Path) -> bool:
+def _are_identical(one: Path, other: Path) -> bool:
     """Return whether two hooks are identical, as after a hook manager reinstalls its file."""
     if one.is_symlink() or other.is_symlink():
         return one.is_symlink() and other.is_symlink() and one.readlink() == other.readlink()
     return one.read_bytes() == other.read_bytes()
 
 
-def _exists(path: Path) -> bool:
+def _exists_or_is_symlink(path: Path) -> bool:
     return path.exists() or path.is_symlink()
 
 

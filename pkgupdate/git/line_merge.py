@@ -36,21 +36,21 @@ def is_sound(text: str, texts: Sides[str], merged: TwoWays, path: str) -> bool:
     if merged.protected:
         return False
     try:
-        result, *structural = map(_documents, (text, merged.local, merged.upstream))
+        result, *structural = map(_parse_documents, (text, merged.local, merged.upstream))
         data = [document.data for document in result]
         is_same = all([document.data for document in side] == data for side in structural)
         if is_same and not any(document.duplicate_keys for document in result):
             return True
-        if is_kptfile(path) or any(_overrules(d, data) for d in merged.decisions):
+        if is_kptfile(path) or any(_contradicts_line_merge(d, data) for d in merged.decisions):
             return False
         renamed = {d.resource for d in resolved_by_lines(merged.decisions) if d.is_whole}
-        if renamed and renamed & _principals(_documents(texts.original)):
+        if renamed and renamed & _principal_resources(_parse_documents(texts.original)):
             return False
-        ours, theirs = (_duplicates(_documents(side)) for side in texts[1:])
-        return _duplicates(result) <= ours | theirs
+        ours, theirs = (_count_duplicates(_parse_documents(side)) for side in texts[1:])
+        return _count_duplicates(result) <= ours | theirs
     except DocumentError:  # acceptable only if it was invalid before, and just whitespace differs
         is_same = text.split() == merged.local.split() == merged.upstream.split()
-        return is_same and not _parses(merged.local)
+        return is_same and not _is_valid_yaml(merged.local)
 
 
 def resolved_by_lines(decisions: list[Decision]) -> list[Decision]:
@@ -68,19 +68,19 @@ def _is_restructured(decision: Decision) -> bool:
     return decision.kind is Kind.COLLISION and types == {list, dict}
 
 
-def _parses(text: str) -> bool:
+def _is_valid_yaml(text: str) -> bool:
     try:
-        _documents(text)
+        _parse_documents(text)
     except DocumentError:
         return False
     return True
 
 
-def _documents(text: str) -> list[Document]:
+def _parse_documents(text: str) -> list[Document]:
     return [part.document for part in Stream(text).parts if not part.is_empty]
 
 
-def _overrules(decision: Decision, data: list[Value]) -> bool:
+def _contradicts_line_merge(decision: Decision, data: list[Value]) -> bool:
     """Return whether a decision shows something that the line merge missed.
 
     A deletion against an edit usually means an undetected rename, which Git merged correctly.
@@ -91,13 +91,13 @@ def _overrules(decision: Decision, data: list[Value]) -> bool:
         if decision.is_whole:
             return decision.resource in {str(identity_of(value)) for value in data}
         edited = decision.local if decision.upstream is MISSING else decision.upstream
-        is_real = edited == decision.original or edited in _values(data)
+        is_real = edited == decision.original or edited in _nested_values(data)
         return is_real or _changes_principal(decision, data)
     if _is_restructured(decision):
         return False
     if decision.kind is Kind.COLLISION:
         return decision.subject is Subject.VALUE and decision.rule is not Rule.LIST_REPLACED
-    return decision.rule in _EMBEDDED and decision.result not in _values(data)
+    return decision.rule in _EMBEDDED and decision.result not in _nested_values(data)
 
 
 def _changes_principal(decision: Decision, data: list[Value]) -> bool:
@@ -106,10 +106,10 @@ def _changes_principal(decision: Decision, data: list[Value]) -> bool:
     if decision.path and isinstance(decision.path[-1], str):
         return holds_principals(parent)
     old = principal_of(decision.original, parent)
-    return bool(old) and all(principal_of(value, parent) != old for value in _values(data))
+    return bool(old) and all(principal_of(value, parent) != old for value in _nested_values(data))
 
 
-def _principals(documents: list[Document]) -> set[str]:
+def _principal_resources(documents: list[Document]) -> set[str]:
     """Return the resources that are principals, or that exist once per tenant namespace."""
     found = {identity for document in documents if (identity := identity_of(document.data))}
     tenants = Counter(
@@ -120,16 +120,16 @@ def _principals(documents: list[Document]) -> set[str]:
     }
 
 
-def _values(value: Value) -> Iterator[MaybeValue]:
+def _nested_values(value: Value) -> Iterator[MaybeValue]:
     yield value
     if isinstance(value, dict | list):
         for part in value.values() if isinstance(value, dict) else value:
-            yield from _values(part)
+            yield from _nested_values(part)
 
 
-def _duplicates(documents: list[Document]) -> Counter[Hashable]:
+def _count_duplicates(documents: list[Document]) -> Counter[Hashable]:
     """Count repeated resources, map keys, list keys and alternatives of a union."""
-    found = Counter(_surplus([identity_of(document.data) for document in documents]))
+    found = Counter(_repeated_keys([identity_of(document.data) for document in documents]))
     schemas = SchemaSet()
     for document in documents:
         found.update(key for key, _ in document.duplicate_keys)
@@ -143,9 +143,9 @@ def _duplicates_in(value: Value, schema: Schema, schemas: SchemaSet) -> Iterator
     if isinstance(value, list):
         flags = cli_flags.flags_with_values(Sides(value, [], []))
         items = cli_flags.group_with_values(flags, value).values()
-        yield from _surplus([_list_key(item, schema) for item in items])
+        yield from _repeated_keys([_list_key(item, schema) for item in items])
         for row in profiles.rows("matching", "key"):
-            yield from _surplus([profile_key(row, item) for item in value])
+            yield from _repeated_keys([profile_key(row, item) for item in value])
         for item in value:
             yield from _duplicates_in(item, schema.items(), schemas)
     elif isinstance(value, dict):
@@ -169,5 +169,5 @@ def _list_key(item: Value, schema: Schema) -> Hashable:
     return posixpath.normpath(item) if isinstance(item, str) else freeze(item)
 
 
-def _surplus(keys: list[Hashable]) -> Iterator[Hashable]:
+def _repeated_keys(keys: list[Hashable]) -> Iterator[Hashable]:
     return (Counter(filter(None, keys)) - Counter(set(keys))).elements()

@@ -78,14 +78,14 @@ def write_markers(
     for block in blocks:
         out += ours[position : block.ours[0]]
         _end_last_line(out, newline)
-        out.append(_marker("<", form.size, form.labels.local, newline))
-        out += _terminated(ours[slice(*block.ours)], newline)
+        out.append(_marker_line("<", form.size, form.labels.local, newline))
+        out += _with_final_newline(ours[slice(*block.ours)], newline)
         if form.style != "merge":
-            out.append(_marker("|", form.size, form.labels.original, newline))
-            out += _terminated(_base_lines(base, anchors, block), newline)
-        out.append(_marker("=", form.size, "", newline))
-        out += _terminated(theirs[slice(*block.theirs)], newline)
-        out.append(_marker(">", form.size, form.labels.upstream, newline))
+            out.append(_marker_line("|", form.size, form.labels.original, newline))
+            out += _with_final_newline(_base_lines(base, anchors, block), newline)
+        out.append(_marker_line("=", form.size, "", newline))
+        out += _with_final_newline(theirs[slice(*block.theirs)], newline)
+        out.append(_marker_line(">", form.size, form.labels.upstream, newline))
         position = block.ours[1]
     out += ours[position:]
     return "".join(out), len(blocks)
@@ -100,11 +100,11 @@ def _base_lines(base: list[str], anchors: Sequence[Pairs], block: DiffBlock) -> 
     return base[start:end]
 
 
-def _marker(mark: str, size: int, label: str, newline: str) -> str:
+def _marker_line(mark: str, size: int, label: str, newline: str) -> str:
     return mark * size + (f" {label}" if label else "") + newline
 
 
-def _terminated(lines: list[str], newline: str) -> list[str]:
+def _with_final_newline(lines: list[str], newline: str) -> list[str]:
     whole = list(lines)
     _end_last_line(whole, newline)
     return whole
@@ -187,7 +187,7 @@ def _read_block(lines: list[str], start: int, size: int) -> Conflict | None:
     side = "ours"
     depth = 0
     for at in range(start + 1, len(lines)):
-        mark = _mark(lines[at], size)
+        mark = _marker_character(lines[at], size)
         if mark == "<":
             depth += 1
         elif mark == ">" and depth:
@@ -209,7 +209,7 @@ def _read_block(lines: list[str], start: int, size: int) -> Conflict | None:
     return None
 
 
-def _mark(line: str, size: int) -> str:
+def _marker_character(line: str, size: int) -> str:
     """Return a line's marker character; empty if it is not a marker of this size."""
     body = line.rstrip("\r\n")
     for mark in "<|=>":

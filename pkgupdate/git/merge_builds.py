@@ -25,7 +25,7 @@ def check_merged_builds(
     disk = disk_reader(root)
     entries = {**state.ours.entries, **state.index.entries}
 
-    def reader(tree: GitTree) -> Reader:
+    def make_reader(tree: GitTree) -> Reader:
         """Prefer the work tree, since every blob costs a process. Only it has ignored files."""
 
         @cache
@@ -40,7 +40,7 @@ def check_merged_builds(
 
         return read
 
-    before, after = reader(state.ours), reader(state.index)
+    before, after = make_reader(state.ours), make_reader(state.index)
     paths = (
         p for p, entry in entries.items() if is_kustomization(p) or entry.kind is FileKind.LINK
     )

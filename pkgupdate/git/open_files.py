@@ -83,7 +83,7 @@ class OpenFile:
         ids, mask = self.version_ids(), Mask()
         contents = git.read_blobs(sorted({*ids} - {""}))
 
-        def text(oid: str) -> MaybeValue:
+        def masked_text(oid: str) -> MaybeValue:
             if not oid:
                 return MISSING
             found = decode(contents[oid])
@@ -91,22 +91,22 @@ class OpenFile:
                 return f"{len(contents[oid])} bytes, {oid[:12]}"
             return mask.text(found)
 
-        original, upstream, local = ids.map(text)
+        original, upstream, local = ids.map(masked_text)
         return decision._replace(original=original, upstream=upstream, local=local)
 
     def collisions(self) -> list[Decision]:
         """Return the file's conflicts as collisions, in order."""
         if self.text is None:
-            return [self._whole()]
+            return [self._whole_file_decision()]
         base = take_side(self.text, "base") if self.base is None else self.base
         hidden = _hidden_lines([base, *(take_side(self.text, side) for side in ("ours", "theirs"))])
         conflicts = list(read_conflicts(self.text))
         known: list[str | None] = [None] * len(conflicts)
         if self.base is not None:
             known = [*base_of_blocks(self.text, self.base)]
-        places = list(self._places(self.text, conflicts))
+        places = list(self._conflict_locations(self.text, conflicts))
         return [
-            self._block(conflict, conflict.base if base is None else base, place, hidden)
+            self._block_decision(conflict, conflict.base if base is None else base, place, hidden)
             for conflict, base, place in zip(conflicts, known, places, strict=True)
         ]
 
@@ -127,15 +127,17 @@ class OpenFile:
             out.append("".join(lines[position : conflict.start]))
             choice = answers.get(decision.key)
             block = "".join(lines[conflict.start : conflict.end])
-            out.append(block if choice is None else _chosen(self._sides(conflict), choice))
+            out.append(
+                block if choice is None else _chosen_text(self._conflict_sides(conflict), choice)
+            )
             position = conflict.end
         return (*out, "".join(lines[position:]))
 
-    def _sides(self, conflict: Conflict) -> Sides[str]:
+    def _conflict_sides(self, conflict: Conflict) -> Sides[str]:
         """Return each side's text in a block."""
         return self.names.map(lambda name: getattr(conflict, name) or "")
 
-    def _places(
+    def _conflict_locations(
         self, text: str, conflicts: Sequence[Conflict]
     ) -> Iterator[tuple[str, tuple[Segment, ...]]]:
         """Yield each block's resource and field path; empty if the file cannot be parsed."""
@@ -144,36 +146,36 @@ class OpenFile:
         is_yaml = route_of(self.path) in (Route.KPTFILE, Route.RESOURCES)
         for number, conflict in enumerate(conflicts):
             side = "ours" if conflict.ours else "theirs"
-            yield _place_in(streams[side], sides[side][1][number]) if is_yaml else ("", ())
+            yield _locate_lines(streams[side], sides[side][1][number]) if is_yaml else ("", ())
 
-    def _block(
+    def _block_decision(
         self,
         conflict: Conflict,
         base: str | None,
         place: tuple[str, tuple[Segment, ...]],
         hidden: Set[str],
     ) -> Decision:
-        def value(text: str | None) -> MaybeValue:
+        def block_value(text: str | None) -> MaybeValue:
             return textwrap.dedent(text).removesuffix("\n") if text else MISSING
 
-        values = self._sides(conflict).map(value)
-        values = values._replace(original=_NO_BASE if base is None else value(base))
+        values = self._conflict_sides(conflict).map(block_value)
+        values = values._replace(original=_NO_BASE if base is None else block_value(base))
         rule = Rule.EDIT_EDIT if conflict.ours and conflict.theirs else Rule.DELETE_EDIT
         resource, path = place
         case = Case(Place(f"{self.path}:{conflict.start + 1}", resource), path, values=values)
         lines = bare_lines(f"{conflict.ours}{conflict.theirs}{base or ''}")
-        decision = _unresolved(rule, case, about_sides(self.names))
+        decision = _unresolved_collision(rule, case, about_sides(self.names))
         return decision._replace(is_secret=not hidden.isdisjoint(lines))
 
-    def _whole(self) -> Decision:
-        def value(oid: str) -> MaybeValue:
+    def _whole_file_decision(self) -> Decision:
+        def short_id(oid: str) -> MaybeValue:
             return oid[:12] if oid else MISSING
 
         ids = self.version_ids()
-        values = ids.map(value)
+        values = ids.map(short_id)
         case = Case(Place(self.path), subject=Subject.FILE, values=values)
         rule = Rule.BINARY if ids.upstream and ids.local else Rule.DELETE_EDIT
-        return _unresolved(rule, case, f"the whole file: {about_sides(self.names)}")
+        return _unresolved_collision(rule, case, f"the whole file: {about_sides(self.names)}")
 
 
 def _hidden_lines(texts: Iterable[str]) -> set[str]:
@@ -188,17 +190,17 @@ def _hidden_lines(texts: Iterable[str]) -> set[str]:
     return found
 
 
-def _place_in(stream: Stream, span: tuple[int, int]) -> tuple[str, tuple[Segment, ...]]:
+def _locate_lines(stream: Stream, span: tuple[int, int]) -> tuple[str, tuple[Segment, ...]]:
     """Return the resource and field path at a range of lines."""
     try:
         part = next(p for p in reversed(stream.parts) if p.first_line <= span[0] + 1)
         resource = str(identity_of_part(part) or "")
-        return resource, _path_to(part.document, span) if resource else ()
+        return resource, _path_at_lines(part.document, span) if resource else ()
     except (DocumentError, StopIteration):
         return "", ()
 
 
-def _path_to(document: Document, span: tuple[int, int]) -> tuple[Segment, ...]:
+def _path_at_lines(document: Document, span: tuple[int, int]) -> tuple[Segment, ...]:
     """Return the path of the deepest value that contains all of these lines."""
     path: list[Segment] = []
     node = document.root
@@ -223,7 +225,7 @@ def _path_to(document: Document, span: tuple[int, int]) -> tuple[Segment, ...]:
     return tuple(path)
 
 
-def _unresolved(rule: Rule, case: Case, note: str) -> Decision:
+def _unresolved_collision(rule: Rule, case: Case, note: str) -> Decision:
     """Create an unresolved collision."""
     decision = judge(contested(rule, "local"), Policy(), case).decision(note=note)
     return decision._replace(ruling=Ruling("Git", Then.ASK))
@@ -248,7 +250,7 @@ def open_files(directory: Path | None = None) -> list[OpenFile]:
     names = names_of_sides(here)
     found = []
     for path in sorted({*stages, *marked}):
-        text = _text(root / path)
+        text = _read_text(root / path)
         if text is not None and next(read_conflicts(text), None):
             base = here.read_blobs([bases[path]]) if path in bases else {}
             texts = [decode(content) for content in base.values()]
@@ -288,16 +290,16 @@ def resolve_files(
     return broken
 
 
-def _chosen(lines: Sides[str], choice: Choice) -> str:
+def _chosen_text(lines: Sides[str], choice: Choice) -> str:
     if not isinstance(choice, FreeValue):
         return lines.upstream if choice == "upstream" else lines.local
     example = lines.local or lines.upstream
     indent = example[: len(example) - len(example.lstrip(" "))]
-    text = choice.value if isinstance(choice.value, str) else _as_yaml(choice.value)
+    text = choice.value if isinstance(choice.value, str) else _dump_yaml(choice.value)
     return textwrap.indent(text if text.endswith("\n") else text + "\n", indent)
 
 
-def _as_yaml(value: MaybeValue) -> str:
+def _dump_yaml(value: MaybeValue) -> str:
     import yaml
 
     from pkgupdate.document.values import to_plain
@@ -337,7 +339,7 @@ def _is_sound(path: str, text: str) -> bool:
     return True
 
 
-def _text(path: Path) -> str | None:
+def _read_text(path: Path) -> str | None:
     try:
         with open_file(path) as file:
             return decode(file.read())

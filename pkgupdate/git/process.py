@@ -65,7 +65,7 @@ class Git:
     def __init__(self, directory: Path | None = None, *, env: Mapping[str, str] | None = None):
         """Use `directory` (default: the working directory), with `env` on top of the inherited."""
         self.directory = directory
-        self._env = {**_environment(directory), "GIT_OPTIONAL_LOCKS": "0", **(env or {})}
+        self._env = {**_git_environment(directory), "GIT_OPTIONAL_LOCKS": "0", **(env or {})}
 
     def run(self, *args: str, stdin: bytes = b"", seconds: float | None = LOCAL_SECONDS) -> Result:
         """Run `git ARGS` and return the result, whatever its exit status.
@@ -143,7 +143,7 @@ class Git:
         return found
 
 
-def _environment(directory: Path | None) -> dict[str, str]:
+def _git_environment(directory: Path | None) -> dict[str, str]:
     """Return the environment, without the calling repository's variables if they do not apply."""
     found = find_repository(directory or Path.cwd())
     if found is None:  # a Git directory that is called `.git` has a work tree of its own elsewhere

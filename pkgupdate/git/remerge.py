@@ -42,7 +42,7 @@ def remerge(sides: Sides[Tree], form: MarkerForm, *, policy: Policy = NO_POLICY)
 
     def merge(policy: Policy) -> tuple[_Files, list[Decision]]:
         merged = merge_trees(rest, policy=policy, is_root=False)
-        files = {path: _state(rest.local, path) for path in rest.local.entries}
+        files = {path: _file_state(rest.local, path) for path in rest.local.entries}
         for change in merged.changes:
             check_write(change.path, change.after)
             if change.after is None:
@@ -58,7 +58,7 @@ def remerge(sides: Sides[Tree], form: MarkerForm, *, policy: Policy = NO_POLICY)
             result.files[path] = ours
         else:
             result.colliding.add(path)
-            result.files[path] = _marked(path, rest.original, theirs, ours, form)
+            result.files[path] = _file_with_markers(path, rest.original, theirs, ours, form)
     _merge_lock_file(KPTFILE, sides, form, result, policy)
     if any(BASE_FILE in tree.entries for tree in sides):
         _merge_lock_file(BASE_FILE, sides, form, result, policy)
@@ -73,7 +73,7 @@ def stage(git: Git, root: Path, directory: str, result: Remerge) -> None:
     git.stage(start + path for path in result.files if path not in result.colliding)
 
 
-def _marked(
+def _file_with_markers(
     path: str, base: Tree, theirs: FileState | None, ours: FileState | None, form: MarkerForm
 ) -> FileState | None:
     """Return a colliding file with conflict markers. Binary files and symlinks keep our version."""
@@ -86,7 +86,7 @@ def _marked(
     return FileState.whole(kind, encode(marked, encoding_of(ours.content if ours else b"")))
 
 
-def _state(tree: Tree, path: str) -> FileState:
+def _file_state(tree: Tree, path: str) -> FileState:
     entry = tree.entries[path]
     return FileState(entry.kind, tree.read(path), entry.oid)
 
@@ -109,7 +109,7 @@ def _merge_lock_file(
     name: str, sides: Sides[Tree], form: MarkerForm, result: Remerge, policy: Policy
 ) -> None:
     original, upstream, local = (
-        _state(tree, name) if name in tree.entries else None for tree in sides
+        _file_state(tree, name) if name in tree.entries else None for tree in sides
     )
     if upstream is None or local is None:
         if local is not None or original is None:

@@ -82,16 +82,16 @@ def enable(scope: Scope, directory: Path | None = None, *, with_hooks: bool = Tr
     places = (config, settings.parent, attributes.parent, hooks_directory)
     made = [
         *_created_paths(git, settings),
-        *(new for place in places if place for new in _missing(place)),
+        *(new for place in places if place for new in _missing_directories(place)),
     ]
     if hooks_directory:
         _uninstall_hooks(git, scope, but=hooks_directory)
         hooks.install(hooks_directory)
     _change_attributes(attributes, add_block)
-    line = driver_line(_program(), with_labels=_git_version(git) >= _LABELS_SINCE)
-    _change_config(settings, lambda _: _settings(line, dict.fromkeys(made)))
+    line = driver_line(_pkgupdate_command(), with_labels=_git_version(git) >= _LABELS_SINCE)
+    _change_config(settings, lambda _: _driver_config_text(line, dict.fromkeys(made)))
     _remove_inline_settings(git, config)
-    _change_config(config, lambda text: add_include(text, _included(settings, scope)))
+    _change_config(config, lambda text: add_include(text, _include_path(settings, scope)))
     return status(scope, directory)
 
 
@@ -121,7 +121,7 @@ def disable(scope: Scope, directory: Path | None = None) -> Status:
     config, settings = _config_file(git, scope), _settings_file(git, scope)
     made = _created_paths(git, settings)
     if config.exists():
-        _change_config(config, lambda text: remove_include(text, _included(settings, scope)))
+        _change_config(config, lambda text: remove_include(text, _include_path(settings, scope)))
     _remove_inline_settings(git, config)
     settings.unlink(missing_ok=True)
     _change_attributes(_attributes_file(git, scope), remove_block)
@@ -168,7 +168,7 @@ def status(scope: Scope, directory: Path | None = None) -> Status:
         _merged_by_us(git, driver),
         hooks_directory,
         found,
-        tuple(_notes(git, driver, scope, hooks_directory)),
+        tuple(_setup_notes(git, driver, scope, hooks_directory)),
     )
 
 
@@ -181,7 +181,7 @@ def top_of(scope: Scope, directory: Path | None) -> Path | None:
     return top_level(directory)
 
 
-def _program() -> str:
+def _pkgupdate_command() -> str:
     """Return a shell command that starts pkgupdate regardless of PATH."""
     if (archive := Path(sys.path[0])).is_file():  # running as a zipapp
         return shlex.join([sys.executable, str(archive.absolute())])
@@ -243,22 +243,22 @@ def _settings_file(git: Git, scope: Scope) -> Path:
     return _common_directory(git) / "pkgupdate" / "gitconfig"
 
 
-def _included(settings: Path, scope: Scope) -> str:
+def _include_path(settings: Path, scope: Scope) -> str:
     """Return the include path. A local one is relative, so that the repository can be moved."""
     return str(settings) if scope == "global" else f"{settings.parent.name}/{settings.name}"
 
 
-def _settings(driver: str, made: Iterable[Path]) -> str:
+def _driver_config_text(driver: str, made: Iterable[Path]) -> str:
     program = program_of(driver)
     return (
         "# Written by `pkgupdate git enable`\n"
-        f'[merge "pkgupdate"]\n\tname = {_quoted(_NAME)}\n\tdriver = {_quoted(driver)}\n'
-        f'[mergetool "pkgupdate"]\n\tcmd = {_quoted(program + _TOOL)}\n\ttrustExitCode = true\n'
-        f"[pkgupdate]\n\tprogram = {_quoted(program)}\n"
-    ) + "".join(f"\tmade = {_quoted(str(path))}\n" for path in made)
+        f'[merge "pkgupdate"]\n\tname = {_quote(_NAME)}\n\tdriver = {_quote(driver)}\n'
+        f'[mergetool "pkgupdate"]\n\tcmd = {_quote(program + _TOOL)}\n\ttrustExitCode = true\n'
+        f"[pkgupdate]\n\tprogram = {_quote(program)}\n"
+    ) + "".join(f"\tmade = {_quote(str(path))}\n" for path in made)
 
 
-def _quoted(value: str) -> str:
+def _quote(value: str) -> str:
     """Quote a value for a Git config file."""
     escaped = value.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n")
     return f'"{escaped}"'
@@ -270,7 +270,7 @@ def _created_paths(git: Git, settings: Path) -> list[Path]:
     return [Path(name) for name in git.run(*command).names]
 
 
-def _missing(path: Path) -> list[Path]:
+def _missing_directories(path: Path) -> list[Path]:
     """Return those of a path and its parents that do not exist, parents first."""
     path = path.absolute()
     return [place for place in (*reversed(path.parents), path) if not place.exists()]
@@ -353,7 +353,9 @@ def _merged_by_us(git: Git, driver: str) -> dict[str, bool]:
     return {pattern: name in is_ours for pattern, name in names.items()}
 
 
-def _notes(git: Git, driver: str, scope: Scope, hooks_directory: Path | None) -> Iterator[str]:
+def _setup_notes(
+    git: Git, driver: str, scope: Scope, hooks_directory: Path | None
+) -> Iterator[str]:
     if driver and not _can_start(program_of(driver)):
         yield f"the driver's program cannot be started: {program_of(driver)}"
     if scope == "global" and hooks_directory is None:
@@ -419,13 +421,13 @@ def add_include(text: str, path: str) -> str:
 
     A missing final newline stays missing, so that `remove_include` can restore the exact text.
     """
-    text, lines = remove_include(text, path), _include(path)
+    text, lines = remove_include(text, path), _include_section(path)
     return f"{text}\n{lines}" if text and not text.endswith("\n") else f"{text}{lines}\n"
 
 
 def remove_include(text: str, path: str) -> str:
     """Reverse `add_include`."""
-    lines = _include(path)
+    lines = _include_section(path)
     if text.endswith(f"\n{lines}"):
         return text.removesuffix(f"\n{lines}")
     before, found, after = text.partition(f"{lines}\n")
@@ -438,5 +440,5 @@ def remove_include(text: str, path: str) -> str:
 _SECTION_END = regex(r"(?:\s*[#;][^\n]*\n)*\s*(?:\[|\Z)")
 
 
-def _include(path: str) -> str:
-    return f"[include]\n\tpath = {_quoted(path)}"
+def _include_section(path: str) -> str:
+    return f"[include]\n\tpath = {_quote(path)}"

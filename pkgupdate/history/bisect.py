@@ -72,7 +72,7 @@ class _Search:
         """Bisect until one step remains, or only skipped ones."""
         count = len(self.history.steps)
         for number, ref, wanted in ((0, good, BisectVerdict.GOOD), (count, bad, BisectVerdict.BAD)):
-            if (found := self._try(number, ref)) is not wanted:
+            if (found := self._test_revision(number, ref)) is not wanted:
                 raise PackageError(
                     "bisect-ends",
                     f"expected {ref} to be {wanted}, but the command's result is {found}",
@@ -85,14 +85,14 @@ class _Search:
         while untried := sorted(n for n in candidates if low < n < high):
             number = untried[len(untried) // 2]
             candidates.discard(number)
-            verdict = self._try(number)
+            verdict = self._test_revision(number)
             if verdict is BisectVerdict.GOOD:
                 low = number
             elif verdict is BisectVerdict.BAD:
                 high = number
         return Bisection(self.trials, [step.commit for step in self.history.steps[low:high]])
 
-    def _try(self, number: int, ref: str = "") -> BisectVerdict:
+    def _test_revision(self, number: int, ref: str = "") -> BisectVerdict:
         step = self.history.steps[number - 1] if number else None
         options = self.options._replace(ref=step.commit.commit if step else ref, build=None)
         plan = plan_update(self.root, options, self.repositories)

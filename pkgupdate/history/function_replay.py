@@ -79,19 +79,19 @@ class StepReplay:
         return self.outcome in (ReplayOutcome.REPLAYED, ReplayOutcome.NO_EFFECT)
 
     @property
-    def _names(self) -> str:
+    def _function_names(self) -> str:
         return ", ".join(dict.fromkeys(invocation.name for invocation in self.invocations))
 
     def trailers(self, directory: str) -> str:
         """Format the trailers for the local commit. directory: the package's, in its repository."""
-        return "".join(f"{name}: {value}\n" for name, value in self._trailers(directory))
+        return "".join(f"{name}: {value}\n" for name, value in self._build_trailers(directory))
 
-    def _trailers(self, directory: str) -> Iterator[tuple[str, str]]:
+    def _build_trailers(self, directory: str) -> Iterator[tuple[str, str]]:
         yield "Replay-Outcome", self.outcome.value
         yield "Replay-Reason", inert_prose(self.reason)
         if not self.has_run:
             return
-        yield REPLAY_TRAILER, self._names
+        yield REPLAY_TRAILER, self._function_names
         for invocation in self.invocations:  # so that forks of this fork can replay them too
             local = path_in(directory, invocation.directory).rstrip("/")
             value = invocation._replace(directory=local).trailer_value()
@@ -111,12 +111,14 @@ class StepReplay:
             return merged
         if not local.changes():
             self.outcome = ReplayOutcome.NO_EFFECT
-            self.reason = f"{self._names} changed nothing in the local package"
+            self.reason = f"{self._function_names} changed nothing in the local package"
             return merged
         self.outcome = ReplayOutcome.REPLAYED
-        self.reason = f"{self._names} ran on the local package"
+        self.reason = f"{self._function_names} ran on the local package"
         evaluated = Sides(original.tree(""), sides.upstream, local.tree(""))
-        return _with_replay(sides, evaluated, merged, settings._replace(merge_comments=False))
+        return _merge_replay_changes(
+            sides, evaluated, merged, settings._replace(merge_comments=False)
+        )
 
     def _run(self, invocation: Invocation, *workspaces: Workspace) -> bool:
         """Run a function in each workspace. On failure, set the outcome and return False."""
@@ -154,7 +156,7 @@ def prepare_replay(
         recorded = recorded_invocations(step.commit.body)
     except UsageError as error:
         return StepReplay(ReplayOutcome.NOT_REPLAYABLE, f"invalid {EVAL_TRAILER}: {error.what}")
-    invocations = list(_within(recorded, PurePosixPath(directory.strip("/"))))
+    invocations = list(_invocations_within(recorded, PurePosixPath(directory.strip("/"))))
     if not invocations:
         reason = "no function is recorded for this package"
         return StepReplay(ReplayOutcome.PATCHED, reason, is_recorded=False)
@@ -166,7 +168,9 @@ def prepare_replay(
     )
 
 
-def _within(invocations: Sequence[Invocation], package: PurePosixPath) -> Iterator[Invocation]:
+def _invocations_within(
+    invocations: Sequence[Invocation], package: PurePosixPath
+) -> Iterator[Invocation]:
     """Yield the invocations that ran on or inside a package, with directories relative to it."""
     for invocation in invocations:
         directory = PurePosixPath(invocation.directory)
@@ -176,7 +180,7 @@ def _within(invocations: Sequence[Invocation], package: PurePosixPath) -> Iterat
             yield invocation._replace(directory=str(directory.relative_to(package)))
 
 
-def _with_replay(
+def _merge_replay_changes(
     sides: Sides[Tree], evaluated: Sides[Tree], merged: PackageMerge, settings: MergeSettings
 ) -> PackageMerge:
     """Merge the difference between the patched and the replayed package into `merged`."""
@@ -187,12 +191,12 @@ def _with_replay(
         )
     )
 
-    def result(trees: Sides[Tree]) -> Tree:
+    def merged_tree(trees: Sides[Tree]) -> Tree:
         return changed_tree(trees.local, resource_merge(trees, neutral).changes)
 
-    patched = result(sides)
+    patched = merged_tree(sides)
     # Keep what only the patch reaches, such as a renamed resource that a selector now misses.
-    replayed = result(Sides(local, result(evaluated), patched))
+    replayed = merged_tree(Sides(local, merged_tree(evaluated), patched))
     decided: Choices = {
         d.key: "local" for d in merged.decisions if d.kind in (Kind.COLLISION, Kind.WITHHELD)
     }

@@ -76,7 +76,7 @@ def replay_commits(
     directory = place_in_repository(onto) if top_level(onto) == top_level() else None
     replayer = _Replayer(checkout, Workspace(checkout.files), options)
     for name in commits:
-        picks = list(_picks(git, name, target))
+        picks = list(_changes_to_pick(git, name, target))
         others = [pick for pick in picks if pick.directory != directory and not self_merge]
         own = [pick for pick in picks if pick.directory == directory]
         if others:
@@ -109,7 +109,7 @@ class _Replayer:
         """Merge other forks' commits under the package's policy."""
         for pick in picks:
             self._apply(pick.before, pick.after, self.options.policy)
-            self._note(f"{pick.title}, from {pick.directory or 'the repository root'}")
+            self._add_note(f"{pick.title}, from {pick.directory or 'the repository root'}")
 
     def restore(self, picks: Sequence[_Pick]) -> None:
         """Reapply the package's own commits. Their values win, even over protected ones."""
@@ -120,11 +120,11 @@ class _Replayer:
         restored = Workspace(current)
         for pick in picks:
             if _is_update(pick):  # it would overwrite the restored values again
-                self._note(f"{pick.title}, skipped because it moves the upstream lock")
+                self._add_note(f"{pick.title}, skipped because it moves the upstream lock")
                 continue
-            sides = Sides(_original_of(pick, current), pick.after, restored.tree(""))
+            sides = Sides(_base_tree_for(pick, current), pick.after, restored.tree(""))
             restored.take("", self._merge(sides, winning).changes)
-            self._note(f"{pick.title}, reapplied")
+            self._add_note(f"{pick.title}, reapplied")
         # Report the net effect, in which nothing collides.
         self._apply(current, restored.tree(""), replace(policy, protected=(), rules=filters))
 
@@ -138,11 +138,11 @@ class _Replayer:
     def _merge(self, sides: Sides[Tree], policy: Policy) -> PackageMerge:
         return merge_trees(sides, policy=policy, schema_entries=self.options.schema_entries)
 
-    def _note(self, text: str) -> None:
+    def _add_note(self, text: str) -> None:
         self.result.notes.append(printable(text))
 
 
-def _original_of(pick: _Pick, current: Tree) -> Tree:
+def _base_tree_for(pick: _Pick, current: Tree) -> Tree:
     """Return the commit's parent, plus its new resources that have since changed their namespace.
 
     The merge would otherwise add them a second time, in the old namespace.
@@ -168,9 +168,9 @@ def _original_of(pick: _Pick, current: Tree) -> Tree:
     return Overlay(pick.before, MemoryTree(files)) if files else pick.before
 
 
-def _picks(git: Git, name: str, target: Kptfile) -> Iterator[_Pick]:
+def _changes_to_pick(git: Git, name: str, target: Kptfile) -> Iterator[_Pick]:
     """Yield the changes that a commit or range made to forks of the target's upstream."""
-    for commit, parent, subject in _commits(git, name):
+    for commit, parent, subject in _list_commits(git, name):
         before, after = commit_tree(git, parent), commit_tree(git, commit)
         for fork in _changed_packages(before, after):
             if _is_fork(after, fork, target):
@@ -182,7 +182,7 @@ def _is_update(pick: _Pick) -> bool:
     return before is None or after is None or before.lock != after.lock
 
 
-def _commits(git: Git, name: str) -> Iterator[tuple[str, str, str]]:
+def _list_commits(git: Git, name: str) -> Iterator[tuple[str, str, str]]:
     """Yield the ID, first parent and subject of a commit or first-parent range, oldest first."""
     which = ("--no-walk=unsorted", "--first-parent", "--reverse", "--format=%H%x00%P%x00%s")
     found = git.run("log", *which, "--end-of-options", name, "--")
@@ -206,18 +206,18 @@ def _changed_packages(before: GitTree, after: GitTree) -> Iterable[str]:
     found: dict[str, None] = {}
     for path in sorted(changed):
         for directory in (*ancestors(path), ""):
-            if directory in packages and _upstream(after, directory):
+            if directory in packages and _upstream_section(after, directory):
                 found[directory] = None
                 break
     return found
 
 
-def _upstream(tree: GitTree, directory: str) -> UpstreamSection | None:
+def _upstream_section(tree: GitTree, directory: str) -> UpstreamSection | None:
     """Return the upstream of the package in a directory."""
     kptfile = kptfile_in(tree, directory)
     return kptfile.upstream if kptfile else None
 
 
 def _is_fork(tree: GitTree, directory: str, target: Kptfile) -> bool:
-    upstream = _upstream(tree, directory)
+    upstream = _upstream_section(tree, directory)
     return upstream is not None and source_of(upstream) == source_of(target.require_upstream())

@@ -117,7 +117,7 @@ def route(
         commits = upstream.commits_named([refs.tags[tag] for tag in tags])
         names = dict(zip((commit.commit for commit in commits), tags, strict=True))
     else:
-        names = {refs.tags[v.tag]: v.tag for v in _versions(refs, directory, fetched)}
+        names = {refs.tags[v.tag]: v.tag for v in _family_versions(refs, directory, fetched)}
     is_at_end = bool(commits) and _is_same(upstream, commits[-1].commit, resolved.commit, directory)
     if not is_at_end:
         commits += upstream.commits_named([resolved.commit])
@@ -139,11 +139,13 @@ def route(
             for commit, parent_ids in parents.items()
         }
         upstream.ensure(bases.values(), directory)
-        first = _with_package(upstream, bases.get(ids[0]), directory)
+        first = _commit_if_has_package(upstream, bases.get(ids[0]), directory)
         if ids[0] == fork or (first and _is_same(upstream, first, fetched.commit, directory)):
             bases.pop(ids[0], None)  # equivalent to the lock
         steps = [
-            step._replace(base=_with_package(upstream, bases.get(step.commit.commit), directory))
+            step._replace(
+                base=_commit_if_has_package(upstream, bases.get(step.commit.commit), directory)
+            )
             for step in steps
         ]
     upstream.ensure([*ids, resolved.commit], directory)
@@ -154,16 +156,16 @@ def route(
 def _with_replay_obstacles(upstream: Upstream, found: UpstreamRoute) -> Iterator[UpstreamStep]:
     """Mark the steps whose own trailers do not describe the change that they merge."""
 
-    def recording(old: str, new: str) -> set[str]:
+    def commits_with_trailers(old: str, new: str) -> set[str]:
         commits = upstream.history(old, new, found.directory)
         return {commit.commit for commit in commits if trailer_values(commit.body)}
 
-    ahead = recording(found.start, found.target.commit)
+    ahead = commits_with_trailers(found.start, found.target.commit)
     folded = ahead - {step.commit.commit for step in found.steps}
     previous = found.start
     for step in found.steps:
         commit, obstacle = step.commit.commit, ""
-        if folded and folded & recording(previous, commit):
+        if folded and folded & commits_with_trailers(previous, commit):
             obstacle = "a function is recorded in a commit within this step; use --walk=all"
         elif commit not in ahead and trailer_values(step.commit.body):
             obstacle = "the commit is not a new change to the package"
@@ -179,20 +181,22 @@ def _is_clean_merge(
         return False
     upstream.ensure([fork, *parents, commit], directory)
 
-    def tree(name: str) -> Tree:
+    def commit_tree(name: str) -> Tree:
         return CommitTree(upstream, name, directory)
 
-    sides = Sides(fork, parents[1], parents[0]).map(tree)
+    sides = Sides(fork, parents[1], parents[0]).map(commit_tree)
     try:
         merge = merge_trees(sides, policy=Policy())
         if any(decision.kind is Kind.COLLISION for decision in merge.decisions):
             return False
-        return dict(changed_tree(sides.local, merge.changes).entries) == dict(tree(commit).entries)
+        return dict(changed_tree(sides.local, merge.changes).entries) == dict(
+            commit_tree(commit).entries
+        )
     except PkgUpdateError:  # some of the commits lack the package
         return False
 
 
-def _with_package(upstream: Upstream, commit: str | None, directory: str) -> str:
+def _commit_if_has_package(upstream: Upstream, commit: str | None, directory: str) -> str:
     """Return the commit if it contains the package, or else an empty string.
 
     A branch commit needs its parent as the merge base. With the previous step as the base, it would
@@ -214,7 +218,7 @@ def _is_same(upstream: Upstream, one: str, other: str, directory: str) -> bool:
     return upstream.tree(one, directory) == upstream.tree(other, directory)
 
 
-def _versions(refs: Refs, directory: str, fetched: Fetched) -> list[Version]:
+def _family_versions(refs: Refs, directory: str, fetched: Fetched) -> list[Version]:
     tag = fetched_tag(refs, directory, fetched)
     return package_versions(refs, directory, tag if parse_version(tag) else "")
 
@@ -231,7 +235,7 @@ def _versions_between(
 
     If either end is not a version, use commit ancestry instead of version order.
     """
-    versions = _versions(refs, directory, fetched)
+    versions = _family_versions(refs, directory, fetched)
     named = {version.tag: version for version in versions}
     first = named.get(fetched.ref.removeprefix("refs/tags/"))
     last = named.get(target.ref.removeprefix("refs/tags/"))

@@ -79,7 +79,7 @@ def blame_package(
             resource = Target(f"{target.resource}:{format_path(target.path)}")
             target = resource if any(origins.local.lines(resource.names)) else target
         found = [
-            _blamed(line, origins, deep=deep)
+            _blame_line(line, origins, deep=deep)
             for line in (origins.local.lines(target.names) if target else origins.local.lines())
             if target is None or covers(target.path, line.path)
         ]
@@ -88,18 +88,18 @@ def blame_package(
         return Blame(package, found, origins.local.oldest, tuple(origins.local.unknown))
 
 
-def _blamed(line: Line, origins: PackageOrigins, *, deep: bool) -> Blamed:
+def _blame_line(line: Line, origins: PackageOrigins, *, deep: bool) -> Blamed:
     upstream = origins.in_upstream(line) if deep else None
-    return Blamed(_masked(line), upstream, origins.function(line, upstream))
+    return Blamed(_mask_secret(line), upstream, origins.function(line, upstream))
 
 
-def _source(value: Blamed) -> str:
+def _format_source(value: Blamed) -> str:
     return f"{source_text(value.origin)} {printable(value.function)}".rstrip()
 
 
 def render_blame(blame: Blame, *, style: Style = plain) -> str:
     """Format the values by resource with their source and commit, then list the commits."""
-    heads = [(_source(value), *_ids(value)) for value in blame.values]
+    heads = [(_format_source(value), *_commit_ids(value)) for value in blame.values]
     widths = [max(map(len, column)) for column in zip(*heads, strict=True) if any(column)]
     lines: list[str] = []
     before = None
@@ -109,9 +109,11 @@ def render_blame(blame: Blame, *, style: Style = plain) -> str:
             lines += [""] * bool(lines) + [style(name, "title")]
             before = subject
         head = "  ".join(cell.ljust(width) for cell, width in zip(cells, widths, strict=False))
-        lines.append(f"  {style(head, value.origin.source)}  {_text(value)}")
-    lines += commit_lines("Commits", _committed(value.origin for value in blame.values), style)
-    theirs = _committed(value.upstream for value in blame.values if value.upstream)
+        lines.append(f"  {style(head, value.origin.source)}  {_format_path_and_value(value)}")
+    lines += commit_lines(
+        "Commits", _distinct_commits(value.origin for value in blame.values), style
+    )
+    theirs = _distinct_commits(value.upstream for value in blame.values if value.upstream)
     lines += commit_lines("Upstream's commits", theirs, style)
     notes = history_notes(blame.oldest, blame.unknown)
     lines += (line for note in notes for line in ("", f"note: {note}"))
@@ -124,9 +126,9 @@ def render_blame_markdown(blame: Blame) -> str:
     rows = (
         (
             code(where(*value.line[:3])),
-            code(_value(value)),
-            escape(_source(value)),
-            f"`{_short(who)}`" if who.commit else "",
+            code(_format_value(value)),
+            escape(_format_source(value)),
+            f"`{_short_commit_id(who)}`" if who.commit else "",
             escape(who.author),
             who.time[:10],
             escape(who.subject),
@@ -145,14 +147,14 @@ def render_blame_json(blame: Blame) -> str:
         "apiVersion": API_VERSION,
         "kind": KIND,
         "package": {"name": blame.package.name, "directory": str(blame.package.root)},
-        "values": [_data(value) for value in blame.values],
+        "values": [_value_data(value) for value in blame.values],
         "historyEnds": blame.oldest or None,
         "unknownVersions": list(blame.unknown),
     }
     return json.dumps(data, indent=2) + "\n"
 
 
-def _data(value: Blamed) -> dict[str, Any]:
+def _value_data(value: Blamed) -> dict[str, Any]:
     origin, upstream = value.origin, value.upstream
     return {
         "file": value.line.file,
@@ -185,31 +187,33 @@ def _no_match(root: Path, target: Target, lines: Iterable[Line]) -> PackageError
     )
 
 
-def _masked(line: Line) -> Line:
+def _mask_secret(line: Line) -> Line:
     """Mask a secret value."""
     place = (("data",), places_of_kind("Secret")) if line.is_secret else (line.path[-2:],)
     value = hidden(line.value, *place)
     return line if value is line.value else line._replace(value=value)
 
 
-def _ids(value: Blamed) -> tuple[str, str]:
-    return _short(value.origin), _short(value.upstream) if value.upstream else ""
+def _commit_ids(value: Blamed) -> tuple[str, str]:
+    return _short_commit_id(value.origin), _short_commit_id(
+        value.upstream
+    ) if value.upstream else ""
 
 
-def _short(origin: Origin) -> str:
+def _short_commit_id(origin: Origin) -> str:
     return short_id(origin.commit, is_oldest=origin.is_oldest)
 
 
-def _committed(origins: Iterable[Origin]) -> Iterator[Committed]:
+def _distinct_commits(origins: Iterable[Origin]) -> Iterator[Committed]:
     for origin in dict.fromkeys(origins):
         if origin.commit:
-            yield Committed(_short(origin), origin.time, origin.author, origin.subject)
+            yield Committed(_short_commit_id(origin), origin.time, origin.author, origin.subject)
 
 
-def _value(value: Blamed) -> str:
+def _format_value(value: Blamed) -> str:
     return one_line(value.line.value, VALUE_WIDTH) if value.line.path else "(whole file)"
 
 
-def _text(value: Blamed) -> str:
+def _format_path_and_value(value: Blamed) -> str:
     path = path_text(value.line.path)
-    return f"{printable(path)}: {_value(value)}" if path else _value(value)
+    return f"{printable(path)}: {_format_value(value)}" if path else _format_value(value)

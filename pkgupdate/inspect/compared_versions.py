@@ -92,9 +92,11 @@ def open_versions(
         if options.source:
             options.source.check(package.kptfile.source_type)
         if package.kptfile.stores_base:
-            trees, target = _from_source(package.kptfile, local, kind, options, repositories)
+            trees, target = _versions_from_source(
+                package.kptfile, local, kind, options, repositories
+            )
         else:
-            trees, target = _from_git(package.kptfile, kind, options, repositories)
+            trees, target = _versions_from_git(package.kptfile, kind, options, repositories)
         trees = {
             side: fetched_files(tree, left_out, package.kptfile) for side, tree in trees.items()
         }
@@ -106,7 +108,7 @@ def open_versions(
         )
 
 
-def _from_git(
+def _versions_from_git(
     kptfile: Kptfile, kind: DiffType, options: UpdateOptions, repositories: Repositories
 ) -> tuple[dict[Side, Tree], ResolvedRef | None]:
     follows, lock, ref = kptfile.require_upstream(), kptfile.require_lock(), options.ref
@@ -124,7 +126,7 @@ def _from_git(
     return {"original": locked_tree(locked, lock, kptfile), "upstream": new}, target
 
 
-def _from_source(
+def _versions_from_source(
     kptfile: Kptfile,
     local: Tree,
     kind: DiffType,

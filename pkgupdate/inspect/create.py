@@ -41,7 +41,8 @@ def create_package(
     try:
         root.mkdir(exist_ok=True)
         return {
-            file: _write_new(root / file, text) for file, text in _files(name, description, info)
+            file: _write_new(root / file, text)
+            for file, text in _initial_files(name, description, info)
         }
     except OSError as e:
         raise PackageError(
@@ -52,7 +53,9 @@ def create_package(
         ) from e
 
 
-def _files(name: str, description: str, info: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def _initial_files(
+    name: str, description: str, info: Mapping[str, Any]
+) -> Iterator[tuple[str, str]]:
     """Yield the name and content of each file, with the same data that kpt writes."""
     kptfile = {
         "apiVersion": "kpt.dev/v1",
@@ -66,12 +69,12 @@ def _files(name: str, description: str, info: Mapping[str, Any]) -> Iterator[tup
         "metadata": {"name": "kptfile.kpt.dev", "annotations": _LOCAL_CONFIG},
         "data": {"name": "example"},
     }
-    yield KPTFILE, _yaml(kptfile)
+    yield KPTFILE, _dump_yaml(kptfile)
     yield "README.md", _README.format(name=name, description=description)
-    yield _CONTEXT_FILE, _yaml(context)
+    yield _CONTEXT_FILE, _dump_yaml(context)
 
 
-def _yaml(data: Mapping[str, Any]) -> str:
+def _dump_yaml(data: Mapping[str, Any]) -> str:
     import yaml
 
     class Dumper(yaml.SafeDumper):

@@ -78,7 +78,7 @@ def _with_origin(difference: Difference, provenance: Provenance) -> Difference:
 def file_changes(before: Tree, after: Tree) -> Iterator[FileChange]:
     """Yield the files whose bytes differ, sorted by path."""
     for path in sorted({*before.entries, *after.entries}):
-        old, new = (_state(tree, path) for tree in (before, after))
+        old, new = (_file_state(tree, path) for tree in (before, after))
         if old != new:
             yield FileChange(path, old, new)
 
@@ -99,7 +99,7 @@ def extent(found: Iterable[Difference]) -> Extent:
     return Extent(resources, len(places) - resources, len(keys))
 
 
-def _state(tree: Tree, path: str) -> FileState | None:
+def _file_state(tree: Tree, path: str) -> FileState | None:
     entry = tree.entries.get(path)
     if entry is None:
         return None
@@ -122,7 +122,7 @@ def render_text(
     else:
         lines += _three_way(found, style)
     lines += (_left_out(directory, versions) for directory in versions.left_out)
-    lines.append(style(_summary(found), "title"))
+    lines.append(style(_summary_line(found), "title"))
     return "\n".join(lines) + "\n"
 
 
@@ -145,13 +145,13 @@ def render_stat(
             lines.append(f"  {file:{width}} | {', '.join(parts)}")
         lines.append("")
     lines += (_left_out(directory, versions) for directory in versions.left_out)
-    lines.append(style(_summary(found), "title"))
+    lines.append(style(_summary_line(found), "title"))
     return "\n".join(lines) + "\n"
 
 
 def render_markdown(versions: ComparedVersions, kind: DiffType, found: Found) -> str:
     """Format the changes made on both sides, then one table per comparison."""
-    blocks = [[f"## {escape(title_of(versions, kind))}"], [_summary(found)]]
+    blocks = [[f"## {escape(title_of(versions, kind))}"], [_summary_line(found)]]
     if len(found) > 1:
         upstream, local = found.values()
         theirs = {d.key for d in upstream}
@@ -162,14 +162,14 @@ def render_markdown(versions: ComparedVersions, kind: DiffType, found: Found) ->
     for (_, changed), differences in found.items():
         if differences:
             blocks += [[f"### {changed.capitalize()}"]] if len(found) > 1 else []
-            blocks.append(list(table(("", "where", "what"), map(_cells, differences))))
+            blocks.append(list(table(("", "where", "what"), map(_table_cells, differences))))
     blocks += [[f"> **Note:** {escape(_left_out(d, versions))}"] for d in versions.left_out]
     return "\n\n".join("\n".join(block) for block in blocks) + "\n"
 
 
-def _cells(difference: Difference) -> tuple[str, str, str]:
+def _table_cells(difference: Difference) -> tuple[str, str, str]:
     description = "<br>".join(
-        escape(what.removeprefix(":").strip()) for what in _outcomes(difference)
+        escape(what.removeprefix(":").strip()) for what in _describe_change(difference)
     )
     return escape(_SIGNS[difference.change]), code(place(difference.place)), description
 
@@ -192,14 +192,14 @@ def render_json(versions: ComparedVersions, kind: DiffType, found: Found) -> str
         "upstream": {"ref": target.ref, "commit": target.commit} if target else None,
         "differences": list(_three_way_data(found) if len(found) > 1 else _two_way_data(found)),
         "leftOut": versions.left_out,
-        "summary": _extent(found)._asdict(),
+        "summary": _total_extent(found)._asdict(),
     }
     return json.dumps(data, indent=2) + "\n"
 
 
 def difference_data(difference: Difference) -> dict[str, Any]:
     """Convert a difference to plain data with secrets masked."""
-    shown, before, after = _redacted(difference)
+    shown, before, after = _redact_difference(difference)
     sides = {"before": before, "after": after}
     return {**_place_data(shown), "change": difference.change, **_values_data(sides)}
 
@@ -210,12 +210,12 @@ def difference_lines(found: Sequence[Difference], style: Style = plain) -> Itera
         members = list(group)
         head = " ".join(printable(part) for part in (file, resource) if part)
         if len(members) == 1 and not members[0].place.path:
-            yield from _lines(members[0], head, style)
+            yield from _two_way_lines(members[0], head, style)
             continue
         yield head
         for difference in members:
-            inside = _inside(difference.place)
-            yield from ("  " + line for line in _lines(difference, inside, style))
+            inside = _location_in_resource(difference.place)
+            yield from ("  " + line for line in _two_way_lines(difference, inside, style))
 
 
 def _two_way(found: Sequence[Difference], style: Style) -> Iterator[str]:
@@ -224,16 +224,16 @@ def _two_way(found: Sequence[Difference], style: Style) -> Iterator[str]:
         yield ""
 
 
-def _lines(difference: Difference, where: str, style: Style) -> Iterator[str]:
+def _two_way_lines(difference: Difference, where: str, style: Style) -> Iterator[str]:
     change = difference.change
     sign = style(_SIGNS[change], _COLORS[change])
     who = f" ({text})" if (text := origin_text(difference.place.origin)) else ""
-    yield from (f"{sign} {where}{outcome}{who}" for outcome in _outcomes(difference))
+    yield from (f"{sign} {where}{outcome}{who}" for outcome in _describe_change(difference))
 
 
-def _outcomes(difference: Difference) -> Iterator[str]:
+def _describe_change(difference: Difference) -> Iterator[str]:
     """Describe a change; for a multi-line string with few changes, describe each line."""
-    redacted, before, after = _redacted(difference)
+    redacted, before, after = _redact_difference(difference)
     change = difference.change
     if change == "moved":
         yield f" moved to {printable(redacted.new_path)}"
@@ -269,8 +269,8 @@ def _three_way(found: Found, style: Style) -> Iterator[str]:
         yield f"  {place(ours.place)}"
         if ours.place.is_whole:  # the values are only hashes
             continue
-        shown, before, after = _redacted(ours)
-        values = without_common_lines([before, _redacted(theirs[ours.key])[2], after])
+        shown, before, after = _redact_difference(ours)
+        values = without_common_lines([before, _redact_difference(theirs[ours.key])[2], after])
         sides = dict(zip(("original", "upstream", "local"), values, strict=True))
         for name, lines in value_lines(shown, ComparedValues("", sides)).items():
             for line in lines:
@@ -302,8 +302,8 @@ def _left_out(directory: str, versions: ComparedVersions) -> str:
     )
 
 
-def _summary(found: Found) -> str:
-    return f"{extent_text(_extent(found)).capitalize()}."
+def _summary_line(found: Found) -> str:
+    return f"{extent_text(_total_extent(found)).capitalize()}."
 
 
 def extent_text(size: Extent) -> str:
@@ -315,7 +315,7 @@ def extent_text(size: Extent) -> str:
     return f"{count(size.paths, 'difference')} in {where}"
 
 
-def _extent(found: Found) -> Extent:
+def _total_extent(found: Found) -> Extent:
     return extent(d for differences in found.values() for d in differences)
 
 
@@ -330,10 +330,10 @@ def _three_way_data(found: Found) -> Iterator[dict[str, Any]]:
         theirs, ours = upstream.get(key), local.get(key)
         some = theirs or ours
         assert some is not None
-        shown, before, _ = _redacted(some)
+        shown, before, _ = _redact_difference(some)
         sides = {"original": before}
         for name, difference in (("upstream", theirs), ("local", ours)):
-            sides[name] = _redacted(difference)[2] if difference else before
+            sides[name] = _redact_difference(difference)[2] if difference else before
         changed = [n for n, d in (("upstream", theirs), ("local", ours)) if d]
         yield {**_place_data(shown), "changedBy": changed, **_values_data(sides)}
 
@@ -356,13 +356,13 @@ def _values_data(sides: Mapping[str, MaybeValue]) -> dict[str, Any]:
     }
 
 
-def _redacted(difference: Difference) -> tuple[Decision, MaybeValue, MaybeValue]:
+def _redact_difference(difference: Difference) -> tuple[Decision, MaybeValue, MaybeValue]:
     """Return the location and both values with secrets masked."""
     place = difference.place._replace(original=difference.before, upstream=difference.after)
     shown = redact_decision(place)
     return shown, shown.original, shown.upstream
 
 
-def _inside(decision: Decision) -> str:
+def _location_in_resource(decision: Decision) -> str:
     """Describe a location within its resource."""
     return place(decision._replace(file="", resource="")) or "(whole)"

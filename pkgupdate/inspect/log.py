@@ -63,7 +63,7 @@ def package_log(root: Path, ref: str | None, options: UpdateOptions) -> PackageL
 
 def render_log(log: PackageLog, *, oneline: bool = False, style: Style = plain) -> str:
     """Format the commits like `git log`."""
-    lines = [style(_title(log), "title")]
+    lines = [style(_format_title(log), "title")]
     for commit in log.commits:
         if oneline:
             subject = printable(commit.subject)
@@ -75,7 +75,7 @@ def render_log(log: PackageLog, *, oneline: bool = False, style: Style = plain) 
 
 def render_log_markdown(log: PackageLog) -> str:
     """Format the commits as a Markdown list."""
-    lines = [f"### {escape(_title(log))}", ""]
+    lines = [f"### {escape(_format_title(log))}", ""]
     lines += (
         f"- `{commit.commit[:_COMMIT]}` {escape(commit.subject)} "
         f"({escape(commit.author)}, {commit.date[:10]})"
@@ -114,7 +114,7 @@ def render_log_json(log: PackageLog) -> str:
     return json.dumps(data, indent=2) + "\n"
 
 
-def _title(log: PackageLog) -> str:
+def _format_title(log: PackageLog) -> str:
     lock = log.package.require_lock()
     span = f"{lock.ref or lock.commit[:_COMMIT]}..{log.target.ref}"
     number = count(len(log.commits), "commit") if log.commits else "no commits"

@@ -75,26 +75,26 @@ def package_patches(before: Tree, after: Tree) -> PackagePatches:
         for path in {*before.entries, *after.entries}
         if before.entries.get(path) != after.entries.get(path) and not ignore.covers(path)
     )
-    old, new = ([r for path in changed for r in _resources(t, path)] for t in (before, after))
-    ambiguous = _ambiguous(before, ignore) | _ambiguous(after, ignore)
+    old, new = ([r for path in changed for r in _file_resources(t, path)] for t in (before, after))
+    ambiguous = _duplicate_identities(before, ignore) | _duplicate_identities(after, ignore)
     schemas = SchemaSet()
     patches = [
         patch
-        for original, other in [*_kptfiles(old, new), *_matched(old, new)]
-        if (patch := _patch(original, other, schemas, ambiguous))
+        for original, other in [*_match_kptfiles(old, new), *_match_resources(old, new)]
+        if (patch := _resource_patch(original, other, schemas, ambiguous))
     ]
     with_resources = {r.path for r in (*old, *new)}
     return PackagePatches(patches, [path for path in changed if path not in with_resources])
 
 
-def _kptfiles(old: list[Resource], new: list[Resource]) -> Iterator[Pair]:
+def _match_kptfiles(old: list[Resource], new: list[Resource]) -> Iterator[Pair]:
     """Match Kptfiles by path, regardless of the package names."""
     befores, afters = ({r.path: r for r in side if _is_kptfile(r)} for side in (old, new))
     for path in sorted({*befores, *afters}):
         yield befores.get(path), afters.get(path)
 
 
-def _matched(old: list[Resource], new: list[Resource]) -> Iterator[Pair]:
+def _match_resources(old: list[Resource], new: list[Resource]) -> Iterator[Pair]:
     befores, afters = ([r for r in side if not _is_kptfile(r)] for side in (old, new))
     for original, other, _ in match(Sides(befores, afters, []), NoFinder()).units:
         yield original, other
@@ -104,7 +104,7 @@ def _is_kptfile(resource: Resource) -> bool:
     return route_of(resource.path) is Route.KPTFILE
 
 
-def _patch(
+def _resource_patch(
     before: Resource | None, after: Resource | None, schemas: SchemaSet, ambiguous: Set[Identity]
 ) -> ResourcePatch | None:
     known = before or after
@@ -112,16 +112,16 @@ def _patch(
     is_kptfile = _is_kptfile(known)
     target = None
     if is_kptfile or not known.identity.is_named or known.identity in ambiguous:
-        fields = {} if is_kptfile else identity_fields(_data(known))
+        fields = {} if is_kptfile else identity_fields(_plain_data(known))
         target = {"path": known.path, **fields}
-    secrets = secret_places(_data(resource) for resource in (before, after) if resource)
+    secrets = secret_places(_plain_data(resource) for resource in (before, after) if resource)
     place = (known.path, str(known.identity))
     if after is None:
-        deletion = {**identity_fields(_data(known)), PATCH: DELETE}
+        deletion = {**identity_fields(_plain_data(known)), PATCH: DELETE}
         return ResourcePatch(*place, "delete", deletion, target, secrets)
     if before is None:
-        return ResourcePatch(*place, "add", {PATCH: REPLACE, **_data(known)}, target, secrets)
-    patch = local_patches(_data(before), _data(after), schemas)
+        return ResourcePatch(*place, "add", {PATCH: REPLACE, **_plain_data(known)}, target, secrets)
+    patch = local_patches(_plain_data(before), _plain_data(after), schemas)
     if patch is None:
         return None
     if patch.type == "json":
@@ -130,14 +130,16 @@ def _patch(
     return ResourcePatch(*place, patch.type, patch.document, target, secrets)
 
 
-def _ambiguous(tree: Tree, ignore: Ignore) -> set[Identity]:
+def _duplicate_identities(tree: Tree, ignore: Ignore) -> set[Identity]:
     """Return the identities that occur more than once."""
     paths = [path for path in tree.entries if not ignore.covers(path)]
-    counts = Counter(r.identity for path in paths for r in _resources(tree, path) if r.identity)
+    counts = Counter(
+        r.identity for path in paths for r in _file_resources(tree, path) if r.identity
+    )
     return {identity for identity, count in counts.items() if count > 1}
 
 
-def _resources(tree: Tree, path: str) -> Iterator[Resource]:
+def _file_resources(tree: Tree, path: str) -> Iterator[Resource]:
     entry = tree.entries.get(path)
     if entry is None or not entry.kind.is_file:
         return
@@ -150,7 +152,7 @@ def _resources(tree: Tree, path: str) -> Iterator[Resource]:
             yield resource
 
 
-def _data(resource: Resource) -> dict[str, Any]:
+def _plain_data(resource: Resource) -> dict[str, Any]:
     """Return the resource as plain data, without the metadata that a fetch adds."""
     try:
         value = without_fetch_marks(resource.part.document.data)
@@ -168,16 +170,16 @@ def render_patches(patches: Iterable[ResourcePatch], *, show_secrets: bool = Fal
     """Format one commented document per patch. `patch apply` rejects masked values."""
     return "".join(
         f"---\n# {printable(patch.file)} {printable(patch.resource)}: {_LABELS[patch.type]}\n"
-        + to_yaml([_document(patch, patch.patch if show_secrets else _redacted(patch))])
+        + to_yaml([_patch_document(patch, patch.patch if show_secrets else _redact_patch(patch))])
         for patch in patches
     )
 
 
-def _document(patch: ResourcePatch, content: Any) -> Any:
+def _patch_document(patch: ResourcePatch, content: Any) -> Any:
     return content if patch.target is None else {"target": patch.target, "patch": content}
 
 
-def _redacted(patch: ResourcePatch) -> Any:
+def _redact_patch(patch: ResourcePatch) -> Any:
     """Return the patch with secrets masked."""
     if patch.type != "json":
         return hidden(patch.patch, (), patch.secrets)

@@ -64,7 +64,7 @@ def places(branch: Branch, above: str = "") -> Iterator[tuple[str, str]]:
 
 
 def _build_tree(name: str, tree: DiskTree) -> Branch:
-    by_directory = _by_directory(tree)
+    by_directory = _leaves_by_directory(tree)
     top = Branch(name, KPTFILE in tree.entries, by_directory.pop("", []))
     known = {"": top}
     for directory in sorted(by_directory, key=lambda path: path.split("/")):
@@ -78,7 +78,7 @@ def _build_tree(name: str, tree: DiskTree) -> Branch:
     return top
 
 
-def _by_directory(tree: DiskTree) -> dict[str, list[Leaf]]:
+def _leaves_by_directory(tree: DiskTree) -> dict[str, list[Leaf]]:
     ignore = Ignore(tree)
     found: dict[str, list[Leaf]] = {}
     for path in sorted(tree.entries):
@@ -87,12 +87,12 @@ def _by_directory(tree: DiskTree) -> dict[str, list[Leaf]]:
         if tree.entries[path].kind is FileKind.LINK:
             continue
         directory, _, name = path.rpartition("/")
-        if leaves := list(_leaves(name, tree.read(path))):
+        if leaves := list(_file_leaves(name, tree.read(path))):
             found.setdefault(directory, []).extend(leaves)
     return found
 
 
-def _leaves(file: str, content: bytes) -> Iterator[Leaf]:
+def _file_leaves(file: str, content: bytes) -> Iterator[Leaf]:
     """Yield a file's resources in kpt's order: by namespace, name and kind."""
     text = decode(content)
     del content  # avoid holding a large file in memory twice
@@ -117,12 +117,14 @@ def _leaves(file: str, content: bytes) -> Iterator[Leaf]:
 
 def render_tree(tree: Branch, *, style: Style = plain) -> str:
     """Draw the tree as text."""
-    return "\n".join([_name(tree, style), *_child_lines(tree, "", style)]) + "\n"
+    return "\n".join([_format_branch(tree, style), *_child_lines(tree, "", style)]) + "\n"
 
 
 def render_tree_json(tree: Branch) -> str:
     """Format the tree as JSON."""
-    return json.dumps({"apiVersion": API_VERSION, "kind": KIND, **_data(tree)}, indent=2) + "\n"
+    return (
+        json.dumps({"apiVersion": API_VERSION, "kind": KIND, **_branch_data(tree)}, indent=2) + "\n"
+    )
 
 
 def _child_lines(branch: Branch, prefix: str, style: Style) -> Iterator[str]:
@@ -131,18 +133,18 @@ def _child_lines(branch: Branch, prefix: str, style: Style) -> Iterator[str]:
         is_last = member is members[-1]
         corner, line = ("└── ", "    ") if is_last else ("├── ", "│   ")
         if isinstance(member, Branch):
-            yield prefix + corner + _name(member, style)
+            yield prefix + corner + _format_branch(member, style)
             yield from _child_lines(member, prefix + line, style)
         else:
-            yield prefix + corner + _leaf(member, style)
+            yield prefix + corner + _format_leaf(member, style)
 
 
-def _name(branch: Branch, style: Style) -> str:
+def _format_branch(branch: Branch, style: Style) -> str:
     path = printable(branch.path)
     return style(f'Package "{path}"', "title") if branch.is_package else path
 
 
-def _leaf(leaf: Leaf, style: Style) -> str:
+def _format_leaf(leaf: Leaf, style: Style) -> str:
     file = f"[{printable(leaf.file)}]"
     if leaf.identity is None:
         return f"{file}  {style('not readable: ' + printable(leaf.error), 'error')}"
@@ -151,12 +153,12 @@ def _leaf(leaf: Leaf, style: Style) -> str:
     return f"{file}  {style(printable(identity.kind), 'hint')} {name}".rstrip()
 
 
-def _data(branch: Branch) -> dict[str, Any]:
+def _branch_data(branch: Branch) -> dict[str, Any]:
     return {
         "path": branch.path,
         "package": branch.is_package,
         "resources": [_leaf_data(leaf) for leaf in branch.leaves],
-        "directories": [_data(below) for below in branch.branches],
+        "directories": [_branch_data(below) for below in branch.branches],
     }
 
 

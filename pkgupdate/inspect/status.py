@@ -174,13 +174,13 @@ class _Survey:
         try:
             self._look_up()
             if not self._statuses[0].stores_base:
-                self._prefetch()
+                self._prefetch_commits()
         except UpstreamError as e:
             for status in self._statuses:
                 status.error = status.error or e
         for status in self._statuses:
             if status.newest and not status.error:
-                self._count(status)
+                self._count_commits_behind(status)
 
     def compare(self) -> None:
         """Find the local changes. Runs on the main thread, since merging is not thread-safe.
@@ -191,19 +191,21 @@ class _Survey:
             for status in self._statuses if self._local else ():
                 try:
                     with readable(status.root):
-                        found = _changes(status, cached if status.error else self._repositories)
+                        found = _local_differences(
+                            status, cached if status.error else self._repositories
+                        )
                         blames = self._options.trace_kept
                         status.local_changes = with_origins(status.root, found) if blames else found
                 except PkgUpdateError as e:
                     status.error = status.error or e
 
     def _look_up(self) -> None:
-        follows, _ = _sections(self._statuses[0])
+        follows, _ = _upstream_and_lock(self._statuses[0])
         upstream = self._repositories.open(follows.repo)
         upstream.refs()
         for status in self._statuses:
             try:
-                follows, lock = _sections(status)
+                follows, lock = _upstream_and_lock(status)
                 place = check_ref(follows.ref), normal_directory(follows.directory)
                 status.is_fixed = upstream.is_fixed(*place)
                 status.newest = upstream.newest(
@@ -214,13 +216,13 @@ class _Survey:
             except UpstreamError as e:
                 status.error = e
 
-    def _prefetch(self) -> None:
+    def _prefetch_commits(self) -> None:
         """Fetch for all packages at once. Missing commits are retried per package later."""
-        upstream = self._repositories.open(_sections(self._statuses[0])[0].repo)
+        upstream = self._repositories.open(_upstream_and_lock(self._statuses[0])[0].repo)
         commits: list[str] = []
         places: list[tuple[str, str]] = []
         for status in self._statuses:
-            _, lock = _sections(status)
+            _, lock = _upstream_and_lock(status)
             if status.newest and self._repositories.open(lock.repo) is upstream:
                 commits += (lock.commit, status.newest.commit)
                 places.append((lock.commit, normal_directory(lock.directory)))
@@ -232,8 +234,8 @@ class _Survey:
             if e.code not in ("commit-gone", "ref-unknown"):
                 raise
 
-    def _count(self, status: PackageStatus) -> None:
-        follows, lock = _sections(status)
+    def _count_commits_behind(self, status: PackageStatus) -> None:
+        follows, lock = _upstream_and_lock(status)
         assert status.newest is not None
         if status.stores_base:
             versions = cast("VersionList", self._repositories.open(follows.repo))
@@ -258,8 +260,8 @@ class _Survey:
             status.error = e
 
 
-def _changes(status: PackageStatus, repositories: Repositories) -> list[Difference]:
-    _, lock = _sections(status)
+def _local_differences(status: PackageStatus, repositories: Repositories) -> list[Difference]:
+    _, lock = _upstream_and_lock(status)
     upstream = repositories.open(lock.repo)
     checkout = Checkout(status.root)
     local, left_out = own_files(checkout)
@@ -278,7 +280,7 @@ def _is_unversioned_tag(newest: ResolvedRef) -> bool:
     return newest.kind == "tag" and is_unversioned_tag(newest.ref)
 
 
-def _sections(status: PackageStatus) -> tuple[UpstreamSection, LockSection]:
+def _upstream_and_lock(status: PackageStatus) -> tuple[UpstreamSection, LockSection]:
     assert status.follows is not None and status.lock is not None
     return status.follows, status.lock
 
@@ -287,7 +289,7 @@ def _read(root: Path) -> PackageStatus:
     status = PackageStatus(root)
     try:
         status.package = open_package(root)
-        status.state = _state(root)
+        status.state = _operation_state(root)
         status.walk = stopped_walk(root)
         if status.follows:
             status.package.require_lock()
@@ -296,7 +298,7 @@ def _read(root: Path) -> PackageStatus:
     return status
 
 
-def _state(root: Path) -> OperationState:
+def _operation_state(root: Path) -> OperationState:
     if pending(root):
         return OperationState.INTERRUPTED
     try:
@@ -323,7 +325,7 @@ def render_status(
     width: int | None = None,
 ) -> str:
     """Format the status table. verbose: list each local change. width: see `table_in`."""
-    head, shown = table_in(width, _HEAD, list(map(_row, statuses)))
+    head, shown = table_in(width, _HEAD, list(map(_table_row, statuses)))
     lines = [style(head, "title")] if head else []
     for status, line in zip(statuses, shown, strict=True):
         lines.append(line)
@@ -351,7 +353,7 @@ def status_line(statuses: Sequence[PackageStatus]) -> str:
 
 def render_outdated(statuses: Sequence[PackageStatus], *, style: Style = plain) -> str:
     """Format one line per package that is, or may be, behind."""
-    lines = [line for status in statuses for line in _outdated(status, style)]
+    lines = [line for status in statuses for line in _outdated_lines(status, style)]
     return "\n".join(lines or ["Everything is up to date."]) + "\n"
 
 
@@ -365,7 +367,7 @@ def render_status_markdown(statuses: Sequence[PackageStatus]) -> str:
     if not statuses:
         return "Everything is up to date.\n"
     width = len(_HEAD) - all(status.local_changes is None for status in statuses)
-    rows = ([code(row[0]), *map(escape, row[1:width])] for row in map(_row, statuses))
+    rows = ([code(row[0]), *map(escape, row[1:width])] for row in map(_table_row, statuses))
     lines = list(table([cell.lower() for cell in _HEAD[:width]], rows))
     return "\n\n".join(["\n".join(block) for block in (attention, lines) if block]) + "\n"
 
@@ -375,7 +377,7 @@ def render_status_json(statuses: Sequence[PackageStatus]) -> str:
     data = {
         "apiVersion": API_VERSION,
         "kind": KIND,
-        "packages": [_data(status) for status in statuses],
+        "packages": [_status_data(status) for status in statuses],
     }
     return json.dumps(data, indent=2) + "\n"
 
@@ -389,7 +391,7 @@ def error_line(status: PackageStatus) -> str:
     return f"error[{error.code}]: {first}"
 
 
-def _row(status: PackageStatus) -> tuple[str, ...]:
+def _table_row(status: PackageStatus) -> tuple[str, ...]:
     follows, lock = status.follows, status.lock
     name = printable(str(status.root))
     if status.package is not None and follows is None:
@@ -400,13 +402,13 @@ def _row(status: PackageStatus) -> tuple[str, ...]:
         printable(short_ref((lock.ref if lock else "") or (follows.ref if follows else "")))
         or _NONE,
         lock.commit[:_COMMIT] if lock else _NONE,
-        _newest(status),
+        _format_newest(status),
         "?" if status.commits_behind is None else status.distance,
         "?" if changes is None else _NONE if not changes else extent_text(extent(changes)),
     )
 
 
-def _newest(status: PackageStatus) -> str:
+def _format_newest(status: PackageStatus) -> str:
     newest, lock = status.newest, status.lock
     if newest is None:
         return "?"
@@ -422,14 +424,16 @@ def _detail_lines(status: PackageStatus, style: Style, verbose: bool) -> Iterato
             _STATES[status.state.value].format(root=quote(printable(str(status.root)))), "warning"
         )
     if status.walk:
-        yield style(printable(_stopped_at(status.root, status.walk, status.lock)), "warning")
+        yield style(
+            printable(_describe_stopped_walk(status.root, status.walk, status.lock)), "warning"
+        )
     if status.error:
         yield style(error_line(status), "error")
     if verbose:
         yield from difference_lines(status.local_changes or (), style)
 
 
-def _stopped_at(root: Path, walk: StoppedWalk, lock: LockSection | None) -> str:
+def _describe_stopped_walk(root: Path, walk: StoppedWalk, lock: LockSection | None) -> str:
     target = f" to {walk.target}" if walk.target else ""
     if lock and lock.commit == walk.at:
         return (
@@ -444,7 +448,7 @@ def _stopped_at(root: Path, walk: StoppedWalk, lock: LockSection | None) -> str:
     )
 
 
-def _outdated(status: PackageStatus, style: Style) -> Iterator[str]:
+def _outdated_lines(status: PackageStatus, style: Style) -> Iterator[str]:
     name, lock, newest = printable(str(status.root)), status.lock, status.newest
     if status.error:
         yield f"{name}: {style(error_line(status), 'error')}"
@@ -460,7 +464,7 @@ def _outdated(status: PackageStatus, style: Style) -> Iterator[str]:
         yield f"{name} is at {printable(lock.ref)}; {FORM_UNKNOWN}"
 
 
-def _data(status: PackageStatus) -> dict[str, Any]:
+def _status_data(status: PackageStatus) -> dict[str, Any]:
     follows, lock, changes = status.follows, status.lock, status.local_changes
     return {
         "directory": str(status.root),

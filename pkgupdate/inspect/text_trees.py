@@ -101,10 +101,12 @@ def _strip_document(part: Part) -> str:
     text = drop_merge_comment(part.text)
     if not any(annotation in text for annotation in FETCH_ANNOTATIONS):
         return text
-    return _edited(text.encode(), _annotation_edits).decode()
+    return _apply_edits_to_content(text.encode(), _annotation_edits).decode()
 
 
-def _edited(content: bytes, edits_of: Callable[[Document], Iterator[Edit]]) -> bytes:
+def _apply_edits_to_content(
+    content: bytes, edits_of: Callable[[Document], Iterator[Edit]]
+) -> bytes:
     from pkgupdate.document.write.apply import apply_edits
 
     try:

@@ -73,7 +73,7 @@ class ChangeRecord:
 
     def temporary(self, path: str) -> str:
         """Return the name of the temporary file beside `path`."""
-        return f".pkgupdate-{self.id}-{hashlib.sha256(_bytes(path)).hexdigest()[:8]}"
+        return f".pkgupdate-{self.id}-{hashlib.sha256(_encode_text(path)).hexdigest()[:8]}"
 
     def inverse(self) -> Iterator[PathChange]:
         """Yield the entries that revert this change."""
@@ -95,10 +95,10 @@ def record_changes(
             what = f"refusing to write to {shortened(change.path)}"
             raise ApplyError("unsafe-path", what, why=why, hint="nothing was changed")
         found = folder.find(change.path)
-        before = _found(change.before)
+        before = _expected_state(change.before)
         if not (found is before is None or (found is not None and found.same_as(before))):
             raise ChangedError(change.path)
-        entries.append(PathChange(change.path, found, _found(change.after, found)))
+        entries.append(PathChange(change.path, found, _expected_state(change.after, found)))
     return new_record(folder, purpose, entries)
 
 
@@ -106,7 +106,7 @@ def new_record(
     folder: Folder, purpose: ChangePurpose, entries: Iterable[PathChange]
 ) -> ChangeRecord:
     """Return a record of `entries`, in order: deletions, files, then Kptfiles, the root's last."""
-    ordered = sorted(entries, key=_order)
+    ordered = sorted(entries, key=_apply_order)
     parents = {parent for entry in ordered for parent in parents_of(entry.path)}
     modes = {path: folder.directory_mode(path) for path in sorted(parents)}
     directories = {path: mode for path, mode in modes.items() if mode is not None}
@@ -135,7 +135,7 @@ def joined(earlier: ChangeRecord, later: ChangeRecord, *, amends: bool = False) 
         earlier,
         directories=earlier.directories | others,
         entries=tuple(
-            sorted((e for e in entries.values() if e.is_change or e.between), key=_order)
+            sorted((e for e in entries.values() if e.is_change or e.between), key=_apply_order)
         ),
     )
 
@@ -162,7 +162,7 @@ def parents_of(path: str) -> list[str]:
     return [str(p) for p in PurePosixPath(path).parents][:-1]
 
 
-def _order(entry: PathChange) -> tuple[int, int, str]:
+def _apply_order(entry: PathChange) -> tuple[int, int, str]:
     depth = entry.path.count("/")
     if entry.after is None:
         return 0, -depth, entry.path
@@ -171,7 +171,7 @@ def _order(entry: PathChange) -> tuple[int, int, str]:
     return 1, 0, entry.path
 
 
-def _found(state: FileState | None, replaced: Found | None = None) -> Found | None:
+def _expected_state(state: FileState | None, replaced: Found | None = None) -> Found | None:
     if state is None:
         return None
     owner = replaced.owner if replaced else None
@@ -183,7 +183,7 @@ def encode(record: ChangeRecord) -> bytes:
     contents: list[bytes] = []
     offset = 0
 
-    def side(found: Found | None) -> dict[str, Any] | None:
+    def encode_side(found: Found | None) -> dict[str, Any] | None:
         nonlocal offset
         if found is None:
             return None
@@ -206,9 +206,9 @@ def encode(record: ChangeRecord) -> bytes:
         "entries": [
             {
                 "path": e.path,
-                "before": side(e.before),
-                "after": side(e.after),
-                "between": [side(found) for found in e.between],
+                "before": encode_side(e.before),
+                "after": encode_side(e.after),
+                "between": [encode_side(found) for found in e.between],
             }
             for e in record.entries
         ],
@@ -220,7 +220,7 @@ def decode(data: bytes, *, file: str = "the journal") -> ChangeRecord:
     """Parse a record. Raises ApplyError `journal-broken`, `format-too-new`."""
     line, _, contents = data.partition(b"\n")
 
-    def side(stored: dict[str, Any] | None) -> Found | None:
+    def decode_side(stored: dict[str, Any] | None) -> Found | None:
         if stored is None:
             return None
         content = contents[stored["offset"] : stored["offset"] + stored["length"]]
@@ -238,10 +238,10 @@ def decode(data: bytes, *, file: str = "the journal") -> ChangeRecord:
             raise ValueError(f"format {head['format']} is not known to this version")
         entries = tuple(
             PathChange(
-                _checked(e["path"]),
-                side(e["before"]),
-                side(e["after"]),
-                tuple(filter(None, map(side, e.get("between", ())))),  # optional in format 1
+                _validate_path(e["path"]),
+                decode_side(e["before"]),
+                decode_side(e["after"]),
+                tuple(filter(None, map(decode_side, e.get("between", ())))),  # optional in format 1
             )
             for e in head["entries"]
         )
@@ -258,7 +258,7 @@ def decode(data: bytes, *, file: str = "the journal") -> ChangeRecord:
         ) from e
 
 
-def _checked(path: str) -> str:
+def _validate_path(path: str) -> str:
     if why := path_problem(path):
         raise ValueError(f"{shortened(path)}: {why}")
     return path
@@ -273,5 +273,5 @@ def temporary_paths(record: ChangeRecord) -> Sequence[str]:
     ]
 
 
-def _bytes(text: str) -> bytes:
+def _encode_text(text: str) -> bytes:
     return text.encode("utf-8", "surrogateescape")

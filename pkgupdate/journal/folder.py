@@ -87,7 +87,7 @@ class Folder:
         """Read the file or symlink at `path`; return None if it is missing or a directory."""
         directory, name = os.path.split(path)
         try:
-            with self._directory(directory) as fd:
+            with self._open_subdirectory(directory) as fd:
                 return None if _differs_in_case(name, fd) else _read(name, fd)
         except OSError as e:
             if e.errno in _NOT_THERE:
@@ -97,7 +97,7 @@ class Folder:
     def directory_mode(self, path: str) -> int | None:
         """Return the permission bits of the directory at `path`; None if it is not there."""
         try:
-            with self._directory(path) as fd:
+            with self._open_subdirectory(path) as fd:
                 return stat.S_IMODE(os.fstat(fd).st_mode)
         except OSError as e:
             if e.errno in _NOT_THERE:
@@ -110,7 +110,7 @@ class Folder:
         The next `commit` syncs it to disk.
         """
         directory = os.path.dirname(path)  # noqa: PTH120
-        with self._directory(directory, make=True) as fd:
+        with self._open_subdirectory(directory, make=True) as fd:
             self._touched.add(directory)
             _write(temporary, fd, new)
         if new.kind is not FileKind.LINK:
@@ -120,7 +120,7 @@ class Folder:
         """Rename the staged file to `path`. Raises ChangedError unless `expected` is there."""
         self._sync_staged()
         directory, name = os.path.split(path)
-        with self._directory(directory) as fd:
+        with self._open_subdirectory(directory) as fd:
             self._touched.add(directory)
             if expected is None and _differs_in_case(name, fd):
                 raise FileExistsError(errno.EEXIST, _CASE_CLASH)
@@ -140,7 +140,7 @@ class Folder:
     def remove(self, path: str, *, expected: Found | None) -> None:
         """Delete the file or link at `path`, which has to be `expected`, else ChangedError."""
         directory, name = os.path.split(path)
-        with self._directory(directory) as fd:
+        with self._open_subdirectory(directory) as fd:
             self._touched.add(directory)
             _check(path, _read(name, fd), expected)
             system_calls.unlink(name, fd)
@@ -149,23 +149,26 @@ class Folder:
         """Delete a temporary file if it is there."""
         self._unsynced.pop(path, None)
         directory, name = os.path.split(path)
-        with suppress(FileNotFoundError, NotADirectoryError), self._directory(directory) as fd:
+        with (
+            suppress(FileNotFoundError, NotADirectoryError),
+            self._open_subdirectory(directory) as fd,
+        ):
             system_calls.unlink(name, fd)
 
     def make_directory(self, path: str, mode: int) -> None:
         """Make the directory `path` (its parent exists) with these permission bits."""
         parent, name = os.path.split(path)
-        with self._directory(parent) as fd:
+        with self._open_subdirectory(parent) as fd:
             self._touched.add(parent)
             system_calls.mkdir(name, fd, mode)
-        with self._directory(path) as fd:
+        with self._open_subdirectory(path) as fd:
             system_calls.chmod(fd, mode)
 
     def prune(self, path: str) -> None:
         """Remove the directory `path` if it is there and empty."""
         parent, name = os.path.split(path)
         try:
-            with self._directory(parent) as fd:
+            with self._open_subdirectory(parent) as fd:
                 system_calls.rmdir(name, fd)
         except OSError as e:
             if e.errno not in _NOT_PRUNED:
@@ -176,7 +179,10 @@ class Folder:
     def flush(self) -> None:
         """Sync every modified directory to disk."""
         for directory in sorted(self._touched):
-            with suppress(FileNotFoundError, NotADirectoryError), self._directory(directory) as fd:
+            with (
+                suppress(FileNotFoundError, NotADirectoryError),
+                self._open_subdirectory(directory) as fd,
+            ):
                 system_calls.fsync(fd)
         self._touched.clear()
 
@@ -186,17 +192,17 @@ class Folder:
         self._unsynced.clear()
         if len(staged) <= _MAX_SEQUENTIAL_SYNCS:
             for path in staged:
-                self._sync(path)
+                self._sync_file(path)
             return
         from concurrent.futures import ThreadPoolExecutor
 
         with ThreadPoolExecutor(_SYNC_THREADS) as pool:
-            for _ in pool.map(self._sync, staged):
+            for _ in pool.map(self._sync_file, staged):
                 pass  # raises what a thread raised
 
-    def _sync(self, path: str) -> None:
+    def _sync_file(self, path: str) -> None:
         directory, name = os.path.split(path)
-        with self._directory(directory) as fd:
+        with self._open_subdirectory(directory) as fd:
             file = os.open(name, os.O_RDONLY | os.O_NOFOLLOW, dir_fd=fd)
             try:
                 system_calls.fsync(file)
@@ -204,7 +210,7 @@ class Folder:
                 os.close(file)
 
     @contextmanager
-    def _directory(self, path: str, make: bool = False) -> Iterator[int]:
+    def _open_subdirectory(self, path: str, make: bool = False) -> Iterator[int]:
         """Open the directory at `path`; no component may be a symlink."""
         fd = os.dup(self._fd)
         parent = ""
@@ -279,7 +285,7 @@ def _write(name: str, dir_fd: int, new: Found) -> None:
     fd = system_calls.create(name, dir_fd, usual if new.mode is None else new.mode)
     try:
         system_calls.write(fd, new.content)
-        if new.owner is not None and new.owner != _owner(fd):
+        if new.owner is not None and new.owner != _owner_ids(fd):
             with suppress(PermissionError):  # only the superuser can give files away
                 system_calls.chown(fd, *new.owner)
         if new.mode is not None:
@@ -288,6 +294,6 @@ def _write(name: str, dir_fd: int, new: Found) -> None:
         os.close(fd)
 
 
-def _owner(fd: int) -> tuple[int, int]:
+def _owner_ids(fd: int) -> tuple[int, int]:
     status = os.fstat(fd)
     return status.st_uid, status.st_gid

@@ -87,7 +87,7 @@ def apply_changes(
         return
     for change in changes:
         check_write(change.path, change.after)
-    with locked(root) as state, _opened(root) as folder:
+    with locked(root) as state, _open_folder(root) as folder:
         check_not_pending(root)
         walks = is_step or (amends and _load(state / _WALK) is not None)
         try:
@@ -95,7 +95,7 @@ def apply_changes(
                 folder, ChangePurpose.STEP if walks else ChangePurpose.UPDATE, changes
             )
         except ChangedError as e:
-            raise _changed(str(e)) from e
+            raise _file_changed_error(str(e)) from e
         targets = {parent for e in record.entries if e.after for parent in parents_of(e.path)}
         kept = {path: mode for path, mode in record.directories.items() if path in targets}
         earlier = _load(state / _UNDO) if amends else None
@@ -116,7 +116,7 @@ def last_changes(root: Path, *, whole_walk: bool = False) -> list[FileChange]:
     whole_walk: all steps of the last walk. Raises ApplyError `nothing-to-undo`, `package-locked`,
     `journal-broken`.
     """
-    entries = _last(root, whole_walk=whole_walk).inverse()
+    entries = _last_record(root, whole_walk=whole_walk).inverse()
     return [file_change(entry) for entry in entries if entry.is_change]
 
 
@@ -130,11 +130,11 @@ def last_contents(root: Path, *, whole_walk: bool = False) -> dict[str, tuple[by
             before.content if before else b"",
             *(found.content for found in (*more, after) if found),
         )
-        for path, before, after, more in _last(root, whole_walk=whole_walk).entries
+        for path, before, after, more in _last_record(root, whole_walk=whole_walk).entries
     }
 
 
-def _last(root: Path, *, whole_walk: bool) -> ChangeRecord:
+def _last_record(root: Path, *, whole_walk: bool) -> ChangeRecord:
     with locked(root) as state:
         record = _load(state / (_WALK if whole_walk else _UNDO))
     if record is None:
@@ -154,15 +154,15 @@ def recover(root: Path) -> Recovery | None:
         record = _load(state / PENDING)
         if record is None:
             return None
-        with _opened(root) as folder:
+        with _open_folder(root) as folder:
             found = {entry.path: folder.find(entry.path) for entry in record.entries}
             if all(is_same(found[e.path], e.after) for e in record.entries):
                 with _rollback_errors(root):
-                    _complete(folder, state, record)
+                    _finish_applied_change(folder, state, record)
                 return Recovery.FINISHED
             edited = [e.path for e in record.entries if not _is_ours(found[e.path], e)]
             if edited:
-                raise _blocked(edited)
+                raise _recovery_blocked_error(edited)
             with _rollback_errors(root):
                 _roll_back(folder, state, record, record.entries)
             return Recovery.RESTORED
@@ -178,16 +178,16 @@ def undo(root: Path, *, whole_walk: bool = False, edited_too: bool = False) -> l
     Raises ApplyError `nothing-to-undo`, `undo-changed` (files were edited since the update), and
     the errors of `apply_changes`.
     """
-    with locked(root) as state, _opened(root) as folder:
+    with locked(root) as state, _open_folder(root) as folder:
         record = _load(state / (_WALK if whole_walk else _UNDO))
         if record is None or (whole_walk and not record.entries):
             raise _nothing_to_undo(root)
         left = _left_to_revert(folder, record, everything=edited_too)
-        if (edited := _edited(left)) and not edited_too:
+        if (edited := _edited_paths(left)) and not edited_too:
             raise ApplyError(
                 "undo-changed",
                 "files changed since the update; undoing it would discard those edits",
-                why=_names(edited),
+                why=_abbreviate_paths(edited),
                 hint="if it is committed: git revert COMMIT\n"
                 "otherwise, stash the update together with the edits: "
                 f"git stash push --include-untracked -- {quote(str(root))}",
@@ -204,18 +204,18 @@ def can_undo(root: Path) -> bool:
 
     Raises ApplyError `package-locked`, `journal-broken`.
     """
-    with locked(root) as state, _opened(root) as folder:
+    with locked(root) as state, _open_folder(root) as folder:
         record = _load(state / _UNDO)
-        return record is not None and not _edited(_left_to_revert(folder, record))
+        return record is not None and not _edited_paths(_left_to_revert(folder, record))
 
 
 def protected_since(root: Path, *, whole_walk: bool = False) -> tuple[Target, ...]:
     """Return the protections added during the last update. Raises like `last_changes`."""
-    entries = _last(root, whole_walk=whole_walk).entries
-    return tuple(target for entry in entries for target in _protected_by(entry, root))
+    entries = _last_record(root, whole_walk=whole_walk).entries
+    return tuple(target for entry in entries for target in _protections_added_by(entry, root))
 
 
-def _protected_by(entry: PathChange, root: Path) -> tuple[Target, ...]:
+def _protections_added_by(entry: PathChange, root: Path) -> tuple[Target, ...]:
     if entry.path not in POLICY_FILES or not entry.after:
         return ()
     from pkgupdate.settings.policy_edit import added_protections
@@ -236,12 +236,12 @@ def _left_to_revert(
     present = (
         (entry, folder.find(entry.path))
         for entry in record.entries
-        if entry.is_change and (everything or not _protected_by(entry, folder.root))
+        if entry.is_change and (everything or not _protections_added_by(entry, folder.root))
     )
     return [(entry, found) for entry, found in present if not is_same(found, entry.before)]
 
 
-def _edited(left: Iterable[tuple[PathChange, Found | None]]) -> list[str]:
+def _edited_paths(left: Iterable[tuple[PathChange, Found | None]]) -> list[str]:
     return [entry.path for entry, found in left if not is_same(found, entry.after)]
 
 
@@ -255,7 +255,7 @@ def _apply_record(
     done: list[PathChange] = []
     at = ""
     try:
-        _begin(state, record)
+        _write_pending_record(state, record)
         staged = set()
         for entry in record.entries:
             at = entry.path
@@ -270,14 +270,14 @@ def _apply_record(
             _replace(folder, record, entry, directories)
         at = ""
         folder.flush()
-        _finish(state, record)
+        _mark_finished(state, record)
     except BaseException as e:
         with _rollback_errors(folder.root):
             if isinstance(e, ChangedError):
                 done.pop()  # keep the concurrent edit
             _roll_back(folder, state, record, done)
         if isinstance(e, ChangedError):
-            raise _changed(str(e)) from e
+            raise _file_changed_error(str(e)) from e
         if isinstance(e, OSError):
             raise ApplyError(
                 "apply-failed",
@@ -289,7 +289,7 @@ def _apply_record(
         raise
 
 
-def _begin(state: Path, record: ChangeRecord) -> None:
+def _write_pending_record(state: Path, record: ChangeRecord) -> None:
     _write_record(state, record, PENDING)
 
 
@@ -308,7 +308,7 @@ def _write_record(state: Path, record: ChangeRecord, name: str) -> None:
         system_calls.fsync(fd)
 
 
-def _finish(state: Path, record: ChangeRecord) -> None:
+def _mark_finished(state: Path, record: ChangeRecord) -> None:
     """Mark the change as finished; the rename (or unlink) of `pending` is the commit point."""
     walked = _load(state / _WALK)
     # An equal id means that an interrupted process already recorded this step.
@@ -358,7 +358,7 @@ def _roll_back(
     """Restore `entries` in reverse order and discard the record."""
     for temporary in temporary_paths(record):
         folder.discard(temporary)
-    _prune(folder, (e.path for e in record.entries), keep=record.directories)
+    _remove_empty_directories(folder, (e.path for e in record.entries), keep=record.directories)
     edited = []
     for entry in reversed(list(entries)):
         found = folder.find(entry.path)
@@ -369,8 +369,8 @@ def _roll_back(
             _stage(folder, record, back, record.directories)
             _replace(folder, record, back, record.directories)
     if edited:
-        raise _blocked(edited)
-    _prune(folder, (e.path for e in record.entries), keep=record.directories)
+        raise _recovery_blocked_error(edited)
+    _remove_empty_directories(folder, (e.path for e in record.entries), keep=record.directories)
     folder.flush()
     walked = _load(state / _WALK)
     if walked and walked.id == record.id:
@@ -383,16 +383,16 @@ def _roll_back(
         system_calls.fsync(fd)
 
 
-def _complete(folder: Folder, state: Path, record: ChangeRecord) -> None:
+def _finish_applied_change(folder: Folder, state: Path, record: ChangeRecord) -> None:
     """Finish a change whose content is all in place."""
     for temporary in temporary_paths(record):
         folder.discard(temporary)
-    _prune(folder, (e.path for e in record.entries if e.after is None), keep=())
+    _remove_empty_directories(folder, (e.path for e in record.entries if e.after is None), keep=())
     folder.flush()
-    _finish(state, record)
+    _mark_finished(state, record)
 
 
-def _prune(folder: Folder, paths: Iterable[str], keep: Container[str]) -> None:
+def _remove_empty_directories(folder: Folder, paths: Iterable[str], keep: Container[str]) -> None:
     """Remove the empty directories above `paths`, except those in `keep`."""
     parents = {parent for path in paths for parent in parents_of(path)}
     for parent in sorted(parents, key=len, reverse=True):
@@ -416,7 +416,7 @@ def _load(path: Path) -> ChangeRecord | None:
 
 
 @contextmanager
-def _opened(root: Path) -> Iterator[Folder]:
+def _open_folder(root: Path) -> Iterator[Folder]:
     try:
         with Folder(root) as folder:
             yield folder
@@ -449,7 +449,7 @@ def _nothing_to_undo(root: Path) -> PkgUpdateError:
     return ApplyError("nothing-to-undo", what)
 
 
-def _changed(path: str) -> PkgUpdateError:
+def _file_changed_error(path: str) -> PkgUpdateError:
     return ApplyError(
         "file-changed",
         f"{path} changed while the update was running",
@@ -458,15 +458,15 @@ def _changed(path: str) -> PkgUpdateError:
     )
 
 
-def _blocked(paths: list[str]) -> PkgUpdateError:
+def _recovery_blocked_error(paths: list[str]) -> PkgUpdateError:
     return ApplyError(
         "recovery-blocked",
         "files were edited after the update was interrupted; recovery would discard the edits",
-        why=_names(paths),
+        why=_abbreviate_paths(paths),
         hint="move them elsewhere, then run: pkgupdate recover",
     )
 
 
-def _names(paths: list[str]) -> str:
+def _abbreviate_paths(paths: list[str]) -> str:
     more = len(paths) - _MAX_NAMES
     return ", ".join(paths[:_MAX_NAMES]) + (f" and {more} more" if more > 0 else "")

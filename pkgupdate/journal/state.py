@@ -112,11 +112,11 @@ def _other_owner(directory: Path) -> tuple[Path, str] | None:
     for folder in (directory, *directory.parents):
         with suppress(OSError):
             owner = folder.stat().st_uid
-            return None if owner == os.geteuid() else (folder, _user(owner))
+            return None if owner == os.geteuid() else (folder, _user_name(owner))
     return None
 
 
-def _user(number: int) -> str:
+def _user_name(number: int) -> str:
     import pwd
 
     try:
@@ -155,12 +155,12 @@ def locked(root: Path, timeout: float = LOCK_TIMEOUT) -> Iterator[Path]:
             raise ApplyError(
                 "package-locked",
                 f"another update of {root} is running",
-                why=f"{_holder(lock) or 'it'} has held its lock for {timeout:g} seconds",
+                why=f"{_read_lock_holder(lock) or 'it'} has held its lock for {timeout:g} seconds",
                 hint="wait for it to finish, then run the command again",
             ) from e
         except OSError as e:
             raise state_error(directory, e) from e
-        here, holder = _this_process(), _holder(lock)
+        here, holder = _this_process(), _read_lock_holder(lock)
         if holder and holder.host != here.host:
             raise ApplyError(
                 "package-locked",
@@ -184,7 +184,7 @@ def _this_process() -> Holder:
     return Holder(os.uname().nodename, os.getpid(), user)
 
 
-def _holder(lock: Path) -> Holder | None:
+def _read_lock_holder(lock: Path) -> Holder | None:
     try:
         with open_file(lock) as file:
             host, process, user = file.read().decode(errors="replace").split(" ", 2)

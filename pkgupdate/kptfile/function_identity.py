@@ -84,15 +84,15 @@ def fingerprint(function: Value) -> Hashable:
 
 def step(function: Value) -> Hashable:
     """Return a function's program and the location of its config, which edits rarely change."""
-    return program(function), _fields(function, _CONFIG_LOCATION)
+    return program(function), _select_fields(function, _CONFIG_LOCATION)
 
 
 def job(function: Value) -> Hashable:
     """Return the config location and the selection, which distinguish two runs of one program."""
     config = function.get("configMap", MISSING) if isinstance(function, dict) else MISSING
     selecting = (row["selecting"] for row in _generic_rows(function))
-    inline = _fields(config, chain.from_iterable(selecting))
-    return _fields(function, (*_CONFIG_LOCATION, *_SELECTION)), inline
+    inline = _select_fields(config, chain.from_iterable(selecting))
+    return _select_fields(function, (*_CONFIG_LOCATION, *_SELECTION)), inline
 
 
 def is_generic(function: Value) -> bool:
@@ -106,7 +106,7 @@ def _generic_rows(function: Value) -> list[profiles.Row]:
     ]
 
 
-def _fields(value: MaybeValue, names: Iterable[str]) -> Hashable:
+def _select_fields(value: MaybeValue, names: Iterable[str]) -> Hashable:
     """Return the named fields of a map. An empty field counts as absent."""
     fields = value if isinstance(value, dict) else {}
     return freeze({name: fields[name] for name in names if fields.get(name)})

@@ -54,7 +54,7 @@ def later_side(sides: Sides[Document], is_ancestor: IsAncestor) -> Winner | None
         return "local"
     if outcome.kind is not Kind.COLLISION:
         return outcome.winner
-    upstream, local = _lock_of(sides.upstream), _lock_of(sides.local)
+    upstream, local = _read_lock(sides.upstream), _read_lock(sides.local)
     if upstream is None or local is None or not _is_same_source(upstream, local):
         return None
     if Kptfile(sides.local, sides.local.name).stores_base:
@@ -123,7 +123,7 @@ def line_spans(document: Document) -> list[tuple[int, int]]:
     return spans
 
 
-def _lock_of(document: Document) -> LockSection | None:
+def _read_lock(document: Document) -> LockSection | None:
     try:
         return Kptfile(document, document.name).lock
     except PackageError:

@@ -71,7 +71,7 @@ def decide_kptfile(
         place,
         policy,
         list_merges={path: partial(merge_function_list, key_of) for path in FUNCTION_LISTS},
-        ignored=_ignored(own if diverged is None else (*own, *FOLLOWED), data, policy),
+        ignored=_ignored_paths(own if diverged is None else (*own, *FOLLOWED), data, policy),
         as_fetched=_config_paths(moved, key_of),
         emptied=_EMPTIED if has_key and policy.refinements.empties_pipelines else frozenset(),
     )
@@ -108,16 +108,18 @@ def _status(kptfile: MaybeValue) -> MaybeValue:
     return kptfile.get("status", MISSING) if isinstance(kptfile, dict) else MISSING
 
 
-def _conditions(kptfile: MaybeValue) -> list[Value]:
+def _status_conditions(kptfile: MaybeValue) -> list[Value]:
     status = _status(kptfile)
     conditions = status.get("conditions") if isinstance(status, dict) else None
     return conditions if isinstance(conditions, list) else []
 
 
-def _ignored(own: tuple[Path, ...], kptfiles: Sides[MaybeValue], policy: Policy) -> frozenset[Path]:
+def _ignored_paths(
+    own: tuple[Path, ...], kptfiles: Sides[MaybeValue], policy: Policy
+) -> frozenset[Path]:
     """Return the paths to skip: `own`, except for status conditions that upstream added."""
     path = (*STATUS, "conditions")
-    conditions = kptfiles.map(_conditions)
+    conditions = kptfiles.map(_status_conditions)
     if _states_first_conditions(kptfiles):
         return frozenset(own) - {STATUS}
     are_keyed = (
@@ -125,7 +127,7 @@ def _ignored(own: tuple[Path, ...], kptfiles: Sides[MaybeValue], policy: Policy)
     )
     if STATUS not in own or not are_keyed:
         return frozenset(own)
-    known = {RENDERED} | _types(conditions.original) | _types(conditions.local)
+    known = {RENDERED} | _condition_types(conditions.original) | _condition_types(conditions.local)
     fields = {
         key_text(key)
         for status in kptfiles.map(_status)
@@ -147,9 +149,9 @@ def _states_first_conditions(kptfiles: Sides[MaybeValue]) -> bool:
         and local is MISSING
         and isinstance(upstream, dict)
         and list(upstream) == ["conditions"]
-        and RENDERED not in _types(_conditions(kptfiles.upstream))
+        and RENDERED not in _condition_types(_status_conditions(kptfiles.upstream))
     )
 
 
-def _types(conditions: list[Value]) -> set[str]:
+def _condition_types(conditions: list[Value]) -> set[str]:
     return {key_text(c.get("type", "")) for c in conditions if isinstance(c, dict)}

@@ -117,7 +117,7 @@ def merge_functions(
         _report_added_twice(record, matching, items, path)
     merge.merge_items(sides, path, FUNCTIONS, matching, lambda f: by_name(f) or by_image(f))
     names = dict(
-        zip(matching.segments, (_name_of(row, items) for row in matching.rows), strict=True)
+        zip(matching.segments, (_function_name(row, items) for row in matching.rows), strict=True)
     )
     for i, decision in enumerate(record.decisions[first:], first):
         if len(decision.path) > len(path):
@@ -161,7 +161,7 @@ def _may_be_reordered(before: list[Value], after: list[Value]) -> bool:
 
 def upstream_edited_no_function(items: Items) -> bool:
     """Return whether upstream only added, removed or moved functions, or changed their images."""
-    return not _exchanges(items.original, items.upstream, fingerprint)
+    return not _has_exchanged_keys(items.original, items.upstream, fingerprint)
 
 
 def local_only_moved_or_changed_images(items: Items) -> bool:
@@ -172,7 +172,7 @@ def local_only_moved_or_changed_images(items: Items) -> bool:
 def steps_are_distinct(items: Items) -> bool:
     """Return whether program and config file identify each function that upstream changed."""
     are_unique = all(len({*map(step, side)}) == len(side) for side in items)
-    return are_unique and not _exchanges(items.original, items.upstream, step)
+    return are_unique and not _has_exchanged_keys(items.original, items.upstream, step)
 
 
 _REASONS_TO_ALIGN: Final = (
@@ -183,7 +183,9 @@ _REASONS_TO_ALIGN: Final = (
 """The cases in which aligning cannot put one side's edit into the wrong function."""
 
 
-def _exchanges(before: list[Value], after: list[Value], key: Callable[[Value], Hashable]) -> bool:
+def _has_exchanged_keys(
+    before: list[Value], after: list[Value], key: Callable[[Value], Hashable]
+) -> bool:
     """Return whether one program both lost and gained a key, which may or may not be an edit."""
     old, new = (Counter((program(f), key(f)) for f in side) for side in (before, after))
     return not {name for name, _ in old - new}.isdisjoint(name for name, _ in new - old)
@@ -199,12 +201,12 @@ def _match(strategy: PipelineStrategy, sides: SlotSides, policy: Policy) -> List
     if strategy is PipelineStrategy.BY_IMAGE and (found := match_by_key(items, by_image)):
         return join_rows(found, items, IMAGE_PASSES[: 2 if refinements.splits_images else 1])
     if strategy is PipelineStrategy.BY_POSITION:
-        return _by_position(items)
+        return _match_by_position(items)
     by_step = refinements.pairs_items and policy.pipeline_fallback != "align"
-    return _align(items, step if by_step and steps_are_distinct(items) else fingerprint)
+    return _align_functions(items, step if by_step and steps_are_distinct(items) else fingerprint)
 
 
-def _by_position(items: Items) -> ListMatching:
+def _match_by_position(items: Items) -> ListMatching:
     variants = _local_variants(items)
     shared = [k for k, function in enumerate(items.local) if function not in variants]
     rows: list[Row] = [Sides(i, i, k) for i, k in enumerate(shared)]
@@ -212,7 +214,7 @@ def _by_position(items: Items) -> ListMatching:
     return ListMatching(rows, []).by_position()
 
 
-def _align(items: Items, key: Callable[[Value], Hashable]) -> ListMatching:
+def _align_functions(items: Items, key: Callable[[Value], Hashable]) -> ListMatching:
     """Match functions by name or else `key`, and the rest by order and similarity."""
     from pkgupdate.merge.match.positional import match_items
 
@@ -263,7 +265,7 @@ def _report_added_twice(record: Record, matching: ListMatching, items: Items, pa
             record.decisions.append(note._replace(check=check))
 
 
-def _name_of(row: Row, items: Items) -> str:
+def _function_name(row: Row, items: Items) -> str:
     """Return the short name of a row's function, preferring the local one."""
     return short_name([side[i] for side, i in zip(items, row, strict=True) if i is not None][-1])
 

@@ -40,12 +40,12 @@ def replace_list(
         is_changed = verdict.result != values.local
         record.add(verdict, edits_for(content, sides.local, None) if is_changed else ())
         return
-    disputed = {**_restored(items, matching), **_lost(items, kept)}
+    disputed = {**_restored_functions(items, matching), **_lost_functions(items, kept)}
     verdicts = {
         segment: record.judge(outcome, record.case((*path, segment), functions), restriction)
         for segment, functions in disputed.items()
     }
-    result = kept + _chosen(items.upstream, {s: one.result for s, one in verdicts.items()})
+    result = kept + _apply_choices(items.upstream, {s: one.result for s, one in verdicts.items()})
     content = content_of(verdict, sides.upstream) if result == items.upstream else FromData(result)
     edits = edits_for(content, sides.local, None)
     if record.policy.refinements.orders_items and _loses_order(matching):
@@ -53,10 +53,10 @@ def replace_list(
     else:
         record.add(verdict._replace(kind=Kind.APPLIED), edits, result=result)
     for segment, one in verdicts.items():
-        record.decisions.append(_named(one, segment, disputed[segment]))
+        record.decisions.append(_function_decision(one, segment, disputed[segment]))
 
 
-def _named(verdict: Verdict, segment: Segment, versions: Sides[MaybeValue]) -> Decision:
+def _function_decision(verdict: Verdict, segment: Segment, versions: Sides[MaybeValue]) -> Decision:
     """Return the decision about one lost or restored function, with its name."""
     note = _LOST if isinstance(segment, int) else _RESTORED
     decision = verdict.decision(note=note if verdict.rule is Rule.PIPELINE_REPLACED else "")
@@ -64,13 +64,13 @@ def _named(verdict: Verdict, segment: Segment, versions: Sides[MaybeValue]) -> D
     return decision._replace(function=short_name(function))
 
 
-def _chosen(upstream: list[Value], results: Mapping[Segment, MaybeValue]) -> list[Value]:
+def _apply_choices(upstream: list[Value], results: Mapping[Segment, MaybeValue]) -> list[Value]:
     """Return upstream's functions with the result of each collision applied."""
     functions: dict[Segment, MaybeValue] = {Foreign("+", i): f for i, f in enumerate(upstream)}
     return [f for f in {**functions, **results}.values() if not isinstance(f, Missing)]
 
 
-def _lost(items: Items, kept: list[Value]) -> Mapping[Segment, Sides[MaybeValue]]:
+def _lost_functions(items: Items, kept: list[Value]) -> Mapping[Segment, Sides[MaybeValue]]:
     """Return the functions that local added or edited, and that upstream's list lacks."""
     original, upstream = (Counter(map(freeze, side)) for side in items[:2])
     known = (original | upstream) + Counter(map(freeze, kept))
@@ -82,7 +82,9 @@ def _lost(items: Items, kept: list[Value]) -> Mapping[Segment, Sides[MaybeValue]
     return found
 
 
-def _restored(items: Items, matching: ListMatching) -> Mapping[Segment, Sides[MaybeValue]]:
+def _restored_functions(
+    items: Items, matching: ListMatching
+) -> Mapping[Segment, Sides[MaybeValue]]:
     """Return the functions that local deleted, rather than moved, and that upstream still has."""
     deleted = Counter(map(fingerprint, items.original)) - Counter(map(fingerprint, items.local))
     return {

@@ -65,7 +65,7 @@ def set_upstream(kptfile: Kptfile, upstream: UpstreamSection, lock: LockSection)
         "upstream": {"type": "git", "git": follows, **strategy},
         "upstreamLock": {"type": "git", "git": fetched},
     }
-    return _with(kptfile.document, sections)
+    return _set_sections(kptfile.document, sections)
 
 
 def set_tracking(kptfile: Kptfile, values: Mapping[str, str]) -> bytes:
@@ -81,10 +81,10 @@ def set_tracking(kptfile: Kptfile, values: Mapping[str, str]) -> bytes:
     if not (wanted or stale):
         edits = []
     elif metadata is None:
-        return _with(document, {"metadata": {"name": kptfile.name, "annotations": wanted}})
+        return _set_sections(document, {"metadata": {"name": kptfile.name, "annotations": wanted}})
     elif (index := metadata.index("annotations")) < 0:
         last = len(metadata.entries) - 1
-        edits = [InsertEntry(metadata, last, "annotations", FromData(_data(wanted)))]
+        edits = [InsertEntry(metadata, last, "annotations", FromData(_to_value(wanted)))]
     elif annotations is None:  # null, or an alias
         data = metadata.entries[index].value.data
         kept = {k: v for k, v in data.items() if k not in stale} if isinstance(data, dict) else {}
@@ -94,13 +94,13 @@ def set_tracking(kptfile: Kptfile, values: Mapping[str, str]) -> bytes:
         edits = [DeleteEntry(metadata, index)]
     else:
         edits = [DeleteEntry(annotations, annotations.index(key)) for key in sorted(stale)]
-        edits += _edits(annotations, wanted, list(wanted))
-    return _edited(document, edits).encode()
+        edits += _set_field_edits(annotations, wanted, list(wanted))
+    return _apply_document_edits(document, edits).encode()
 
 
 def set_name(kptfile: Kptfile, name: str) -> bytes:
     """Return the Kptfile with this `metadata.name`. Raises DocumentError `edit-failed`."""
-    return _with(kptfile.document, {"metadata": {"name": name}})
+    return _set_sections(kptfile.document, {"metadata": {"name": name}})
 
 
 def with_fields_of(
@@ -117,16 +117,18 @@ def with_fields_of(
         if in_target is not None and in_source is not None:
             keys: list[Value] = [str(path[-1]) for path in paths]
             order: Sequence[Value] = keys if parent else _ORDER
-            edits += _copies(in_target, in_source, source, keys, order, apart)
-    return _edited(target, edits)
+            edits += _copy_field_edits(in_target, in_source, source, keys, order, apart)
+    return _apply_document_edits(target, edits)
 
 
-def _with(document: Document, sections: _Fields) -> bytes:
+def _set_sections(document: Document, sections: _Fields) -> bytes:
     assert isinstance(document.root, MappingNode)
-    return _edited(document, list(_edits(document.root, sections, _ORDER))).encode()
+    return _apply_document_edits(
+        document, list(_set_field_edits(document.root, sections, _ORDER))
+    ).encode()
 
 
-def _edited(document: Document, edits: list[Edit]) -> str:
+def _apply_document_edits(document: Document, edits: list[Edit]) -> str:
     if not edits:
         return BOM * document.bom + document.text
     from pkgupdate.document.write.apply import apply_edits
@@ -134,14 +136,16 @@ def _edited(document: Document, edits: list[Edit]) -> str:
     return apply_edits(document, edits)
 
 
-def _edits(node: MappingNode, fields: _Fields, order: Sequence[Value]) -> Iterator[Edit]:
+def _set_field_edits(node: MappingNode, fields: _Fields, order: Sequence[Value]) -> Iterator[Edit]:
     """Yield the edits that set `fields` in a map. `order` positions new keys."""
     from pkgupdate.document.write.edits import FromData, InsertEntry, SetValue
 
     for key, value in fields.items():
         index = node.index(key)
         if index < 0:
-            yield InsertEntry(node, _insertion_index(node, key, order), key, FromData(_data(value)))
+            yield InsertEntry(
+                node, _insertion_index(node, key, order), key, FromData(_to_value(value))
+            )
             continue
         present = node.entries[index].value
         if isinstance(value, str):
@@ -149,12 +153,12 @@ def _edits(node: MappingNode, fields: _Fields, order: Sequence[Value]) -> Iterat
             if not isinstance(target, Scalar) or target.text != value:
                 yield SetValue(node, index, FromData(value))
         elif isinstance(present, MappingNode):
-            yield from _edits(present, value, list(value))
+            yield from _set_field_edits(present, value, list(value))
         else:
-            yield SetValue(node, index, FromData(_data(value)))
+            yield SetValue(node, index, FromData(_to_value(value)))
 
 
-def _copies(
+def _copy_field_edits(
     target: MappingNode,
     source: MappingNode,
     document: Document,
@@ -179,8 +183,8 @@ def _copies(
         if old.data == new.data:
             continue
         if isinstance(old, MappingNode) and isinstance(new, MappingNode):
-            inner = [k for k in dict.fromkeys((*_keys(new), *_keys(old))) if k not in apart]
-            yield from _copies(old, new, document, inner, inner, apart)
+            inner = [k for k in dict.fromkeys((*_map_keys(new), *_map_keys(old))) if k not in apart]
+            yield from _copy_field_edits(old, new, document, inner, inner, apart)
         else:
             yield SetValue(target, in_target, FromEntry(document, source, in_source))
 
@@ -198,7 +202,7 @@ def _map_at(document: Document, path: Path) -> MappingNode | None:
     return node if isinstance(node, MappingNode) else None
 
 
-def _keys(node: MappingNode) -> Iterator[Value]:
+def _map_keys(node: MappingNode) -> Iterator[Value]:
     return (entry.key.data for entry in node.entries if entry.key is not None)
 
 
@@ -206,7 +210,7 @@ def _resolve_alias(node: Node) -> Node:
     return node.target if isinstance(node, Alias) else node
 
 
-def _data(value: str | _Fields) -> Value:
+def _to_value(value: str | _Fields) -> Value:
     if isinstance(value, str):
         return value
-    return {key: _data(below) for key, below in value.items()}
+    return {key: _to_value(below) for key, below in value.items()}

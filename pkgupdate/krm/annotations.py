@@ -53,12 +53,14 @@ def without_tracking(text: str) -> str:
     """Remove the tracking annotations, and maps that become empty. Raises DocumentError."""
     document = Document(text)
     root = document.root
-    metadata = _map(root, "metadata")
-    annotations = _map(metadata, "annotations")
+    metadata = _editable_map(root, "metadata")
+    annotations = _editable_map(metadata, "annotations")
     if not isinstance(root, MapNode) or metadata is None or annotations is None:
-        plain = _without(document.data)
+        plain = _data_without_tracking(document.data)
         return text if plain == document.data else data_text(plain)
-    removed = [i for i, entry in enumerate(annotations.entries) if _is_tracking(_key(entry.key))]
+    removed = [
+        i for i, entry in enumerate(annotations.entries) if _is_tracking(_key_value(entry.key))
+    ]
     if not removed:
         return text
     edits: Iterable[Edit] = [DeleteEntry(annotations, index) for index in removed]
@@ -66,36 +68,36 @@ def without_tracking(text: str) -> str:
         edits = [DeleteEntry(metadata, metadata.index("annotations"))]
         if len(metadata.entries) == 1:
             edits = [DeleteEntry(root, root.index("metadata"))]
-    return _edited(document, edits, _without(document.data))
+    return _edit_or_serialize(document, edits, _data_without_tracking(document.data))
 
 
 def with_tracking(text: str, values: Mapping[str, str]) -> str:
     """Add annotations to an item's text. Raises DocumentError."""
     document = Document(text)
-    intended = _with(document.data, values)
+    intended = _data_with_annotations(document.data, values)
     if intended == document.data:
         return text
-    return _edited(document, _insertions(document.root, values), intended)
+    return _edit_or_serialize(document, _annotation_insertions(document.root, values), intended)
 
 
-def _insertions(root: Node | None, values: Mapping[str, str]) -> Iterator[Edit]:
+def _annotation_insertions(root: Node | None, values: Mapping[str, str]) -> Iterator[Edit]:
     new: dict[Value, Value] = {}
     new |= values.items()
     if not isinstance(root, MapNode):
         return
-    metadata = _map(root, "metadata")
+    metadata = _editable_map(root, "metadata")
     if metadata is None:
-        yield from _put(root, "metadata", {"annotations": new})
+        yield from _set_key_edits(root, "metadata", {"annotations": new})
         return
-    annotations = _map(metadata, "annotations")
+    annotations = _editable_map(metadata, "annotations")
     if annotations is None:
-        yield from _put(metadata, "annotations", new)
+        yield from _set_key_edits(metadata, "annotations", new)
         return
     for key, value in values.items():
-        yield from _put(annotations, key, value)
+        yield from _set_key_edits(annotations, key, value)
 
 
-def _put(parent: MapNode, key: str, value: Value) -> Iterator[Edit]:
+def _set_key_edits(parent: MapNode, key: str, value: Value) -> Iterator[Edit]:
     index = parent.index(key)
     if index < 0:
         yield InsertEntry(parent, len(parent.entries) - 1, key, FromData(value))
@@ -103,7 +105,7 @@ def _put(parent: MapNode, key: str, value: Value) -> Iterator[Edit]:
         yield SetValue(parent, index, FromData(value))
 
 
-def _edited(document: Document, edits: Iterable[Edit], intended: Value) -> str:
+def _edit_or_serialize(document: Document, edits: Iterable[Edit], intended: Value) -> str:
     """Apply the edits, or serialize `intended` if the text cannot be edited."""
     try:
         return apply_edits(document, edits)
@@ -111,7 +113,7 @@ def _edited(document: Document, edits: Iterable[Edit], intended: Value) -> str:
         return data_text(intended)
 
 
-def _without(data: Value) -> Value:
+def _data_without_tracking(data: Value) -> Value:
     metadata = data.get("metadata") if isinstance(data, dict) else None
     annotations = metadata.get("annotations") if isinstance(metadata, dict) else None
     if not isinstance(annotations, dict) or not any(map(_is_tracking, annotations)):
@@ -125,7 +127,7 @@ def _without(data: Value) -> Value:
     return {**rest, "metadata": fields} if fields else rest
 
 
-def _with(data: Value, values: Mapping[str, str]) -> Value:
+def _data_with_annotations(data: Value, values: Mapping[str, str]) -> Value:
     if not isinstance(data, dict):
         return data
     metadata = data.get("metadata")
@@ -140,11 +142,11 @@ def _is_tracking(key: Value) -> bool:
     return isinstance(key, str) and (key.startswith(INTERNAL) or key in _OTHER_TRACKING)
 
 
-def _key(node: Node | None) -> Value:
+def _key_value(node: Node | None) -> Value:
     return "" if node is None else node.data
 
 
-def _map(node: Node | None, key: str) -> MapNode | None:
+def _editable_map(node: Node | None, key: str) -> MapNode | None:
     """Return the map at a key, unless it is an alias: editing that would affect other fields."""
     value = node.get(key) if isinstance(node, MapNode) else None
     return value if isinstance(value, MapNode) else None

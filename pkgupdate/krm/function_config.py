@@ -89,7 +89,7 @@ def read_config(config: Value | None) -> FunctionConfig:
     data = to_plain(config) if config is not None else {}
     if not data:
         return FunctionConfig()
-    kind, fields = _fields(data)
+    kind, fields = _kind_and_fields(data)
     known = tuple(key.name for key in KEYS if kind in key.kinds)
     for name in fields:
         if name not in known:
@@ -107,16 +107,16 @@ def read_config(config: Value | None) -> FunctionConfig:
         )
     return FunctionConfig(
         kind,
-        _mode(given.get("mode", "update")),
-        _text(given, "ref", None),
+        _parse_mode(given.get("mode", "update")),
+        _string_field(given, "ref", None),
         settings,
-        _targets(given, "protect"),
-        _targets(given, "scope"),
-        {side: _text(given, side, name) or name for side, name in DEFAULT_SETS.items()},
+        _parse_targets(given, "protect"),
+        _parse_targets(given, "scope"),
+        {side: _string_field(given, side, name) or name for side, name in DEFAULT_SETS.items()},
     )
 
 
-def _fields(data: Any) -> tuple[str, dict[str, Any]]:
+def _kind_and_fields(data: Any) -> tuple[str, dict[str, Any]]:
     """Return the config's effective kind and its keys."""
     kind, api_version = data.get("kind"), data.get("apiVersion")
     if kind == CONFIG_MAP:
@@ -145,30 +145,30 @@ def _fields(data: Any) -> tuple[str, dict[str, Any]]:
     return (UPDATE if kind == CONFIG_MAP else kind), fields
 
 
-def _mode(value: object) -> Mode:
+def _parse_mode(value: object) -> Mode:
     if isinstance(value, str) and value in tuple(Mode):
         return Mode(value)
     hint = near_match(str(value), tuple(mode.value for mode in Mode)) or "known: " + ", ".join(Mode)
     raise _config_error("config-value", f"unknown mode {value!r}", "mode", hint)
 
 
-def _text(given: Mapping[str, Any], name: str, default: str | None) -> str | None:
+def _string_field(given: Mapping[str, Any], name: str, default: str | None) -> str | None:
     value = given.get(name, default)
     if value is None or (isinstance(value, str) and value):
         return value
     raise _config_error("config-value", f"{name} must be a string", name, "put it in quotes")
 
 
-def _targets(given: Mapping[str, Any], name: str) -> tuple[Target, ...]:
+def _parse_targets(given: Mapping[str, Any], name: str) -> tuple[Target, ...]:
     """Parse targets from a list, as in a policy file, or from a delimited string."""
     value = given.get(name, [])
     found: Iterable[object] = _SEPARATOR.split(value) if isinstance(value, str) else value
     if not isinstance(found, list):
         raise _config_error("config-value", f"{name} must be a list", name)
-    return tuple(_target(item, name) for item in found if item != "")
+    return tuple(_parse_target_entry(item, name) for item in found if item != "")
 
 
-def _target(item: object, name: str) -> Target:
+def _parse_target_entry(item: object, name: str) -> Target:
     try:
         if isinstance(item, str):
             return parse_target(item.strip())
@@ -233,12 +233,12 @@ def reference() -> str:
         update=UPDATE,
         merge=MERGE,
         set=SET,
-        update_keys=_keys(UPDATE),
-        merge_keys=_keys(MERGE),
+        update_keys=_format_key_help(UPDATE),
+        merge_keys=_format_key_help(MERGE),
     )
 
 
-def _keys(kind: str) -> str:
+def _format_key_help(kind: str) -> str:
     from textwrap import fill
 
     start = " " * 4

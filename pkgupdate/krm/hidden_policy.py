@@ -68,9 +68,11 @@ def _nearby_kptfiles() -> list[Path]:
 
 def _is_copy_of(kptfile: Kptfile, path: Path) -> bool:
     with suppress(OSError, PkgUpdateError), open_file(path) as file:
-        return _identity(read_kptfile(read_limited(file, str(path)))) == _identity(kptfile)
+        return _package_identity(read_kptfile(read_limited(file, str(path)))) == _package_identity(
+            kptfile
+        )
     return False
 
 
-def _identity(kptfile: Kptfile) -> tuple[object, ...]:
+def _package_identity(kptfile: Kptfile) -> tuple[object, ...]:
     return kptfile.name, kptfile.tracking, kptfile.lock

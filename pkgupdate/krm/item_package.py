@@ -70,7 +70,7 @@ class ItemPackage:
             place = (
                 ItemLocation(path_for(items[number].data), 0)
                 if self.is_flat
-                else self._place(found)
+                else self._item_location(found)
             )
             if place is not None:
                 places[number] = place
@@ -80,11 +80,11 @@ class ItemPackage:
             for number, place in places.items()
             if is_kptfile(place.path) and _is_kptfile(items[number])
         ]
-        self.directory = _root(kptfiles, is_required=is_required)
+        self.directory = _root_directory(kptfiles, is_required=is_required)
         self.places = {n: p for n, p in places.items() if below(p.path, self.directory)}
         self.files: dict[str, list[int]] = {}
         for number in sorted(self.places, key=lambda n: (self.places[n].index, n)):
-            self.files.setdefault(self._inside(self.places[number].path), []).append(number)
+            self.files.setdefault(self._relative_path(self.places[number].path), []).append(number)
         self._stripped: dict[int, str] = {}
 
     @cached_property
@@ -101,7 +101,7 @@ class ItemPackage:
         """Return the content of a file."""
         numbers = self.files[path]
         if route_of(path) is Route.JSON and len(numbers) == 1:
-            return self._as_json(numbers[0]).encode()
+            return self._json_text(numbers[0]).encode()
         return "---\n".join(self.document(number) for number in numbers).encode()
 
     def document(self, number: int) -> str:
@@ -116,7 +116,7 @@ class ItemPackage:
 
     def path_of(self, number: int) -> str:
         """Return an item's path within the package."""
-        return self._inside(self.places[number].path)
+        return self._relative_path(self.places[number].path)
 
     def annotations(self, path: str, index: int) -> dict[str, str]:
         """Return the tracking annotations for a new item."""
@@ -137,7 +137,7 @@ class ItemPackage:
             before |= dict.fromkeys(INDEXES, "")
         return before | {key: value for key, value in after.items() if key in before}
 
-    def _place(self, annotated: Mapping[str, str]) -> ItemLocation | None:
+    def _item_location(self, annotated: Mapping[str, str]) -> ItemLocation | None:
         path = annotated.get(INTERNAL + "path") or annotated.get(PATHS[0])
         if path is None:
             return None
@@ -147,10 +147,10 @@ class ItemPackage:
         full = path_in(directory, path)
         return ItemLocation(full, int(index) if index.isdecimal() else 0)
 
-    def _inside(self, path: str) -> str:
+    def _relative_path(self, path: str) -> str:
         return path[len(self.directory) + 1 :] if self.directory else path
 
-    def _as_json(self, number: int) -> str:
+    def _json_text(self, number: int) -> str:
         text = self.document(number)
         try:
             json.loads(text)
@@ -190,7 +190,7 @@ def _check_paths(paths: set[str]) -> None:
         ) from e
 
 
-def _root(kptfiles: Sequence[str], *, is_required: bool) -> str:
+def _root_directory(kptfiles: Sequence[str], *, is_required: bool) -> str:
     """Return the directory of the outermost package."""
     repeated = sorted({path for path in kptfiles if kptfiles.count(path) > 1})
     if repeated:

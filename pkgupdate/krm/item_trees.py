@@ -73,7 +73,7 @@ class ItemTrees:
         }
         self.left_out += (prefix + path for path in sorted(hidden))
         self.skipped[directory] = hidden
-        contents = self._restore_all(prefix, _documents(original, changed), local)
+        contents = self._restore_all(prefix, _split_files(original, changed), local)
         visible = [
             FilteredTree(tree, lambda path: path not in hidden) for tree in (original, upstream)
         ]
@@ -83,7 +83,7 @@ class ItemTrees:
         self, prefix: str, fetched: Mapping[str, _Fetched], local: Tree
     ) -> dict[str, bytes]:
         """Return the local files with restored formatting, for items that upstream changed."""
-        anywhere = _by_identity(text for file in fetched.values() for text in file.documents)
+        anywhere = _index_by_identity(text for file in fetched.values() for text in file.documents)
         found = {}
         for path in local.entries:
             numbers = self._package.files.get(prefix + path, [])
@@ -103,7 +103,7 @@ class ItemTrees:
     ) -> bytes | None:
         """Return a file with its lost formatting restored; None if nothing was lost."""
         own = [self._package.document(number) for number in numbers]
-        known = {**anywhere, **_by_identity(file.documents)}
+        known = {**anywhere, **_index_by_identity(file.documents)}
         texts = list(own)
         restored: dict[int, Restored] = {}
         for i, number in enumerate(numbers):
@@ -128,7 +128,7 @@ class _Fetched:
     documents: list[str]
 
 
-def _documents(tree: Tree, paths: Iterable[str]) -> dict[str, _Fetched]:
+def _split_files(tree: Tree, paths: Iterable[str]) -> dict[str, _Fetched]:
     """Split the given files into documents, skipping missing and non-YAML files."""
     found = {}
     for path in paths:
@@ -188,7 +188,7 @@ def _can_be_item(data: Value) -> bool:
     return identity is not None and (identity.is_named or identity.group == _NAMELESS_GROUP)
 
 
-def _by_identity(documents: Iterable[str]) -> dict[Identity | None, str]:
+def _index_by_identity(documents: Iterable[str]) -> dict[Identity | None, str]:
     """Index the documents that have a unique identity."""
     found = [(identity_of_part(Part(text, "", 1)), text) for text in documents]
     counts = Counter(identity for identity, _ in found)

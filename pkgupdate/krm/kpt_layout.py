@@ -68,7 +68,7 @@ def counts_as_fetched(fetched: str, item: str) -> bool:
 
 def restore_comments(fetched: str, item: str) -> tuple[str, OuterComments] | None:
     """Give an item the fetched document's outer comments; None if it lost none or has others."""
-    original, local = _split(fetched), _split(item)
+    original, local = _split_outer_comments(fetched), _split_outer_comments(item)
     if original is None or local is None:
         return None
     (head, _, foot), (own_head, body, own_foot) = original, local
@@ -76,14 +76,14 @@ def restore_comments(fetched: str, item: str) -> tuple[str, OuterComments] | Non
     foot = foot if "#" in foot and _contains_lines(foot, own_foot) else own_foot
     if (head, foot) == (own_head, own_foot):
         return None
-    before, now = _comments(fetched), _comments(item)
+    before, now = _count_comments(fetched), _count_comments(item)
     text = head + body + foot
-    if any(count > max(before[line], now[line]) for line, count in _comments(text).items()):
+    if any(count > max(before[line], now[line]) for line, count in _count_comments(text).items()):
         return None  # kpt moved one into the document
     return text, OuterComments(head, own_head, foot, own_foot)
 
 
-def _split(text: str) -> tuple[str, str, str] | None:
+def _split_outer_comments(text: str) -> tuple[str, str, str] | None:
     """Split a document into leading comments, content and trailing comments."""
     try:
         document = Document(text)
@@ -100,14 +100,14 @@ def _split(text: str) -> tuple[str, str, str] | None:
 
 
 def _contains_lines(outer: str, inner: str) -> bool:
-    return not _lines(inner) - _lines(outer)
+    return not _count_lines(inner) - _count_lines(outer)
 
 
-def _lines(text: str) -> Counter[str]:
+def _count_lines(text: str) -> Counter[str]:
     found = (" ".join(line.strip().lstrip("#").split()) for line in bare_lines(text))
     return Counter(line for line in found if line)
 
 
-def _comments(text: str) -> Counter[str]:
+def _count_comments(text: str) -> Counter[str]:
     found = (" ".join(c.lstrip("#").split()) for _, c in Document(text).all_comments)
     return Counter(line for line in found if line)

@@ -76,12 +76,12 @@ def read_resource_list(text: str) -> ResourceList:
         if not isinstance(name, str) or node is None or name in ("apiVersion", "kind", "results"):
             continue
         if name == "items":
-            found.items = list(_items(document, node))
+            found.items = list(_list_items(document, node))
             continue
         if name == "functionConfig" and isinstance(value, dict):
-            refuse_duplicate_keys(Document(_text_of(document, node)), name)
+            refuse_duplicate_keys(Document(_dedented_text(document, node)), name)
             found.function_config = value
-        found.others[name] = _text_of(document, node)
+        found.others[name] = _dedented_text(document, node)
     return found
 
 
@@ -121,17 +121,17 @@ def plain_documents(content: str, name: str) -> list[str]:
     Raises DocumentError.
     """
     parts = [part for part in Stream(content, name=name).parts if not part.is_empty]
-    return [_plain(part) for part in parts]
+    return [_plain_document_text(part) for part in parts]
 
 
-def _plain(part: Part) -> str:
+def _plain_document_text(part: Part) -> str:
     text = part.text.removeprefix(BOM).replace("\r\n", "\n")
     text = _END.sub("", _MARKER.sub("", text, count=1)).removesuffix("\n") + "\n"
     data = part.document.data
     return text if reads_as(text, data) else data_text(data)
 
 
-def _items(document: Document, node: Node) -> Iterator[ListItem]:
+def _list_items(document: Document, node: Node) -> Iterator[ListItem]:
     if not isinstance(node, Sequence):
         if isinstance(node.data, Typed) and node.data.value is None:
             return
@@ -169,7 +169,7 @@ def _block_texts(document: Document, items: Sequence) -> Iterator[tuple[str, str
         yield "\n".join(dedented(lines, width)), source if is_kept else ""
 
 
-def _text_of(document: Document, node: Node) -> str:
+def _dedented_text(document: Document, node: Node) -> str:
     """Return the dedented text of a value."""
     geometry = document.geometry
     if is_block(node):

@@ -66,7 +66,7 @@ def report_results(report: Report, locate: Locate, *, collisions_fail: bool) -> 
     for item in report.items:
         if needs_attention(item.decision):
             is_error = item.decision.keeps_from_writing(collisions_fail=collisions_fail)
-            yield _decision(item, locate, ERROR if is_error else WARNING)
+            yield _decision_result(item, locate, ERROR if is_error else WARNING)
     for warning in report.warnings:
         found = result(
             f"{warning.text}. {warning.hint}",
@@ -89,7 +89,7 @@ def needs_attention(decision: Decision) -> bool:
     return decision.kind in (Kind.COLLISION, Kind.WITHHELD)
 
 
-def _decision(item: Item, locate: Locate, severity: str) -> Result:
+def _decision_result(item: Item, locate: Locate, severity: str) -> Result:
     decision = item.decision
     file: dict[str, Any] = {"path": decision.new_path or decision.file}
     tags = {"kind": decision.kind.value, "rule": decision.rule.value, "winner": item.winner}

@@ -62,18 +62,18 @@ def write_back(
     texts: dict[int, str] = {n: item.listed for n, item in enumerate(items) if n not in gone}
     following: dict[int, list[str]] = defaultdict(list)
     last: dict[str, int] = {}
-    for output in _matched(documents, package, sorted(touched), restored):
+    for output in _match_documents_to_items(documents, package, sorted(touched), restored):
         if output.number is None:
             tracking = package.annotations(output.path, output.index)
-            place = last.get(output.path, _start(package, output.path, len(items)))
-            following[place].append(_listed(with_tracking(output.text, tracking)))
+            place = last.get(output.path, _insertion_index(package, output.path, len(items)))
+            following[place].append(_format_list_entry(with_tracking(output.text, tracking)))
             continue
         last[output.path] = output.number
         tracking = package.kept_annotations(output.number, output.path, output.index)
         before = items[output.number]
         is_same = output.text == package.document(output.number)
         text = with_tracking(before.text if is_same else output.text, tracking)
-        texts[output.number] = before.listed if text == before.text else _listed(text)
+        texts[output.number] = before.listed if text == before.text else _format_list_entry(text)
     return [
         text
         for number in range(-1, len(items) + 1)
@@ -81,12 +81,12 @@ def write_back(
     ]
 
 
-def _start(package: ItemPackage, path: str, end: int) -> int:
+def _insertion_index(package: ItemPackage, path: str, end: int) -> int:
     """Return the index after which the first document of a file is inserted."""
     return min(package.files[path]) - 1 if path in package.files else end
 
 
-def _matched(
+def _match_documents_to_items(
     documents: list[tuple[str, int, str]],
     package: ItemPackage,
     touched: list[int],
@@ -95,13 +95,13 @@ def _matched(
     """Find the item of each document: by its identity in the same file, then in another one."""
     free: dict[Hashable, list[int]] = defaultdict(list)
     for number in touched:
-        for key in _keys(package.path_of(number), package.document(number)):
+        for key in _lookup_keys(package.path_of(number), package.document(number)):
             free[key].append(number)
     taken: dict[int, int] = {}
     used: set[int] = set()
     for level in range(2):
         for position, (path, _, text) in enumerate(documents):
-            keys = _keys(path, text)
+            keys = _lookup_keys(path, text)
             if position in taken or level >= len(keys):
                 continue
             candidates = [n for n in free[keys[level]] if n not in used]
@@ -116,13 +116,13 @@ def _matched(
     return outputs
 
 
-def _keys(path: str, text: str) -> list[Hashable]:
+def _lookup_keys(path: str, text: str) -> list[Hashable]:
     """Return a document's lookup keys, the most specific first."""
     identity = identity_of_part(Part(text, path, 1))
     return [(path, identity), identity] if identity and identity.is_named else [(path, identity)]
 
 
-def _listed(text: str) -> str:
+def _format_list_entry(text: str) -> str:
     """Format a document as a list entry, from its data if indenting would change its meaning."""
     data, listed = Document(text).data, as_list_item(text)
     return listed if reads_as(listed, [data]) else as_list_item(data_text(data))

@@ -46,7 +46,7 @@ def by_score(
 
     siblings: other items that may share features. They are read only if some pair is similar.
     """
-    scores = _scores(olds, news, features_of, siblings, threshold)
+    scores = _score_pairs(olds, news, features_of, siblings, threshold)
     for old in olds:
         candidates = [new for one, new in scores if one == old]
         if not candidates:
@@ -60,7 +60,7 @@ def by_score(
             matcher.ambiguous[old] = candidates
 
 
-def _scores(
+def _score_pairs(
     olds: Sequence[T],
     news: Sequence[T],
     features_of: Callable[[T], Features],

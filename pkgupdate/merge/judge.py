@@ -135,11 +135,11 @@ def judge(outcome: Outcome, policy: Policy, case: Case, at: Restriction | None =
         choice = "local" if choice == "protect" else choice
         kind, rule, winner = _chosen_kind(outcome.kind, choice), Rule.CHOICE, choice
     elif ruling := at.ruling if at else None:
-        return _ruled(outcome, policy, case, ruling)
-    elif withheld_by := _withheld_by(outcome, policy, case, at):
+        return _verdict_from_rule(outcome, policy, case, ruling)
+    elif withheld_by := _withholding_rule(outcome, policy, case, at):
         return Verdict(case, Kind.WITHHELD, withheld_by, "local")
     elif not (at and at.is_asked) and (ruling := ruling_on(outcome, policy, case)):
-        return _ruled(outcome, policy, case, ruling)
+        return _verdict_from_rule(outcome, policy, case, ruling)
     elif newer := newer_side(outcome, policy, case):
         return Verdict(case, Kind.COLLISION, Rule.NEWER_VERSION, newer)
     else:
@@ -183,7 +183,7 @@ def ruling_on(outcome: Outcome, policy: Policy, case: Case) -> Ruling | None:
     return None if is_kept and found and found.then is not Then.UPSTREAM else found
 
 
-def _ruled(outcome: Outcome, policy: Policy, case: Case, ruling: Ruling) -> Verdict:
+def _verdict_from_rule(outcome: Outcome, policy: Policy, case: Case, ruling: Ruling) -> Verdict:
     """Return the verdict that a policy rule dictates."""
     collides = outcome.kind is Kind.COLLISION
     if ruling.is_open:
@@ -236,7 +236,7 @@ def takes_whole(policy: Policy, place: Place) -> bool:
     )
 
 
-def _withheld_by(
+def _withholding_rule(
     outcome: Outcome, policy: Policy, case: Case, at: Restriction | None
 ) -> Rule | None:
     """Return the rule that blocks upstream's change. One protected field blocks a deletion."""

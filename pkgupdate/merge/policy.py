@@ -139,7 +139,7 @@ class Refinements(NamedTuple):
     """Local wins if both sides edited a Secret value."""
 
 
-def _one_of(name: str, word: object, known: tuple[str, ...]) -> str:
+def _validate_choice(name: str, word: object, known: tuple[str, ...]) -> str:
     """Validate an enumerated setting. Raises PolicyError `bad-setting`."""
     if isinstance(word, str) and word in known:
         return word
@@ -148,7 +148,7 @@ def _one_of(name: str, word: object, known: tuple[str, ...]) -> str:
     )
 
 
-def _targets(name: str, targets: Any) -> tuple[Target, ...]:
+def _validate_targets(name: str, targets: Any) -> tuple[Target, ...]:
     """Validate targets and parse their paths. Raises PolicyError or UsageError."""
     is_list = isinstance(targets, list | tuple) and not isinstance(targets, Target)
     if not is_list or not all(isinstance(target, Target) for target in targets):
@@ -206,16 +206,18 @@ class Policy:
 
     def __post_init__(self) -> None:
         """Convert strings to their types and reject invalid values."""
-        fallback = _one_of("pipeline_fallback", self.pipeline_fallback, ("replace", "align"))
-        _one_of("matching", self.matching, ("heuristic", "exact"))
-        winner = _one_of("on_conflict", self.on_conflict, tuple(OnConflict))
+        fallback = _validate_choice(
+            "pipeline_fallback", self.pipeline_fallback, ("replace", "align")
+        )
+        _validate_choice("matching", self.matching, ("heuristic", "exact"))
+        winner = _validate_choice("on_conflict", self.on_conflict, tuple(OnConflict))
         object.__setattr__(self, "pipeline_fallback", fallback)
         object.__setattr__(self, "on_conflict", OnConflict(winner))
         for name in ("protected", "scope"):
-            object.__setattr__(self, name, _targets(name, getattr(self, name)))
+            object.__setattr__(self, name, _validate_targets(name, getattr(self, name)))
         for choice in self.choices.values():
             if not isinstance(choice, tuple):  # a FreeValue is a tuple
-                _one_of("choices", choice, ("upstream", "local", "protect"))
+                _validate_choice("choices", choice, ("upstream", "local", "protect"))
 
     @property
     def guesses(self) -> bool:
@@ -263,7 +265,7 @@ class Policy:
         def read(target: Target, end: Pattern) -> Iterator[Target]:
             yield target._replace(path=(*path, segment, *end[1:]))
 
-        def with_keys(target: Target, end: Pattern) -> Iterator[Target]:
+        def targets_with_keys(target: Target, end: Pattern) -> Iterator[Target]:
             yield from read(target, end)
             assert isinstance(end[0], Keyed)
             yield from (target._replace(path=(*path, segment, key)) for key, _ in end[0].pairs)
@@ -276,7 +278,7 @@ class Policy:
                 for found in reads(target, end)
                 if found not in targets
             )
-            for targets, reads in ((self.protected, with_keys), (self.scope, read))
+            for targets, reads in ((self.protected, targets_with_keys), (self.scope, read))
         )
         if not (protected or scope):
             return self

@@ -73,10 +73,10 @@ class Record:
 
     def as_written(self, comment: str) -> str:
         """Restore a comment's trailing whitespace, preferring the local version."""
-        return self._comments.get(comment, comment)
+        return self._comments_as_written.get(comment, comment)
 
     @cached_property
-    def _comments(self) -> dict[str, str]:
+    def _comments_as_written(self) -> dict[str, str]:
         return {
             comment: document.text[start : document.geometry.line_end(start)].rstrip("\r\n")
             for document in self.present
@@ -164,19 +164,19 @@ class Record:
 
     def finished(self) -> list[Decision]:
         """Return all decisions, with Secret values flagged and list items named."""
-        if not self.decisions or not (self._secrets or self.lists):
+        if not self.decisions or not (self._secret_locations or self.lists):
             return self.decisions
         return [
             d._replace(is_secret=True, parts=(), note=_masked_note(d), matched_by=_masked_match(d))
             if self._is_secret(d.path)
-            else self._with_names(d)
+            else self._add_item_names(d)
             for d in self.decisions
         ]
 
-    def _with_names(self, decision: Decision) -> Decision:
+    def _add_item_names(self, decision: Decision) -> Decision:
         """Add the names of the list items on the decision's path."""
         path = decision.path
-        labels = [self._label(path[:end], path[end]) for end in positions_in(path)]
+        labels = [self._item_label(path[:end], path[end]) for end in positions_in(path)]
         if not any(name for name, _ in labels):
             return decision
         names, keys = (tuple(each) for each in zip(*labels, strict=True))
@@ -186,7 +186,7 @@ class Record:
         )
         return decision._replace(names=names, keys=keys, parts=parts)
 
-    def _label(self, path: Path, part: Segment) -> tuple[str, Keyed | None]:
+    def _item_label(self, path: Path, part: Segment) -> tuple[str, Keyed | None]:
         """Return the display name and stable selector of a list item."""
         if path not in self.lists:
             return "", None
@@ -201,14 +201,14 @@ class Record:
 
     def _is_secret(self, path: Path) -> bool:
         """Return whether the path leads to a Secret value, including one in a nested resource."""
-        if not self._secrets:
+        if not self._secret_locations:
             return False
         from pkgupdate.secrets import is_hidden
 
-        return is_hidden(path, self._secrets)
+        return is_hidden(path, self._secret_locations)
 
     @cached_property
-    def _secrets(self) -> Places:
+    def _secret_locations(self) -> Places:
         """The locations of Secrets in the documents."""
         if not any("Secret" in d.text or "\\" in d.text for d in self.present):
             return {}

@@ -33,7 +33,7 @@ def compare_versions(one: MaybeValue, other: MaybeValue, path: Path = ()) -> int
     if isinstance(one, dict) and isinstance(other, dict):  # a tag and its digest
         keys = (one.keys() | other.keys()) - {*profiles.names("images", "digest")}
         pairs = ((one.get(k, ""), other.get(k, ""), (key_text(k),)) for k in keys)
-        return _unanimous({compare_versions(*pair) for pair in pairs if pair[0] != pair[1]})
+        return _unanimous_order({compare_versions(*pair) for pair in pairs if pair[0] != pair[1]})
     if not isinstance(one, str) or not isinstance(other, str):
         return 0
     return _compare_strings(one, other, path[-1] if path and isinstance(path[-1], str) else "")
@@ -81,7 +81,7 @@ def is_same_image(one: str, other: str) -> bool:
     return long.endswith(short)
 
 
-def _unanimous(orders: set[int]) -> int:
+def _unanimous_order(orders: set[int]) -> int:
     return orders.pop() if len(orders) == 1 else 0
 
 
@@ -95,9 +95,9 @@ def _compare_texts(one: str, other: str) -> int:
         if a[i : i + 2] != b[i : i + 2]:
             if not (_is_version(a[i], before) and _is_version(b[i], before)):
                 return 0
-            orders.add(_order((a[i], b[i]), (a[i + 1], b[i + 1])))
+            orders.add(_compare_version_parts((a[i], b[i]), (a[i + 1], b[i + 1])))
         before += a[i] + a[i + 1]
-    return _unanimous(orders)
+    return _unanimous_order(orders)
 
 
 def _is_version(number: str, before: str) -> bool:
@@ -106,7 +106,7 @@ def _is_version(number: str, before: str) -> bool:
     return bool(_CONTEXT.search(before)) and not _COMMIT.fullmatch(number)
 
 
-def _order(numbers: tuple[str, str], suffixes: tuple[str, str]) -> int:
+def _compare_version_parts(numbers: tuple[str, str], suffixes: tuple[str, str]) -> int:
     if len({re.sub(r"[\d.]+", "", _PRERELEASE.sub("", suffix)) for suffix in suffixes}) > 1:
         return 0  # different variants, such as -alpine and -debian
     a, b = ([*map(int, number.removeprefix("v").split("."))] for number in numbers)

@@ -132,9 +132,9 @@ class DocumentMerge:
         custom = self._list_merges.keys()
         merge_data = partial(_merge_embedded, self._schemas, policy.keep_secrets)
         self._options = Options(setters, custom, emptied, as_fetched, lacks_nulls, merge_data)
-        self._begin(documents, place)
+        self._prepare_merge(documents, place)
 
-    def _begin(self, documents: Sides[Document | None], place: Place) -> None:
+    def _prepare_merge(self, documents: Sides[Document | None], place: Place) -> None:
         self._documents = documents
         shadowing = shadowing_paths(documents, self.policy)
         self.record = record = Record(place, self.policy, documents, shadowing, self._ignoring)
@@ -143,7 +143,7 @@ class DocumentMerge:
         self._context = Context(record, self._options, substitution, self._commented, set(), {})
         self._guesses = Guesses(self.policy.guesses, {}, set())
         self._regrouped = Regrouped()
-        anchors = documents.map(_anchors_in)
+        anchors = documents.map(_anchor_names)
         self._upstream_anchors = anchors.upstream
         self._new_anchors = anchors.upstream - anchors.original
         # Equal values can still differ in their comments and aliases.
@@ -168,7 +168,7 @@ class DocumentMerge:
 
             def merge(documents: Sides[Document | None]) -> list[Decision]:
                 walk = copy(self)
-                walk._begin(documents, self.record.place)
+                walk._prepare_merge(documents, self.record.place)
                 walk.record.decisions += before
                 return walk._run(schema)
 
@@ -407,7 +407,7 @@ class DocumentMerge:
         return merged, verdict
 
 
-def _anchors_in(document: Document | None) -> frozenset[str]:
+def _anchor_names(document: Document | None) -> frozenset[str]:
     return frozenset(node.anchor for node in document.tree.anchored) if document else frozenset()
 
 

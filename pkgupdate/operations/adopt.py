@@ -152,7 +152,7 @@ def _require_same_folder(copy: LocalCopy, adoption: Adoption) -> None:
             "base-not-found",
             f"{copy.path} is a copy of the subfolder {printable(folder)} of {adoption.source}",
             hint="add that subfolder, or the file that you copied, to the address\n"
-            f"to follow the whole folder anyway, add {_override(adoption)}",
+            f"to follow the whole folder anyway, add {_original_option(adoption)}",
         )
 
 
@@ -161,7 +161,7 @@ def _require_same_names(copy: LocalCopy, adoption: Adoption) -> None:
 
     Its lines are similar, but updates would withhold upstream's changes to these resources.
     """
-    added, deleted = (_kinds(adoption, change) for change in ("added", "deleted"))
+    added, deleted = (_count_changed_kinds(adoption, change) for change in ("added", "deleted"))
     if (renamed := (added & deleted).total()) > _matched_resources(copy, adoption):
         raise PackageError(
             "base-not-found",
@@ -169,15 +169,15 @@ def _require_same_names(copy: LocalCopy, adoption: Adoption) -> None:
             why=f"{renamed} of them match no upstream resource, so they would never be updated",
             hint="for a chart, give the --release, --namespace and --values that rendered it\n"
             "otherwise, mark each with `metadata: # kpt-merge: NAMESPACE/UPSTREAM-NAME`\n"
-            f"to adopt it anyway, add {_override(adoption)}",
+            f"to adopt it anyway, add {_original_option(adoption)}",
         )
 
 
-def _override(adoption: Adoption) -> str:
+def _original_option(adoption: Adoption) -> str:
     return f"--original {printable(quote(adoption.base.tag or adoption.base.commit[:12]))}"
 
 
-def _kinds(adoption: Adoption, change: str) -> Counter[str]:
+def _count_changed_kinds(adoption: Adoption, change: str) -> Counter[str]:
     """Count the resources that were added or deleted locally, by kind."""
     places = (d.place for d in adoption.local_changes if d.change == change)
     return Counter(kind_and_name(p.resource)[0] for p in places if p.resource and p.is_whole)
@@ -188,4 +188,4 @@ def _matched_resources(copy: LocalCopy, adoption: Adoption) -> int:
     files = PackageVersion(copy.tree, Stats())
     names = (name for name in adoption.files or copy.contents if route_of(name) is not Route.PLAIN)
     total = sum(bool(each.identity) for name in names for each in resources_of(files, name))
-    return max(0, total - _kinds(adoption, "added").total())
+    return max(0, total - _count_changed_kinds(adoption, "added").total())

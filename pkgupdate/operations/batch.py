@@ -42,7 +42,7 @@ def each_of(
         try:
             for target in targets.packages:
                 if target not in plans:
-                    ui.task(_merging(target, targets.packages))
+                    ui.task(_progress_message(target, targets.packages))
                 try:
                     done.append(work(target, repositories, plans.pop(target, None)))
                 except PkgUpdateError as error:
@@ -62,15 +62,15 @@ def _plan_in_parallel(
     """Plan packages from the cache in workers, unless they are nested or Git is traced."""
     from pkgupdate.package.workers import OnlyInParent, processes, shared_out
 
-    def refuse(_note: str) -> None:
+    def defer_to_parent(_note: str) -> None:
         raise OnlyInParent
 
     def plan(target: PackageTarget) -> Plan:
         options = settings(target)
         if options is None or options.render:  # functions may have side effects
             raise OnlyInParent
-        quiet = options._replace(offline=True, log=None, progress=None, note=refuse)
-        ui.task(_merging(target, targets))
+        quiet = options._replace(offline=True, log=None, progress=None, note=defer_to_parent)
+        ui.task(_progress_message(target, targets))
         try:
             return plan_update(target.root, quiet)
         finally:  # other workers may still be running, and report no progress
@@ -83,6 +83,6 @@ def _plan_in_parallel(
     return shared_out(plan, targets, number, is_apart=True)
 
 
-def _merging(target: PackageTarget, targets: Sequence[PackageTarget]) -> str:
+def _progress_message(target: PackageTarget, targets: Sequence[PackageTarget]) -> str:
     """Return the progress message for one package."""
     return f"merging {target.root} ({targets.index(target) + 1} of {len(targets)})"

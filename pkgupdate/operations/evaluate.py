@@ -34,7 +34,7 @@ def evaluate(
             check_clean(
                 checkout, allow_dirty=False
             )  # the commit must hold only the function's work
-            message = _message(invocation._replace(directory=place_in_repository(root)))
+            message = _commit_message(invocation._replace(directory=place_in_repository(root)))
         files = FilteredTree(checkout.files, lambda path: path not in checkout.ignored)
         changes = invocation.run(files, settings)
         steps: list[str] = []
@@ -54,7 +54,7 @@ def evaluate(
     )
 
 
-def _message(invocation: Invocation) -> str:
+def _commit_message(invocation: Invocation) -> str:
     """Build the commit message. Raises UsageError `usage` if a walk could not replay it."""
     value = invocation.trailer_value()
     if printable(redact(value)) != value or has_skip_marker(value):

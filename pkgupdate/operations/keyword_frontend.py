@@ -40,7 +40,11 @@ class KeywordFrontend:
         given = {"paths" if name == "from_" else name: value for name, value in keywords.items()}
         if unknown := given.keys() - {*_SETTINGS, *_FILTERS, *SOURCE_OPTIONS, "moved"}:
             raise TypeError(f"unexpected keyword argument {min(unknown)!r}")
-        given = {name: _plain(name, value) for name, value in given.items() if value is not None}
+        given = {
+            name: _normalize_argument(name, value)
+            for name, value in given.items()
+            if value is not None
+        }
         self.flags: dict[str, Any] = {
             name: checked(_SETTINGS[name], value, Location(name))
             for name, value in given.items()
@@ -88,7 +92,7 @@ class KeywordFrontend:
         """Show nothing, since a call updates only one package."""
 
 
-def _plain(name: str, value: Any) -> Any:
+def _normalize_argument(name: str, value: Any) -> Any:
     """Convert paths to strings, and a single value of a repeatable option to a list."""
     is_single = isinstance(value, str | os.PathLike)
     if name in _REPEATABLE:

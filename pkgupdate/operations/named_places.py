@@ -119,16 +119,16 @@ class NamedPlaces:
         found = [entry for entry in self._entries if target.names(entry.known_as, entry.file)]
         if not found:
             names = {n for t in self._entries for n in (t.file, t.known_as, in_short(t.known_as))}
-            hint = _near(target.resource, names)
+            hint = _suggest_near_match(target.resource, names)
             return f"nothing in the package matches {printable(target.resource)}{hint}"
         if not target.path:
             return ""
-        places = [place for entry in found for place in self._places(entry)]
+        places = [place for entry in found for place in self._list_values(entry)]
         if any(matches(target.path, path) for p in places for path in (p.about.path, p.fields)):
             return ""
         paths = {place.about.path for place in places}
         name = format_path(target.path)
-        hint = _near(name, set(map(format_path, paths)))
+        hint = _suggest_near_match(name, set(map(format_path, paths)))
         return f"{printable(target.resource)} has no field {printable(name)}{hint}"
 
     def resolve_target(
@@ -155,7 +155,7 @@ class NamedPlaces:
         except UsageError:
             if is_path and not self._shown_as(text):
                 raise
-        found = self._shown_as(text) or [(t, False) for t in known if text in _names_of(t)]
+        found = self._shown_as(text) or [(t, False) for t in known if text in _report_names(t)]
         if len(found) > 1:
             what = f"several locations match {printable(text)}"
             raise UsageError("unknown-place", what, hint="\n".join(str(each) for each, _ in found))
@@ -170,7 +170,7 @@ class NamedPlaces:
         """Replace list indexes in the target with identifying fields."""
         for entry in self._entries if positions_in(target.path) else ():
             if target.names(entry.known_as, entry.file):
-                for place in self._places(entry):
+                for place in self._list_values(entry):
                     if place.about.path == target.path:
                         return target._replace(path=place_to_protect(place.about).path)
         return target
@@ -201,7 +201,7 @@ class NamedPlaces:
         tops = {
             place.about.path[0]
             for entry in named or self._entries
-            for place in self._places(entry)
+            for place in self._list_values(entry)
             if place.about.path
         }
         return isinstance(target.path[0], Wildcard) or target.path[0] in tops | _COMMON_ROOT_FIELDS
@@ -211,7 +211,7 @@ class NamedPlaces:
         found: dict[Target, bool] = {}
         around: dict[Target, bool] = {}
         longer: dict[Target, bool] = {}
-        for entry, shown_as, start in self._resources():
+        for entry, shown_as, start in self._list_resources():
             names = [n for n in shown_as if text == n or text.startswith((f"{n} ", f"{n}:"))]
             if not names:
                 continue
@@ -220,7 +220,7 @@ class NamedPlaces:
             if not rest:
                 found[Target(resource, start)] = False
                 continue
-            for place in self._places(entry):
+            for place in self._list_values(entry):
                 path = place.about.path
                 short = short_place(place.about) if path else ""
                 if path[: len(start)] != start:
@@ -235,28 +235,30 @@ class NamedPlaces:
                 elif short.endswith(f" {rest}"):
                     longer[Target(resource, path)] = False
         found = found or around or longer
-        return [(each, found[each]) for each in _outermost(found)]
+        return [(each, found[each]) for each in _outermost_targets(found)]
 
     def _near_shown(self, text: str) -> str:
         """Suggest a similar name from reports."""
         for entry in self._entries:
             for name in sorted(entry.shown_as, key=len, reverse=True):
                 if text.startswith(f"{name} "):
-                    places = {short_place(p.about) for p in self._places(entry) if p.about.path}
+                    places = {
+                        short_place(p.about) for p in self._list_values(entry) if p.about.path
+                    }
                     if near := get_close_matches(text[len(name) + 1 :], sorted(places), n=1):
                         return f"{_NEAR} {name} {printable(near[0])}?"
         return ""
 
-    def _resources(self) -> Iterator[tuple[_NamedEntry, set[str], FieldPath]]:
+    def _list_resources(self) -> Iterator[tuple[_NamedEntry, set[str], FieldPath]]:
         """Yield each file and resource with its report names and its path within a `List`."""
         for entry in self._entries:
             yield entry, entry.shown_as, ()
-            for place in self._places(entry) if entry.name.endswith("List") else ():
+            for place in self._list_values(entry) if entry.name.endswith("List") else ():
                 _, name, path = resource_of(place.about)
                 if path == ("kind",) and name != entry.name:  # once per resource
                     yield entry, _NamedEntry(entry.file, name).shown_as, place.about.path[:2]
 
-    def _places(self, entry: _NamedEntry) -> Iterator[_Place]:
+    def _list_values(self, entry: _NamedEntry) -> Iterator[_Place]:
         """Yield every value of a resource, root first. Invalid YAML yields nothing."""
         file, _, resource = entry
         with suppress(DocumentError):
@@ -270,7 +272,7 @@ class NamedPlaces:
                 return
             state = [key_text(data.get(key, "")) for key in ("apiVersion", "kind")]
             functions = choose_key(Sides(data, data, data)) if is_kptfile(file) else None
-            yield from _below(
+            yield from _descendants(
                 root, self._schemas.for_resource(*state).for_resource(*state), functions
             )
 
@@ -294,7 +296,7 @@ def unknown_protections(policy: SettingsFile) -> Iterator[str]:
                 yield alone or f"no package has {target}"
 
 
-def _below(place: _Place, schema: Schema, functions: KeyOf | None) -> Iterator[_Place]:
+def _descendants(place: _Place, schema: Schema, functions: KeyOf | None) -> Iterator[_Place]:
     """Yield a value and its descendants. functions: the merge key of pipeline functions."""
     yield place
     about, value, positions, fields = place
@@ -304,7 +306,7 @@ def _below(place: _Place, schema: Schema, functions: KeyOf | None) -> Iterator[_
         for key, item in value.items():
             name = key_text(key)
             inner = about._replace(path=(*about.path, name))
-            yield from _below(
+            yield from _descendants(
                 _Place(inner, item, (*positions, name), (*fields, name)),
                 schema.field(name),
                 functions,
@@ -326,7 +328,7 @@ def _below(place: _Place, schema: Schema, functions: KeyOf | None) -> Iterator[_
             )
             identifier = segment if has_key else fields_of(item)
             place = _Place(inner, item, (*positions, number), (*fields, identifier))
-            yield from _below(place, schema.items(), functions)
+            yield from _descendants(place, schema.items(), functions)
 
 
 def _config_keys(place: _Place, text: str, format: str) -> Iterator[_Place]:
@@ -338,7 +340,7 @@ def _config_keys(place: _Place, text: str, format: str) -> Iterator[_Place]:
         yield _Place(inner, NULL, (*positions, *key), (*fields, *key))
 
 
-def _outermost(targets: Collection[Target]) -> list[Target]:
+def _outermost_targets(targets: Collection[Target]) -> list[Target]:
     """Drop the targets that lie within another target."""
 
     def is_around(outer: Target, inner: Target) -> bool:
@@ -348,12 +350,12 @@ def _outermost(targets: Collection[Target]) -> list[Target]:
     return [each for each in targets if not any(is_around(other, each) for other in targets)]
 
 
-def _near(word: str, known: Iterable[str]) -> str:
+def _suggest_near_match(word: str, known: Iterable[str]) -> str:
     found = get_close_matches(word, sorted(known), n=1)
     return f"{_NEAR} {printable(found[0])}?" if found else ""
 
 
-def _names_of(target: Target) -> set[str]:
+def _report_names(target: Target) -> set[str]:
     """Derive a target's report names without reading the package."""
     path = tuple(segment for segment in target.path if not isinstance(segment, Wildcard))
     if path != target.path:

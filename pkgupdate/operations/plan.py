@@ -38,7 +38,7 @@ def plan_packages(
     """Store the plans; return the reports and next steps. edit: lets the user revise decisions."""
     stored: list[dict[str, Any]] = []
 
-    def work(
+    def plan_package(
         target: PackageTarget, opened: Repositories | None, ready: Plan | None
     ) -> PackageReport:
         root, ref = target
@@ -48,16 +48,18 @@ def plan_packages(
         def merge(choices: Choices) -> Plan:
             return ready if ready and not choices else plan_update(root, options(choices), opened)
 
-        def ask(merge: Merge, protected: list[policy.Target]) -> Plan:
+        def prompt_for_plan(merge: Merge, protected: list[policy.Target]) -> Plan:
             if edit is None:
                 return ui.ask(config, root, merge, protected)
             permanent: dict[DecisionKey, policy.Target] = {}
             first = merge({})
-            answers = edit(root, _incremental(root, first, merge, options, opened), permanent)
+            answers = edit(
+                root, _incremental_merger(root, first, merge, options, opened), permanent
+            )
             protected += permanent.values()
             return normalized_plan(merge(answers) if answers else first, options(answers), opened)
 
-        plan, error, protected = run_update(root, config, merge, ask=ask, dry_run=True)
+        plan, error, protected = run_update(root, config, merge, ask=prompt_for_plan, dry_run=True)
         plan.notes += (f"the plan protects {place}" for place in protected)
         steps = [command_for(output)] if plan.changes and not targets.are_many else []
         report = ui.enrich(
@@ -68,7 +70,7 @@ def plan_packages(
         return PackageReport(str(root), report, error, config.policy())
 
     done = each_of(
-        ui, targets, work, lambda t: None if edit else ui.options(ui.config(t.root), t.ref)
+        ui, targets, plan_package, lambda t: None if edit else ui.options(ui.config(t.root), t.ref)
     )
     if stored:
         store_plans(output, stored, are_many=targets.are_many)
@@ -78,7 +80,7 @@ def plan_packages(
     return done, steps
 
 
-def _incremental(
+def _incremental_merger(
     root: Path,
     first: Plan,
     merge: Callable[[Choices], Plan],

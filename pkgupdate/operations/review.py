@@ -87,14 +87,14 @@ def review_update(  # noqa: C901
                 made = state, choices, plan_update(root, options(choices), repositories)
             return made[2]
 
-        start = _choices_in(stored) if stored else {}
+        start = _stored_choices(stored) if stored else {}
         settings, few = options(start), FirstFiles()
         if stored or settings.render:
             first = merge(start)
         else:
             ui.task(f"planning the update of {root}")
             first = plan_update(root, settings, repositories, few.narrow)
-        protected = _protected_in(first, stored) if stored else ()
+        protected = _stored_protections(first, stored) if stored else ()
         is_alone = is_single_resource_merge(first)
         if few.left_out and not is_alone:  # a partial plan may miss a refusal
             first, few = merge(start), FirstFiles()
@@ -109,14 +109,14 @@ def review_update(  # noqa: C901
             is_part=bool(few.left_out),
         )
 
-        def preview() -> Report:
+        def preview_report() -> Report:
             """Report the initial plan with the same counts as `update --dry-run`."""
             plan = normalized_plan(first, settings._replace(trace_all=False), repositories)
             return report_plan("plan", plan, dry_run=True)
 
-        report = None if few.left_out else preview()
+        report = None if few.left_out else preview_report()
 
-        def heading() -> tuple[str, str]:
+        def page_heading() -> tuple[str, str]:
             is_planned = report is None or report.dry_run
             prefix = "Before your answers: " if is_planned and decided.can_undo else ""
             title = package_line(package_lines(first)[0], dry_run=is_planned)
@@ -125,11 +125,11 @@ def review_update(  # noqa: C901
         def plan_remaining() -> Callable[[], None]:
             nonlocal first, report
             first = merge(start)
-            report = preview()
+            report = preview_report()
             versions = upstream_versions(first, repositories)
             return lambda: decided.extend(first, versions)
 
-        def answered(merge: Merge, protected: list[Target]) -> Plan:
+        def plan_with_answers(merge: Merge, protected: list[Target]) -> Plan:
             if needs_answers and decided.open:
                 raise PkgUpdateError("collisions", f"{decided.open} collisions are still open")
             plan = merge(decided.choices)
@@ -138,9 +138,14 @@ def review_update(  # noqa: C901
             brief = normalized_plan(plan, options(decided.choices), repositories)
             return replace(brief, changes=plan.changes)  # exactly the files that the page showed
 
-        def finish(*, dry_run: bool) -> Plan:
+        def finish_plan(*, dry_run: bool) -> Plan:
             plan, error, _ = run_update(
-                root, config, merge, ask=answered, on_collisions=lambda _: None, dry_run=dry_run
+                root,
+                config,
+                merge,
+                ask=plan_with_answers,
+                on_collisions=lambda _: None,
+                dry_run=dry_run,
             )
             if error:
                 raise error
@@ -148,19 +153,21 @@ def review_update(  # noqa: C901
 
         def apply() -> str:
             nonlocal report
-            plan = finish(dry_run=False)
+            plan = finish_plan(dry_run=False)
             report = report_plan("update", plan)
             return f"The update is written: {count(len(plan.changes), 'file')}."
 
-        def save() -> str:
-            plan = finish(dry_run=True)
+        def save_plan() -> str:
+            plan = finish_plan(dry_run=True)
             data = plan_data(root, report_plan("plan", plan, dry_run=True), output)
             store_plans(output, [data], are_many=False)
             return f"The plan is stored: {command_for(output)}"
 
         rest = Rest(few.left_out, plan_remaining) if few.left_out else None
         fate = "required" if needs_answers else "defaults apply"
-        serve(decided, heading()[0], apply, save, fate=fate, rest=rest, heading=heading)
+        serve(
+            decided, page_heading()[0], apply, save_plan, fate=fate, rest=rest, heading=page_heading
+        )
     if report is None or report.dry_run:
         return None
     steps = next_steps({root: report.changes}) if report.changes else ()
@@ -208,7 +215,7 @@ def read_single_plan(path: Path) -> StoredPlan:
     return plans[0]
 
 
-def _choices_in(stored: StoredPlan) -> dict[DecisionKey, Choice]:
+def _stored_choices(stored: StoredPlan) -> dict[DecisionKey, Choice]:
     """Recover the answers that a stored plan was made with."""
     found: dict[DecisionKey, Choice] = {}
     protected = protections_after(stored.folder, stored.changes)
@@ -224,7 +231,7 @@ def _choices_in(stored: StoredPlan) -> dict[DecisionKey, Choice]:
     return found
 
 
-def _protected_in(plan: Plan, stored: StoredPlan) -> list[Target]:
+def _stored_protections(plan: Plan, stored: StoredPlan) -> list[Target]:
     """Return the protections that `stored` adds. Any other difference is `plan-outdated`."""
     known = protections_after(stored.folder, plan.changes)
     found = [t for t in protections_after(stored.folder, stored.changes) if t not in known]

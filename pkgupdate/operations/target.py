@@ -36,8 +36,8 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
 
     if everywhere:
         if len(words) > 1 or any(not word.startswith("@") for word in words):
-            raise _all_alone()
-        words = (f"{_top()}{''.join(words)}",)
+            raise _all_with_packages_error()
+        words = (f"{_repository_root()}{''.join(words)}",)
     found: dict[Path, tuple[PackageTarget, str]] = {}
     are_many = everywhere or len(words) > 1
     for word in words or ("",):
@@ -45,13 +45,13 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
         is_named = bool(word) and not word.startswith("@")
         inside = []
         if is_named and (everywhere or not (root / KPTFILE).exists()):
-            inside = _packages_in(root)
+            inside = _find_packages_in(root)
             are_many = are_many or bool(inside)
         if not inside and len(words) < 2:
             try:
                 check_package(root)
             except PackageError as error:
-                if error.code == "kptfile-missing" and not is_named and _packages_in(root):
+                if error.code == "kptfile-missing" and not is_named and _find_packages_in(root):
                     error.hint += (
                         f"\n--all{f' {word}' * bool(word)} takes every package of the repository"
                     )
@@ -72,12 +72,12 @@ def folders(paths: Sequence[Path], *, everywhere: bool) -> Sequence[Path]:
     """Return the folders to search for packages."""
     if everywhere:
         if paths:
-            raise _all_alone()
-        return [_top()]
+            raise _all_with_packages_error()
+        return [_repository_root()]
     return [package_around(p) if p.is_file() else p for p in paths] or [package_around(Path())]
 
 
-def _all_alone() -> UsageError:
+def _all_with_packages_error() -> UsageError:
     return UsageError("usage", "--all takes no packages", hint="give either packages or --all")
 
 
@@ -120,7 +120,7 @@ def split_at(text: str) -> tuple[str, str | None]:
     return text[:cut], text[cut + 1 :]
 
 
-def _top() -> Path:
+def _repository_root() -> Path:
     """Return the relative path of the repository root."""
     from pkgupdate.repository import find_repository
 
@@ -148,7 +148,7 @@ def command_for(path: Path) -> str:
     )
 
 
-def _packages_in(folder: Path) -> list[Path]:
+def _find_packages_in(folder: Path) -> list[Path]:
     from pkgupdate.planning.packages import packages_in
 
     return packages_in(folder)

@@ -69,11 +69,11 @@ class ThreeSides:
             )
         self.are_folders = kinds == {True}
         self._name = Path(path).name if path else self._file_name(given)
-        self.trees: Sides[Tree] = here.map(self._tree)
+        self.trees: Sides[Tree] = here.map(self._read_tree)
 
     def result_text(self, merged: PackageMerge) -> str:
         """Return the merged file as text. Raises UsageError `binary-to-stdout`."""
-        state = self._result(merged)
+        state = self._merged_file(merged)
         text = decode(state.content) if state else ""
         if text is None:
             raise UsageError(
@@ -89,7 +89,7 @@ class ThreeSides:
             return
         target = Path(self._output)
         if not self.are_folders:
-            write_file(target.resolve(), self._result(merged))
+            write_file(target.resolve(), self._merged_file(merged))
             return
         from pkgupdate.journal.journal import apply_changes
 
@@ -102,7 +102,7 @@ class ThreeSides:
                 where=Location(str(target)),
                 why=e,
             ) from e
-        apply_changes(target, self._changes(DiskTree(target), merged))
+        apply_changes(target, self._output_changes(DiskTree(target), merged))
 
     def _file_name(self, given: Sides[Path | None]) -> str:
         """Choose the name that determines the file type."""
@@ -111,7 +111,7 @@ class ThreeSides:
         files = [path for path in named if path.is_file() or not path.exists()]
         return files[0].name if files else _PIPED
 
-    def _tree(self, path: Path | None) -> Tree:
+    def _read_tree(self, path: Path | None) -> Tree:
         if path is None:
             return EMPTY_TREE
         if self.are_folders:
@@ -126,10 +126,10 @@ class ThreeSides:
                 why=e,
             ) from e
 
-    def _result(self, merged: PackageMerge) -> FileState | None:
+    def _merged_file(self, merged: PackageMerge) -> FileState | None:
         return merged.result(self._name, state_in(self.trees.local, self._name))
 
-    def _changes(self, target: Tree, merged: PackageMerge) -> Iterator[FileChange]:
+    def _output_changes(self, target: Tree, merged: PackageMerge) -> Iterator[FileChange]:
         """Yield the changes that turn the output folder into the merge result."""
         wanted = {change.path: change.after for change in merged.changes}
         for path in [p for p in self.trees.local.entries if p not in wanted]:

@@ -164,7 +164,7 @@ def walk_package(
         if state.since:
             history = history.after(state.base or kptfile.require_lock().commit)
         state = state._replace(since=state.since or history.start, resolved=history.target)
-        walk = Walk(root, history, options, opened, _decider(ui, settings, root), state)
+        walk = Walk(root, history, options, opened, _make_step_decider(ui, settings, root), state)
         walk.most, walk.skips, walk.dry_run = most, skips, dry_run
         try:
             is_finished = walk.run()
@@ -175,7 +175,7 @@ def walk_package(
                 raise
             is_finished, error = False, failure
     if walk.steps[-1].outcome == StepOutcome.COLLIDED:
-        error = _stopped(root, walk)
+        error = _walk_stopped_error(root, walk)
     report = walk.report(notes, () if dry_run else _next_steps(root, walk, is_finished=is_finished))
     return PackageReport(str(root), report, error, config.policy())
 
@@ -189,7 +189,7 @@ def _squash_notes(walk: Walk) -> list[str]:
     return [f"{location} differs from the result of a squashed update" for location in found]
 
 
-def _stopped(root: Path, walk: Walk) -> PkgUpdateError:
+def _walk_stopped_error(root: Path, walk: Walk) -> PkgUpdateError:
     step, report = walk.steps[-1], walk.reports[-1]
     found = report.of_kind(Kind.COLLISION)
     again = f"pkgupdate update {quote(str(root))}"
@@ -217,7 +217,7 @@ def _next_steps(root: Path, walk: Walk, *, is_finished: bool) -> Iterator[str]:
         yield f"pkgupdate update {name} --continue"
 
 
-def _decider(
+def _make_step_decider(
     ui: Frontend, settings: _Settings, root: Path
 ) -> Callable[[Callable[[Policy], Plan]], UpdateResult]:
     """Return the function that decides each step. An unanswered prompt stops the walk."""

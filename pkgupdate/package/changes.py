@@ -23,10 +23,10 @@ class FileChange(NamedTuple):
     @property
     def as_stored(self) -> FileChange:
         """The change after Git's filters, as `git diff` shows it and `git apply` needs it."""
-        return self._replace(before=_as_stored(self.before), after=_as_stored(self.after))
+        return self._replace(before=_stored_state(self.before), after=_stored_state(self.after))
 
 
-def _as_stored(state: FileState | None) -> FileState | None:
+def _stored_state(state: FileState | None) -> FileState | None:
     if state is None or state.stored is None:
         return state
     return FileState.whole(state.kind, state.stored)

@@ -61,11 +61,11 @@ def differences(before: Tree, after: Tree) -> list[Difference]:
     found = [
         difference
         for decision in merge.decisions
-        for difference in _difference(decision)
+        for difference in _decision_differences(decision)
         if not (_is_beside_marks(difference) and fetched.is_written_by_kpt(decision.file))
         if not (_is_dropped_null(difference) and fetched.has_identifiers(decision.file))
     ]
-    found += _modes(before, after)
+    found += _mode_differences(before, after)
     return sorted(found, key=lambda d: (d.place.file, d.place.resource))
 
 
@@ -110,10 +110,10 @@ def _is_dropped_null(difference: Difference) -> bool:
     return difference.before == NULL and difference.after is MISSING
 
 
-def _difference(decision: Decision) -> Iterator[Difference]:
+def _decision_differences(decision: Decision) -> Iterator[Difference]:
     before, after = (unmarked(v, decision.path) for v in (decision.original, decision.upstream))
     if decision.subject is Subject.MODE:
-        return  # `_modes` reports these
+        return  # `_mode_differences` reports these
     is_comment = decision.subject.value.startswith("comment")
     if is_comment and route_of(decision.file) is Route.KPTFILE:
         return  # each fetch by kpt writes the Kptfile without its comments
@@ -121,7 +121,7 @@ def _difference(decision: Decision) -> Iterator[Difference]:
         yield Difference(decision._replace(edits=()), before, after)
 
 
-def _modes(before: Tree, after: Tree) -> Iterator[Difference]:
+def _mode_differences(before: Tree, after: Tree) -> Iterator[Difference]:
     for path in before.entries.keys() & after.entries.keys():
         old, new = before.entries[path].kind.value, after.entries[path].kind.value
         if old != new:

@@ -23,7 +23,7 @@ _BOILERPLATE: Final = ((), ("",), ("metadata",))
 
 def value_features(data: MaybeValue) -> Features:
     """Return a document's scalars. List indexes are omitted, so an insertion shifts nothing."""
-    return Counter(f for f in _leaves(data, ()) if f[0] not in (("apiVersion",), ("kind",)))
+    return Counter(f for f in _leaf_features(data, ()) if f[0] not in (("apiVersion",), ("kind",)))
 
 
 def line_features(text: str) -> Features:
@@ -53,7 +53,7 @@ def common_strings(
     added = other - one
     paths = {path for path, _ in added}
     for path, text in one - other:
-        if path in paths and not (old in text and (path, _renamed(text, old, new)) in added):
+        if path in paths and not (old in text and (path, _replace_name(text, old, new)) in added):
             return None
     return {(path, text) for path, text in one & other if path[:1] not in _BOILERPLATE}
 
@@ -61,22 +61,22 @@ def common_strings(
 def similarity_after_rename(one: Features, other: Features, old: str, new: str) -> float:
     """Score two resources, counting labels and other values that follow the name as unchanged."""
     renamed: Features = Counter(
-        (path, text if (path, text) in other or not old else _renamed(text, old, new))
+        (path, text if (path, text) in other or not old else _replace_name(text, old, new))
         for path, text in one.elements()
     )
     return similarity(renamed, other)
 
 
-def _renamed(text: str, old: str, new: str) -> str:
+def _replace_name(text: str, old: str, new: str) -> str:
     return new.join(re.split(rf"(?<![^\W_]){re.escape(old)}(?![^\W_])", text))
 
 
-def _leaves(data: MaybeValue, path: tuple[str, ...]) -> Iterator[Feature]:
+def _leaf_features(data: MaybeValue, path: tuple[str, ...]) -> Iterator[Feature]:
     if isinstance(data, dict) and data:
         for key, value in data.items():
-            yield from _leaves(value, (*path, str(key)))
+            yield from _leaf_features(value, (*path, str(key)))
     elif isinstance(data, list) and data:
         for value in data:
-            yield from _leaves(value, (*path, "[]"))
+            yield from _leaf_features(value, (*path, "[]"))
     else:
         yield path, repr(data)

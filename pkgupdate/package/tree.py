@@ -153,13 +153,15 @@ class Overlay:
         self._below = below
         self._above = above
         paths = (below.entries.keys() | above.entries.keys()).difference(without)
-        self.entries = Entries(sorted(paths), lambda path: self._tree_of(path).entries[path])
+        self.entries = Entries(
+            sorted(paths), lambda path: self._tree_containing(path).entries[path]
+        )
 
     def read(self, path: str) -> bytes:
         """Return a file's content or a link's target."""
-        return self._tree_of(path).read(path)
+        return self._tree_containing(path).read(path)
 
-    def _tree_of(self, path: str) -> Tree:
+    def _tree_containing(self, path: str) -> Tree:
         return self._above if path in self._above.entries else self._below
 
 
@@ -187,7 +189,9 @@ class DiskTree:
         """All files by path."""
         if self._entries is None:
             root = os.fspath(self._root)
-            found = _walk(root, "") if self._paths is None else _look_at(root, self._paths)
+            found = (
+                _walk_directory(root, "") if self._paths is None else _stat_paths(root, self._paths)
+            )
             kinds = dict(found)
 
             @cache
@@ -223,7 +227,7 @@ class DiskTree:
         return digest.hexdigest()
 
 
-def _walk(root: str, directory: str) -> Iterator[tuple[str, FileKind]]:
+def _walk_directory(root: str, directory: str) -> Iterator[tuple[str, FileKind]]:
     pending = [directory]
     while pending:
         prefix = pending.pop()
@@ -237,11 +241,11 @@ def _walk(root: str, directory: str) -> Iterator[tuple[str, FileKind]]:
                     continue
                 if item.is_dir(follow_symlinks=False):
                     pending.append(path)
-                elif kind := _kind(item.stat(follow_symlinks=False).st_mode):
+                elif kind := _kind_from_mode(item.stat(follow_symlinks=False).st_mode):
                     yield path, kind
 
 
-def _look_at(root: str, paths: Iterable[str]) -> Iterator[tuple[str, FileKind]]:
+def _stat_paths(root: str, paths: Iterable[str]) -> Iterator[tuple[str, FileKind]]:
     """Yield the kind of each existing path that is reached without following a link."""
     real: dict[str, bool] = {"": True}
 
@@ -251,27 +255,27 @@ def _look_at(root: str, paths: Iterable[str]) -> Iterator[tuple[str, FileKind]]:
             real[directory] = (
                 name != ".git"
                 and is_real(parent)
-                and stat.S_ISDIR(_mode(os.path.join(root, directory)))  # noqa: PTH118
-                and not _mode(os.path.join(root, directory, ".git"))  # noqa: PTH118
+                and stat.S_ISDIR(_lstat_mode(os.path.join(root, directory)))  # noqa: PTH118
+                and not _lstat_mode(os.path.join(root, directory, ".git"))  # noqa: PTH118
             )
         return real[directory]
 
     for path in sorted(set(paths)):
         parent, _, name = path.rpartition("/")
         if name != ".git" and is_real(parent):
-            kind = _kind(_mode(os.path.join(root, path)))  # noqa: PTH118
+            kind = _kind_from_mode(_lstat_mode(os.path.join(root, path)))  # noqa: PTH118
             if kind:
                 yield path, kind
 
 
-def _mode(full: str) -> int:
+def _lstat_mode(full: str) -> int:
     try:
         return os.lstat(full).st_mode
     except (FileNotFoundError, NotADirectoryError):
         return 0
 
 
-def _kind(mode: int) -> FileKind | None:
+def _kind_from_mode(mode: int) -> FileKind | None:
     if stat.S_ISLNK(mode):
         return FileKind.LINK
     if stat.S_ISREG(mode):

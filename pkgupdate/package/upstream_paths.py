@@ -32,18 +32,20 @@ def check_upstream_paths(paths: frozenset[str]) -> None:
     inside: defaultdict[str, set[str]] = defaultdict(set)
     for path in sorted(paths):
         if why := path_problem(path):
-            raise _unsafe(path, why)
+            raise _unsafe_path_error(path, why)
         prefix = ""
         for part in path.split("/"):
             if (name := part.casefold()) in _REPOSITORY_PARTS:
                 inside[prefix].add(name)
             prefix = f"{prefix}/{part}" if prefix else part
-            other = seen.setdefault(_folded(prefix), prefix)
+            other = seen.setdefault(_fold_case(prefix), prefix)
             if other != prefix:
-                raise _unsafe(path, f"some file systems cannot tell it from {other!a}")
+                raise _unsafe_path_error(path, f"some file systems cannot tell it from {other!a}")
     for directory, names in inside.items():
         if "head" in names and ("commondir" in names or {"objects", "refs"} <= names):
-            raise _unsafe(f"{directory}/HEAD".lstrip("/"), "Git would take it for a repository")
+            raise _unsafe_path_error(
+                f"{directory}/HEAD".lstrip("/"), "Git would take it for a repository"
+            )
 
 
 @lru_cache(maxsize=1 << 14)  # the versions of a package have most names in common
@@ -63,7 +65,7 @@ def path_problem(path: str) -> str:
     return ""
 
 
-def _folded(path: str) -> str:
+def _fold_case(path: str) -> str:
     if path.isascii():
         return path.lower()
     return unicodedata.normalize("NFC", unicodedata.normalize("NFD", path).casefold())
@@ -81,7 +83,7 @@ def shortened(path: str) -> str:
     return text if len(text) <= _LONGEST_SHOWN else text[:_LONGEST_SHOWN] + "..."
 
 
-def _unsafe(path: str, why: str) -> PackageError:
+def _unsafe_path_error(path: str, why: str) -> PackageError:
     return PackageError(
         "unsafe-path",
         f"upstream holds a file that cannot be placed safely: {shortened(path)}",

@@ -70,22 +70,22 @@ def shared_out(
     """
     number = min(len(items), _MAX_BATCHES)
     done: dict[T, R] = {}
-    with suppress(OSError), _tickets(number) as tickets, _Workers() as pool:
+    with suppress(OSError), _open_ticket_pipe(number) as tickets, _Workers() as pool:
 
-        def batches() -> Iterator[Sequence[T]]:
+        def claim_batches() -> Iterator[Sequence[T]]:
             while ticket := os.read(tickets, 1):
                 yield items[ticket[0] :: number]
 
         for _ in range(min(workers, number) - 1):
-            pool.start(lambda: (_results(work, batch) for batch in batches()), is_apart)
-        for batch in batches():
-            done |= _results(work, batch)
+            pool.start(lambda: (_process_batch(work, batch) for batch in claim_batches()), is_apart)
+        for batch in claim_batches():
+            done |= _process_batch(work, batch)
         for results in pool.results():
             done |= results
     return done
 
 
-def _results(work: Callable[[T], R], batch: Sequence[T]) -> dict[T, R]:
+def _process_batch(work: Callable[[T], R], batch: Sequence[T]) -> dict[T, R]:
     results = {}
     for item in batch:
         with suppress(Exception):
@@ -94,7 +94,7 @@ def _results(work: Callable[[T], R], batch: Sequence[T]) -> dict[T, R]:
 
 
 @contextmanager
-def _tickets(number: int) -> Iterator[int]:
+def _open_ticket_pipe(number: int) -> Iterator[int]:
     """Open a pipe from which each number below `number` is read by exactly one process."""
     read, write = os.pipe()
     try:
@@ -118,7 +118,7 @@ class _Workers:
         for pid in list(self._pipes):
             with suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
-            self._forget(pid)
+            self._reap_worker(pid)
 
     def start(self, job: Callable[[], Iterator[object]], is_apart: bool) -> None:
         """Fork a worker for the job, unless the system is out of resources."""
@@ -147,9 +147,9 @@ class _Workers:
             ):
                 while True:
                     yield pickle.load(stream)
-            self._forget(pid)
+            self._reap_worker(pid)
 
-    def _forget(self, pid: int) -> None:
+    def _reap_worker(self, pid: int) -> None:
         os.close(self._pipes.pop(pid))
         with suppress(ChildProcessError):  # raised if SIGCHLD is ignored
             os.waitpid(pid, 0)

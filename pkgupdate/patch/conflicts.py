@@ -17,13 +17,15 @@ _SKIPPED = (directives.PATCH, directives.RETAIN_KEYS)
 def merge_conflict(left: Data, right: Data, path: Path = ()) -> Path | None:
     """Compare two JSON merge patches: maps by key, lists by position."""
     if isinstance(left, dict) and isinstance(right, dict):
-        return _first(
+        return _first_conflict(
             merge_conflict(value, right[key], (*path, key))
             for key, value in left.items()
             if key in right
         )
     if isinstance(left, list) and isinstance(right, list) and len(left) == len(right):
-        return _first(merge_conflict(item, right[i], (*path, i)) for i, item in enumerate(left))
+        return _first_conflict(
+            merge_conflict(item, right[i], (*path, i)) for i, item in enumerate(left)
+        )
     return None if same(left, right) else path
 
 
@@ -31,25 +33,25 @@ def strategic_conflict(left: Map, right: Map, schema: Schema, path: Path = ()) -
     """Compare two strategic merge patches. A `$patch` on one side conflicts with the entire map."""
     if not same(left.get(directives.PATCH), right.get(directives.PATCH)):
         return path
-    return _first(
-        _values(key, value, right[key], schema, (*path, key))
+    return _first_conflict(
+        _value_conflict(key, value, right[key], schema, (*path, key))
         for key, value in left.items()
         if key in right and key not in _SKIPPED
     )
 
 
-def _values(key: str, left: Data, right: Data, schema: Schema, path: Path) -> Path | None:
+def _value_conflict(key: str, left: Data, right: Data, schema: Schema, path: Path) -> Path | None:
     if isinstance(left, dict) and isinstance(right, dict):
         field = map_field(schema, key, path)
         return None if field.replace else strategic_conflict(left, right, field.schema, path)
     if isinstance(left, list) and isinstance(right, list):
         if key.startswith((directives.SET_ORDER, directives.DELETE_FROM_LIST)):
             return None if same(left, right) else path
-        return _lists(left, right, list_field(schema, key, path), path)
+        return _list_conflict(left, right, list_field(schema, key, path), path)
     return None if same(left, right) else path
 
 
-def _lists(left: list[Data], right: list[Data], field: Field, path: Path) -> Path | None:
+def _list_conflict(left: list[Data], right: list[Data], field: Field, path: Path) -> Path | None:
     if not left and not right:
         return None
     is_maps = item_type(path, left, right) is dict
@@ -58,7 +60,7 @@ def _lists(left: list[Data], right: list[Data], field: Field, path: Path) -> Pat
     if field.merge:
         others = {text(item.get(field.merge_key)): item for item in right}
         pairs = ((text(item.get(field.merge_key)), item) for item in left)
-        return _first(
+        return _first_conflict(
             strategic_conflict(
                 item, others[name], field.schema, (*path, Keyed(((field.merge_key, name),)))
             )
@@ -69,10 +71,10 @@ def _lists(left: list[Data], right: list[Data], field: Field, path: Path) -> Pat
         return path
     if not is_maps:
         return None if sorted(map(text, left)) == sorted(map(text, right)) else path
-    return _first(
+    return _first_conflict(
         strategic_conflict(item, right[i], field.schema, (*path, i)) for i, item in enumerate(left)
     )
 
 
-def _first(conflicts: Iterable[Path | None]) -> Path | None:
+def _first_conflict(conflicts: Iterable[Path | None]) -> Path | None:
     return next((conflict for conflict in conflicts if conflict is not None), None)

@@ -75,7 +75,9 @@ def arrange(merged: Sequence[Data], mentioned: Places, live: Places, key: KeyOf)
     """
     patched = [item for item in merged if key(item) in mentioned]
     live_only = [item for item in merged if key(item) not in mentioned]
-    return _interleave(_sort(live_only, live, key), _sort(patched, mentioned, key), live, key)
+    return _interleave_live_items(
+        _sort_items(live_only, live, key), _sort_items(patched, mentioned, key), live, key
+    )
 
 
 def check_order(patch: Sequence[Data], directive: Sequence[Data], key: KeyOf, path: Path) -> None:
@@ -99,8 +101,8 @@ def check_order(patch: Sequence[Data], directive: Sequence[Data], key: KeyOf, pa
             "patch-order",
             "the order of the patch's list does not agree with its $setElementOrder",
             path,
-            why=f"patch list: {_show([key(i) for i in wanted if not _has_directive(i)])}\n"
-            f"$setElementOrder: {_show(order)}",
+            why=f"patch list: {_format_keys([key(i) for i in wanted if not _has_directive(i)])}\n"
+            f"$setElementOrder: {_format_keys(order)}",
             hint="name every item of the list in the directive, in the same order",
         )
 
@@ -110,7 +112,7 @@ def sort_by(items: Sequence[Data], order: Places, key: KeyOf) -> list[Data]:
     return sorted(items, key=lambda item: order[key(item)])
 
 
-def _sort(items: Sequence[Data], order: Places, key: KeyOf) -> list[Data]:
+def _sort_items(items: Sequence[Data], order: Places, key: KeyOf) -> list[Data]:
     """Sort items, leaving deletions at the end in their original order."""
     to_delete = [item for item in items if _is_deletion(item)]
     if to_delete:
@@ -145,7 +147,7 @@ def _sort_with_unlisted(items: Sequence[Data], order: Places, key: KeyOf) -> lis
     return out
 
 
-def _interleave(
+def _interleave_live_items(
     live_only: Sequence[Data], patched: Sequence[Data], live: Places, key: KeyOf
 ) -> list[Data]:
     """Merge sorted lists. A live-only item precedes the first patched item that followed it."""
@@ -172,5 +174,5 @@ def _is_deletion(item: Data) -> bool:
     return isinstance(item, dict) and item.get(PATCH) == DELETE
 
 
-def _show(keys: Sequence[Token]) -> str:
+def _format_keys(keys: Sequence[Token]) -> str:
     return "[" + ", ".join(text(value) for _, value in keys) + "]"

@@ -24,10 +24,10 @@ def ignore_server_changes() -> Option:
     - empty lists, empty maps of user-defined keys, and zeros that the server omits
     - a Secret's `stringData`, which is stored in `data`
     """
-    return lambda operands: replace(operands, modified=_as_stored(operands))
+    return lambda operands: replace(operands, modified=_normalize_like_server(operands))
 
 
-def _as_stored(operands: Operands) -> Map:
+def _normalize_like_server(operands: Operands) -> Map:
     desired = _with_data_only(operands.modified)
     original = _with_data_only(operands.original)
     return _Normalizer(atomic=False).map(desired, operands.current, original, operands.schema)
@@ -44,29 +44,31 @@ class _Normalizer:
         stored: Map = {}
         for key, value in desired.items():
             if key in live:
-                stored[key] = self._field(key, value, live[key], applied.get(key), schema)
+                stored[key] = self._normalize_field(key, value, live[key], applied.get(key), schema)
             elif not _equals_absent(key, value, schema):
                 stored[key] = value
         if self.atomic and schema.type_name not in NEVER_FILLED:
             stored |= {key: live[key] for key in live.keys() - desired.keys() - applied.keys()}
         return stored
 
-    def _field(self, key: str, value: Data, live: Data, original: Data, schema: Schema) -> Data:
+    def _normalize_field(
+        self, key: str, value: Data, live: Data, original: Data, schema: Schema
+    ) -> Data:
         field = schema.field(key)
         if (schema.type_name, key) in QUANTITIES:
             if isinstance(value, dict) and isinstance(live, dict):
-                return {k: _as_amount(v, live.get(k)) for k, v in value.items()}
-            return _as_amount(value, live)
+                return {k: _live_quantity_format(v, live.get(k)) for k, v in value.items()}
+            return _live_quantity_format(value, live)
         if isinstance(value, dict) and isinstance(live, dict):
             stored = self.map(value, live, original, field)
-            return self._union(stored, live, original, field)
+            return self._keep_union_defaults(stored, live, original, field)
         if isinstance(value, list) and isinstance(live, list):
             if "merge" in field.patch_strategies and not self.atomic:
                 return self._merged_list(value, live, original, field)
             return self._atomic_list(value, live, original, field)
         return value
 
-    def _union(self, stored: Map, live: Map, original: Data, field: Schema) -> Map:
+    def _keep_union_defaults(self, stored: Map, live: Map, original: Data, field: Schema) -> Map:
         """Keep the server's defaults in a union, which `$retainKeys` would otherwise clear."""
         if "retainKeys" not in field.patch_strategies:
             return stored
@@ -79,18 +81,18 @@ class _Normalizer:
         self, desired: list[Data], live: list[Data], original: Data, field: Schema
     ) -> list[Data]:
         rule = field.list_rule or ListRule("set")
-        live_items = _by_keys(live, rule)
-        applied = _by_keys(original if isinstance(original, list) else [], rule)
+        live_items = _index_by_merge_keys(live, rule)
+        applied = _index_by_merge_keys(original if isinstance(original, list) else [], rule)
         stored = []
         for item in desired:
-            name = _name(item, rule)
+            name = _merge_key_values(item, rule)
             live_item = live_items.get(name)
             if not isinstance(item, dict) or live_item is None:
                 stored.append(item)
                 continue
             before = applied.get(name)
             written = self.map(item, live_item, before, field.items())
-            stored.append(self._union(written, live_item, before, field))
+            stored.append(self._keep_union_defaults(written, live_item, before, field))
         return stored
 
     def _atomic_list(
@@ -121,18 +123,18 @@ def _equals_absent(key: str, value: Data, schema: Schema) -> bool:
     return (schema.type_name, key) in ZERO_IS_ABSENT and is_zero(value)
 
 
-def _as_amount(value: Data, live: Data) -> Data:
+def _live_quantity_format(value: Data, live: Data) -> Data:
     """Return the live format of a quantity if the amounts are equal."""
     amount = quantity(value)
     return live if amount is not None and amount == quantity(live) else value
 
 
-def _by_keys(items: list[Data], rule: ListRule) -> dict[tuple[str, ...], Map]:
-    named = ((_name(item, rule), item) for item in items)
+def _index_by_merge_keys(items: list[Data], rule: ListRule) -> dict[tuple[str, ...], Map]:
+    named = ((_merge_key_values(item, rule), item) for item in items)
     return {name: item for name, item in named if name}
 
 
-def _name(item: Data, rule: ListRule) -> tuple[str, ...]:
+def _merge_key_values(item: Data, rule: ListRule) -> tuple[str, ...]:
     if not isinstance(item, dict):
         return ()
     return tuple(text(item.get(key, rule.defaults.get(key))) for key in rule.keys)

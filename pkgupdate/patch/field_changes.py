@@ -52,7 +52,7 @@ def unstated(desired: Data, live: Data, schema: Schema, path: Path = ()) -> Iter
         for key, value in desired.items():
             yield from unstated(value, live.get(key, MISSING), schema.field(key), (*path, key))
     elif isinstance(desired, list) and isinstance(live, list):
-        wanted, found = _by_key(desired, schema), _by_key(live, schema)
+        wanted, found = _index_by_merge_key(desired, schema), _index_by_merge_key(live, schema)
         if wanted is not None and found is not None:
             for key, item in wanted.items():
                 yield from unstated(item, found.get(key, MISSING), schema.items(), (*path, key))
@@ -67,7 +67,7 @@ def unstated(desired: Data, live: Data, schema: Schema, path: Path = ()) -> Iter
 def _list_changes(
     before: list[Data], after: list[Data], schema: Schema, path: Path
 ) -> Iterator[FieldChange]:
-    old, new = _by_key(before, schema), _by_key(after, schema)
+    old, new = _index_by_merge_key(before, schema), _index_by_merge_key(after, schema)
     if old is not None and new is not None:
         for key in dict.fromkeys((*old, *new)):
             yield from changes(
@@ -82,7 +82,7 @@ def _list_changes(
         yield FieldChange(path, before, after)
 
 
-def _by_key(items: list[Data], schema: Schema) -> dict[Keyed, Data] | None:
+def _index_by_merge_key(items: list[Data], schema: Schema) -> dict[Keyed, Data] | None:
     """Index items by merge key; None if keys are missing or repeated."""
     rule = schema.list_rule
     if rule is None or rule.kind != "map" or not all(isinstance(item, dict) for item in items):

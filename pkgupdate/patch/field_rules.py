@@ -33,7 +33,7 @@ def map_field(schema: Schema, key: str, path: Path) -> Field:
     Raises PatchError `patch-unknown-field` if the type has no such field.
     """
     _check(schema, key, path)
-    return _field(schema.field(key), items=False)
+    return _field_from_schema(schema.field(key), items=False)
 
 
 def list_field(schema: Schema, key: str, path: Path) -> Field:
@@ -42,10 +42,10 @@ def list_field(schema: Schema, key: str, path: Path) -> Field:
     found = schema.field(key)
     if found.is_known and found.shape != "list":
         raise patch_error("patch-type", f"{key!r} is not a list in {schema.type_name}", path)
-    return _field(found, items=True)
+    return _field_from_schema(found, items=True)
 
 
-def _field(found: Schema, *, items: bool) -> Field:
+def _field_from_schema(found: Schema, *, items: bool) -> Field:
     strategies = found.patch_strategies
     return Field(
         schema=found.items() if items else found,

@@ -60,11 +60,11 @@ def ignore_path(path: str | Pattern) -> Option:
     """
     pattern = parse_pattern(path) if isinstance(path, str) else path
 
-    def change(side: Map) -> Map:
+    def remove_from_side(side: Map) -> Map:
         left = without(side, pattern)
         return left if isinstance(left, dict) else {}
 
-    return lambda operands: operands.each(change)
+    return lambda operands: operands.each(remove_from_side)
 
 
 def ignore_claim_templates() -> Option:

@@ -46,8 +46,8 @@ def create_three_way(original: Map, modified: Map, current: Map) -> Map:
 
     Raises PatchConflict `patch-conflict` if a field would be both deleted and changed.
     """
-    changes = _changes(create(current, modified))
-    deletions = _deletions(create(original, modified))
+    changes = _without_deletions(create(current, modified))
+    deletions = _only_deletions(create(original, modified))
     conflict = merge_conflict(changes, deletions)
     if conflict is not None:
         raise PatchConflict(
@@ -56,38 +56,38 @@ def create_three_way(original: Map, modified: Map, current: Map) -> Map:
             why=f"at {format_path(conflict)}",
             hint="compare the last applied object with the live one",
         )
-    return _join(deletions, changes)
+    return _combine_patches(deletions, changes)
 
 
-def _changes(patch: Map) -> Map:
+def _without_deletions(patch: Map) -> Map:
     """Return the patch without its deletions. An explicit empty map is kept."""
     kept: Map = {}
     for key, value in patch.items():
         if isinstance(value, dict) and value:
-            if below := _changes(value):
+            if below := _without_deletions(value):
                 kept[key] = below
         elif value is not None:
             kept[key] = value
     return kept
 
 
-def _deletions(patch: Map) -> Map:
+def _only_deletions(patch: Map) -> Map:
     """Return only the patch's deletions."""
     kept: Map = {}
     for key, value in patch.items():
         if value is None:
             kept[key] = None
-        elif isinstance(value, dict) and (below := _deletions(value)):
+        elif isinstance(value, dict) and (below := _only_deletions(value)):
             kept[key] = below
     return kept
 
 
-def _join(left: Map, right: Map) -> Map:
+def _combine_patches(left: Map, right: Map) -> Map:
     """Combine two patches that do not conflict, keeping nulls."""
     joined = dict(left)
     for key, value in right.items():
         before = joined.get(key)
         if isinstance(before, dict) and isinstance(value, dict):
-            value = _join(before, value)
+            value = _combine_patches(before, value)
         joined[key] = value
     return joined

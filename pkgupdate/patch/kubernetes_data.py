@@ -41,7 +41,7 @@ def expanded(data: Any) -> Iterator[Map]:
     items = data.get("items")
     if data["kind"].endswith("List") and isinstance(items, list):
         for item in items:
-            yield from expanded(_with_type(item, data))
+            yield from expanded(_with_item_type(item, data))
     elif isinstance(data.get("apiVersion"), str):
         yield data
 
@@ -63,7 +63,7 @@ def is_local_config(resource: Map) -> bool:
     return value is not None and value != "false"
 
 
-def _with_type(item: Any, of: Map) -> Any:
+def _with_item_type(item: Any, of: Map) -> Any:
     """Add the type that items of a typed list, such as a DeploymentList, may omit."""
     if not isinstance(item, dict) or "kind" in item or of["kind"] == "List":
         return item

@@ -45,7 +45,7 @@ class Annotator:
 
         Raises PatchError (`annotation-unreadable`).
         """
-        annotations = _annotations(live)
+        annotations = _annotations_map(live)
         for key in self._keys:
             if isinstance(annotations.get(key), str):
                 return _decode(annotations[key], key)
@@ -58,7 +58,7 @@ class Annotator:
         allows.
         """
         plain = self.plain(desired)
-        annotations = {**_annotations(plain), self.key: _encode(plain)}
+        annotations = {**_annotations_map(plain), self.key: _encode(plain)}
         size = sum(len(f"{key}{value}".encode()) for key, value in annotations.items())
         if size > MAX_ANNOTATIONS:
             raise PatchError(
@@ -82,7 +82,7 @@ class Annotator:
         return {**resource, "metadata": {**fields, "annotations": kept} if kept else fields}
 
 
-def _annotations(resource: Map) -> dict[str, Data]:
+def _annotations_map(resource: Map) -> dict[str, Data]:
     metadata = resource.get("metadata")
     found = metadata.get("annotations") if isinstance(metadata, dict) else None
     return found if isinstance(found, dict) else {}
@@ -100,15 +100,15 @@ def _encode(resource: Map) -> str:
 
 def _decode(value: str, key: str) -> Map:
     try:
-        data = json.loads(_unpack(value))
+        data = json.loads(_unpack_json(value))
     except (ValueError, zipfile.BadZipFile, NotImplementedError, RecursionError) as error:
-        raise _unreadable(key) from error
+        raise _unreadable_error(key) from error
     if not isinstance(data, dict):
-        raise _unreadable(key)
+        raise _unreadable_error(key)
     return data
 
 
-def _unpack(value: str) -> str:
+def _unpack_json(value: str) -> str:
     """Extract the JSON text. A value that is not base64 is returned unchanged."""
     try:
         packed = base64.b64decode(value, validate=True)
@@ -125,7 +125,7 @@ def _unpack(value: str) -> str:
     return content.decode("utf-8")
 
 
-def _unreadable(key: str) -> PatchError:
+def _unreadable_error(key: str) -> PatchError:
     return PatchError(
         "annotation-unreadable",
         "the last-applied annotation cannot be read",

@@ -41,7 +41,7 @@ def local_patches(original: Map, local: Map, schemas: SchemaSet) -> LocalPatch |
         return None
     if identity_fields(original) == identity_fields(local):
         if is_builtin:
-            patch = _strategic(original, local, schemas.for_resource(api_version, kind))
+            patch = _strategic_patch(original, local, schemas.for_resource(api_version, kind))
             return LocalPatch("strategic", patch)
         patch = _with_identity(json_merge.create(original, local, as_written=True), local)
         if same(json_merge.apply(original, patch), local, as_written=True):
@@ -113,7 +113,7 @@ def identity_fields(resource: Map) -> dict[str, Any]:
     }
 
 
-def _strategic(original: Map, local: Map, schema: Schema) -> Map:
+def _strategic_patch(original: Map, local: Map, schema: Schema) -> Map:
     try:
         patch = _with_identity(strategic.create_two_way(original, local, schema), local)
         if same(strategic.apply(original, patch, schema), local):

@@ -86,9 +86,9 @@ class PatchMaker:
         operands = operands.each(self._annotator.plain)
         for option in options:
             operands = option(operands)
-        operands = _cleaned(operands)
+        operands = _clean_operands(operands)
         is_strategic = self._schemas.is_builtin(api_version, kind)
-        patch, result = _strategic(operands) if is_strategic else _json_merge(operands)
+        patch, result = _strategic_patch(operands) if is_strategic else _json_merge(operands)
         check_preconditions(patch, self._preconditions)
         return PatchResult(
             patch=patch,
@@ -101,7 +101,7 @@ class PatchMaker:
         )
 
 
-def _cleaned(operands: Operands) -> Operands:
+def _clean_operands(operands: Operands) -> Operands:
     current, modified, original = operands.current, operands.modified, operands.original
     return replace(
         operands,
@@ -111,7 +111,7 @@ def _cleaned(operands: Operands) -> Operands:
     )
 
 
-def _strategic(operands: Operands) -> tuple[Map, Map]:
+def _strategic_patch(operands: Operands) -> tuple[Map, Map]:
     """Return the minimal patch and its result.
 
     A three-way patch repeats list order even if nothing changes, so apply it and diff the result.

@@ -108,24 +108,24 @@ def apply_patches(
     resource; DocumentError: `edit-failed`.
     """
     streams = {path: Stream(text, name=path) for path, text in files.items()}
-    places = [place for path, stream in streams.items() for place in _resources(path, stream)]
+    places = [place for path, stream in streams.items() for place in _file_resources(path, stream)]
     find = _Finder(places)
     added: list[tuple[str, Map]] = []
     for patch in patches:
         place = find(patch)
         if place is not None:
-            place.data = _patched(place, patch, schemas, patch_type)
+            place.data = _patch_resource(place, patch, schemas, patch_type)
             place.is_changed = True
-        elif _directive(patch) == REPLACE:
+        elif _patch_directive(patch) == REPLACE:
             added.append((patch.path, {k: v for k, v in patch.patch.items() if k != PATCH}))
         else:
             why = f"there is no {patch.target}; `$patch: replace` would add it"
             raise _no_target(why if patch.target else "")
-    changed = _rendered(streams, places, schemas)
-    return changed | _with_additions(files, changed, added)
+    changed = _render_files(streams, places, schemas)
+    return changed | _write_added_resources(files, changed, added)
 
 
-def _resources(path: str, stream: Stream) -> Iterator[_Resource]:
+def _file_resources(path: str, stream: Stream) -> Iterator[_Resource]:
     for i, part in enumerate(stream.parts):
         if not part.is_empty and identity_of(part.document.data) is not None:
             yield _Resource(path, i, resource_data(part.document.data, path))
@@ -145,7 +145,7 @@ class _Finder:
     def __call__(self, patch: FilePatch) -> _Resource | None:
         """Return the target, or None if it does not exist. Raises PatchError."""
         if patch.path:
-            return self._in_file(patch.path, patch.target)
+            return self._find_in_file(patch.path, patch.target)
         if patch.target is not None:
             found = self._index.find(patch.target)
             return found if found is not None and found.data is not None else None
@@ -153,19 +153,19 @@ class _Finder:
             raise _no_target(f"it names no resource, and there are {len(self._resources)}")
         return self._resources[0]
 
-    def _in_file(self, path: str, target: Identity | None) -> _Resource | None:
+    def _find_in_file(self, path: str, target: Identity | None) -> _Resource | None:
         """Find the target in one file. An omitted name or namespace matches any."""
         found = [
             place
             for identity, place in self._files.get(path, ())
-            if place.data is not None and (target is None or _matches(target, identity))
+            if place.data is not None and (target is None or _matches_target(target, identity))
         ]
         if len(found) > 1:
             raise _no_target(f"{path} holds {len(found)} matching resources")
         return found[0] if found else None
 
 
-def _matches(target: Identity, identity: Identity | None) -> bool:
+def _matches_target(target: Identity, identity: Identity | None) -> bool:
     return (
         identity is not None
         and (target.group, target.kind) == (identity.group, identity.kind)
@@ -174,11 +174,11 @@ def _matches(target: Identity, identity: Identity | None) -> bool:
     )
 
 
-def _patched(
+def _patch_resource(
     place: _Resource, patch: FilePatch, schemas: SchemaSet, patch_type: PatchType | None
 ) -> Map | None:
     data = place.data
-    if data is None or _directive(patch) == DELETE:
+    if data is None or _patch_directive(patch) == DELETE:
         return None
     api_version, kind = str(data.get("apiVersion")), str(data.get("kind"))
     is_builtin = schemas.is_builtin(api_version, kind)
@@ -186,10 +186,10 @@ def _patched(
         if isinstance(patch.patch, list):
             result = json_patch.apply(data, patch.patch)
         elif patch_type == "merge" or (
-            not is_builtin and patch_type is None and not _directive(patch)
+            not is_builtin and patch_type is None and not _patch_directive(patch)
         ):
             result = json_merge.apply(data, patch.patch)
-        elif is_builtin or _directive(patch):
+        elif is_builtin or _patch_directive(patch):
             result = strategic.apply(data, patch.patch, schemas.for_resource(api_version, kind))
         else:
             raise PatchError(
@@ -206,7 +206,7 @@ def _patched(
     return result
 
 
-def _rendered(
+def _render_files(
     streams: Mapping[str, Stream], places: list[_Resource], schemas: SchemaSet
 ) -> dict[str, str | None]:
     texts: dict[str, str | None] = {}
@@ -218,7 +218,7 @@ def _rendered(
                 replacements[place.part] = _new_text(stream, place, schemas)
         if replacements:
             gone = all(place.data is None for place in in_file)
-            texts[path] = None if gone else _joined(stream, replacements, [])
+            texts[path] = None if gone else _render_and_verify(stream, replacements, [])
     return texts
 
 
@@ -229,7 +229,7 @@ def _new_text(stream: Stream, place: _Resource, schemas: SchemaSet) -> str | Non
     return write_back(stream.parts[place.part].document, place.data, schema)
 
 
-def _with_additions(
+def _write_added_resources(
     files: Mapping[str, str], changed: Mapping[str, str | None], added: list[tuple[str, Map]]
 ) -> dict[str, str | None]:
     """Write each added resource to the patch's `path`, the only file, or a new file."""
@@ -241,11 +241,11 @@ def _with_additions(
         stream = Stream(present or "", name=name)
         text = f"{to_json(resource)}\n" if route_of(name) is Route.JSON else to_yaml([resource])
         addition = (len(stream.parts) - 1, text)
-        texts[name] = _joined(stream, {}, [addition]) if present else text
+        texts[name] = _render_and_verify(stream, {}, [addition]) if present else text
     return texts
 
 
-def _joined(
+def _render_and_verify(
     stream: Stream, replacements: Mapping[int, str | None], additions: list[tuple[int, str]]
 ) -> str:
     """Render and verify the changed file. Raises WriteCheckError `write-check`."""
@@ -266,7 +266,7 @@ def _file_name(resource: Map, taken: Mapping[str, str]) -> str:
     return f"{name}.yaml" if f"{name}.yaml" not in taken else f"{name}-patched.yaml"
 
 
-def _directive(patch: FilePatch) -> Data:
+def _patch_directive(patch: FilePatch) -> Data:
     return patch.patch.get(PATCH) if isinstance(patch.patch, dict) else None
 
 

@@ -20,11 +20,11 @@ def require_key_unchanged(key: str) -> Precondition:
 def require_metadata_key_unchanged(key: str) -> Precondition:
     """Reject patches that change a field of `metadata`."""
 
-    def holds(patch: Map) -> bool:
+    def is_unchanged(patch: Map) -> bool:
         metadata = patch.get("metadata")
         return not isinstance(metadata, dict) or key not in metadata
 
-    return holds
+    return is_unchanged
 
 
 def check_preconditions(patch: Map, preconditions: Iterable[Precondition]) -> None:

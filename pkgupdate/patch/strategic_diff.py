@@ -120,10 +120,10 @@ def _changed_items(
     key = key_of(merge_key, path)
     places(before, key)
     order = places(after, key)
-    old = _by_text(before, merge_key)
+    old = _group_by_key_text(before, merge_key)
     changed: list[Map] = []
     deleted: list[Map] = []
-    for name, items in _by_text(after, merge_key).items():
+    for name, items in _group_by_key_text(after, merge_key).items():
         matches = old.get(name, [])
         for i, item in enumerate(items):
             if i < len(matches):
@@ -145,7 +145,7 @@ def _changed_items(
     return sort_by(changed, order, key) + deleted
 
 
-def _by_text(items: Sequence[Map], merge_key: str) -> dict[str, list[Map]]:
+def _group_by_key_text(items: Sequence[Map], merge_key: str) -> dict[str, list[Map]]:
     found: dict[str, list[Map]] = {}
     for item in items:
         found.setdefault(text(item[merge_key]), []).append(item)

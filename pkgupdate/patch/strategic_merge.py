@@ -167,7 +167,7 @@ def _merge_list(
             raise _unknown_directive(item, path)
     added = [item for item in patch if directives.PATCH not in item]
     deleted = _deleted_keys(patch, key)
-    if _replaces(patch):
+    if _has_replace_directive(patch):
         return arrange(added, {}, places(added, key), key)
     kept = [item for item in present if key(item) not in deleted]
     merged = list(kept)
@@ -206,7 +206,7 @@ def _live_indexes(present: list[Data], patch: list[Data], key: KeyOf) -> Places:
         alive[i] = False
     kept = [token for token, is_alive in zip(order, alive, strict=True) if is_alive]
     memory = kept + left_over[::-1]
-    if not _replaces(patch):
+    if not _has_replace_directive(patch):
         added = dict.fromkeys(key(item) for item in patch if directives.PATCH not in item)
         survivors = frozenset(kept)
         new = [token for token in added if token not in survivors]
@@ -224,7 +224,7 @@ def _deleted_keys(patch: list[Data], key: KeyOf) -> dict[Token, None]:
     )
 
 
-def _replaces(patch: list[Data]) -> bool:
+def _has_replace_directive(patch: list[Data]) -> bool:
     return any(item.get(directives.PATCH) == directives.REPLACE for item in patch)
 
 

@@ -108,12 +108,12 @@ def _list_edits(node: Sequence, data: list[Data], schema: Schema) -> Iterator[Ed
 
 def _match_items(old: list[Data], new: list[Data], schema: Schema) -> dict[int, int]:
     """Map the index of each new item to the index of the matching old item."""
-    old_keys, new_keys = _keys(old, schema), _keys(new, schema)
+    old_keys, new_keys = _item_merge_keys(old, schema), _item_merge_keys(new, schema)
     if old_keys is not None and new_keys is not None:
         indexes = {key: i for i, key in enumerate(old_keys)}
         return {i: indexes[key] for i, key in enumerate(new_keys) if key in indexes}
     pairs: dict[int, int] = {}
-    matcher = SequenceMatcher(None, _tokens(old), _tokens(new), autojunk=False)
+    matcher = SequenceMatcher(None, _serialize_items(old), _serialize_items(new), autojunk=False)
     for tag, old_start, old_end, new_start, new_end in matcher.get_opcodes():
         if tag in ("equal", "replace"):
             count = min(old_end - old_start, new_end - new_start)
@@ -121,7 +121,7 @@ def _match_items(old: list[Data], new: list[Data], schema: Schema) -> dict[int, 
     return pairs
 
 
-def _keys(items: list[Data], schema: Schema) -> list[tuple[str, ...]] | None:
+def _item_merge_keys(items: list[Data], schema: Schema) -> list[tuple[str, ...]] | None:
     """Return each item's merge key; None if keys are missing or repeated."""
     rule = schema.list_rule
     if rule is None or rule.kind != "map" or not all(isinstance(item, dict) for item in items):
@@ -132,5 +132,5 @@ def _keys(items: list[Data], schema: Schema) -> list[tuple[str, ...]] | None:
     return keys if len(set(keys)) == len(keys) else None
 
 
-def _tokens(items: list[Data]) -> list[str]:
+def _serialize_items(items: list[Data]) -> list[str]:
     return [json.dumps(item, sort_keys=True) for item in items]

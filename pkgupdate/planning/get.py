@@ -66,7 +66,7 @@ def get_package(
     UpstreamError as `plan_update` does.
     """
     options = options or UpdateOptions()
-    root = _destination(address, dest)
+    root = _resolve_destination(address, dest)
     workspace = Workspace(EMPTY_TREE)
     with _parent_folders(root), locked(root):
         _check_checkout(root)
@@ -139,7 +139,7 @@ def _adopt_hint(folder: Path, address: Address) -> str:
     return f"to track an existing copy: pkgupdate adopt {' '.join(words)}"
 
 
-def _destination(address: Address, dest: Path | None) -> Path:
+def _resolve_destination(address: Address, dest: Path | None) -> Path:
     root = Path.cwd() if dest is None else dest.absolute()
     if root.is_dir() and not _is_copy(root, address):
         directory = address.directory.strip("/") or address.public_repo.replace(":", "/")

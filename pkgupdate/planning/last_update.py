@@ -87,12 +87,14 @@ class LastUpdate:
 
         A local deletion counts as a collision if the update or a later answer reversed it.
         """
-        plan = plan_tree(self.before, self._with(choices))
+        plan = plan_tree(self.before, self._options_with_choices(choices))
         for package in plan.packages:
-            package.decisions = self._as_collided(package.decisions, package.directory)
+            package.decisions = self._mark_as_collisions(package.decisions, package.directory)
         return plan
 
-    def _as_collided(self, decisions: Iterable[Decision], directory: str = "") -> list[Decision]:
+    def _mark_as_collisions(
+        self, decisions: Iterable[Decision], directory: str = ""
+    ) -> list[Decision]:
         """Mark the decisions about restored objects as collisions."""
         return [
             d._replace(kind=Kind.COLLISION) if self._was_restored(d, directory) else d
@@ -112,10 +114,13 @@ class LastUpdate:
         ):
             return False
         place = decision._replace(file=path_in(directory, decision.file), new_path="")
-        return any(_whole_at(files, place) == decision.upstream for files in self._written)
+        return any(
+            _current_deletion_side(files, place) == decision.upstream
+            for files in self._written_versions
+        )
 
     @cached_property
-    def _written(self) -> list[PackageVersion]:
+    def _written_versions(self) -> list[PackageVersion]:
         """The files written by the update and by each later change of answers, in order."""
         contents = last_contents(self._root)
         return [
@@ -146,8 +151,8 @@ class LastUpdate:
 
     def merge_alone(self, sides: Sides[Tree], choices: Choices) -> PackageMerge:
         """Merge a subset of the files with these answers."""
-        merge = merge_alone(sides, self._with(choices))
-        return replace(merge, decisions=self._as_collided(merge.decisions))
+        merge = merge_alone(sides, self._options_with_choices(choices))
+        return replace(merge, decisions=self._mark_as_collisions(merge.decisions))
 
     def current_plan(self, choices: Choices) -> Plan:
         """Plan with these answers, showing the current value for all other collisions."""
@@ -167,13 +172,13 @@ class LastUpdate:
         for decision in (q for d in self.plan({}).collisions for q in d.questions):
             files = as_text if decision.subject is Subject.FILE else as_yaml
             if decision.is_whole:
-                value = _whole_at(files, decision)
+                value = _current_deletion_side(files, decision)
             elif decision.is_about_lines:
-                value = self._lines_at(files, decision)
+                value = self._current_hunk_text(files, decision)
             elif decision.config_format:
-                value = _key_at(files, decision)
+                value = _current_key_value(files, decision)
             else:
-                value = _value_at(files, decision)
+                value = _current_value(files, decision)
             if value is None or value == decision.result:
                 continue
             is_side = value in (decision.local, decision.upstream)
@@ -213,7 +218,7 @@ class LastUpdate:
                 found[before.key] = "upstream" if now.result == now.upstream else "local"
         return found
 
-    def _lines_at(self, files: PackageVersion, decision: Decision) -> MaybeValue | None:
+    def _current_hunk_text(self, files: PackageVersion, decision: Decision) -> MaybeValue | None:
         """Return the current text of colliding lines; None if they cannot be located."""
         local_wins = type(files)(self._with_local_wins, Stats())
         before, now = (_enclosing_text(source, decision) for source in (local_wins, files))
@@ -231,13 +236,13 @@ class LastUpdate:
         plan = plan_tree(self.before, self._options._replace(policy=policy))
         return changed_tree(self.before, plan.changes)
 
-    def _with(self, choices: Choices) -> UpdateOptions:
+    def _options_with_choices(self, choices: Choices) -> UpdateOptions:
         policy = replace(self._options.policy, choices=choices)
         return self._options._replace(policy=policy)
 
     def changes(self, answers: Choices) -> list[FileChange]:
         """Return the changes that apply these answers to the current files."""
-        others = {key: _other(choice) for key, choice in answers.items()}
+        others = {key: _opposite_side(choice) for key, choice in answers.items()}
         plan = self.plan({key: _without_text(choice) for key, choice in answers.items()})
         without, with_them = (
             changed_tree(self.before, changes)
@@ -271,11 +276,11 @@ def _with_current_result(decision: Decision, directory: str, standing: Choices) 
 def _enclosing_text(files: PackageVersion, decision: Decision) -> MaybeValue | None:
     """Return the string or file that contains a decision's lines."""
     if decision.text:
-        return _value_at(files, decision._replace(path=decision.text, text=None))
+        return _current_value(files, decision._replace(path=decision.text, text=None))
     return files.text(decision.new_path or decision.file)
 
 
-def _key_at(files: PackageVersion, decision: Decision) -> MaybeValue | None:
+def _current_key_value(files: PackageVersion, decision: Decision) -> MaybeValue | None:
     """Return the current value of a key in a config file; None if the file cannot be read."""
     text = _enclosing_text(files, decision)
     file = parse_config(text, decision.config_format) if isinstance(text, str) else None
@@ -283,7 +288,7 @@ def _key_at(files: PackageVersion, decision: Decision) -> MaybeValue | None:
     return file.values.get(key, MISSING) if file else None
 
 
-def _whole_at(files: PackageVersion, decision: Decision) -> MaybeValue | None:
+def _current_deletion_side(files: PackageVersion, decision: Decision) -> MaybeValue | None:
     """Return the current side of a deleted file, resource or package; None for other cases."""
     if MISSING not in (decision.local, decision.upstream):
         return None
@@ -299,7 +304,7 @@ def _whole_at(files: PackageVersion, decision: Decision) -> MaybeValue | None:
     return next(side for side in sides if isinstance(side, Missing) != is_present)
 
 
-def _value_at(files: PackageVersion, decision: Decision) -> MaybeValue | None:
+def _current_value(files: PackageVersion, decision: Decision) -> MaybeValue | None:
     """Return the value at a decision's location; None if it is absent."""
     with suppress(DocumentError):
         for document in resources_of(files, decision.new_path or decision.file):
@@ -320,5 +325,5 @@ def _without_text(choice: Choice) -> Choice:
     return choice._replace(text="") if isinstance(choice, FreeValue) else choice
 
 
-def _other(choice: Choice) -> Literal["upstream", "local"]:
+def _opposite_side(choice: Choice) -> Literal["upstream", "local"]:
     return "local" if choice == "upstream" else "upstream"

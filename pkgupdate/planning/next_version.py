@@ -73,7 +73,7 @@ def next_version(
             f"but the package follows a {expected}",
             hint="correct the path in the Kptfile, or remove it and run: pkgupdate adopt",
         )
-    notes = [_moved(old_path, path)] if path != old_path else []
+    notes = [_move_note(old_path, path)] if path != old_path else []
     return NextVersion(CommitTree(upstream, target.commit, path), path, notes)
 
 
@@ -95,7 +95,7 @@ def moves_between(before: Kptfile | None, after: Kptfile) -> dict[str, str]:
     return {normal_directory(source): normal_directory(target)} if source != target else {}
 
 
-def _moved(old: str, new: str) -> str:
+def _move_note(old: str, new: str) -> str:
     return printable(f"upstream moved {old} to {new}; the package follows it")
 
 
@@ -153,7 +153,7 @@ def _needed_files(
     """Add the findings about the folder's other files to `version`, and return those to track."""
     from pkgupdate.planning.untracked_files import untracked_files
 
-    def folder(at: str, path: str) -> Tree:
+    def folder_tree(at: str, path: str) -> Tree:
         upstream.ensure([at], path)
         with suppress(UpstreamError):
             if (tree := CommitTree(upstream, at, path)).entries:
@@ -161,7 +161,10 @@ def _needed_files(
         return EMPTY_TREE
 
     prefix = f"{version.path.rstrip('/')}/"
-    old, new = folder(lock.commit, normal_directory(lock.directory)), folder(commit, version.path)
+    old, new = (
+        folder_tree(lock.commit, normal_directory(lock.directory)),
+        folder_tree(commit, version.path),
+    )
     found = untracked_files(sides, old, new, {file.path.removeprefix(prefix) for file in files})
     version.notes += found.notes
     version.warnings += found.warnings

@@ -53,9 +53,11 @@ class PackageOrigins:
         kptfile = kptfile_in(DiskTree(root, paths=[KPTFILE])) if repositories else None
         self._tracking = kptfile.tracking if kptfile else {}
         self._upstream: dict[str, Provenance | None] = {}
-        self.local = trace_package(root, Checkout(root).uncommitted, self._fetched, files)
+        self.local = trace_package(
+            root, Checkout(root).uncommitted, self._fetch_locked_trees, files
+        )
 
-    def _fetched(self, locks: Iterable[LockSection]) -> Mapping[LockSection, Tree]:
+    def _fetch_locked_trees(self, locks: Iterable[LockSection]) -> Mapping[LockSection, Tree]:
         return locked_trees(self._root, self._repositories, locks) if self._repositories else {}
 
     def of(self, place: Place, path: FieldPath) -> Origin | None:

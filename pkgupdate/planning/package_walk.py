@@ -71,7 +71,7 @@ def retargets_subpackage(
     """
     if sub[0] and _Parent(around, new_ref).shares_new_ref(sub[0]):
         return True
-    original, upstream = (_sections(tree, place) for tree in versions)
+    original, upstream = (_upstream_and_lock(tree, place) for tree in versions)
     return original is not None and original != upstream and _has_original_source(original, sub)
 
 
@@ -91,7 +91,7 @@ class NestedPackages:
     def complete(self) -> None:
         """Fetch the subpackages that a newly fetched root holds as bare Kptfiles."""
         follows = self._planner.kptfile("").require_upstream()
-        self._enter("", (_Parent(follows, follows.ref),))
+        self._plan_subpackages("", (_Parent(follows, follows.ref),))
 
     def _update(
         self, directory: str, ref: str | None, strategy: str | None, around: tuple[_Parent, ...]
@@ -105,23 +105,23 @@ class NestedPackages:
         # An adopted file does not own the folders beside it.
         if self._recurse and "files" not in self._planner.kptfile(directory).tracking:
             new_ref = self._planner.kptfile(directory).require_upstream().ref
-            self._enter(directory, (*around, _Parent(follows, new_ref)))
+            self._plan_subpackages(directory, (*around, _Parent(follows, new_ref)))
 
-    def _enter(self, directory: str, around: tuple[_Parent, ...]) -> None:
+    def _plan_subpackages(self, directory: str, around: tuple[_Parent, ...]) -> None:
         """Plan the independent subpackages directly inside a planned package."""
-        inside = [d for d, independent in self._packages(directory).items() if independent]
+        inside = [d for d, independent in self._find_subpackages(directory).items() if independent]
         for sub in inside:
             if any(sub.startswith(f"{other}/") for other in inside):
                 continue  # planned with its own parent
             place = path_in(directory, sub)
             try:
-                self._subpackage(place, around)
+                self._plan_subpackage(place, around)
             except PkgUpdateError as e:
                 if not str(e.where):
                     e.where = Location(file=path_in(place, KPTFILE))
                 raise
 
-    def _subpackage(self, directory: str, around: tuple[_Parent, ...]) -> None:
+    def _plan_subpackage(self, directory: str, around: tuple[_Parent, ...]) -> None:
         on_disk = self._planner.workspace.on_disk(path_in(directory, KPTFILE))
         try:
             kptfile = self._planner.kptfile(directory)
@@ -131,16 +131,16 @@ class NestedPackages:
         except PkgUpdateError as e:
             if on_disk is not None:
                 raise
-            self._skip(directory, e.why or e.what)
+            self._note_skipped(directory, e.why or e.what)
             return
         if kptfile.stores_base:
-            self._skip(directory, "its source is not Git, so it is updated separately")
+            self._note_skipped(directory, "its source is not Git, so it is updated separately")
         elif kptfile.lock is None and any(outer.is_same_package(follows) for outer in around):
-            self._skip(directory, "it would contain itself")
+            self._note_skipped(directory, "it would contain itself")
         elif _introduces_local_path(follows, around[-1].follows, on_disk):
-            self._skip(directory, "its Kptfile came from a remote, but names a local path")
+            self._note_skipped(directory, "its Kptfile came from a remote, but names a local path")
         elif kptfile.lock is not None and on_disk is None:
-            self._enter(directory, (*around, _Parent(follows, follows.ref)))
+            self._plan_subpackages(directory, (*around, _Parent(follows, follows.ref)))
         else:
             leader = next(
                 (outer for outer in reversed(around) if outer.shares_new_ref(follows)), None
@@ -148,10 +148,10 @@ class NestedPackages:
             ref, strategy = (leader.new_ref, self._strategy) if leader else (None, None)
             self._update(directory, ref, strategy, around)
 
-    def _skip(self, directory: str, why: str) -> None:
+    def _note_skipped(self, directory: str, why: str) -> None:
         self._planner.notes.append(f"{printable(directory)} is not fetched: {why}")
 
-    def _packages(self, directory: str) -> dict[str, bool]:
+    def _find_subpackages(self, directory: str) -> dict[str, bool]:
         return package_dirs(self._planner.workspace.tree(directory))
 
     def _left_out(self, directory: str, around: UpstreamSection, sides: Sides[Tree]) -> list[str]:
@@ -159,14 +159,16 @@ class NestedPackages:
         local = [d for d, independent in package_dirs(sides.local).items() if independent]
         found = [d for d in local if not (self._recurse and _takes_part(d, around, sides))]
         changed = _changed_dirs(sides) if found else set()
-        gone = _dirs(sides.original) - _dirs(sides.upstream) if found else set()
+        gone = (
+            _all_directories(sides.original) - _all_directories(sides.upstream) if found else set()
+        )
         for sub in found:
             if (folder := sub.rpartition("/")[0]) in gone:
                 self._planner.notes.append(
                     f"{printable(path_in(directory, sub))} stays where it is; "
                     f"upstream has nothing in {printable(path_in(directory, folder))} any more"
                 )
-            here, there = (_sections(tree, sub) for tree in (sides.local, sides.upstream))
+            here, there = (_upstream_and_lock(tree, sub) for tree in (sides.local, sides.upstream))
             if sub in changed and here and here[0]:
                 end = "which no longer has it"
                 if there:
@@ -197,7 +199,7 @@ def _takes_part(directory: str, around: UpstreamSection, sides: Sides[Tree]) -> 
     It does if it still has the upstream and lock that the parent gave it. If both sides added
     different packages at this path, it joins to produce a collision.
     """
-    original, upstream, local = sides.map(lambda tree: _sections(tree, directory))
+    original, upstream, local = sides.map(lambda tree: _upstream_and_lock(tree, directory))
     if local is None or local[0] is None:
         return True
     if original is not None:
@@ -216,10 +218,10 @@ def _has_original_source(original: _Sections, local: _Sections) -> bool:
 def _was_moved(here: _Sections, sides: Sides[Tree]) -> bool:
     """Return whether exactly one original subpackage with these sections was moved locally."""
     before, now = (kptfile_dirs(tree.entries) for tree in (sides.original, sides.local))
-    return [_sections(sides.original, place) for place in before - now].count(here) == 1
+    return [_upstream_and_lock(sides.original, place) for place in before - now].count(here) == 1
 
 
-def _dirs(tree: Tree) -> set[str]:
+def _all_directories(tree: Tree) -> set[str]:
     """Return all directories that contain a file, at any depth."""
     return {directory for path in tree.entries for directory in ancestors(path)}
 
@@ -232,7 +234,7 @@ def _changed_dirs(sides: Sides[Tree]) -> set[str]:
     return {directory for path in changed for directory in ancestors(path)}
 
 
-def _sections(tree: Tree, directory: str) -> _Sections | None:
+def _upstream_and_lock(tree: Tree, directory: str) -> _Sections | None:
     """Return a Kptfile's sections: (None, None) if it is invalid, None if it is absent."""
     path = f"{directory}/{KPTFILE}"
     if path not in tree.entries:

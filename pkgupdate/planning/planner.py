@@ -151,21 +151,21 @@ class Planner:
         has_work = has_own_bases(kptfile) or request.path in self._options.moved
         has_work = has_work or "pending" in kptfile.tracking
         if lock and _is_fetched(follows, lock, resolved) and not has_work:
-            plan.newer = self._newer(upstream, wanted, request.path, lock, resolved)
+            plan.newer = self._newer_ref(upstream, wanted, request.path, lock, resolved)
             if plan.strategy not in RESETTING:
                 if following != follows or self._has_explicit_original(directory):
-                    self._lock(directory, kptfile, following, resolved)
+                    self._write_lock(directory, kptfile, following, resolved)
                 return plan
         sides, version = self._fetch(directory, request)
         self.merge(plan, sides, left_out)
         if version.path != request.path:
             plan.upstream_directory = version.path
             following = following._replace(directory=version.path)
-        self._record(plan, version)
-        self._lock(directory, self.kptfile(directory), following, resolved)
+        self._record_version(plan, version)
+        self._write_lock(directory, self.kptfile(directory), following, resolved)
         return plan
 
-    def _record(self, plan: PackagePlan, version: NextVersion) -> None:
+    def _record_version(self, plan: PackagePlan, version: NextVersion) -> None:
         """Take over the notes, warnings and annotations that come with the new version."""
         place = f"{printable(plan.directory)}: " if plan.directory else ""
         self.notes += (place + note for note in version.notes)
@@ -211,11 +211,11 @@ class Planner:
             upstream.ensure([resolved.commit], path)
             upstream.verify_signature(resolved.commit, resolved.ref)
         try:
-            fetched = self._sides(directory, request)
+            fetched = self._fetch_sides(directory, request)
         except UpstreamError as e:
             if e.code != "commit-gone" or not self._options.accept_upstream:
                 raise
-            fetched = self._sides(directory, request._replace(lock=None))
+            fetched = self._fetch_sides(directory, request._replace(lock=None))
         if lock and is_older(upstream, resolved, lock):
             place = f"{printable(directory)}: " if directory else ""
             old, new = (
@@ -322,15 +322,15 @@ class Planner:
         now: dict[str, str] = {}
         for outer in (*ancestors(directory), "") if directory else ():
 
-            def planned(path: str, outer: str = outer) -> bytes | None:
+            def read_planned(path: str, outer: str = outer) -> bytes | None:
                 place = path_in(outer, path)
                 return self.workspace.read(place) if place in self.workspace else None
 
-            def on_disk(path: str, outer: str = outer) -> bytes | None:
+            def read_from_disk(path: str, outer: str = outer) -> bytes | None:
                 return self.workspace.on_disk(path_in(outer, path))
 
-            before |= setters_given(on_disk)
-            now |= setters_given(planned)
+            before |= setters_given(read_from_disk)
+            now |= setters_given(read_planned)
         above = setters_above(self._options.root)
         return Setters({**before, **above}, {**now, **above})
 
@@ -361,7 +361,7 @@ class Planner:
         is_bare = set(self.workspace.tree(directory).entries) == {KPTFILE}
         return kptfile.lock if is_added or is_bare else kptfile.require_lock()
 
-    def _sides(self, directory: str, request: _Request) -> tuple[Sides[Tree], NextVersion]:
+    def _fetch_sides(self, directory: str, request: _Request) -> tuple[Sides[Tree], NextVersion]:
         _, upstream, _, lock, resolved = request
         kptfile, local = self.kptfile(directory), self.workspace.tree(directory)
         original: Tree = EMPTY_TREE
@@ -387,14 +387,16 @@ class Planner:
         upstream, target = request.upstream, request.resolved.commit
         path = normal_directory(lock.directory)
         if not same_repo(lock.repo, upstream.repo):
-            return self._holder_of(lock, path, upstream), lock
+            return self._find_lock_repository(lock, path, upstream), lock
         upstream.ensure_all([(target, request.path), (lock.commit, path)])
         if not upstream.content_id(lock.commit, path):  # `--original`, or an edited annotation
             path = upstream.path_at(lock.commit, path, target)
             upstream.ensure([lock.commit], path)
         return upstream, lock._replace(directory=path)
 
-    def _holder_of(self, lock: LockSection, directory: str, upstream: Upstream) -> Upstream:
+    def _find_lock_repository(
+        self, lock: LockSection, directory: str, upstream: Upstream
+    ) -> Upstream:
         """Find the repository with the locked commit after the upstream address changed.
 
         The new address is tried first: usually the repository moved and the old one is gone.
@@ -407,7 +409,7 @@ class Planner:
             return former
         return upstream
 
-    def _lock(
+    def _write_lock(
         self, directory: str, kptfile: Kptfile, follows: UpstreamSection, resolved: ResolvedRef
     ) -> None:
         lock = LockSection(
@@ -416,7 +418,7 @@ class Planner:
         content = set_upstream(kptfile, follows, lock)
         self.workspace.rewrite(path_in(directory, KPTFILE), content)
 
-    def _newer(
+    def _newer_ref(
         self,
         upstream: Upstream,
         wanted: str,

@@ -29,7 +29,7 @@ def displaced(protected: Iterable[Target], changes: Iterable[FileChange]) -> Ite
     for change in changes if targets else ():
         if not (change.before and change.after) or route_of(change.path) is not Route.RESOURCES:
             continue
-        before, after = _resources(change.before), _resources(change.after)
+        before, after = _parse_resources(change.before), _parse_resources(change.after)
         for resource in before.keys() & after.keys():
             for target in targets:
                 if not target.names(resource, change.path):
@@ -56,7 +56,7 @@ def _keyed_path(pattern: Pattern, before: Value, after: Value) -> str:
     return format_path((*path[:place], key, *path[place + 1 :])) if key and is_other else ""
 
 
-def _resources(state: FileState) -> dict[str, Value]:
+def _parse_resources(state: FileState) -> dict[str, Value]:
     found = {}
     with suppress(DocumentError):
         for part in Stream(decode(state.content) or "").parts:

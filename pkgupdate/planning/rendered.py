@@ -33,7 +33,7 @@ def rendered_sides(
     rendered = Sides(
         changed_tree(sides.original, original), changed_tree(sides.upstream, upstream), sides.local
     )
-    return rendered, dict(_renamed(upstream))
+    return rendered, dict(_renamed_identities(upstream))
 
 
 def as_fetched(
@@ -60,7 +60,7 @@ def as_fetched(
         yield change
 
 
-def _renamed(changes: Iterable[FileChange]) -> Iterator[tuple[Identity, Identity]]:
+def _renamed_identities(changes: Iterable[FileChange]) -> Iterator[tuple[Identity, Identity]]:
     for change in changes:
         if change.before and change.after:
             texts = (lenient_text(state.content) for state in (change.before, change.after))

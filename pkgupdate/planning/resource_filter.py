@@ -47,10 +47,12 @@ class Selection(NamedTuple):
 def select_resources(tree: Tree, where: str) -> Selection:
     """Filter a tree by a CEL expression. Raises PolicyError `bad-condition`."""
     selector = _Selector(where)
-    selected = _edited(tree, list(_manifests(tree)), selector.filter_document)
+    selected = _edit_documents(tree, list(_files_to_filter(tree)), selector.filter_document)
     dropped = tree.entries.keys() - selected.entries.keys()
     kustomizations = list(filter(is_kustomization, selected.entries))
-    selected = _edited(selected, kustomizations, lambda path, doc: _unlisted(path, doc, dropped))
+    selected = _edit_documents(
+        selected, kustomizations, lambda path, doc: _unlist_dropped_files(path, doc, dropped)
+    )
     return Selection(selected, selector.matches)
 
 
@@ -66,7 +68,7 @@ def require_match(tree: Tree, where: str) -> None:
 
 def unfiltered_notes(tree: Tree, written: Set[str]) -> Iterator[str]:
     """Name the written files whose resources bypassed the filter because they cannot be parsed."""
-    paths = (p for p in _manifests(tree) if p in written and tree.entries[p].kind.is_file)
+    paths = (p for p in _files_to_filter(tree) if p in written and tree.entries[p].kind.is_file)
     if invalid := sorted(path for path in paths if _hides_resources(decode(tree.read(path)) or "")):
         names = printable(", ".join(invalid))
         yield f"--where cannot filter templates or invalid YAML, so these are included: {names}"
@@ -91,17 +93,17 @@ class _Selector:
         identity, root = identity_of(document.data), document.root
         items = root.get("items") if isinstance(root, nodes.Mapping) else None
         if not (identity and identity.kind.endswith("List") and isinstance(items, nodes.Sequence)):
-            return document.text if self._keeps(path, document.data) else None
+            return document.text if self._keeps_resource(path, document.data) else None
         deletions = [
             DeleteEntry(items, index)
             for index, entry in enumerate(items.entries)
-            if not self._keeps(path, entry.value.data)
+            if not self._keeps_resource(path, entry.value.data)
         ]
         if not deletions:
             return document.text
         return apply_edits(document, deletions) if len(deletions) < len(items.entries) else None
 
-    def _keeps(self, path: str, data: Value) -> bool:
+    def _keeps_resource(self, path: str, data: Value) -> bool:
         identity = identity_of(data)
         metadata = data.get("metadata") if isinstance(data, dict) else None
         if not (identity and identity.is_named and isinstance(metadata, dict)):
@@ -114,7 +116,7 @@ class _Selector:
         return is_match
 
 
-def _manifests(tree: Tree) -> Iterator[str]:
+def _files_to_filter(tree: Tree) -> Iterator[str]:
     """Yield the files to filter. Independent subpackages are updated without this filter."""
     packages = package_dirs(tree)
     configs = {path for directory in ("", *packages) for path in _config_paths(tree, directory)}
@@ -135,7 +137,7 @@ def _config_paths(tree: Tree, directory: str) -> Iterator[str]:
                 yield posixpath.normpath(posixpath.join(directory, path))
 
 
-def _unlisted(path: str, kustomization: Document, dropped: Set[str]) -> str:
+def _unlist_dropped_files(path: str, kustomization: Document, dropped: Set[str]) -> str:
     """Remove the resources and patches that were dropped, so that the kustomization builds."""
     root = kustomization.root
     if not isinstance(root, nodes.Mapping):
@@ -152,7 +154,7 @@ def _unlisted(path: str, kustomization: Document, dropped: Set[str]) -> str:
     return apply_edits(kustomization, deletions) if deletions else kustomization.text
 
 
-def _edited(tree: Tree, paths: list[str], edit: _Edit) -> Tree:
+def _edit_documents(tree: Tree, paths: list[str], edit: _Edit) -> Tree:
     """Edit each document of these files, and drop files that lose all of their documents."""
     files: dict[str, FileState | bytes] = {}
     dropped = set()

@@ -139,11 +139,13 @@ def next_files(
 ) -> list[SelectedFile]:
     """Follow the package's files to a commit. One that was copied at a later version stays."""
     files, locked = selected_files(kptfile.tracking), kptfile.tracking.get("commit")
-    ahead = [f for f in files if f.commit != locked and _precedes(upstream, commit, f.commit)]
+    ahead = [
+        f for f in files if f.commit != locked and _is_earlier_commit(upstream, commit, f.commit)
+    ]
     return files_at(upstream, [f for f in files if f not in ahead], commit, chosen) + ahead
 
 
-def _precedes(upstream: Upstream, commit: str, other: str) -> bool:
+def _is_earlier_commit(upstream: Upstream, commit: str, other: str) -> bool:
     """Compare releases by version, since they may be on different branches, else by ancestry."""
     tags = {target: tag for tag, target in upstream.refs().tags.items()}
     if higher := higher_version(tags.get(commit, ""), tags.get(other, "")):

@@ -93,12 +93,12 @@ def take_snapshot(
     files, findings = _upstream_files(download, tracking, old, masker, local, rotate=given.rotate)
     new = Base(follows.repo, version, old.salt, masker.mask(files))
     original = masker.restore(old.files, local)
-    notes = [*findings.notes, *_cautions(old, new, given)] if new != old else []
+    notes = [*findings.notes, *_version_warnings(old, new, given)] if new != old else []
     warnings = findings.warnings if new != old else []
     if kptfile.source_type == "helm":
         from pkgupdate.sources.helm_findings import edited_hooks
 
-        warnings += edited_hooks(_files_of(local), original)
+        warnings += edited_hooks(_file_states(local), original)
         warnings += _check_values(download, old.version, fetch, notes)
     tracking |= {
         "version": version,
@@ -130,7 +130,7 @@ def _upstream_files(
     else:
         tracking.pop("file", None)
     files, notes = (
-        _files_of(upstream_view(MemoryTree(download.files), _layout(tracking))),
+        _file_states(upstream_view(MemoryTree(download.files), _layout_annotations(tracking))),
         [*download.notes],
     )
     _check_has_resources(old.files, files)
@@ -138,15 +138,17 @@ def _upstream_files(
         return files, _Findings(notes, [])
     from pkgupdate.sources.random_values import stabilize
 
-    second = _files_of(upstream_view(MemoryTree(download.second), _layout(tracking)))
-    own = _files_of(local)
+    second = _file_states(upstream_view(MemoryTree(download.second), _layout_annotations(tracking)))
+    own = _file_states(local)
     previous = masker.restore(old.files, local) if old.files else own
     files, kept, new, warnings = stabilize(files, second, previous, own, download.passwords)
     if kept:
-        notes.append(f"generated values were kept (--rotate replaces them): {_listed(kept)}")
+        notes.append(
+            f"generated values were kept (--rotate replaces them): {_abbreviate_names(kept)}"
+        )
     if new:
         caveat = "; if they depend on kept ones, as a certificate does on its CA, use --rotate"
-        notes.append(f"newly generated values: {_listed(new)}{caveat if kept else ''}")
+        notes.append(f"newly generated values: {_abbreviate_names(new)}{caveat if kept else ''}")
     return files, _Findings(notes, warnings)
 
 
@@ -163,7 +165,9 @@ def _check_values(
             unread = {value.keys for value in fetch(locked).unused}
         dropped = [value for value in download.unused if value.keys not in unread]
     if others := [value for value in download.unused if value not in dropped]:
-        notes.append(f"these values have no effect: {_listed(unused_value_names(others))}")
+        notes.append(
+            f"these values have no effect: {_abbreviate_names(unused_value_names(others))}"
+        )
     return [dropped_value(value, download.version) for value in dropped]
 
 
@@ -208,11 +212,11 @@ def _old_base(local: Tree, kptfile: Kptfile, options: UpdateOptions) -> Base:
     return Base("", "", blob_id(kptfile.document.text.encode()), {})
 
 
-def _layout(tracking: Mapping[str, str]) -> dict[str, str]:
+def _layout_annotations(tracking: Mapping[str, str]) -> dict[str, str]:
     return {key: tracking[key] for key in ("file", "where") if key in tracking}
 
 
-def _files_of(tree: Tree) -> Files:
+def _file_states(tree: Tree) -> Files:
     return {path: state for path in tree.entries if (state := state_in(tree, path))}
 
 
@@ -236,13 +240,13 @@ def _check_has_resources(old: Files, new: Files) -> None:
         raise bad_content("the new version", "has no resources, so all would be deleted")
 
 
-def _listed(names: Iterable[str]) -> str:
+def _abbreviate_names(names: Iterable[str]) -> str:
     unique = list(dict.fromkeys(names))
     more = len(unique) - _LISTED
     return ", ".join(unique[:_LISTED]) + (f" and {more} more" if more > 0 else "")
 
 
-def _cautions(old: Base, new: Base, given: SourceInput) -> Iterator[str]:
+def _version_warnings(old: Base, new: Base, given: SourceInput) -> Iterator[str]:
     if len(given.paths) == 1 and not given.rotate:
         before, now = placeholders(old.files), placeholders(new.files)
         if before - now and now - before:

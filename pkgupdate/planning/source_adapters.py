@@ -25,7 +25,7 @@ def version_list(repo: str, options: UpdateOptions, open_git: OpenRepository) ->
     address = SourceAddress(*repo.split("::", 1))
     if address.type == "generator":
         return VersionList(repo, list)
-    return VersionList(repo, lambda: _adapter(address, options, open_git).versions())
+    return VersionList(repo, lambda: _make_adapter(address, options, open_git).versions())
 
 
 def fetch_source(
@@ -35,7 +35,7 @@ def fetch_source(
     given = options.source or SourceInput()
     if tracking["type"] != "generator":
         address = SourceAddress(tracking["type"], tracking.get("source", ""), "", given.userinfo)
-        return _adapter(address, options, open_git, tracking.get("helm", "")).fetch(version)
+        return _make_adapter(address, options, open_git, tracking.get("helm", "")).fetch(version)
     from pkgupdate.sources.content import read_input
 
     if len(given.paths) not in (1, 2):
@@ -48,7 +48,7 @@ def fetch_source(
     return first._replace(second=others[0].files if others else None)
 
 
-def _adapter(
+def _make_adapter(
     address: SourceAddress,
     options: UpdateOptions,
     open_git: OpenRepository,

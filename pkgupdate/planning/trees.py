@@ -38,12 +38,12 @@ _READ_AHEAD = 60
 
 def expect_changes(one: CommitTree, other: CommitTree) -> None:
     """Enable read-ahead for the files that differ between two versions."""
-    changed = _changed(one, other)
+    changed = _changed_paths(one, other)
     one.expect(changed)
     other.expect(changed)
 
 
-def _changed(one: CommitTree, other: CommitTree) -> list[str]:
+def _changed_paths(one: CommitTree, other: CommitTree) -> list[str]:
     paths = one.entries.keys() | other.entries.keys()
     return sorted(path for path in paths if one.entries.get(path) != other.entries.get(path))
 
@@ -73,7 +73,7 @@ def fetched_trees(
                     found[lock] = tree
     for (lock, one), (next_lock, other) in pairwise(found.items()):
         if (lock.repo, lock.directory) == (next_lock.repo, next_lock.directory):
-            other.expect(_changed(one, other))
+            other.expect(_changed_paths(one, other))
     return found
 
 
@@ -98,18 +98,18 @@ class CommitTree:
 
         Raises PackageError `unsafe-path` and what `Upstream.tree` raises.
         """
-        check_upstream_paths(frozenset(self._found))
+        check_upstream_paths(frozenset(self._tree_entries))
         kinds = {kind.value: kind for kind in FileKind}  # faster than calling FileKind per file
-        entries = {path: FileEntry(kinds[e.kind], e.oid) for path, e in self._found.items()}
+        entries = {path: FileEntry(kinds[e.kind], e.oid) for path, e in self._tree_entries.items()}
         foreign = [path for path, e in entries.items() if len(e.oid) != BLOB_ID_LENGTH]
         files = [path for path in foreign if self._has_content(path)]
-        blobs = self._upstream.read(self._found[path].oid for path in files)
+        blobs = self._upstream.read(self._tree_entries[path].oid for path in files)
         for path, (_, content) in zip(files, blobs, strict=True):
             entries[path] = entries[path]._replace(oid=blob_id(content))
         return entries
 
     @cached_property
-    def _found(self) -> Mapping[str, TreeEntry]:
+    def _tree_entries(self) -> Mapping[str, TreeEntry]:
         return self._upstream.tree(self._commit, self._directory)
 
     def read(self, path: str) -> bytes:
@@ -117,7 +117,7 @@ class CommitTree:
         if path not in self._ahead:
             place = self._positions.get(path)
             batch = [path] if place is None else self._expected[place : place + _READ_AHEAD]
-            blobs = self._upstream.read(self._found[each].oid for each in batch)
+            blobs = self._upstream.read(self._tree_entries[each].oid for each in batch)
             self._ahead.update((each, blob) for each, (_, blob) in zip(batch, blobs, strict=True))
         return self._ahead.pop(path)
 
@@ -127,7 +127,9 @@ class CommitTree:
         self._positions = {path: place for place, path in enumerate(self._expected)}
 
     def _has_content(self, path: str) -> bool:
-        return path in self._found and self._found[path].kind != FileKind.SUBMODULE.value
+        return (
+            path in self._tree_entries and self._tree_entries[path].kind != FileKind.SUBMODULE.value
+        )
 
 
 class Workspace:
@@ -211,7 +213,7 @@ class Workspace:
                 before = FileState(entry.kind, self._read_base(path), entry.oid)
             if before != after:
                 found.append(FileChange(path, before, after))
-        return sorted(found, key=_order)
+        return sorted(found, key=_apply_order)
 
     def _read_base(self, path: str) -> bytes:
         if path not in self._contents:
@@ -245,7 +247,7 @@ def changed_tree(tree: Tree, changes: Iterable[FileChange]) -> Tree:
     return workspace.tree("")
 
 
-def _order(change: FileChange) -> tuple[int, int, str]:
+def _apply_order(change: FileChange) -> tuple[int, int, str]:
     if change.after is None:
         return 0, 0, change.path
     if is_kptfile(change.path):

@@ -49,12 +49,14 @@ def untracked_files(
     others = [name for name in new.entries if is_manifest(name) and name not in tracked]
     fresh = [name for name in others if name not in old.entries]
     found = UntrackedFiles([], [], [])
-    needs = list(_needs(sides))
-    defined = {name: _defined(new, [name]) for name in others} if needs else {}
+    needs = list(_needed_resources(sides))
+    defined = {name: _defined_resources(new, [name]) for name in others} if needs else {}
     for need in needs:
         holders = [name for name, keys in defined.items() if need.key in keys]
         if not need.resource:  # a file that always had the resource is a variant, not its new home
-            holders = [n for n in holders if n in fresh or need.key not in _defined(old, [n])]
+            holders = [
+                n for n in holders if n in fresh or need.key not in _defined_resources(old, [n])
+            ]
         if len(holders) == 1 and holders[0] in fresh and holders[0] not in sides.local.entries:
             found.added.extend(set(holders).difference(found.added))
             place, hint = "is added for it", "Review the new file, and deploy it with the others."
@@ -73,18 +75,22 @@ def untracked_files(
     return found
 
 
-def _needs(sides: Sides[Tree]) -> Iterator[_Need]:
+def _needed_resources(sides: Sides[Tree]) -> Iterator[_Need]:
     """Yield the local resources that left the tracked files, and the targets of new references."""
-    before, after, local = (_defined(tree, filter(is_manifest, tree.entries)) for tree in sides)
+    before, after, local = (
+        _defined_resources(tree, filter(is_manifest, tree.entries)) for tree in sides
+    )
     for file in sides.original.entries:
         for kind, name in sorted(resource_keys(sides.original, [file]) & local - after):
             yield _Need((kind, name), file, "", f"{kind} `{name}` moved out of this file")
-    known = after | local | {need.key for need in _references(sides.original, sides.upstream, ())}
-    references = _references(sides.upstream, sides.original, before - local)
+    known = (
+        after | local | {need.key for need in _new_references(sides.original, sides.upstream, ())}
+    )
+    references = _new_references(sides.upstream, sides.original, before - local)
     yield from (need for need in references if need.key not in known)
 
 
-def _references(tree: Tree, other: Tree, deleted: Collection[Key]) -> Iterator[_Need]:
+def _new_references(tree: Tree, other: Tree, deleted: Collection[Key]) -> Iterator[_Need]:
     """Yield what the documents that `other` lacks refer to, including their own CRDs."""
     rows = [row for row in profiles.rows("references", "reference") if "selector" not in row]
     for file in tree.entries:
@@ -98,7 +104,7 @@ def _references(tree: Tree, other: Tree, deleted: Collection[Key]) -> Iterator[_
                     yield _Need((ref.kind, ref.name), file, owner.id, problem)
 
 
-def _defined(tree: Tree, files: Iterable[str]) -> set[Key]:
+def _defined_resources(tree: Tree, files: Iterable[str]) -> set[Key]:
     """Return the resources of some files. A CRD is also listed under the kind that it defines."""
     found = set()
     for text in (text for file in files for text in split_documents(tree.read(file))):

@@ -59,7 +59,7 @@ def local_view(tree: Tree, kptfile: Kptfile, original: Tree, upstream: Tree = EM
     """Hide the stored base, and the unrelated files beside an adopted single file."""
     if listed := tracked_files(kptfile):
         members = {*listed, *original.entries, *upstream.entries}
-        members |= _moved_to(tree, members, original)
+        members |= _files_with_moved_resources(tree, members, original)
         return FilteredTree(tree, (members - {BASE_FILE}).__contains__)
     return FilteredTree(tree, lambda path: path != BASE_FILE) if kptfile.stores_base else tree
 
@@ -70,7 +70,7 @@ def tracked_files(kptfile: Kptfile) -> set[str]:
     return {*listed.split("\n"), KPTFILE, BASE_FILE} if listed else set()
 
 
-def _moved_to(tree: Tree, members: set[str], original: Tree) -> set[str]:
+def _files_with_moved_resources(tree: Tree, members: set[str], original: Tree) -> set[str]:
     """Find the files that resources were moved to after adoption, where that is unambiguous."""
     from pkgupdate.adoption.features import resource_keys as keys
 

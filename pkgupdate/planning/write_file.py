@@ -30,7 +30,7 @@ def write_file(path: Path, state: FileState | None, *, private: bool = False) ->
         with replacing(path) as new:
             new.touch(0o600)
             new.write_bytes(state.content)
-            new.chmod(_mode(path, state, private))
+            new.chmod(_file_mode(path, state, private))
     except OSError as e:
         raise ApplyError(
             "write-failed",
@@ -61,7 +61,7 @@ def _is_special(path: Path) -> bool:
     return path.exists() and not path.is_file() and not path.is_dir()
 
 
-def _mode(path: Path, state: FileState, private: bool) -> int:
+def _file_mode(path: Path, state: FileState, private: bool) -> int:
     if private:
         return 0o600
     if path.is_file() and not path.is_symlink():

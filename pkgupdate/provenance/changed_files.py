@@ -79,7 +79,7 @@ def find_changed_files(
             stored = iter(list(reader.read([oid for oid in oids if oid not in contents])))
             return [contents[oid] if oid in contents else next(stored).data for oid in oids]
 
-        found = _compared([*steps_of(gateway, directory), pending], read, fetched)
+        found = _compare_steps([*steps_of(gateway, directory), pending], read, fetched)
         if key and not found.oldest and not found.unknown:
             cache.store(key, found)
         return found
@@ -93,7 +93,7 @@ def _read(data: Any) -> ChangedFiles:
     )
 
 
-def _compared(steps: Sequence[CommitStep], read: Read, fetched: Fetched) -> ChangedFiles:
+def _compare_steps(steps: Sequence[CommitStep], read: Read, fetched: Fetched) -> ChangedFiles:
     files: dict[str, Blob] = {}
     changes: dict[str, list[tuple[str, bool]]] = defaultdict(list)
     known = read_locks(steps, read)
@@ -117,7 +117,7 @@ def _compared(steps: Sequence[CommitStep], read: Read, fetched: Fetched) -> Chan
     }
     unknown = {directory for directory, lock in locks.items() if lock not in trees}
     found = []
-    for path, change in _differences(files, upstream, read):
+    for path, change in _differing_files(files, upstream, read):
         by = changes[path][::-1]
         own = [commit for commit, is_update in by if not is_update]
         needs_local_commit = owner_of(path, locks) in unknown or is_kptfile(path)
@@ -134,7 +134,7 @@ def _compared(steps: Sequence[CommitStep], read: Read, fetched: Fetched) -> Chan
     )
 
 
-def _differences(
+def _differing_files(
     files: Mapping[str, Blob], upstream: Mapping[str, tuple[Tree, str]], read: Read
 ) -> Iterator[tuple[str, Change]]:
     """Yield the files that differ, ignoring metadata that a fetch adds."""
@@ -152,10 +152,10 @@ def _differences(
                 yield path, "changed"
     for path, content in zip(others, read([files[path].oid for path in others]), strict=True):
         tree, place = upstream[path]
-        if _core(content) != _core(tree.read(place)):
+        if _comparable_content(content) != _comparable_content(tree.read(place)):
             yield path, "changed"
 
 
-def _core(content: bytes) -> bytes | list[str]:
+def _comparable_content(content: bytes) -> bytes | list[str]:
     text = decode(content)
     return content if text is None else [core_text(part.text) for part in Stream(text).parts]

@@ -31,7 +31,7 @@ class HistoryCache:
 
     def newest_first(self, commits: Sequence[str]) -> Iterator[Any]:
         """Yield the cached data for these commits, last commit first."""
-        found = {path.name.removeprefix(self._prefix): path for path in self._paths()}
+        found = {path.name.removeprefix(self._prefix): path for path in self._cache_files()}
         for commit in reversed(commits) if found else ():
             if commit in found:
                 with suppress(OSError, ValueError), open_file(found[commit]) as file:
@@ -44,10 +44,10 @@ class HistoryCache:
             with replacing(folder / f"{self._prefix}{commit}") as new:
                 new.touch(0o600)
                 new.write_text(json.dumps(data, separators=(",", ":")))  # faster than `dump`
-            for path in self._paths()[_MAX_ENTRIES:]:
+            for path in self._cache_files()[_MAX_ENTRIES:]:
                 path.unlink()
 
-    def _paths(self) -> list[Path]:
+    def _cache_files(self) -> list[Path]:
         """List the cache files, newest first."""
         paths = state_directory(self._root).glob(f"{self._kind}-*")
         return sorted(paths, key=lambda path: os.stat(path).st_mtime, reverse=True)  # noqa: PTH116

@@ -88,13 +88,13 @@ class _Lines:
 
     def updated_marks(self, node: nodes.Node, marks: Marks, schema: Schema) -> Marks:
         """Return the updated marks of a value."""
-        changed = list(self._changed_in(node))
+        changed = list(self._changed_lines_in(node))
         if not changed:
             return marks
         if isinstance(node, nodes.Mapping) and isinstance(node.data, dict):
             return self._fields(node, marks, schema)
         if isinstance(node, nodes.Sequence) and isinstance(node.data, list):
-            return self._items(node, marks, schema, changed)
+            return self._update_item_marks(node, marks, schema, changed)
         if isinstance(node, nodes.Scalar):
             return max(self._origins[line] for line in changed)
         raise AmbiguousLines
@@ -106,7 +106,7 @@ class _Lines:
             found[name] = self.updated_marks(entry.value, part_of(marks, name), schema.field(name))
         return found
 
-    def _items(
+    def _update_item_marks(
         self, node: nodes.Sequence, marks: Marks, schema: Schema, changed: Collection[int]
     ) -> Marks:
         assert isinstance(node.data, list)
@@ -133,6 +133,6 @@ class _Lines:
             if key_text(nodes.key_data(field)) in keys
         )
 
-    def _changed_in(self, node: nodes.Node) -> Iterator[int]:
+    def _changed_lines_in(self, node: nodes.Node) -> Iterator[int]:
         first, last = (self._document.line_of(at) for at in (node.start, node.end - 1))
         return (line for line in self._origins if first <= line <= last)

@@ -71,14 +71,14 @@ class Provenance:
         if found is None:
             return None if gone is None else self._trace.origins[gone]
         if found.later:
-            self._documents(file)
+            self._file_documents(file)
         marks = found.marks
         if not isinstance(marks, int):
-            documents = self._documents(file)
-            place = next((d.index for d in documents if _name_of(d) == resource), None)
+            documents = self._file_documents(file)
+            place = next((d.index for d in documents if _resource_name(d) == resource), None)
             if place is None:
                 return None if gone is None else self._trace.origins[gone]
-            at = mark_at(_data_of(documents[place]), part_of(marks, place), path)
+            at = mark_at(_document_data(documents[place]), part_of(marks, place), path)
             if at is None or (value is not None and at[1] != value):
                 return None
             marks = at[0]
@@ -130,7 +130,7 @@ class Provenance:
             if not file.documents and is_selected("", path):
                 yield Line(path, "", (), "", origins[newest(file.marks)])
 
-    def _documents(self, file: str) -> list[Resource]:
+    def _file_documents(self, file: str) -> list[Resource]:
         self._tracer.load([file], self._trace.files)
         return self._trace.files[file].documents or []
 
@@ -164,12 +164,12 @@ def trace_package(
     return Provenance(tracer, steps)
 
 
-def _name_of(document: Resource) -> str:
+def _resource_name(document: Resource) -> str:
     """Return the resource name used in decisions; empty for a Kptfile."""
     return "" if is_kptfile(document.path) else str(document.identity or "")
 
 
-def _data_of(document: Resource) -> MaybeValue:
+def _document_data(document: Resource) -> MaybeValue:
     try:
         return document.part.document.data
     except DocumentError:

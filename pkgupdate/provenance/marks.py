@@ -50,18 +50,20 @@ def updated_marks(
         return marks
     has_parts = not has_one_origin and data_of(after) not in ({}, [])
     if is_map(after) and (is_map(before) or has_parts):
-        return _fields(versions, marks, schema, origin, has_one_origin=has_one_origin)
+        return _update_field_marks(versions, marks, schema, origin, has_one_origin=has_one_origin)
     if is_list(after) and (is_list(before) or has_parts):
         matches = [_match_items(slot, after, schema) for slot in versions]
         if any(found is not None for found in (matches[0], *matches[2:])):
-            return _items(versions, marks, schema, origin, matches, has_one_origin=has_one_origin)
+            return _update_item_marks(
+                versions, marks, schema, origin, matches, has_one_origin=has_one_origin
+            )
     return origin(versions)
 
 
-def _fields(
+def _update_field_marks(
     versions: ValueVersions, marks: Marks, schema: Schema, origin: OriginOf, *, has_one_origin: bool
 ) -> Marks:
-    sides = [_by_name(slot) for slot in versions]
+    sides = [_fields_by_name(slot) for slot in versions]
     before, after = sides[:2]
     known = marks if isinstance(marks, dict) else {}
     found = {name: mark for name, mark in known.items() if name not in before}
@@ -77,7 +79,7 @@ def _fields(
     return found
 
 
-def _items(
+def _update_item_marks(
     versions: ValueVersions,
     marks: Marks,
     schema: Schema,
@@ -87,11 +89,11 @@ def _items(
     has_one_origin: bool,
 ) -> Marks:
     found: list[Marks] = []
-    for index in range(len(collection_in(_slot(versions.after)).entries)):
+    for index in range(len(collection_in(_resolve_slot(versions.after)).entries)):
         indexes = [(pairs or {}).get(index) for pairs in matches]
         parts = ValueVersions(
             *(
-                MISSING if at is None else child(_slot(slot), at)
+                MISSING if at is None else child(_resolve_slot(slot), at)
                 for slot, at in zip(versions, indexes, strict=True)
             )
         )
@@ -100,7 +102,7 @@ def _items(
             updated_marks(parts, mark, schema.items(), origin, has_one_origin=has_one_origin)
         )
     deleted = dict(marks[-1]) if isinstance(marks, list) and isinstance(marks[-1], dict) else {}
-    sides = [_by_key(slot, schema) for slot in versions]
+    sides = [_items_by_key(slot, schema) for slot in versions]
     now = {before: after for after, before in (matches[0] or {}).items()}
     names = {slot.position: name for name, slot in sides[1].items()}
     for name in sides[0].keys() - sides[1].keys():
@@ -191,7 +193,7 @@ def _match_items(slot: Slot | Missing, after: Slot, schema: Schema) -> dict[int,
     }
 
 
-def _by_name(slot: Slot | Missing) -> dict[str, Slot]:
+def _fields_by_name(slot: Slot | Missing) -> dict[str, Slot]:
     """Return a map's fields; empty for any other value."""
     if not is_map(slot):
         return {}
@@ -199,7 +201,7 @@ def _by_name(slot: Slot | Missing) -> dict[str, Slot]:
     return {key_text(key_data(entry)): child(slot, i) for i, entry in enumerate(entries)}
 
 
-def _by_key(slot: Slot | Missing, schema: Schema) -> dict[str, Slot]:
+def _items_by_key(slot: Slot | Missing, schema: Schema) -> dict[str, Slot]:
     """Index a list's items by merge key; empty if it has none."""
     if not is_list(slot) or not isinstance(slot.node.data, list):
         return {}
@@ -211,6 +213,6 @@ def _by_key(slot: Slot | Missing, schema: Schema) -> dict[str, Slot]:
     }
 
 
-def _slot(slot: Slot | Missing) -> Slot:
+def _resolve_slot(slot: Slot | Missing) -> Slot:
     assert isinstance(slot, Slot)
     return slot

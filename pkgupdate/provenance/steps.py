@@ -102,7 +102,7 @@ def steps_of(gateway: Gateway, directory: str, start: str = "HEAD") -> list[Comm
     while at is not None:
         directory, at = at, None
         try:
-            part = list(_log(gateway, start, directory))
+            part = list(_read_log(gateway, start, directory))
         except GitFailure:
             if start == "HEAD" and not _has_commits(gateway):
                 return []
@@ -114,7 +114,9 @@ def steps_of(gateway: Gateway, directory: str, start: str = "HEAD") -> list[Comm
                 at = _renamed_from(gateway, commit.commit, directory)
             if at is not None:
                 start = f"{commit.commit}^"
-                found[-1] = found[-1]._replace(files=_without_renames(gateway, start, at, files))
+                found[-1] = found[-1]._replace(
+                    files=_changes_except_move(gateway, start, at, files)
+                )
                 break
     return found[::-1]
 
@@ -137,16 +139,16 @@ def steps_about(steps: Sequence[CommitStep], files: Collection[str]) -> list[Com
     return found[::-1]
 
 
-def _without_renames(
+def _changes_except_move(
     gateway: Gateway, before: str, directory: str, files: dict[str, Blob | None]
 ) -> dict[str, Blob | None]:
     """Return a commit's changes apart from moving the package directory."""
-    old = _listing(gateway, before, directory)
+    old = _list_blobs(gateway, before, directory)
     changed = {path: blob for path, blob in files.items() if old.get(path) != blob}
     return changed | dict.fromkeys(old.keys() - files.keys())
 
 
-def _log(
+def _read_log(
     gateway: Gateway, start: str, directory: str
 ) -> Iterator[tuple[Commit, dict[str, Blob | None], bool]]:
     """Yield each commit, its changed files, and whether it added the Kptfile."""
@@ -198,7 +200,7 @@ def _renamed_from(gateway: Gateway, commit: str, directory: str) -> str | None:
     return None
 
 
-def _listing(gateway: Gateway, commit: str, directory: str) -> dict[str, Blob]:
+def _list_blobs(gateway: Gateway, commit: str, directory: str) -> dict[str, Blob]:
     place = f"{commit}:{directory}" if directory else f"{commit}^{{tree}}"
     found = {}
     for record in gateway.run("ls-tree", "-r", "-z", "--full-tree", place).stdout.split(b"\0"):

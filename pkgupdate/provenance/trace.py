@@ -76,7 +76,7 @@ class Tracer:
         trees = dict(self._fetched(wanted)) if any(locks.values()) else {}
         for step in steps:
             updates = list(self._updates(step, locks, trees))
-            _CommitTracer(self, step.files, updates, partial(_origin, step)).run()
+            _CommitTracer(self, step.files, updates, partial(_make_origin, step)).run()
             self.trace.commit = step.commit.commit or self.trace.commit
 
     def take_uncommitted(self, files: Mapping[str, bytes | None]) -> None:
@@ -95,14 +95,14 @@ class Tracer:
         nothing: tuple[str, list[str]] = "", []
         new = {p: oid for p, oid in versions.items() if self._lines.get(p, nothing)[0] != oid}
         for (path, oid), content in zip(new.items(), self.contents([*new.values()]), strict=True):
-            self._lines[path] = oid, _lines_of(content)
+            self._lines[path] = oid, _split_lines(content)
         return {path: self._lines[path][1] for path in versions}
 
     def upstream_lines(self, tree: Tree, directory: str, place: str) -> list[str]:
         """Return the cached lines of an upstream file of the package in `directory`."""
         key, oid = f"{directory}//{place}", tree.entries[place].oid
         if self._lines.get(key, ("",))[0] != oid:
-            self._lines[key] = oid, _lines_of(tree.read(place))
+            self._lines[key] = oid, _split_lines(tree.read(place))
         return self._lines[key][1]
 
     def load(self, paths: Collection[str], files: Mapping[str, TracedFile]) -> None:
@@ -218,7 +218,7 @@ class _CommitTracer:
             for side in (self._old, self._new)
         )
         self._settled = {
-            path for path in both if self._defer(path, old_lines[path], new_lines[path])
+            path for path in both if self._defer_parsing(path, old_lines[path], new_lines[path])
         }
 
     def _mark_whole_files(self) -> list[str]:
@@ -227,7 +227,7 @@ class _CommitTracer:
         for path, file in self._new.items():
             if path in self._settled:
                 continue
-            update = self._update_of(path)
+            update = self._update_owning_file(path)
             if update and self._is_new_from_upstream(path, file, update):
                 file.marks = self._origin_index(ValueSource.UPSTREAM, update)
                 self._settled.add(path)
@@ -255,11 +255,11 @@ class _CommitTracer:
         found: dict[int, Marks] = {}
         for document in documents:
             was, mark = before.get(id(former.get(id(document))), (None, 0))
-            found[id(document)] = self._marks(was, mark, document, theirs.get(id(document)))
+            found[id(document)] = self._compute_marks(was, mark, document, theirs.get(id(document)))
         for path in split:
             file = self._new[path]
             marks = [found[id(document)] for document in file.documents or ()]
-            file.marks = marks or self._file_mark(path, file, self._update_of(path))
+            file.marks = marks or self._file_mark(path, file, self._update_owning_file(path))
         self._record_deletions(old, {id(document) for document in former.values()})
 
     def _record_deletions(self, old: list[Resource], kept: set[int]) -> None:
@@ -274,14 +274,14 @@ class _CommitTracer:
         is_file = self._old[path].blob.is_file and self._new[path].blob.is_file
         return is_file and route_of(path) is Route.RESOURCES
 
-    def _defer(self, path: str, before: list[str], after: list[str]) -> bool:
+    def _defer_parsing(self, path: str, before: list[str], after: list[str]) -> bool:
         """Defer parsing a file if only scalars changed and they share one source."""
         old, new = self._old[path], self._new[path]
         changed = changed_values(before, after)
         if not changed or any(MARK in line for line in changed.values()):
             return False
-        update = self._update_of(path)
-        source = self._source_of(path, after, changed, update) if update else ValueSource.LOCAL
+        update = self._update_owning_file(path)
+        source = self._common_source(path, after, changed, update) if update else ValueSource.LOCAL
         if source is None:
             return False
         origin = self._origin_index(source, update if source is ValueSource.UPSTREAM else None)
@@ -290,7 +290,7 @@ class _CommitTracer:
         del self._old[path]
         return True
 
-    def _source_of(
+    def _common_source(
         self, path: str, lines: list[str], changed: Mapping[int, str], update: _Update
     ) -> ValueSource | None:
         """Return the common source of the changed lines; None if mixed or unknown."""
@@ -313,7 +313,7 @@ class _CommitTracer:
             return None
         return ValueSource.UPSTREAM if arrived[0] else ValueSource.LOCAL
 
-    def _update_of(self, path: str) -> _Update | None:
+    def _update_owning_file(self, path: str) -> _Update | None:
         """Return this commit's update of the package that owns a file, if any."""
         if not self._updates:
             return None
@@ -340,7 +340,7 @@ class _CommitTracer:
 
     def _deletion_origin(self, path: str) -> int:
         """Return the origin index of a resource's deletion."""
-        update = self._update_of(path)
+        update = self._update_owning_file(path)
         if update and update.place(path) in update.before.entries.keys() - update.after.entries:
             return self._origin_index(ValueSource.UPSTREAM, update)
         return self._origin_index(ValueSource.LOCAL)
@@ -350,7 +350,9 @@ class _CommitTracer:
         found: dict[int, _UpstreamChange] = {}
         for update in self._updates.values():
             old, new = update.before.entries, update.after.entries
-            settled = {update.place(p) for p in self._settled if self._update_of(p) is update}
+            settled = {
+                update.place(p) for p in self._settled if self._update_owning_file(p) is update
+            }
             changed = sorted(
                 p for p in old.keys() | new.keys() if old.get(p) != new.get(p) and p not in settled
             )
@@ -361,7 +363,7 @@ class _CommitTracer:
             former = {id(b): a for a, b in _match_documents(before, after)}
             names = {(one.path, one.identity): one for one in after}
             names |= {(a.path, a.identity): one for one in after if (a := former.get(id(one)))}
-            ours = [d for d in documents if self._update_of(d.path) is update]
+            ours = [d for d in documents if self._update_owning_file(d.path) is update]
             placed = [self._with_upstream_name(d, update, names) for d in ours]
             own = {id(place): document for place, document in zip(placed, ours, strict=True)}
             for one, other in _match_documents(after, placed):
@@ -400,7 +402,7 @@ class _CommitTracer:
         else:
             self._names.pop(resource_key(document), None)
 
-    def _marks(
+    def _compute_marks(
         self, before: Resource | None, marks: Marks, after: Resource, theirs: _UpstreamChange | None
     ) -> Marks:
         """Compute the marks of a changed document."""
@@ -427,16 +429,20 @@ class _CommitTracer:
             return self._origin_index(ValueSource.LOCAL)
         runs: Sequence[Setters] = ()
         if has_setters:
-            runs = PackageSetters(self._sources, Policy(), is_root=True).around(after.path)
-        origin = partial(self._origin_of, theirs.update if theirs else None, runs)
+            runs = PackageSetters(self._package_sides, Policy(), is_root=True).around(after.path)
+        origin = partial(self._value_origin, theirs.update if theirs else None, runs)
         found = updated_marks(
             ValueVersions(*roots), marks, schema_of(after), origin, has_one_origin=False
         )
-        if is_kptfile(after.path) and isinstance(found, dict) and self._update_of(after.path):
+        if (
+            is_kptfile(after.path)
+            and isinstance(found, dict)
+            and self._update_owning_file(after.path)
+        ):
             found["upstreamLock"] = self._origin_index(ValueSource.DERIVED)
         return found
 
-    def _origin_of(
+    def _value_origin(
         self, update: _Update | None, runs: Sequence[Setters], versions: ValueVersions
     ) -> int:
         """Return the origin index of a value that the commit set or deleted."""
@@ -450,7 +456,7 @@ class _CommitTracer:
         return self._origin_index(ValueSource.LOCAL)
 
     @cached_property
-    def _sources(self) -> Sides[Files]:
+    def _package_sides(self) -> Sides[Files]:
         """The package after the commit, with empty original and upstream sides."""
         nothing = Files(EMPTY_TREE, Stats())
         return Sides(nothing, nothing, Files(_Snapshot(self._tracer), Stats()))
@@ -504,7 +510,7 @@ def _marks_with_origin(before: Resource, marks: Marks, after: Resource, number: 
     return updated_marks(versions, marks, schema_of(after), lambda _: number, has_one_origin=True)
 
 
-def _lines_of(content: bytes) -> list[str]:
+def _split_lines(content: bytes) -> list[str]:
     return lenient_text(content).split("\n")
 
 
@@ -524,7 +530,7 @@ def _match_documents(
                 yield one, other
 
 
-def _origin(step: CommitStep, source: ValueSource, lock: LockSection | None) -> Origin:
+def _make_origin(step: CommitStep, source: ValueSource, lock: LockSection | None) -> Origin:
     commit = step.commit
     if not commit.commit and source is not ValueSource.UPSTREAM:
         return Origin(ValueSource.UNCOMMITTED)

@@ -36,7 +36,7 @@ def read_locks(steps: Iterable[CommitStep], read: Read) -> dict[str, LockSection
         for path, blob in step.files.items()
         if blob and blob.is_file and is_kptfile(path)
     }
-    return dict(zip(kptfiles, map(_lock_in, read(list(kptfiles))), strict=True))
+    return dict(zip(kptfiles, map(_parse_lock, read(list(kptfiles))), strict=True))
 
 
 def advance_locks(
@@ -60,7 +60,7 @@ def owner_of(path: str, locks: Locks) -> str:
     return next((directory for directory in ancestors(path) if directory in locks), "")
 
 
-def _lock_in(content: bytes) -> LockSection | None:
+def _parse_lock(content: bytes) -> LockSection | None:
     try:
         return read_kptfile(content, KPTFILE).lock
     except (PackageError, DocumentError):

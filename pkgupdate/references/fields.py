@@ -18,7 +18,7 @@ def get(data: Any, path: str) -> Any:
 
 def select(data: Any, pattern: str, at: Path = ()) -> Iterator[tuple[Path, Any]]:
     """Yield the non-null values that match a pattern, with their paths prefixed by `at`."""
-    return _select(data, parse_pattern(pattern), at)
+    return _select_recursively(data, parse_pattern(pattern), at)
 
 
 def values(data: Any, *patterns: str) -> list[Any]:
@@ -48,7 +48,7 @@ def paths_of(row: Row) -> list[str]:
     return [at] if isinstance(at, str) else list(at)
 
 
-def _select(data: Any, pattern: Pattern, at: Path) -> Iterator[tuple[Path, Any]]:
+def _select_recursively(data: Any, pattern: Pattern, at: Path) -> Iterator[tuple[Path, Any]]:
     if not pattern:
         if data is not None:
             yield at, data
@@ -56,18 +56,18 @@ def _select(data: Any, pattern: Pattern, at: Path) -> Iterator[tuple[Path, Any]]
     first, rest = pattern[0], pattern[1:]
     if isinstance(first, str):
         if isinstance(data, dict) and first in data:
-            yield from _select(data[first], rest, (*at, first))
+            yield from _select_recursively(data[first], rest, (*at, first))
         return
     if first is ANY_DEPTH:
-        yield from _select(data, rest, at)
-    for segment, child in _children(data):
+        yield from _select_recursively(data, rest, at)
+    for segment, child in _child_values(data):
         if first is ANY or first == segment:
-            yield from _select(child, rest, (*at, segment))
+            yield from _select_recursively(child, rest, (*at, segment))
         elif first is ANY_DEPTH and isinstance(child, dict | list):
-            yield from _select(child, pattern, (*at, segment))
+            yield from _select_recursively(child, pattern, (*at, segment))
 
 
-def _children(data: Any) -> Iterator[tuple[Segment, Any]]:
+def _child_values(data: Any) -> Iterator[tuple[Segment, Any]]:
     if isinstance(data, dict):
         yield from data.items()
     for position, item in enumerate(data) if isinstance(data, list) else ():

@@ -74,7 +74,7 @@ def entries_in(node: nodes.Node | None, path: Path = ()) -> Iterator[NamedFile]:
     """Yield the file references below the kustomization node at `path`."""
     if not isinstance(node, nodes.Mapping | nodes.Sequence):
         return
-    for index, (entry, segment) in enumerate(zip(node.entries, _segments(node), strict=True)):
+    for index, (entry, segment) in enumerate(zip(node.entries, _entry_segments(node), strict=True)):
         place = (*path, segment)
         if not isinstance(entry.value, nodes.Scalar):
             yield from entries_in(entry.value, place)
@@ -86,7 +86,7 @@ def entries_in(node: nodes.Node | None, path: Path = ()) -> Iterator[NamedFile]:
             yield NamedFile(node, index, place, field, entry.value.data)
 
 
-def _segments(node: nodes.Mapping | nodes.Sequence) -> Sequence[Segment]:
+def _entry_segments(node: nodes.Mapping | nodes.Sequence) -> Sequence[Segment]:
     """Return a path segment per entry: its key, its unique name, or its position."""
     if isinstance(node, nodes.Mapping):
         return [key_text(nodes.key_data(entry)) for entry in node.entries]

@@ -69,12 +69,14 @@ def count_images(values: Iterable[Value], key: object = "") -> Counter[str]:
 def container_images(texts: Iterable[str]) -> set[str]:
     """Return the names of the container images in YAML texts, as written."""
     keys = profiles.names("images", "reference")
-    return {image_name(image) for text in texts for image in _scan(_PROSE.sub("", text), keys)}
+    return {
+        image_name(image) for text in texts for image in _scan_images(_PROSE.sub("", text), keys)
+    }
 
 
 def referenced_images(text: str) -> set[str]:
     """Return the full names of the images in a YAML text that have a registry or a version."""
-    images = map(parse_image, _scan(_PROSE.sub("", text), image_keys()))
+    images = map(parse_image, _scan_images(_PROSE.sub("", text), image_keys()))
     names = {i.name for i in images if i and (has_registry(i.name) or any(i.version))}
     for part in Stream(text).parts if _HAS_REPOSITORY.search(text) else ():
         if _HAS_REPOSITORY.search(part.text):
@@ -89,11 +91,11 @@ def _short_names(value: Value, key: object) -> Iterator[str]:
             yield from _short_names(part, name)
     elif isinstance(value, str):
         image = value if key in image_keys() else split_qualified(value)[1]
-        images = [image] if image else _scan(value, image_keys())
+        images = [image] if image else _scan_images(value, image_keys())
         yield from (image_name(image).rpartition("/")[2] for image in images)
 
 
-def _scan(text: str, keys: Iterable[str]) -> list[str]:
+def _scan_images(text: str, keys: Iterable[str]) -> list[str]:
     return [image for key in keys for _, image in field_pattern(key).findall(text)]
 
 

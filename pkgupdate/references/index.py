@@ -196,7 +196,7 @@ class ReferenceIndex:
         }
 
     @cached_property
-    def _by_name(self) -> dict[tuple[str, str], list[Manifest]]:
+    def _manifests_by_name(self) -> dict[tuple[str, str], list[Manifest]]:
         found = defaultdict(list)
         for manifest in self.manifests:
             found[manifest.kind, manifest.name].append(manifest)
@@ -204,15 +204,15 @@ class ReferenceIndex:
 
     def named(self, kind: str, name: str, namespace: str = "") -> list[Manifest]:
         """Return the resources of a kind and name. An unset namespace matches any."""
-        found = self._by_name.get((kind, name), ())
+        found = self._manifests_by_name.get((kind, name), ())
         return [m for m in found if not namespace or m.namespace in ("", namespace)]
 
     def may_hide(self, kind: str, name: str) -> bool:
         """Return whether a template or broken document may define a resource."""
-        return any(kind in words and name in words for words in self._unidentified)
+        return any(kind in words and name in words for words in self._unidentified_tokens)
 
     @cached_property
-    def _unidentified(self) -> list[set[str]]:
+    def _unidentified_tokens(self) -> list[set[str]]:
         counted = ((m, f"\n{m.text}".count("\nkind:")) for m in self.manifests)
         return [tokens(m.text) for m, kinds in counted if kinds > bool(m.kind)]
 

@@ -86,30 +86,30 @@ def applied_sections(report: Report, limit: int | None = MAX_LINES) -> list[Sect
     names = Names(report.items)
     by_topic: dict[Topic, list[_Entry]] = {topic: [] for topic in Topic}
     for item in report.of_kind(Kind.APPLIED):
-        entry = _entry(item, names)
+        entry = _make_entry(item, names)
         by_topic[entry.topic].append(entry)
     for topic in (Topic.REMOVED, Topic.ADDED):
         by_topic[topic].sort(key=lambda entry: entry.name)
-    lines = {topic: list(_lines(entries)) for topic, entries in by_topic.items()}
+    lines = {topic: list(_group_entries(entries)) for topic, entries in by_topic.items()}
     length = sum(map(len, lines.values()))
     if length <= _SHORT:
-        sections = [_section("", list(chain(*lines.values())))]
+        sections = [_make_section("", list(chain(*lines.values())))]
     elif limit is None or length <= min(limit, _LONG):
-        sections = [_section(topic, lines[topic]) for topic in Topic]
+        sections = [_make_section(topic, lines[topic]) for topic in Topic]
     else:
         lower = min(limit, _LONG)
         lines[Topic.OTHER], rest = _most_important(by_topic[Topic.OTHER], lower)
         del lines[Topic.ROUTINE]
         sections = [
-            _section(topic, found, lower if topic in (Topic.ADDED, Topic.MOVED) else limit)
+            _make_section(topic, found, lower if topic in (Topic.ADDED, Topic.MOVED) else limit)
             for topic, found in lines.items()
         ]
         rest += by_topic[Topic.ROUTINE]
-        sections.append(_counts("Remaining changes", rest, lower // 2))
+        sections.append(_count_by_resource("Remaining changes", rest, lower // 2))
     return [section for section in sections if section.total]
 
 
-def _entry(item: Item, names: Names) -> _Entry:
+def _make_entry(item: Item, names: Names) -> _Entry:
     decision = item.decision
     name, sign = names.of(decision), sign_of(decision.local, decision.result)
     listed = listed_resource(decision.path) if len(decision.path) == 2 else ""
@@ -123,26 +123,28 @@ def _entry(item: Item, names: Names) -> _Entry:
         return _Entry(topic, name, Change(sign, what), decision)
     if _is_move(decision):
         return _Entry(Topic.MOVED, name, _directory_move(decision) or change_of(item), decision)
-    return _Entry(_topic(decision, sign), name, change_of(item), decision)
+    return _Entry(_classify_change(decision, sign), name, change_of(item), decision)
 
 
-def _topic(decision: Decision, sign: str) -> Topic:
+def _classify_change(decision: Decision, sign: str) -> Topic:
     """Classify a change inside a resource or file."""
     kind = kind_and_name(resource_of(decision)[1])[0]
-    if decision.subject in COMMENTS or _has("routine", decision):
+    if decision.subject in COMMENTS or _has_profile_field("routine", decision):
         return Topic.ROUTINE
     if kind == DEFINITION:  # schemas change constantly, but a removed field can break resources
         return Topic.OTHER if sign == DELETED or FIELDS_REMOVED in decision.note else Topic.ROUTINE
     if field_name(decision.path) in VERSIONED:
         return Topic.VERSIONS
-    if kind in profiles.names("reports", "permission") or _has("permission", decision):
+    if kind in profiles.names("reports", "permission") or _has_profile_field(
+        "permission", decision
+    ):
         return Topic.PERMISSIONS
     is_long = isinstance(decision.result, str) and decision.result.count("\n") > _LONG_TEXT
     is_routine = sign == CHANGED and (is_long or is_prometheus_rule(decision))
     return Topic.ROUTINE if is_routine else Topic.OTHER
 
 
-def _has(table: str, decision: Decision) -> bool:
+def _has_profile_field(table: str, decision: Decision) -> bool:
     """Return whether the decision's path contains a field from a profile table."""
     return any(segment in profiles.names("reports", table) for segment in decision.path)
 
@@ -162,13 +164,13 @@ def _directory_move(decision: Decision) -> Change | None:
     return None
 
 
-def _lines(entries: Iterable[_Entry]) -> Iterator[_Line]:
+def _group_entries(entries: Iterable[_Entry]) -> Iterator[_Line]:
     """Group repeats within a resource, then identical changes across resources."""
     repeats: dict[tuple[str, Change], _Line] = defaultdict(list)
     for entry in entries:
         repeats[entry.name, entry.change].append(entry)
 
-    def key(line: _Line) -> tuple[object, ...]:
+    def grouping_key(line: _Line) -> tuple[object, ...]:
         topic, name, change, _ = line[0]
         # Equal line counts do not make two changes identical.
         is_named = topic in (Topic.ADDED, Topic.REMOVED) or (
@@ -176,22 +178,22 @@ def _lines(entries: Iterable[_Entry]) -> Iterator[_Line]:
         )
         return change, len(line), name if is_named else ""
 
-    return (list(chain(*group)) for group in groups_of(repeats.values(), key))
+    return (list(chain(*group)) for group in groups_of(repeats.values(), grouping_key))
 
 
 def _most_important(entries: Iterable[_Entry], limit: int) -> tuple[list[_Line], list[_Entry]]:
     """Select up to `limit` lines, and return them with the entries that were left out."""
-    lines = _lines(
+    lines = _group_entries(
         entry._replace(change=entry.change._replace(old="", new=""))
-        if entry.change.sign != CHANGED and _has("selector", entry.decision)
+        if entry.change.sign != CHANGED and _has_profile_field("selector", entry.decision)
         else entry
         for entry in entries
     )
     shown: list[_Line] = []
     rest: list[_Entry] = []
     used: Counter[tuple[str, ...]] = Counter()
-    for line in sorted(lines, key=_rank):
-        used[names := _names(line)] += 1
+    for line in sorted(lines, key=_importance_rank):
+        used[names := _entry_names(line)] += 1
         if len(shown) < limit and used[names] <= _MAX_PER_RESOURCE:
             shown.append(line)
         else:
@@ -199,25 +201,25 @@ def _most_important(entries: Iterable[_Entry], limit: int) -> tuple[list[_Line],
     return shown, rest
 
 
-def _rank(line: _Line) -> tuple[int, ...]:
+def _importance_rank(line: _Line) -> tuple[int, ...]:
     """Sort runtime settings and removed CRD fields first, and multi-line text last."""
     _, _, change, decision = line[0]
     return (
-        not (_has("runtime", decision) or DEFINITION in decision.resource),
+        not (_has_profile_field("runtime", decision) or DEFINITION in decision.resource),
         decision.is_whole or (isinstance(decision.result, str) and "\n" in decision.result),
         len(line) == 1,
         (DELETED, CHANGED, ADDED).index(change.sign),
     )
 
 
-def _names(entries: Iterable[_Entry]) -> tuple[str, ...]:
+def _entry_names(entries: Iterable[_Entry]) -> tuple[str, ...]:
     return tuple(dict.fromkeys(entry.name for entry in entries))
 
 
-def _section(title: str, lines: Sequence[_Line], limit: int | None = None) -> Section:
+def _make_section(title: str, lines: Sequence[_Line], limit: int | None = None) -> Section:
     by_names: dict[tuple[str, ...], list[Change]] = defaultdict(list)
     for line in lines[:limit]:
-        names, change = _names(line), line[0].change
+        names, change = _entry_names(line), line[0].change
         if (repeats := len(line) // len(names)) > 1:
             change = change._replace(what=f"{repeats} × {change.what or 'document'}")
         by_names[names].append(change)
@@ -226,11 +228,11 @@ def _section(title: str, lines: Sequence[_Line], limit: int | None = None) -> Se
     return Section(title, rows, total, total - sum(map(len, lines[:limit])))
 
 
-def _counts(title: str, entries: Sequence[_Entry], limit: int) -> Section:
+def _count_by_resource(title: str, entries: Sequence[_Entry], limit: int) -> Section:
     """Count changes by resource. Resources in which the same fields changed share a row."""
     fields: dict[str, Counter[str]] = defaultdict(Counter)
     for entry in entries:
-        fields[entry.name][_category(entry.decision)] += 1
+        fields[entry.name][_change_category(entry.decision)] += 1
     counted: list[tuple[int, Row]] = []
     for names in groups_of(fields, lambda name: frozenset(fields[name])):
         total = sum(fields[name].total() for name in names)
@@ -246,7 +248,7 @@ def _counts(title: str, entries: Sequence[_Entry], limit: int) -> Section:
     )
 
 
-def _category(decision: Decision) -> str:
+def _change_category(decision: Decision) -> str:
     """Name the part of a resource that a counted change affects."""
     if decision.subject in COMMENTS:
         return "comments"

@@ -32,7 +32,7 @@ def report_data(report: Report) -> dict[str, Any]:
         "kind": KIND,
         "command": report.command,
         "dryRun": report.dry_run,
-        "packages": [_package(p) for p in report.packages],
+        "packages": [_package_data(p) for p in report.packages],
         "summary": {kind.value: counts[kind] for kind in Kind},
         "decisions": [decision_data(item) for item in report.items],
         "files": [
@@ -47,7 +47,7 @@ def report_data(report: Report) -> dict[str, Any]:
         "notes": list(report.notes),
         "warnings": [warning_data(warning) for warning in report.warnings],
         "builds": [build._asdict() for build in report.builds],
-    } | ({"steps": [_step(step) for step in report.steps]} if report.steps else {})
+    } | ({"steps": [_step_data(step) for step in report.steps]} if report.steps else {})
 
 
 def decision_data(item: Item) -> dict[str, Any]:
@@ -118,7 +118,7 @@ def commit_data(origin: Origin) -> dict[str, str] | None:
     }
 
 
-def _step(step: StepLine) -> dict[str, Any]:
+def _step_data(step: StepLine) -> dict[str, Any]:
     return {
         "outcome": step.outcome,
         "upstream": {
@@ -135,8 +135,8 @@ def _step(step: StepLine) -> dict[str, Any]:
     }
 
 
-def _package(package: PackageLine) -> dict[str, Any]:
-    def end(ref: str, commit: str) -> dict[str, str] | None:
+def _package_data(package: PackageLine) -> dict[str, Any]:
+    def version_data(ref: str, commit: str) -> dict[str, str] | None:
         return {"ref": ref, "commit": commit} if commit else None
 
     return {
@@ -145,6 +145,6 @@ def _package(package: PackageLine) -> dict[str, Any]:
         "repo": package.repo,
         "upstreamDirectory": package.upstream_directory,
         "strategy": package.strategy,
-        "from": end(package.from_ref, package.from_commit),
-        "to": end(package.to_ref, package.to_commit),
+        "from": version_data(package.from_ref, package.from_commit),
+        "to": version_data(package.to_ref, package.to_commit),
     }

@@ -139,22 +139,22 @@ def short_place(decision: Decision) -> str:
     if decision.text:
         text = short_place(decision._replace(path=decision.text, text=None))
         names = decision.names[len(positions_in(decision.text)) :]
-        inner = _words(decision.path[len(decision.text) :], "", names)
+        inner = _path_words(decision.path[len(decision.text) :], "", names)
         return f"{text} {printable(redact(' '.join(inner)))}".rstrip()
     _, resource, path = resource_of(decision)
     if _SCHEMA in path:
         version = next((key.pairs[0][1] for key in path if isinstance(key, Keyed)), "")
-        return " ".join(filter(None, (printable(version), *_in_schema(path))))
+        return " ".join(filter(None, (printable(version), *_split_schema_path(path))))
     start = next((s for s in _OMITTED_PREFIXES if path[: len(s)] == s and len(path) > len(s)), ())
     path = path[len(start) :]
     names = decision.names
     if path[:1] + path[2:3] == _ALERTS:
         names, path = names[len(positions_in(path[:2])) :], path[2:]
-    words = _words(path, kind_and_name(resource)[2], names)
+    words = _path_words(path, kind_and_name(resource)[2], names)
     return printable(redact(" ".join(words)))
 
 
-def _in_schema(path: Path) -> tuple[str, str]:
+def _split_schema_path(path: Path) -> tuple[str, str]:
     """Split a path in a CRD schema into the field described and the schema keyword."""
     fields: list[str] = []
     rest: list[Segment] = []
@@ -169,7 +169,7 @@ def _in_schema(path: Path) -> tuple[str, str]:
     return printable(redact(field)), printable(redact(format_path(tuple(rest))))
 
 
-def _words(path: Path, name: str, item_names: Sequence[str]) -> list[str]:
+def _path_words(path: Path, name: str, item_names: Sequence[str]) -> list[str]:
     """Convert a path in resource `name` to words. For `item_names`, see `Decision.names`."""
     words: list[str] = []
     names = iter(item_names)
@@ -243,7 +243,7 @@ def change_of(item: Item) -> Change:
         what = f"now in {decision.new_path}" if moved else decision.note or "changed"
         return Change(CHANGED, printable(what))
     if _SCHEMA in decision.path:
-        field, rest = _in_schema(decision.path)
+        field, rest = _split_schema_path(decision.path)
         return (
             Change(CHANGED, "field definition changed")
             if rest or not field

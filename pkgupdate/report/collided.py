@@ -71,7 +71,7 @@ def compared(item: Item) -> ComparedValues:
     values = list(sides.values())
     lost = [sides[name] for name in ("upstream", "local") if name != winner]
     if decision.subject not in COMMENTS and any(map(_is_long, lost)):
-        values = _as_lines(values)
+        values = _as_yaml_texts(values)
     bare = [v.removesuffix("\n") if isinstance(v, str) else v for v in values]
     is_bare = decision.is_about_lines and len(set(map(repr, bare))) == len(set(map(repr, values)))
     values = bare if is_bare else without_common_lines(values)
@@ -86,7 +86,7 @@ def _is_long(value: MaybeValue) -> bool:
     return isinstance(value, dict | list) and len(one_line(value, WHOLE)) > _LONG_VALUE
 
 
-def _as_lines(values: Iterable[MaybeValue]) -> list[MaybeValue]:
+def _as_yaml_texts(values: Iterable[MaybeValue]) -> list[MaybeValue]:
     """Return the values as texts of YAML."""
     return [v if isinstance(v, Missing) else as_yaml(v).removesuffix("\n") for v in values]
 
@@ -121,7 +121,7 @@ def value_lines(
         lines = lines or [whole[name]]
         if len(lines) > (_MAX_LINES if name in lost else _CONTEXT_LINES + 1):
             before = listed["original" if name != "original" else collision.winner]
-            lines = _edits(lines, before or [])
+            lines = _edited_lines_with_context(lines, before or [])
             if name not in lost and len(lines) > _MAX_LINES:
                 lines = [*lines[:_CONTEXT_LINES], f"… and {len(lines) - _CONTEXT_LINES} more lines"]
         found[name] = lines
@@ -140,7 +140,7 @@ def tags_alone(decision: Decision, collision: ComparedValues) -> dict[str, list[
     return {side: [printable(str(v)[len(name) :])] for side, v in collision.values.items()}
 
 
-def _edits(lines: Sequence[str], before: Sequence[str]) -> list[str]:
+def _edited_lines_with_context(lines: Sequence[str], before: Sequence[str]) -> list[str]:
     """Return the new lines with one line of context, counting the omitted lines."""
     known = {place for _, place in align(before, lines)}
     near = {i + beside for i in range(len(lines)) if i not in known for beside in (-1, 0, 1)}
@@ -164,10 +164,10 @@ def marked_words(
     if not any(differing_words(*texts)):
         return {}
     spans = differing_words(*texts, word=_PART)
-    return dict(zip(sides, map(_joined, texts, spans), strict=True))
+    return dict(zip(sides, map(_join_spans, texts, spans), strict=True))
 
 
-def _joined(text: str, spans: Iterable[tuple[int, int]]) -> list[tuple[int, int]]:
+def _join_spans(text: str, spans: Iterable[tuple[int, int]]) -> list[tuple[int, int]]:
     """Join spans that are separated only by punctuation such as `=`."""
     found: list[tuple[int, int]] = []
     for start, end in spans:

@@ -44,7 +44,7 @@ def in_detail(decisions: Iterable[Decision], changes: Iterable[FileChange]) -> l
     Added and deleted resources and non-YAML files remain single decisions.
     """
     decisions = tuple(decisions)
-    by_path = _by_path(decisions, changes)
+    by_path = _changes_by_path(decisions, changes)
     moved = {(d.file, d.resource): d.new_path for d in decisions if d.rule in _MOVED}
     known: dict[tuple[str, str], Sequence[Decision] | None] = {}
     counted: set[tuple[str, str]] = set()
@@ -58,11 +58,11 @@ def in_detail(decisions: Iterable[Decision], changes: Iterable[FileChange]) -> l
             change = change._replace(before=by_path[decision.file].before)
         if change is None or not _is_replaced(decision):
             if change and _is_changed_text(decision, change) and not _is_document(decision):
-                notes = filter(None, (_lines(change), decision.note))
+                notes = filter(None, (_describe_changed_lines(change), decision.note))
                 decision = decision._replace(note="; ".join(notes))
             found.append(decision)
             continue
-        if definition := _definition(decision, change):
+        if definition := _replaced_crd(decision, change):
             note = _schema_changes(change, definition, schemas)
             found.append(
                 decision._replace(subject=Subject.RESOURCE, resource=definition, note=note)
@@ -71,14 +71,16 @@ def in_detail(decisions: Iterable[Decision], changes: Iterable[FileChange]) -> l
         places = decision.file, change.path
         if places not in known:
             change = _of_changed_resources(change, has_schemas=not decision.resource)
-            size = sum(_size(state) for state in change[1:] if state)
+            size = sum(_content_size(state) for state in change[1:] if state)
             is_short = size <= min(2 * _MAX_FILE_SIZE, left)
             left -= size if is_short else 0
             known[places] = _field_decisions(change) if is_short else None
         all_fields = known[places]
         if all_fields is None:  # unnamed documents of one file are reported together
             if (key := (decision.file, decision.resource)) not in counted:
-                found.append(decision._replace(note=_lines(change, decision.resource)))
+                found.append(
+                    decision._replace(note=_describe_changed_lines(change, decision.resource))
+                )
             counted.add(key)
             continue
         fields = [
@@ -87,13 +89,13 @@ def in_detail(decisions: Iterable[Decision], changes: Iterable[FileChange]) -> l
             if decision.subject is Subject.FILE or d.resource == decision.resource
             if not is_new_mark(d)
         ]
-        fields = _without(fields, [d for d in decisions if d.file == decision.file])
+        fields = _drop_duplicates(fields, [d for d in decisions if d.file == decision.file])
         expanded = [d._replace(file=decision.file) for d in fields]
         found += expanded or [decision._replace(note="" if new_path else LAYOUT)]
-    return list(_with_documents(found, by_path))
+    return list(_label_unnamed_documents(found, by_path))
 
 
-def _with_documents(
+def _label_unnamed_documents(
     decisions: Iterable[Decision], by_path: Mapping[str, FileChange]
 ) -> Iterator[Decision]:
     """Label added or removed unnamed documents, reporting an added or removed file once."""
@@ -109,7 +111,7 @@ def _with_documents(
             yield decision
 
 
-def _size(state: FileState) -> int:
+def _content_size(state: FileState) -> int:
     text = decode(state.content) or ""
     return (
         len(text) - sum(map(len, _JSON_LINE.findall(text)))
@@ -118,19 +120,23 @@ def _size(state: FileState) -> int:
     )
 
 
-def _without(fields: list[Decision], others: list[Decision]) -> list[Decision]:
+def _drop_duplicates(fields: list[Decision], others: list[Decision]) -> list[Decision]:
     """Drop the field decisions that duplicate one of `others`, matching one to one.
 
     These are about the file's header, or about one of several plain documents.
     """
 
-    def signature(decision: Decision) -> tuple[object, ...]:
+    def decision_signature(decision: Decision) -> tuple[object, ...]:
         resource, path = decision.resource, decision.path
         return decision.subject, resource, path, decision.local, decision.result
 
     found = []
     for field in fields:
-        same = [i for i, other in enumerate(others) if signature(other) == signature(field)]
+        same = [
+            i
+            for i, other in enumerate(others)
+            if decision_signature(other) == decision_signature(field)
+        ]
         if same:
             del others[same[0]]
         else:
@@ -138,7 +144,9 @@ def _without(fields: list[Decision], others: list[Decision]) -> list[Decision]:
     return found
 
 
-def _by_path(decisions: Iterable[Decision], changes: Iterable[FileChange]) -> dict[str, FileChange]:
+def _changes_by_path(
+    decisions: Iterable[Decision], changes: Iterable[FileChange]
+) -> dict[str, FileChange]:
     """Index changes by path, comparing the files of a moved package with their old content."""
     by_path = {change.path: change for change in changes}
     for decision in decisions:
@@ -212,15 +220,15 @@ def _field_decisions(change: FileChange) -> list[Decision] | None:
     return None if is_text else merge.decisions
 
 
-def _lines(change: FileChange, resource: str = "") -> str:
+def _describe_changed_lines(change: FileChange, resource: str = "") -> str:
     """Return how many lines changed, in one resource of the file or in all of it."""
     if resource:
-        return line_changes(*(_text(state, resource) for state in change[1:]))
+        return line_changes(*(_resource_text(state, resource) for state in change[1:]))
     before, after = (decode(state.content) or "" if state else "" for state in change[1:])
     return line_changes(before, after)
 
 
-def _definition(decision: Decision, change: FileChange) -> str:
+def _replaced_crd(decision: Decision, change: FileChange) -> str:
     """Return the CustomResourceDefinition that was replaced, alone or with its file; else
     nothing.
     """
@@ -240,23 +248,25 @@ def _schema_changes(change: FileChange, resource: str, known: dict[tuple[str, st
 
     known: cached summaries, since several files may contain the same CRD.
     """
-    texts = _text(change.before, resource), _text(change.after, resource)
+    texts = _resource_text(change.before, resource), _resource_text(change.after, resource)
     if texts not in known:
         before, after = map(schema_fields, texts)
         gone, new = new_fields(after, before), new_fields(before, after)
-        parts = [f"{count(len(gone), 'field')}{FIELDS_REMOVED}{_names(gone)}"] if gone else []
-        parts += [f"{count(len(new), 'new field')}: {_names(new)}"] if new else []
+        parts = (
+            [f"{count(len(gone), 'field')}{FIELDS_REMOVED}{_format_names(gone)}"] if gone else []
+        )
+        parts += [f"{count(len(new), 'new field')}: {_format_names(new)}"] if new else []
         parts.append(line_changes(*texts))
         known[texts] = "; ".join(parts)
     return known[texts]
 
 
-def _names(names: list[str]) -> str:
+def _format_names(names: list[str]) -> str:
     """``size, 3 × proxy``."""
     return ", ".join(f"{n} × {name}" if n > 1 else name for name, n in Counter(names).items())
 
 
-def _text(state: FileState | None, resource: str) -> str:
+def _resource_text(state: FileState | None, resource: str) -> str:
     """Return the text of a resource in a file."""
     parts = Stream(decode(state.content) or "").parts if state else ()
     return next((part.text for part in parts if str(identity_of_part(part)) == resource), "")

@@ -162,13 +162,13 @@ def around_words(texts: Sequence[str], room: int) -> list[str]:
         for words, found in zip(others, pairs, strict=True):
             far = {found[i] for i in found.keys() - near}
             kept.append({*range(len(words))} - far)
-        shown = [_excerpt(*each) for each in zip(texts, spans, kept, strict=True)]
+        shown = [_elide_words(*each) for each in zip(texts, spans, kept, strict=True)]
         if sum(map(len, shown)) <= room:
             break
     return shown
 
 
-def _excerpt(text: str, words: Sequence[tuple[int, int]], kept: Set[int]) -> str:
+def _elide_words(text: str, words: Sequence[tuple[int, int]], kept: Set[int]) -> str:
     """Return the text with an ellipsis for each row of words that are not kept."""
     shown = ""
     for is_kept, group in groupby(range(len(words)), kept.__contains__):
@@ -192,9 +192,9 @@ def one_line(value: MaybeValue, width: int = WIDTH) -> str:
         return ABSENT
     if isinstance(value, str):
         if not (_PLAIN.match(value) and isinstance(resolve_plain(value.rstrip()), str)):
-            value = _quoted(value)
+            value = _quote_text(value)
         return shortened(_escape_combining(printable(value)), width)
-    return shortened(printable(_as_written(value)), width)
+    return shortened(printable(_flow_style_text(value)), width)
 
 
 def _escape_combining(text: str) -> str:
@@ -206,9 +206,9 @@ def _escape_combining(text: str) -> str:
     )
 
 
-def _as_written(value: Value) -> str:
+def _flow_style_text(value: Value) -> str:
     """Return a value in YAML's flow style, which is JSON where no tag or alias is in it."""
-    value = _with_templates(value)
+    value = _show_templates_verbatim(value)
     try:
         text = flow_text(value, json_style=not isinstance(value, Typed))
         return (
@@ -218,16 +218,16 @@ def _as_written(value: Value) -> str:
         return json.dumps(to_plain(value), ensure_ascii=False)
 
 
-def _with_templates(value: Value) -> Value:
+def _show_templates_verbatim(value: Value) -> Value:
     """Display ``{{x}}`` as written, although YAML parses it as a map used as a key."""
     if isinstance(value, list):
-        return [*map(_with_templates, value)]
+        return [*map(_show_templates_verbatim, value)]
     if not isinstance(value, dict):
         return value
     key = next(iter(value), None)
     if isinstance(key, Typed) and key.tag == "complex" and key.text and value == {key: NULL}:
         return Typed("template", None, f"{{{key.text}}}")
-    return {key: _with_templates(item) for key, item in value.items()}
+    return {key: _show_templates_verbatim(item) for key, item in value.items()}
 
 
 def text_lines(value: MaybeValue) -> list[str]:
@@ -237,7 +237,7 @@ def text_lines(value: MaybeValue) -> list[str]:
     return lines if len(lines) > 1 and lines[-1] and is_open else []
 
 
-def _quoted(text: str) -> str:
+def _quote_text(text: str) -> str:
     """Return the text in the quotes that need fewer escapes within."""
     if any(char in text for char in '"\\') and "'" not in text and text.isprintable():
         return f"'{text}'"
@@ -248,12 +248,12 @@ def as_yaml(value: MaybeValue) -> str:
     """Return the value as YAML of several lines; nothing for one that is absent."""
     if isinstance(value, Missing):
         return ""
-    value = _with_templates(value)
+    value = _show_templates_verbatim(value)
     if isinstance(value, dict | list) and value:
         with suppress(SpliceError):  # a map with a repeated key, say
             return "\n".join(block_lines(value)) + "\n"
     if not isinstance(value, str):
-        return _as_written(value) + "\n"
+        return _flow_style_text(value) + "\n"
     return "\n".join(inline_lines(value)) + "\n"
 
 

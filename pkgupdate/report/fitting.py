@@ -39,7 +39,7 @@ class Page:
         self.color = color
 
     @cached_property
-    def _console(self) -> Console:
+    def _rich_console(self) -> Console:
         """The Rich console. It is lazy because importing it takes a third of a short run."""
         from rich.console import Console
 
@@ -58,7 +58,7 @@ class Page:
             yield line
             return
         rest = max(self.width - indent, _SHORTEST)
-        cuts = list(_cuts(line.plain, words, max(self.width, 1), rest))
+        cuts = list(_line_breaks(line.plain, words, max(self.width, 1), rest))
         for number, (start, end) in enumerate(pairwise([0, *cuts, len(line.plain)])):
             part = line.line(start, end)
             yield Text(" " * indent) + part if number else part
@@ -70,8 +70,8 @@ class Page:
         from rich import text
 
         styled = text.Text(line.plain, line.style, spans=[text.Span(*s) for s in line.spans])
-        with self._console.capture() as capture:
-            self._console.print(styled, soft_wrap=True, end="")
+        with self._rich_console.capture() as capture:
+            self._rich_console.print(styled, soft_wrap=True, end="")
         return capture.get()
 
     def fitted(self, text: str) -> str:
@@ -103,7 +103,7 @@ def _from_ansi(line: str) -> Text:
     return Text(parsed.plain, spans=(StyleSpan(*span) for span in parsed.spans))
 
 
-def _cuts(text: str, words: re.Pattern[str], room: int, rest: int) -> Iterator[int]:
+def _line_breaks(text: str, words: re.Pattern[str], room: int, rest: int) -> Iterator[int]:
     """Yield the break offsets for a first line of `room` columns and later lines of `rest`.
 
     A word is split only if it exceeds a whole line or follows a lone sign. Text captured by a group

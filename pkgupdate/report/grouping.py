@@ -79,24 +79,24 @@ def member_names(names: Sequence[str]) -> list[str]:
 def group_collisions(items: Iterable[Item]) -> list[list[Item]]:
     """Group collisions that have the same field, values and outcome."""
 
-    def key(item: Item) -> str:
+    def grouping_key(item: Item) -> str:
         decision = item.decision
         values = compared(item) if has_values(decision) else ()
         about = short_place(decision), beside_values(item), origin_text(decision.origin)
         return repr((about, values))
 
-    return list(groups_of(items, key))
+    return list(groups_of(items, grouping_key))
 
 
 def sentence_sections(report: Report, names: Names) -> Iterator[Section]:
     """Yield the sections for withheld changes and for notes, unless they are empty."""
     if withheld := report.of_kind(Kind.WITHHELD):
-        yield _sentences("Not taken from upstream", withheld, names)
+        yield _sentence_section("Not taken from upstream", withheld, names)
     if notes := list(remarks(report)):
-        yield _sentences("Notes", notes, names)
+        yield _sentence_section("Notes", notes, names)
 
 
-def _sentences(title: str, items: Sequence[Item], names: Names) -> Section:
+def _sentence_section(title: str, items: Sequence[Item], names: Names) -> Section:
     """Describe each item in a sentence. Changes that a policy rule skips are only counted."""
     by_name: dict[str, list[str]] = defaultdict(list)
     skipped: Counter[str] = Counter()

@@ -68,11 +68,11 @@ _LINKS = regex(r"[@#]|\bGH-|:(?=//)|\bwww(?=\.)")
 def render_markdown(report: Report) -> str:
     """Return the report as GitHub-flavoured Markdown, with the words and counts of the text."""
     blocks = [
-        f"## {_title(report)}",
+        f"## {_render_title(report)}",
         f"**{escape(summary(report))}**",
-        "\n".join(_packages(report.packages)),
+        "\n".join(_render_packages(report.packages)),
         "\n".join(f"> **Note:** {escape(note)}" for note in report.notes),
-        "\n".join(_steps(report)),
+        "\n".join(_render_steps(report)),
         details(report, _MAX_SIZE),
     ]
     return "\n\n".join(filter(None, blocks)) + "\n"
@@ -84,19 +84,19 @@ def details(report: Report, most: int = _SECTION_SIZE) -> str:
     collisions, warnings, *others = (
         "\n".join(block)
         for block in (
-            _collisions(report, names, most),
-            _warnings(report),
-            *(_section(section, "###") for section in sentence_sections(report, names)),
-            _builds(report),
-            _changelog(report),
-            _files(report),
+            _render_collisions(report, names, most),
+            _render_warnings(report),
+            *(_render_section(section, "###") for section in sentence_sections(report, names)),
+            _render_builds(report),
+            _render_changelog(report),
+            _render_files(report),
         )
     )
     room = max(most - len(collisions + warnings) - sum(map(len, others)), _SECTION_SIZE)
-    return "\n\n".join(filter(None, (collisions, warnings, _applied(report, room), *others)))
+    return "\n\n".join(filter(None, (collisions, warnings, _render_applied(report, room), *others)))
 
 
-def _warnings(report: Report) -> Iterator[str]:
+def _render_warnings(report: Report) -> Iterator[str]:
     if report.warnings:
         yield f"### ⚠ Warnings ({len(report.warnings)})\n"
     for (check, hint), warnings in grouped(report.warnings).items():
@@ -104,24 +104,24 @@ def _warnings(report: Report) -> Iterator[str]:
         yield from (f"  - {code(warning.file)} {escape(warning.text)}" for warning in warnings)
 
 
-def _builds(report: Report) -> Iterator[str]:
+def _render_builds(report: Report) -> Iterator[str]:
     if report.builds:
         yield "### Builds\n"
     yield from (f"- {escape(build.text)}" for build in report.builds)
 
 
-def _title(report: Report) -> str:
+def _render_title(report: Report) -> str:
     if report.packages:
         return escape(package_line(report.packages[0], report.dry_run))
     return "Merge"
 
 
-def _packages(packages: tuple[PackageLine, ...]) -> Iterator[str]:
+def _render_packages(packages: tuple[PackageLine, ...]) -> Iterator[str]:
     for package in packages[1:]:
         yield f"- {escape(package_line(package))}"
 
 
-def _steps(report: Report) -> Iterator[str]:
+def _render_steps(report: Report) -> Iterator[str]:
     if report.steps:
         yield f"### {count(len(report.steps), 'step')}"
         yield ""
@@ -129,7 +129,7 @@ def _steps(report: Report) -> Iterator[str]:
         yield f"- {step.outcome}: {code(step.commit[:7])} {escape(step_text(step))}"
 
 
-def _collisions(report: Report, names: Names, most: int) -> Iterator[str]:
+def _render_collisions(report: Report, names: Names, most: int) -> Iterator[str]:
     """Render the collision table. Beyond `most` characters, the least urgent are only named."""
     items = report.of_kind(Kind.COLLISION)
     if not items:
@@ -138,7 +138,7 @@ def _collisions(report: Report, names: Names, most: int) -> Iterator[str]:
     yield ""
     groups = group_collisions(items)
     for room in (LONG_VALUES, _SHORT_VALUES):
-        cells = [_collision(group, names, room) for group in groups]
+        cells = [_collision_cells(group, names, room) for group in groups]
         head, rule, *rows = table(("where", "original", "upstream", "local"), cells)
         if sum(map(len, rows)) <= _SECTION_SIZE:
             break
@@ -147,13 +147,15 @@ def _collisions(report: Report, names: Names, most: int) -> Iterator[str]:
     yield from (head, rule, *(rows[n] for n in sorted(order[:fitting])))
     left = [item.decision for n in sorted(order[fitting:]) for item in groups[n]]
     if left:
-        places = Counter(_place(d._replace(path=d.text or d.path, text=None), names) for d in left)
+        places = Counter(
+            _format_location(d._replace(path=d.text or d.path, text=None), names) for d in left
+        )
         listed = [f"{place} ({n})" if n > 1 else place for place, n in places.items()]
         yield ""
         yield f"{len(left)} {values_elsewhere(report)}: {some(listed, most=_MAX_NAMED)}"
 
 
-def _marked(line: str, spans: Sequence[tuple[int, int]]) -> str:
+def _underline_spans(line: str, spans: Sequence[tuple[int, int]]) -> str:
     """Return a line as code, some words of it underlined."""
     if not spans:
         return code(line)
@@ -167,13 +169,13 @@ def _marked(line: str, spans: Sequence[tuple[int, int]]) -> str:
     return " ".join(pieces)
 
 
-def _place(decision: Decision, names: Names) -> str:
+def _format_location(decision: Decision, names: Names) -> str:
     """Format the resource and field of a collision."""
     name = f"**{escape(names.of(decision))}**"
     return f"{name} {code(short_place(decision))}" if decision.path else name
 
 
-def _collision(group: Sequence[Item], names: Names, room: int) -> tuple[str, ...]:
+def _collision_cells(group: Sequence[Item], names: Names, room: int) -> tuple[str, ...]:
     """Return the cells for a group of collisions: its location and three values."""
     item = group[0]
     decision = item.decision
@@ -193,18 +195,20 @@ def _collision(group: Sequence[Item], names: Names, room: int) -> tuple[str, ...
     marks = marked_words(decision, found.values, texts)
     cells = {}
     for side, lines in texts.items():
-        text = "<br>".join(_marked(line, marks.get(side, ())) if line else "" for line in lines)
+        text = "<br>".join(
+            _underline_spans(line, marks.get(side, ())) if line else "" for line in lines
+        )
         cells[side] = f"**{text}**" if side == found.winner else text
     if result := cells.pop("result", ""):
         where += f"<br>result: {result}"
     return where, *cells.values()
 
 
-def _applied(report: Report, room: int) -> str:
+def _render_applied(report: Report, room: int) -> str:
     """Render the applied changes, listing fewer of them until they fit in `room` characters."""
     limit = MAX_LINES
     while sections := applied_sections(report, limit):
-        tables = ("\n".join(_section(section, "####")) for section in sections)
+        tables = ("\n".join(_render_section(section, "####")) for section in sections)
         text = "\n\n".join([f"### {applied_title(report)}", *tables])
         if len(text) <= room or limit <= 2:
             return text
@@ -212,37 +216,37 @@ def _applied(report: Report, room: int) -> str:
     return ""
 
 
-def _section(section: Section, level: str) -> Iterator[str]:
+def _render_section(section: Section, level: str) -> Iterator[str]:
     if section.title:
         yield f"{level} {section.heading}\n"
-    yield from table(("where", "what"), map(_row, section.rows))
+    yield from table(("where", "what"), map(_row_cells, section.rows))
     if section.omitted:
         yield f"\n… and {section.omitted} more"
 
 
-def _row(row: Row) -> tuple[str, str]:
+def _row_cells(row: Row) -> tuple[str, str]:
     where = f"**{escape(group_title(row.names))}**"
     if len(row.names) > 1:
         where += f"<br>{escape(some(member_names(row.names), most=_MAX_MEMBERS))}"
-    lines = (escape(line) if isinstance(line, str) else _change(line) for line in row.lines)
+    lines = (escape(line) if isinstance(line, str) else _format_change(line) for line in row.lines)
     return where, "<br>".join(lines)
 
 
-def _change(change: Change) -> str:
+def _format_change(change: Change) -> str:
     what = escape(change.what) or ("added" if change.sign == ADDED else "removed")
-    lines = [_values(line) for line in change.lines or (change,)]
+    lines = [_format_values(line) for line in change.lines or (change,)]
     if change.lines:
         signs = (escape(line.sign) if line.sign != CHANGED else "" for line in change.lines)
         lines = [f"{sign} {line}".strip() for sign, line in zip(signs, lines, strict=True)]
     return f"{escape(change.sign)} {what} {'<br>&emsp;'.join(lines)}".rstrip()
 
 
-def _values(change: Change) -> str:
+def _format_values(change: Change) -> str:
     values = around(change.old, change.new, _VALUES_WIDTH)
     return " → ".join(code(value) for value in values if value)
 
 
-def _changelog(report: Report) -> Iterator[str]:
+def _render_changelog(report: Report) -> Iterator[str]:
     """List each package's upstream commits, with links if the host is known."""
     for package in report.packages:
         commits = report.changelog.get(package.directory, ())
@@ -262,12 +266,12 @@ def _changelog(report: Report) -> Iterator[str]:
             short = f"`{commit.commit[:7]}`"
             link = f"[{short}]({page})" if page else short
             yield f"- {link} {escape(commit.subject)} ({escape(commit.author)}, {commit.date[:10]})"
-        yield from _more(len(commits) - _MAX_COMMITS)
+        yield from _omitted_line(len(commits) - _MAX_COMMITS)
         yield ""
         yield "</details>"
 
 
-def _files(report: Report) -> Iterator[str]:
+def _render_files(report: Report) -> Iterator[str]:
     if not report.changes:
         return
     yield "<details>"
@@ -275,12 +279,12 @@ def _files(report: Report) -> Iterator[str]:
     yield ""
     for change in report.changes[:_MAX_FILES]:
         yield f"- {action(change)} {code(change.path)}"
-    yield from _more(len(report.changes) - _MAX_FILES)
+    yield from _omitted_line(len(report.changes) - _MAX_FILES)
     yield ""
     yield "</details>"
 
 
-def _more(number: int) -> Iterator[str]:
+def _omitted_line(number: int) -> Iterator[str]:
     if number > 0:
         yield f"- … and {number} more"
 
@@ -338,17 +342,17 @@ _PATH = regex(r"[A-Za-z0-9._~-]+(/[A-Za-z0-9._~-]+)+")
 
 def commit_page(repo: str, commit: str) -> str:
     """Return the page of a commit, empty where the host is not known."""
-    return _page(repo, lambda host: host.commit.format(new=commit))
+    return _host_url(repo, lambda host: host.commit.format(new=commit))
 
 
 def comparison_page(repo: str, old: str, new: str) -> str:
     """Return the page of all changes from one commit to another, empty where the host is not
     known.
     """
-    return _page(repo, lambda host: host.comparison.format(old=old, new=new))
+    return _host_url(repo, lambda host: host.comparison.format(old=old, new=new))
 
 
-def _page(repo: str, below: Callable[[Host], str]) -> str:
+def _host_url(repo: str, below: Callable[[Host], str]) -> str:
     try:
         remote = parse_remote(repo)
     except UpstreamError:

@@ -53,17 +53,17 @@ def path_text(path: Path) -> str:
 def place(decision: Decision) -> str:
     """Format a decision's location: file, resource and path, or file and pipeline function."""
     if decision.function:
-        return _join(decision.file, in_pipeline(decision))
+        return _join_words(decision.file, in_pipeline(decision))
     path, subject = decision.path, _SUBJECTS.get(decision.subject, "")
     inside = f"({subject})" if subject else ""
     if decision.is_about_lines:
         path, inside = path[:-1], f"line {path[-1]}"
-    return _join(where(decision.file, decision.resource, path), inside)
+    return _join_words(where(decision.file, decision.resource, path), inside)
 
 
 def where(file: str, resource: str, path: Path) -> str:
     """Format a file, resource and path; a Kptfile needs no resource name."""
-    return _join(file, "" if is_kptfile(file) else resource, path_text(path))
+    return _join_words(file, "" if is_kptfile(file) else resource, path_text(path))
 
 
 def message(decision: Decision, winner: str) -> str:
@@ -78,15 +78,15 @@ def outcome(decision: Decision, winner: str) -> str:
         return printable(decision.note)
     if decision.ruling and decision.ruling.is_open:
         text = f"left open by {rule_text(decision.ruling)}"
-        return f"{_dispute(decision)}; {text}" if decision.is_whole else text
+        return f"{_describe_both_sides(decision)}; {text}" if decision.is_whole else text
     if decision.kind is Kind.COLLISION:
-        text = _collision(decision, winner)
+        text = _describe_collision(decision, winner)
     elif decision.rule is Rule.CHOICE:
-        text = _chosen(decision, winner)
+        text = _describe_choice(decision, winner)
     else:
         text = _OUTCOMES[decision.kind](decision)
     if decision.kind in (Kind.APPLIED, Kind.KEPT):
-        text += _reason(decision)
+        text += _rule_reason(decision)
     if decision.ruling:
         text += f" by {rule_text(decision.ruling)}"
     if decision.new_path and decision.new_path != decision.file:
@@ -147,7 +147,7 @@ _REASONS: Final = {
 """Why a rule could combine changes that would otherwise collide."""
 
 
-def _reason(decision: Decision) -> str:
+def _rule_reason(decision: Decision) -> str:
     if isinstance(decision.upstream, Missing) and decision.rule in _UNEDITED:
         return _UNEDITED[decision.rule]
     return _REASONS.get(decision.rule, "")
@@ -162,7 +162,7 @@ def replaces_own_comment(decision: Decision) -> bool:
     )
 
 
-def _applied(decision: Decision) -> str:
+def _describe_applied(decision: Decision) -> str:
     if replaces_own_comment(decision):
         new, own = shown(decision, decision.result), shown(decision, decision.local)
         return f"upstream's comment {new} replaces {own}"
@@ -178,7 +178,7 @@ def _applied(decision: Decision) -> str:
     return change_text(decision, decision.original, decision.result)
 
 
-def _kept(decision: Decision) -> str:
+def _describe_kept(decision: Decision) -> str:
     if decision.subject in COMMENTS:
         if isinstance(decision.local, Missing):
             return f"upstream's comment {shown(decision, decision.upstream)} left out"
@@ -190,18 +190,18 @@ def _kept(decision: Decision) -> str:
     return f"local {shown(decision, decision.local)} kept"
 
 
-def _agreed(decision: Decision) -> str:
+def _describe_agreed(decision: Decision) -> str:
     return "same change on both sides"
 
 
-def _collision(decision: Decision, winner: str) -> str:
-    how = _dispute(decision)
+def _describe_collision(decision: Decision, winner: str) -> str:
+    how = _describe_both_sides(decision)
     if winner == "merged" and decision.rule in _COMBINED:
         return f"{how}; combined"
     return f"{how}; {_WINNERS[winner]}"
 
 
-def _dispute(decision: Decision) -> str:
+def _describe_both_sides(decision: Decision) -> str:
     """Describe what each side did."""
     if decision.rule in _DISPUTES:
         return _DISPUTES[decision.rule]
@@ -212,14 +212,14 @@ def _dispute(decision: Decision) -> str:
     return _DELETED.get(present[:2], _DELETED.get(present, "changed on both sides"))
 
 
-def _chosen(decision: Decision, winner: str) -> str:
+def _describe_choice(decision: Decision, winner: str) -> str:
     if not _is_value(decision):
         return f"{'local' if winner == 'both' else winner} state chosen"
     value = shown(decision, decision.result)
     return f"{value} written by hand" if winner == "merged" else f"{winner} {value} chosen"
 
 
-def _withheld(decision: Decision) -> str:
+def _describe_withheld(decision: Decision) -> str:
     if decision.rule is Rule.EDIT_DELETE:
         return "changed upstream, deleted locally; stays deleted"
     original, upstream, local = decision.original, decision.upstream, decision.local
@@ -229,7 +229,7 @@ def _withheld(decision: Decision) -> str:
     if not _is_value(decision):
         return f"upstream's {what} withheld" + (", local state kept" if what != "addition" else "")
     if isinstance(original, str) and isinstance(upstream, str) and "\n" in original + upstream:
-        return f"upstream's {_lines(original, upstream)} withheld"
+        return f"upstream's {_describe_line_changes(original, upstream)} withheld"
     if Missing in map(type, (upstream, local)):
         new, own = shown(decision, upstream), shown(decision, local)
     else:
@@ -238,20 +238,20 @@ def _withheld(decision: Decision) -> str:
     return f"upstream's {what if what == 'deletion' else new} withheld, local {own} kept"
 
 
-def _lines(old: str, new: str) -> str:
+def _describe_line_changes(old: str, new: str) -> str:
     """Describe a text change line by line, or as a count if many lines changed."""
     changes = changed_lines(old, new)
     if not 0 < len(changes) <= _MAX_QUOTED_LINES:
         return line_changes(old, new)
     signs = {(True, False): "new ", (False, True): "deletion of "}
 
-    def describe(*lines: str | None) -> str:
+    def format_pair(*lines: str | None) -> str:
         texts = [printable(line.strip()) for line in lines if line is not None]
         if len(texts) > 1 and texts[0] == texts[1]:
             return f"white space in {texts[0]}" if texts[0] else "a blank line"
         return " → ".join(texts)
 
-    return ", ".join(signs.get((x is None, y is None), "") + describe(x, y) for x, y in changes)
+    return ", ".join(signs.get((x is None, y is None), "") + format_pair(x, y) for x, y in changes)
 
 
 _DISPUTES: Final = {
@@ -272,10 +272,10 @@ _ALONE: Final[dict[tuple[bool, ...], str]] = {
 """For files in only one version, as Git leaves them when both sides renamed a file."""
 _COMBINED = (Rule.TEXT, Rule.JSON, Rule.YAML, Rule.KEYS, Rule.IMAGE_PARTS)
 _OUTCOMES = {
-    Kind.APPLIED: _applied,
-    Kind.KEPT: _kept,
-    Kind.AGREED: _agreed,
-    Kind.WITHHELD: _withheld,
+    Kind.APPLIED: _describe_applied,
+    Kind.KEPT: _describe_kept,
+    Kind.AGREED: _describe_agreed,
+    Kind.WITHHELD: _describe_withheld,
 }
 
 
@@ -321,5 +321,5 @@ def _is_value(decision: Decision) -> bool:
     return decision.subject is Subject.VALUE or decision.subject in COMMENTS
 
 
-def _join(*parts: str) -> str:
+def _join_words(*parts: str) -> str:
     return " ".join(printable(part) for part in parts if part)

@@ -28,11 +28,11 @@ def render_mutations(report: Report, policy: Policy, *, style: Style = plain) ->
     """
     blocks = [[package_line(package, report.dry_run) for package in report.packages]]
     items = [item for item in report.items if item.changed_by]
-    rows = [_cells(item, policy) for item in items]
+    rows = [_row_cells(item, policy) for item in items]
     widths = [max(map(len, column)) for column in zip(_HEAD, *rows, strict=True)][:-1]
-    lines = [style(_columns(_HEAD, widths), "title")]
+    lines = [style(_pad_columns(_HEAD, widths), "title")]
     for item, row in zip(items, rows, strict=True):
-        lines += [style(_columns(row, widths), item.decision.kind), *_changes(item)]
+        lines += [style(_pad_columns(row, widths), item.decision.kind), *_change_lines(item)]
     blocks.append(lines if rows else [])
     blocks.append([style(summary(report), "title")])
     return "\n\n".join("\n".join(block) for block in blocks if block) + "\n"
@@ -53,7 +53,7 @@ def _policy_status(decision: Decision, policy: Policy) -> str:
     return "protected" if restriction.rule is Rule.PROTECTED else "no-scope"
 
 
-def _cells(item: Item, policy: Policy) -> tuple[str, ...]:
+def _row_cells(item: Item, policy: Policy) -> tuple[str, ...]:
     decision, origin = item.decision, item.decision.origin
     since = "-"
     if origin:
@@ -69,16 +69,16 @@ def _cells(item: Item, policy: Policy) -> tuple[str, ...]:
     )
 
 
-def _changes(item: Item) -> Iterator[str]:
+def _change_lines(item: Item) -> Iterator[str]:
     decision = item.decision
     for side in item.changed_by:
         value = decision.upstream if side == "upstream" else decision.local
-        yield f"  {side:<8}  {_change(decision, value)}"
+        yield f"  {side:<8}  {_describe_change(decision, value)}"
     if decision.new_path:
         yield f"  moved to  {printable(decision.new_path)}"
 
 
-def _change(decision: Decision, value: MaybeValue) -> str:
+def _describe_change(decision: Decision, value: MaybeValue) -> str:
     if not decision.is_whole:
         return change_text(decision, decision.original, value)
     if isinstance(decision.original, Missing):
@@ -86,6 +86,6 @@ def _change(decision: Decision, value: MaybeValue) -> str:
     return "deleted" if isinstance(value, Missing) else "changed"
 
 
-def _columns(cells: Sequence[str], widths: Sequence[int]) -> str:
+def _pad_columns(cells: Sequence[str], widths: Sequence[int]) -> str:
     padded = (cell.ljust(width) for cell, width in zip(cells, widths, strict=False))
     return "  ".join([*padded, cells[-1]])

@@ -221,13 +221,13 @@ def redact_decision(decision: Decision) -> Decision:
     values = (decision.original, decision.upstream, decision.local, decision.result)
     mask = Mask()
 
-    def safe(value: MaybeValue) -> MaybeValue:
+    def mask_value(value: MaybeValue) -> MaybeValue:
         found = hidden(value, path, places)
         if found is value or not isinstance(found, str) or "\n" not in found:
             return found
         return mask.text(str(value))  # numbered labels keep differing lines distinct
 
-    shown = list(map(safe, values))
+    shown = list(map(mask_value, values))
     note = redact(decision.note)
     is_hidden = not all(map(is_, shown, values))
     if is_hidden or decision.is_secret:  # a quoted comment may be secret too
@@ -248,7 +248,7 @@ def items_of(decisions: Iterable[Decision]) -> Iterator[Item]:
     for decision in decisions:
         if decision.parts:
             shown = redact_decision(decision)
-            yield from (_part(Item.of(part), decision, shown) for part in decision.places)
+            yield from (_redact_part(Item.of(part), decision, shown) for part in decision.places)
         else:
             yield Item.of(decision)
 
@@ -308,7 +308,7 @@ def _add_step(by_resource: dict[str, list[Item]], item: Item) -> None:
     if was_added and not decision.new_path:
         return
     for index, before in enumerate(each.decision for each in net):
-        if _continues(before, decision):
+        if _continues_change(before, decision):
             decision = decision._replace(original=before.original, local=before.local)
             if decision.is_whole:  # line counts of single steps no longer apply
                 removals = [note for note in (before.note, decision.note) if FIELDS_REMOVED in note]
@@ -325,7 +325,7 @@ def _is_entire(decision: Decision) -> bool:
     return decision.is_whole and is_content and decision.note != DOCUMENT
 
 
-def _continues(before: Decision, after: Decision) -> bool:
+def _continues_change(before: Decision, after: Decision) -> bool:
     """Return whether `after` changes the result of `before`. Hidden values cannot be compared."""
     if (before.path, before.subject) != (after.path, after.subject):
         return False
@@ -334,7 +334,7 @@ def _continues(before: Decision, after: Decision) -> bool:
     return before.result == after.local != after.result and before.local != before.result
 
 
-def _part(item: Item, whole: Decision, shown: Decision) -> Item:
+def _redact_part(item: Item, whole: Decision, shown: Decision) -> Item:
     """Redact a part of a text so that it reveals no more than the redacted whole."""
     part = item.decision
     known = Sides(shown.original, shown.upstream, shown.local)
@@ -343,7 +343,7 @@ def _part(item: Item, whole: Decision, shown: Decision) -> Item:
     text = "\n".join(map(str, known))
     lines = {line.strip() for line in text.split("\n")}
 
-    def safe(value: MaybeValue) -> MaybeValue:
+    def hide_unless_shown(value: MaybeValue) -> MaybeValue:
         """Hide the lines or values that do not appear in the redacted text."""
         if part.config_format and isinstance(value, str) and value in text:
             return value
@@ -353,15 +353,15 @@ def _part(item: Item, whole: Decision, shown: Decision) -> Item:
 
     return item._replace(
         decision=part._replace(
-            original=safe(part.original),
-            upstream=safe(part.upstream),
-            local=safe(part.local),
-            result=safe(part.result),
+            original=hide_unless_shown(part.original),
+            upstream=hide_unless_shown(part.upstream),
+            local=hide_unless_shown(part.local),
+            result=hide_unless_shown(part.result),
         )
     )
 
 
-def _to_mirror(items: Iterable[Item]) -> Iterator[str]:
+def _images_to_mirror_note(items: Iterable[Item]) -> Iterator[str]:
     """Yield a note about images that combine a local registry with a new upstream tag."""
     images: dict[str, None] = {}
     for decision in (item.decision for item in items):
@@ -399,7 +399,7 @@ def make_report(
         tuple(p._replace(repo=redact(p.repo)) for p in packages),
         items,
         changes,
-        tuple(redact(note) for note in (*notes, *_to_mirror(items))),
+        tuple(redact(note) for note in (*notes, *_images_to_mirror_note(items))),
         tuple(next_steps),
         dry_run,
         changelog or {},
@@ -447,13 +447,13 @@ def report_plan(
         next_steps=next_steps,
         dry_run=dry_run,
         changelog=changelog,
-        standing=_standing(plan),
+        standing=_describe_up_to_date(plan),
         directory=place_in_repository(plan.root),
     )
     return report._replace(versions=versions or {}, builds=tuple(plan.builds))
 
 
-def _standing(plan: Plan) -> str:
+def _describe_up_to_date(plan: Plan) -> str:
     """Describe an up-to-date package, with the command to reach a newer version if any."""
     package = plan.packages[0]
     if package.newer is None:

@@ -58,7 +58,7 @@ def render_text(
     page = Page(width, color)
     rendered: dict[tuple[str, bool], list[str]] = {}
     for part in parts_of(packages, are_apart=verbose):
-        report = _with_details(part.report, verbose=verbose)
+        report = _report_if_detailed(part.report, verbose=verbose)
         lines = details(report, page, verbose=verbose, elsewhere=elsewhere) if report else ()
         if text := page.render(lines).strip():
             rendered.setdefault((text, part.is_rest), []).extend(part.folders)
@@ -67,12 +67,12 @@ def render_text(
         title = heading(folders, is_rest=is_rest)
         head = "\n".join(line.plain for line in page.wrap(Text(title), 4))
         blocks += [page.title(head), text]
-    cells = [(*row[:-1], row[-1].partition(": ")[0]) for row in map(_row, packages)]
+    cells = [(*row[:-1], row[-1].partition(": ")[0]) for row in map(_table_row, packages)]
     head, rows = table_in(table_width, _HEAD, cells)
     blocks += [
         "\n".join([*filter(None, [page.title(head)]), *rows]),
         "\n".join(f"build {b.text}" for p in packages if p.report for b in p.report.builds),
-        "\n".join(f"note: {note}" for note in _notes(packages)),
+        "\n".join(f"note: {note}" for note in _package_notes(packages)),
         page.title(summary(packages)),
         "\n".join(f"next: {step}" for step in next_steps),
     ]
@@ -109,7 +109,7 @@ def _parts_of_forks(members: Sequence[PackageReport]) -> Iterator[ReportPart]:
     Decisions about one path stay together. The authors of local edits may differ.
     """
     reports = [member.report for member in members if member.report]
-    indexed = [_by_place(report) for report in reports]
+    indexed = [_items_by_location(report) for report in reports]
     common = {
         place: items
         for place, items in (indexed[0] if len(indexed) > 1 else {}).items()
@@ -119,14 +119,14 @@ def _parts_of_forks(members: Sequence[PackageReport]) -> Iterator[ReportPart]:
         yield from (ReportPart((member.folder,), member.report) for member in members)
         return
     shared = [
-        item if all(item in other[place] for other in indexed) else _anonymous(item)
+        item if all(item in other[place] for other in indexed) else _without_fork_details(item)
         for place, items in common.items()
         for item in items
     ]
     paths = set.intersection(*({change.path for change in report.changes} for report in reports))
     warned = set.intersection(*(set(report.warnings) for report in reports))
 
-    def part(report: Report, items: Iterable[Item], *, is_rest: bool) -> Report:
+    def partial_report(report: Report, items: Iterable[Item], *, is_rest: bool) -> Report:
         changes = (change for change in report.changes if (change.path in paths) != is_rest)
         commits = {} if is_rest else report.changelog
         return report._replace(
@@ -138,30 +138,30 @@ def _parts_of_forks(members: Sequence[PackageReport]) -> Iterator[ReportPart]:
         )
 
     folders = tuple(member.folder for member in members)
-    yield ReportPart(folders, part(reports[0], shared, is_rest=False))
+    yield ReportPart(folders, partial_report(reports[0], shared, is_rest=False))
     for folder, report in zip(folders, reports, strict=True):
-        rest = [item for item in report.items if _place(item) not in common]
+        rest = [item for item in report.items if _item_location(item) not in common]
         if rest or not warned.issuperset(report.warnings):
-            yield ReportPart((folder,), part(report, rest, is_rest=True), is_rest=True)
+            yield ReportPart((folder,), partial_report(report, rest, is_rest=True), is_rest=True)
 
 
-def _by_place(report: Report) -> dict[DecisionPlace, list[Item]]:
+def _items_by_location(report: Report) -> dict[DecisionPlace, list[Item]]:
     found: dict[DecisionPlace, list[Item]] = {}
     for item in report.items:
-        found.setdefault(_place(item), []).append(item)
+        found.setdefault(_item_location(item), []).append(item)
     return found
 
 
-def _place(item: Item) -> DecisionPlace:
-    decision = _anonymous(item).decision
+def _item_location(item: Item) -> DecisionPlace:
+    decision = _without_fork_details(item).decision
     return decision.file, decision.resource, decision.path
 
 
 def _are_equal(some: Sequence[Item], others: Sequence[Item]) -> bool:
-    return [*map(_anonymous, some)] == [*map(_anonymous, others)]
+    return [*map(_without_fork_details, some)] == [*map(_without_fork_details, others)]
 
 
-def _anonymous(item: Item) -> Item:
+def _without_fork_details(item: Item) -> Item:
     """Remove the package name and local author, so that items of forks can be compared."""
     decision = item.decision
     resource = "" if is_kptfile(decision.file) else decision.resource
@@ -172,11 +172,11 @@ def render_markdown(packages: Sequence[PackageReport]) -> str:
     """Return the report for a pull request; the table comes first, packages with collisions
     unfolded.
     """
-    rows = [[code(row[0]), *map(escape, row[1:])] for row in map(_row, packages)]
+    rows = [[code(row[0]), *map(escape, row[1:])] for row in map(_table_row, packages)]
     blocks = [
         f"**{escape(summary(packages))}**",
         "\n".join(table([cell.lower() for cell in _HEAD], rows)),
-        "\n".join(f"> **Note:** {escape(note)}" for note in _notes(packages)),
+        "\n".join(f"> **Note:** {escape(note)}" for note in _package_notes(packages)),
     ]
     by_text: dict[str, list[ReportPart]] = {}
     for part in parts_of(packages):
@@ -218,7 +218,7 @@ def list_data(
 
 def summary(packages: Sequence[PackageReport]) -> str:
     """Summarize in one line: ``3 packages: 2 updated, 1 up to date; 5 files changed: …``."""
-    results = Counter(_state(package) for package in packages)
+    results = Counter(_package_state(package) for package in packages)
     parts = ", ".join(f"{number} {state}" for state, number in results.items())
     reports = [package.report for package in packages if package.report]
     is_dry = all(report.dry_run for report in reports)  # else only what was done is counted
@@ -231,14 +231,14 @@ def summary(packages: Sequence[PackageReport]) -> str:
     return f"{count(len(packages), 'package')}: {parts}{rest}"
 
 
-def _with_details(report: Report | None, *, verbose: bool) -> Report | None:
+def _report_if_detailed(report: Report | None, *, verbose: bool) -> Report | None:
     """Return the report if it has more than the new version, which the table shows."""
     if report is None or verbose or report.items or report.warnings:
         return report
     return report if any(not is_kptfile(change.path) for change in report.changes) else None
 
 
-def _state(package: PackageReport) -> str:
+def _package_state(package: PackageReport) -> str:
     report = package.report
     if package.error:
         return "failed"
@@ -247,21 +247,21 @@ def _state(package: PackageReport) -> str:
     return "to update" if report.dry_run else "updated"
 
 
-def _row(package: PackageReport) -> tuple[str, ...]:
+def _table_row(package: PackageReport) -> tuple[str, ...]:
     folder, report, error, _ = package
     result = f"error[{error.code}]: {clean(error.what).partition(chr(10))[0]}" if error else ""
     if report is None:
         return (printable(folder), *[_NONE] * (len(_HEAD) - 2), result)
     if not result:
         is_plain = report.changes or report.standing == UP_TO_DATE
-        result = _state(package) if is_plain else report.standing.partition(": ")[0]
+        result = _package_state(package) if is_plain else report.standing.partition(": ")[0]
     numbers = (len(report.changes), *(report.counts[kind] for kind in _COUNTED))
-    old, new = _refs(report.packages[0]) if report.packages else (_NONE, _NONE)
+    old, new = _old_and_new_refs(report.packages[0]) if report.packages else (_NONE, _NONE)
     cells = (folder, old, new, *(str(number or _NONE) for number in numbers), result)
     return tuple(map(printable, cells))
 
 
-def _refs(package: PackageLine) -> tuple[str, str]:
+def _old_and_new_refs(package: PackageLine) -> tuple[str, str]:
     """Return the old and new refs, or the commits if the ref is unchanged."""
     if package.from_ref == package.to_ref and package.from_commit != package.to_commit:
         return package.from_commit[:7], package.to_commit[:7]
@@ -271,7 +271,7 @@ def _refs(package: PackageLine) -> tuple[str, str]:
     return package.from_ref or _NONE, package.to_ref
 
 
-def _notes(packages: Sequence[PackageReport]) -> Iterator[str]:
+def _package_notes(packages: Sequence[PackageReport]) -> Iterator[str]:
     for package in packages:
         for note in package.report.notes if package.report else ():
             yield f"{printable(package.folder)}: {printable(note)}"

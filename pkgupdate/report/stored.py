@@ -55,20 +55,20 @@ def odd_values(item: Item) -> dict[str, str]:
 
 
 def _read_item(data: Mapping[str, Any]) -> Item:
-    def value(side: str) -> MaybeValue:
+    def read_value(side: str) -> MaybeValue:
         if side in data["absent"]:
             return MISSING
         text = data.get("yaml", {}).get(side)
         return from_plain(data[side]) if text is None else Document(text).data
 
-    def place(name: str) -> Path:
+    def read_path(name: str) -> Path:
         return tuple(s for s in parse_pattern(data[name]) if not isinstance(s, Wildcard))
 
-    values = Sides(value("original"), value("upstream"), value("local"))
+    values = Sides(read_value("original"), read_value("upstream"), read_value("local"))
     where = Place(data["file"], data["resource"])
-    case = Case(where, place("path"), Subject(data["subject"]), values)
+    case = Case(where, read_path("path"), Subject(data["subject"]), values)
     decision = note_decision(
-        case, Rule(data["rule"]), data["note"], result=value("result")
+        case, Rule(data["rule"]), data["note"], result=read_value("result")
     )._replace(
         kind=Kind(data["kind"]),
         new_path=data.get("newPath", ""),
@@ -79,7 +79,7 @@ def _read_item(data: Mapping[str, Any]) -> Item:
         ruling=_read_ruling(data.get("policyRule")),
         origin=_read_origin(data.get("localOrigin")),
         names=tuple(data.get("itemNames", ())),
-        text=place("text") if "text" in data else None,
+        text=read_path("text") if "text" in data else None,
     )
     return Item(decision, data["winner"], tuple(data["changedBy"]))
 

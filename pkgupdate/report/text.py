@@ -79,12 +79,12 @@ def render_text(
     """Render the report. `verbose` lists every change, decision and file."""
     page = Page(width, color)
     blocks: list[Iterable[Text]] = [
-        _wrapped((package_line(p, report.dry_run) for p in report.packages), "bold", page),
-        _steps(report, page),
+        _wrap_lines((package_line(p, report.dry_run) for p in report.packages), "bold", page),
+        _render_steps(report, page),
         *details(report, page, verbose=verbose),
-        _wrapped((f"build {build.text}" for build in report.builds), "", page),
-        _wrapped((f"note: {printable(note)}" for note in report.notes), "yellow", page),
-        _wrapped([summary(report)], "bold", page),
+        _wrap_lines((f"build {build.text}" for build in report.builds), "", page),
+        _wrap_lines((f"note: {printable(note)}" for note in report.notes), "yellow", page),
+        _wrap_lines([summary(report)], "bold", page),
         [Text(f"next: {step}") for step in report.next_steps],
     ]
     return page.render(blocks)
@@ -95,8 +95,8 @@ def details(
 ) -> Iterator[Iterable[Text]]:
     """Yield the blocks of `render_text` between the title and the summary."""
     yield from body(report, page, verbose=verbose, elsewhere=_BELOW if verbose else elsewhere)
-    yield _explained(report, page) if verbose else ()
-    yield _files(report) if verbose or not report.items else ()
+    yield _render_all_decisions(report, page) if verbose else ()
+    yield _render_files(report) if verbose or not report.items else ()
 
 
 def body(
@@ -108,14 +108,14 @@ def body(
     elsewhere: says where to find omitted changes.
     """
     names = Names(report.items)
-    yield _collisions(report, names, page, verbose=verbose)
-    yield _warnings(report, page)
-    yield _applied(report, page, elsewhere, None if verbose else MAX_LINES)
+    yield _render_collisions(report, names, page, verbose=verbose)
+    yield _render_warnings(report, page)
+    yield _render_applied(report, page, elsewhere, None if verbose else MAX_LINES)
     for section in sentence_sections(report, names):
-        yield [Text(section.heading, "bold"), *_table(section, page, elsewhere)]
+        yield [Text(section.heading, "bold"), *_render_table(section, page, elsewhere)]
 
 
-def _warnings(report: Report, page: Page) -> Iterator[Text]:
+def _render_warnings(report: Report, page: Page) -> Iterator[Text]:
     if report.warnings:
         yield Text(f"Warnings ({len(report.warnings)})", "bold")
     for (check, hint), warnings in grouped(report.warnings).items():
@@ -127,12 +127,12 @@ def _warnings(report: Report, page: Page) -> Iterator[Text]:
         yield from page.wrap(Text(f"    hint: {printable(hint)}", "dim"), 6)
 
 
-def _wrapped(lines: Iterable[str], style: str, page: Page) -> Iterator[Text]:
+def _wrap_lines(lines: Iterable[str], style: str, page: Page) -> Iterator[Text]:
     for line in lines:
         yield from page.wrap(Text(line, style), 2)
 
 
-def _steps(report: Report, page: Page) -> Iterator[Text]:
+def _render_steps(report: Report, page: Page) -> Iterator[Text]:
     if not report.steps:
         return
     yield Text(f"Steps ({len(report.steps)})", "bold")
@@ -141,7 +141,9 @@ def _steps(report: Report, page: Page) -> Iterator[Text]:
         yield from page.wrap(Text(f"  {line}"), 4)
 
 
-def _collisions(report: Report, names: Names, page: Page, *, verbose: bool) -> Iterator[Text]:
+def _render_collisions(
+    report: Report, names: Names, page: Page, *, verbose: bool
+) -> Iterator[Text]:
     """Render collisions, grouping identical ones. Many are shown compactly, images first."""
     groups = [[item] for item in report.of_kind(Kind.COLLISION)]
     if not groups:
@@ -152,10 +154,10 @@ def _collisions(report: Report, names: Names, page: Page, *, verbose: bool) -> I
     is_short = verbose or len(groups) < _COMPACT_FROM
     blocks = [list(collision_block(group, page, names)) for group in groups] if is_short else []
     if is_short and (verbose or sum(map(len, blocks)) < _COMPACT_FROM):
-        yield from _wrapped([f"{title}> marks the value used"], "bold", page)
+        yield from _wrap_lines([f"{title}> marks the value used"], "bold", page)
         yield from chain(*blocks)
         return
-    yield from _wrapped([f"{title}{VALUES}"], "bold", page)
+    yield from _wrap_lines([f"{title}{VALUES}"], "bold", page)
     for group in sorted(groups, key=lambda group: urgency(group[0])):
         row = _collision_row(group, page, names)
         yield from row or collision_block(group, page, names, is_brief=True)
@@ -173,7 +175,7 @@ def _collision_row(group: Sequence[Item], page: Page, names: Names) -> list[Text
         return []
     if tags := tags_alone(decision, found):
         texts = tags
-    where = _where(group, page, names)
+    where = _format_location(group, page, names)
     room = page.width - len(" | > | ") - 1
     is_beside = (
         cell_len(where.plain) + 2 + sum(cell_len(lines[0]) for lines in texts.values()) <= room
@@ -188,7 +190,7 @@ def _collision_row(group: Sequence[Item], page: Page, names: Names) -> list[Text
     return [where + row] if is_beside else [*page.wrap(where, 4), *page.wrap(row, 6)]
 
 
-def _where(group: Sequence[Item], page: Page, names: Names) -> Text:
+def _format_location(group: Sequence[Item], page: Page, names: Names) -> Text:
     """Format the location of a group of collisions."""
     decision = group[0].decision
     members = tuple(names.of(each.decision) for each in group) if len(group) > 1 else ()
@@ -197,7 +199,7 @@ def _where(group: Sequence[Item], page: Page, names: Names) -> Text:
     if decision.path:
         where.append(f" {short_place(decision)}")
     if members:
-        where.append("  ").append(_listed(members, WHOLE))
+        where.append("  ").append(_list_members(members, WHOLE))
     return where
 
 
@@ -210,7 +212,7 @@ def collision_block(
     """
     item = group[0]
     decision = item.decision
-    where = _where(group, page, names)
+    where = _format_location(group, page, names)
     if len(group) == 1 and not is_brief and printable(decision.file) not in names.of(decision):
         where.append(f"  {printable(decision.file)}", "dim")
     if words := beside_values(item):
@@ -237,14 +239,16 @@ def collision_block(
             for span in marks.get(name, ()):
                 text.stylize("underline", *span)
             has_more = name == "local" and line is lines[-1]
-            for part in _followed(inner.wrap(text), Text(who if has_more else "", "dim"), inner):
+            for part in _append_words(
+                inner.wrap(text), Text(who if has_more else "", "dim"), inner
+            ):
                 yield Text(head, part.style) + part
                 head = " " * _LABEL
-                if not page.color and (carets := _carets(part)):
+                if not page.color and (carets := _caret_line(part)):
                     yield Text(head + carets)
 
 
-def _followed(lines: Iterable[Text], words: Text, page: Page) -> list[Text]:
+def _append_words(lines: Iterable[Text], words: Text, page: Page) -> list[Text]:
     """Append words to the last line, or below it if they do not fit."""
     *others, last = lines
     if cell_len(last.plain) + cell_len(words.plain) <= page.width:
@@ -262,13 +266,13 @@ def decision_lines(item: Item, names: Names, page: Page, *, is_dense: bool) -> I
     is_change = decision.kind is Kind.APPLIED and decision.rule is not Rule.CHOICE
     change = change_of(item) if is_change and not decision.is_whole else sentence(item)
     text = Text.assemble("  ", (names.of(decision), "bold"), "  ")
-    first, *others = _texts(change, page.width - cell_len(text.plain))
+    first, *others = _format_change(change, page.width - cell_len(text.plain))
     yield from page.wrap(text + first, 4)
     for line in others:
         yield from page.wrap(Text("    ") + line, 6)
 
 
-def _carets(line: Text) -> str:
+def _caret_line(line: Text) -> str:
     """Return carets for the underlined spans, for output without colour."""
     marked = {
         i for span in line.spans if span.style == "underline" for i in range(span.start, span.end)
@@ -277,7 +281,9 @@ def _carets(line: Text) -> str:
     return "".join(s * cell_len(c) for s, c in zip(signs, line.plain, strict=True)).rstrip()
 
 
-def _applied(report: Report, page: Page, elsewhere: str, limit: int | None) -> Iterator[Text]:
+def _render_applied(
+    report: Report, page: Page, elsewhere: str, limit: int | None
+) -> Iterator[Text]:
     if sections := applied_sections(report, limit):
         yield Text(applied_title(report), "bold")
     for section in sections:
@@ -285,11 +291,11 @@ def _applied(report: Report, page: Page, elsewhere: str, limit: int | None) -> I
         if section.title:
             hint = f": {elsewhere}" if section.only_counts else ""
             yield from page.wrap(Text.assemble(margin, (section.heading, "bold cyan"), hint), 4)
-        lines = _table(section, Page(page.width - len(margin)), elsewhere)
+        lines = _render_table(section, Page(page.width - len(margin)), elsewhere)
         yield from (Text(margin) + line for line in lines)
 
 
-def _table(section: Section, page: Page, elsewhere: str) -> Iterator[Text]:
+def _render_table(section: Section, page: Page, elsewhere: str) -> Iterator[Text]:
     """Lay out names on the left and their changes on the right, or below if they do not fit."""
     widest = 0 if page.width < _NARROW else page.width * 2 // 5
     sizes = (cell_len(group_title(row.names)) for row in section.rows if not row.whole_sign)
@@ -317,30 +323,30 @@ def _table(section: Section, page: Page, elsewhere: str) -> Iterator[Text]:
 
 def _row_lines(row: Row, page: Page) -> Iterator[Text]:
     for line in row.lines:
-        for text in _texts(line, page.width):
+        for text in _format_change(line, page.width):
             yield from page.wrap(text, 2)
     if len(row.names) > 1:
-        yield from page.wrap(Text("  ") + _listed(row.names, page.width - 2), 2)
+        yield from page.wrap(Text("  ") + _list_members(row.names, page.width - 2), 2)
 
 
-def _texts(line: Change | str, room: int) -> Iterator[Text]:
+def _format_change(line: Change | str, room: int) -> Iterator[Text]:
     """Format ``~ image 1.15 → 1.17``; a multi-line string yields each changed line."""
     if isinstance(line, str):
         yield Text(line)
         return
-    head = Text.assemble(_sign(line), " ", line.what)
+    head = Text.assemble(_styled_sign(line), " ", line.what)
     for part in line.lines or (line,):
         if part is not line and part.sign != CHANGED:
-            head = Text.assemble(head, " ", _sign(part))
-        yield _with_values(head, part, room)
+            head = Text.assemble(head, " ", _styled_sign(part))
+        yield _append_values(head, part, room)
         head = Text(" ")
 
 
-def _sign(change: Change) -> tuple[str, str]:
+def _styled_sign(change: Change) -> tuple[str, str]:
     return change.sign, _STYLES.get(change.sign, "yellow")
 
 
-def _with_values(text: Text, change: Change, room: int) -> Text:
+def _append_values(text: Text, change: Change, room: int) -> Text:
     old, new = change.old, change.new
     left = room - cell_len(text.plain) - (4 if old and new else 1)
     is_whole = not old and new.startswith("{verbs: ")  # never cut an RBAC rule
@@ -351,14 +357,14 @@ def _with_values(text: Text, change: Change, room: int) -> Text:
     old, new = values
     if old or new:
         text.append(" ")
-    _append(text, old, new, "red")
+    _append_highlighted(text, old, new, "red")
     if old and new:
         text.append(" → ")
-    _append(text, new, old, "green")
+    _append_highlighted(text, new, old, "green")
     return text
 
 
-def _append(text: Text, value: str, other: str, color: str) -> None:
+def _append_highlighted(text: Text, value: str, other: str, color: str) -> None:
     """Append a value, with the part that differs from `other` in bold."""
     start = common_start([value, other])
     end = len(value) - common_start([value[start:][::-1], other[start:][::-1]])
@@ -367,7 +373,7 @@ def _append(text: Text, value: str, other: str, color: str) -> None:
     text.append(value[end:], color)
 
 
-def _listed(names: Sequence[str], room: int) -> Text:
+def _list_members(names: Sequence[str], room: int) -> Text:
     """List as many group members as fit in `room`, and count the rest."""
     first, *others = member_names(names)
     text = f"in {first}"
@@ -379,7 +385,7 @@ def _listed(names: Sequence[str], room: int) -> Text:
     return Text(text, "dim")
 
 
-def _explained(report: Report, page: Page) -> Iterator[Text]:
+def _render_all_decisions(report: Report, page: Page) -> Iterator[Text]:
     """List every decision with its full path and rule."""
     if report.items:
         yield Text("Every decision, and the rule behind it", "bold")
@@ -390,7 +396,7 @@ def _explained(report: Report, page: Page) -> Iterator[Text]:
         yield from page.wrap(text, 12)
 
 
-def _files(report: Report) -> Iterator[Text]:
+def _render_files(report: Report) -> Iterator[Text]:
     if report.changes:
         yield Text("Files that would change" if report.dry_run else "Files changed", "bold")
     for change in report.changes:

@@ -59,7 +59,7 @@ def render_diff(
     """
     start = f"{directory}/" if directory else ""
     placed = (change.as_stored._replace(path=start + change.path) for change in changes)
-    return "".join(line for change in placed for line in _file(change, is_update))
+    return "".join(line for change in placed for line in _file_diff(change, is_update))
 
 
 def is_refused(diff: str) -> bool:
@@ -69,30 +69,30 @@ def is_refused(diff: str) -> bool:
 
 def painted(diff: str, style: Style) -> str:
     """Colour the headers, hunk markers, additions and deletions of a diff."""
-    return "".join(_painted(line, style) for line in lines_of(diff))
+    return "".join(_color_line(line, style) for line in lines_of(diff))
 
 
-def _painted(line: str, style: Style) -> str:
+def _color_line(line: str, style: Style) -> str:
     for start, what in _STYLES.items():
         if line.startswith(start):
             return style(line.removesuffix("\n"), what) + "\n"
     return line
 
 
-def _file(change: FileChange, is_update: bool) -> Iterator[str]:
-    old_name, new_name = (_quoted(f"{side}/{change.path}") for side in "ab")
+def _file_diff(change: FileChange, is_update: bool) -> Iterator[str]:
+    old_name, new_name = (_quote_path(f"{side}/{change.path}") for side in "ab")
     before, after = change.before, change.after
     yield f"diff --git {old_name} {new_name}\n"
     yield from _mode_lines(before, after)
     if (before.content if before else b"") == (after.content if after else b""):
         return
     mask = Mask()
-    old, new = (_lines(state, mask) for state in (before, after))
+    old, new = (_masked_lines(state, mask) for state in (before, after))
     old_name = old_name if before else "/dev/null"
     new_name = new_name if after else "/dev/null"
     if old is None or new is None:
         # By the ids, Git finds the content if it has it: the local file may hold a secret.
-        yield f"index {_id(before)}..{_id(after)}\n"
+        yield f"index {_blob_id_or_zeros(before)}..{_blob_id_or_zeros(after)}\n"
         # A text in another encoding may be a Secret, whose values cannot be masked.
         if is_update and after and b"Secret" not in after.content.replace(b"\0", b""):
             yield from _binary_patch(after.content)
@@ -105,7 +105,7 @@ def _file(change: FileChange, is_update: bool) -> Iterator[str]:
         yield line if line.endswith("\n") else line + "\n\\ No newline at end of file\n"
 
 
-def _quoted(path: str) -> str:
+def _quote_path(path: str) -> str:
     """Quote a path as Git does if it has special characters: C style, with octal bytes."""
     if printable(path) == path and '"' not in path and "\\" not in path:
         return path
@@ -146,7 +146,7 @@ def _binary_patch(content: bytes) -> Iterator[str]:
     yield "\n"
 
 
-def _id(state: FileState | None) -> str:
+def _blob_id_or_zeros(state: FileState | None) -> str:
     return blob_id(state.content) if state else "0" * BLOB_ID_LENGTH
 
 
@@ -161,15 +161,15 @@ def _mode_lines(before: FileState | None, after: FileState | None) -> Iterator[s
         yield f"new mode {_MODES[after.kind]}\n"
 
 
-def _lines(state: FileState | None, mask: Mask) -> list[str] | None:
+def _masked_lines(state: FileState | None, mask: Mask) -> list[str] | None:
     """Return the masked lines; None for a binary file."""
     if state is None:
         return []
     text = decode_utf8(state.content)
-    return None if text is None else [_shown(line) for line in lines_of(mask.text(text))]
+    return None if text is None else [_escape_invisible(line) for line in lines_of(mask.text(text))]
 
 
-def _shown(line: str) -> str:
+def _escape_invisible(line: str) -> str:
     """Return the line with its end and blanks kept, and every other invisible character as an
     escape.
     """

@@ -101,15 +101,17 @@ def read_value(
         return FreeValue(_config_value(written))
     try:
         document = Document(written, first_line=first_line)
-        values = [_parsed(side) if are_lines else side for side in sides]
+        values = [_parse_lines(side) if are_lines else side for side in sides]
     except DocumentError as e:
         line = f", line {e.where.line}" if "\n" in written.strip() else ""
         return f"this is not valid YAML{line}: {e.why or e.what}"
     if document.root is None:
         return "the value is empty"
-    kinds = set(map(_kind, values))
-    if _kind(document.data) not in kinds:
-        return f"this is {_kind(document.data)}, but the field needs {' or '.join(sorted(kinds))}"
+    kinds = set(map(_type_name, values))
+    if _type_name(document.data) not in kinds:
+        return (
+            f"this is {_type_name(document.data)}, but the field needs {' or '.join(sorted(kinds))}"
+        )
     is_text = all(isinstance(value, str) for value in values)
     if is_text and not isinstance(document.data, str) and not _takes_numbers(decision.path):
         return "this field is a string: put it in quotes"
@@ -134,15 +136,15 @@ def _takes_numbers(path: Path) -> bool:
 def _is_yaml(lines: MaybeValue) -> bool:
     """Return whether the lines parse as a map or list."""
     try:
-        return isinstance(_parsed(lines), dict | list)
+        return isinstance(_parse_lines(lines), dict | list)
     except DocumentError:
         return False
 
 
-def _parsed(lines: MaybeValue) -> MaybeValue:
+def _parse_lines(lines: MaybeValue) -> MaybeValue:
     return Document(lines).data if isinstance(lines, str) else lines
 
 
-def _kind(value: MaybeValue) -> str:
+def _type_name(value: MaybeValue) -> str:
     names = {dict: "a map", list: "a list"}
     return next((name for kind, name in names.items() if isinstance(value, kind)), "a single value")

@@ -27,18 +27,18 @@ def colored(line: str, marks: Sequence[tuple[int, int]] = (), *, is_yaml: bool =
     """Return one line as markup. marks: spans of it that differ from the line's other versions."""
     rest = len(line) - LONGEST
     line = line[:LONGEST]
-    pieces = _pieces(line) if is_yaml else [("", 0, len(line))]
+    pieces = _tokenize_line(line) if is_yaml else [("", 0, len(line))]
     parts = [
-        _piece(line[start:end], name, is_marked)
+        _token_markup(line[start:end], name, is_marked)
         for name, first, last in pieces
-        for start, end, is_marked in _split(first, last, marks)
+        for start, end, is_marked in _split_by_marks(first, last, marks)
     ]
     if rest > 0:
         parts.append(f'<span class="cut">… {rest:,} characters more</span>')
     return Markup("".join(parts))
 
 
-def _pieces(line: str) -> Iterator[tuple[str, int, int]]:
+def _tokenize_line(line: str) -> Iterator[tuple[str, int, int]]:
     """Yield the tokens of a line, and what is between them: name, start, end."""
     end = 0
     for token in _TOKEN.finditer(line):
@@ -49,7 +49,7 @@ def _pieces(line: str) -> Iterator[tuple[str, int, int]]:
     yield "", end, len(line)
 
 
-def _split(
+def _split_by_marks(
     first: int, last: int, marks: Sequence[tuple[int, int]]
 ) -> Iterator[tuple[int, int, bool]]:
     """Yield the parts of a span that are marked, and those that are not."""
@@ -64,7 +64,7 @@ def _split(
         yield first, last, False
 
 
-def _piece(text: str, name: str, is_marked: bool) -> str:
+def _token_markup(text: str, name: str, is_marked: bool) -> str:
     shown = str(escape("\t".join(map(printable, text.split("\t")))))
     shown = f'<span class="{name}">{shown}</span>' if name else shown
     return f"<mark>{shown}</mark>" if is_marked else shown

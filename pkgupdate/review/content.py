@@ -124,7 +124,9 @@ class SectionContent:
     def __init__(self, section: ReviewSection, texts: PackageTexts) -> None:
         paths = [path for path in (section.file, section.new_path) if path]
         versions = texts.of(section.resource, paths)
-        notes = [(_in_resource(item.decision), _note(item)) for item in section.items]
+        notes = [
+            (_relative_to_list_item(item.decision), _make_line_note(item)) for item in section.items
+        ]
         self._lines = {name: bare_lines(text) for name, text in versions.items()}
         self._is_yaml = section.is_yaml
         self.why = ""
@@ -140,24 +142,24 @@ class SectionContent:
         is_whole_new = section.state in ("added", "deleted") or (
             ("local" in self._lines) != (RESULT in self._lines)
         )
-        self._is_changed = [is_whole_new or self._differs(row) for row in self._table]
+        self._is_changed = [is_whole_new or self._row_differs(row) for row in self._table]
         self._beside: dict[int, list[LineNote]] = {}
         self._rules: dict[int, list[str]] = {}
         about_all = self._attach_notes(notes)
         self.notes = tuple(sorted(about_all, key=lambda note: not note.collides))
-        self.stretches = tuple(self._stretches())
+        self.stretches = tuple(self._collapsible_ranges())
 
     def rows(self, numbers: range) -> Iterator[LineRow]:
         """Build the given rows."""
-        return map(self._row, numbers)
+        return map(self._make_row, numbers)
 
     def unfolded(self, numbers: range, most: int = MOST_UNFOLDED) -> tuple[Stretch, ...]:
         """Expand the first `most` rows of a range, leaving the rest collapsed."""
         numbers = range(len(self._table))[numbers.start : numbers.stop]
         first, rest = numbers[:most], numbers[most:]
-        return (Stretch(first), *([Stretch(rest, self._title(rest))] if rest else ()))
+        return (Stretch(first), *([Stretch(rest, self._collapsed_title(rest))] if rest else ()))
 
-    def _differs(self, row: TableRow) -> bool:
+    def _row_differs(self, row: TableRow) -> bool:
         texts = {self._lines[name][index] for name, index in row.items()}
         return len(row) < len(self._lines) or len(texts) > 1
 
@@ -187,10 +189,10 @@ class SectionContent:
             for row in changed if is_text else changed[:1]:
                 self._rules.setdefault(row, []).append(note.rule)
 
-    def _stretches(self) -> Iterator[Stretch]:
+    def _collapsible_ranges(self) -> Iterator[Stretch]:
         """Split the document into ranges, collapsing those far from a notable row."""
         shown = [False] * len(self._table)
-        for index, is_notable in enumerate(self._notable()):
+        for index, is_notable in enumerate(self._notable_rows()):
             if is_notable:
                 start, end = max(0, index - _CONTEXT_LINES), index + _CONTEXT_LINES + 1
                 shown[start:end] = [True] * len(shown[start:end])
@@ -198,9 +200,9 @@ class SectionContent:
             part = list(group)
             rows = range(part[0], part[-1] + 1)
             is_folded = not is_shown and len(rows) >= _MIN_FOLD
-            yield Stretch(rows, self._title(rows) if is_folded else "")
+            yield Stretch(rows, self._collapsed_title(rows) if is_folded else "")
 
-    def _notable(self) -> Iterator[bool]:
+    def _notable_rows(self) -> Iterator[bool]:
         """Yield whether each row is notable: a collision, or one of the first changes."""
         in_a_row = in_all = 0
         for number, is_changed in enumerate(self._is_changed):
@@ -213,14 +215,14 @@ class SectionContent:
             in_all += is_notable
             yield is_notable
 
-    def _title(self, rows: range) -> str:
+    def _collapsed_title(self, rows: range) -> str:
         changed = sum(self._is_changed[rows.start : rows.stop])
         if not changed:
             return count(len(rows), "unchanged line")
         some = "" if changed == len(rows) else f", {changed} of them changed"
         return count(len(rows), "more line") + some
 
-    def _row(self, number: int) -> LineRow:
+    def _make_row(self, number: int) -> LineRow:
         row = self._table[number]
         notes = self._beside.get(number, ())
         texts = {name: self._lines[name][index] for name, index in row.items()}
@@ -246,7 +248,7 @@ class SectionContent:
         return LineRow(line, tuple(cells), tuple(notes), self._is_changed[number])
 
 
-def _in_resource(decision: Decision) -> Decision:
+def _relative_to_list_item(decision: Decision) -> Decision:
     """Make a decision about a List item relative to that item."""
     _, resource, path = resource_of(decision)
     if resource == decision.resource:
@@ -255,7 +257,7 @@ def _in_resource(decision: Decision) -> Decision:
     return decision._replace(resource=resource, path=path, text=text)
 
 
-def _note(item: Item) -> LineNote:
+def _make_line_note(item: Item) -> LineNote:
     decision = item.decision
     rule = "" if decision.rule in _OBVIOUS_RULES else decision.rule.value
     return LineNote(

@@ -124,16 +124,16 @@ class Review:
         self._contents: dict[int, SectionContent] = {}  # of the section that was looked at last
         self.touched: set[int] = set()
         first = merge(self.choices)
-        self._show(first)
+        self._replace_displayed_outcome(first)
 
     def extend(self, outcome: ReviewOutcome, versions: Mapping[str, Tree]) -> None:
         """Replace the partial merge with the full one, and reapply the answers given meanwhile."""
         given, earlier = self._answers, self._earlier
         self._versions, self._is_part, self._is_alone = versions, False, {}
         self._answers, self._earlier = self._start, []
-        self._show(outcome)
+        self._replace_displayed_outcome(outcome)
         if earlier:
-            self._change(given, self._answered(self._start, given))
+            self._apply_answers(given, self._changed_answers(self._start, given))
         self._earlier = earlier
 
     @property
@@ -181,7 +181,7 @@ class Review:
 
     def decision(self, key: DecisionKey) -> Decision | None:
         """Return the unredacted decision for a key; for a whole text, any decision within it."""
-        found = _questions(self._decisions.get(key[0], ()))
+        found = _all_questions(self._decisions.get(key[0], ()))
         return next((d for d in found if key in (d.key, to_protect(d).key)), None)
 
     def draft(self, decision: Decision) -> MaybeValue:
@@ -203,7 +203,7 @@ class Review:
 
     def alike(self, decision: Decision) -> list[Decision]:
         """Return the open collisions of the same kind, itself among them."""
-        found = _questions(self.decisions)
+        found = _all_questions(self.decisions)
         known = self._answers.choices
         return [
             d
@@ -254,14 +254,14 @@ class Review:
             protected += places
         answers = dict(answer_to(d, choice, is_done=self._is_done) for d in decided)
         choices = {**self._answers.choices, **answers}
-        self._change(_Answers(choices, tuple(protected)), decided)
+        self._apply_answers(_Answers(choices, tuple(protected)), decided)
         return ""
 
     def decide(self, choices: Choices) -> Review:
         """Adopt an extended set of answers and return self. Raises like `answer`."""
         answers = _Answers(choices, self._answers.protected)
-        if answered := self._answered(self._answers, answers):
-            self._change(answers, answered)
+        if answered := self._changed_answers(self._answers, answers):
+            self._apply_answers(answers, answered)
         return self
 
     def undo(self) -> Decision | None:
@@ -269,8 +269,8 @@ class Review:
         if not self._earlier:
             return None
         before = self._earlier[-1]
-        answered = self._answered(before, self._answers)
-        self._change(before, answered)
+        answered = self._changed_answers(before, self._answers)
+        self._apply_answers(before, answered)
         del self._earlier[-2:]
         return next(iter(answered), None)
 
@@ -285,56 +285,57 @@ class Review:
         Raises PkgUpdateError `plan-outdated`.
         """
         if {change.path: change for change in outcome.changes} != self._changes:
-            self._show(outcome)
+            self._replace_displayed_outcome(outcome)
             raise PkgUpdateError(
                 "plan-outdated",
                 "the package or its upstream changed since you looked at it",
                 hint="review the updated page, then apply again",
             )
 
-    def _answered(self, before: _Answers, after: _Answers) -> list[Decision]:
+    def _changed_answers(self, before: _Answers, after: _Answers) -> list[Decision]:
         """Return the decisions whose answers differ between two states."""
         old, new = before.choices, after.choices
         keys = (key for key, choice in new.items() if old.get(key) != choice)
         return [d for key in keys if (d := self.decision(key))]
 
-    def _change(self, answers: _Answers, decisions: Sequence[Decision]) -> None:
+    def _apply_answers(self, answers: _Answers, decisions: Sequence[Decision]) -> None:
         """Merge again with other answers, which concern these decisions. Raises NotYet."""
         files = frozenset(path for d in decisions for path in (d.file, d.new_path) if path)
         are_most = len(files) > _MAX_QUICK_FILES and 2 * len(files) > len(self._changes)
-        is_alone = not are_most and self._merges_alone(files)
+        is_alone = not are_most and self._can_merge_separately(files)
         if self._is_part and not is_alone:
             raise MergePending
         earlier, self._answers = self._answers, answers
         try:
             if is_alone:
-                outcome = self._merged_alone(files)
-                self._show(outcome, files)
+                outcome = self._merge_separately(files)
+                self._replace_displayed_outcome(outcome, files)
             else:
                 outcome = self._merge(answers.choices)
-                self._show(outcome)
+                self._replace_displayed_outcome(outcome)
         except BaseException:
             self._answers = earlier
             raise
         self._earlier.append(earlier)
 
-    def _merges_alone(self, files: frozenset[str]) -> bool:
+    def _can_merge_separately(self, files: frozenset[str]) -> bool:
         """Return whether merging these files alone matches the full merge."""
         if self._merge_alone is None:
             return False
         if files not in self._is_alone:
-            outcome = self._merged_alone(files)
+            outcome = self._merge_separately(files)
             self._warned_alone[files] = outcome.warnings
-            shown = [d for file in files for d in _questions(self._decisions.get(file, ()))]
+            shown = [d for file in files for d in _all_questions(self._decisions.get(file, ()))]
             known = {path: self._changes[path] for path in files if path in self._changes}
             self._is_alone[files] = {
                 change.path: change for change in outcome.changes
             } == known and (
-                sorted(d.key for d in _questions(outcome.decisions)) == sorted(d.key for d in shown)
+                sorted(d.key for d in _all_questions(outcome.decisions))
+                == sorted(d.key for d in shown)
             )
         return self._is_alone[files]
 
-    def _merged_alone(self, files: frozenset[str]) -> ReviewOutcome:
+    def _merge_separately(self, files: frozenset[str]) -> ReviewOutcome:
         assert self._merge_alone
         original, upstream, local = (
             _Narrow(self._local, self._versions.get(name, self._local), files)
@@ -342,7 +343,9 @@ class Review:
         )
         return self._merge_alone(Sides(original, upstream, local), self._answers.choices)
 
-    def _show(self, outcome: ReviewOutcome, files: Iterable[str] | None = None) -> None:
+    def _replace_displayed_outcome(
+        self, outcome: ReviewOutcome, files: Iterable[str] | None = None
+    ) -> None:
         """Replace the displayed result for `files`, or for all files if None."""
         decisions, changes = outcome.decisions, outcome.changes
         if files is None:
@@ -354,7 +357,7 @@ class Review:
             self._warned_alone[frozenset(files)] = new
         files = {*self._decisions, *self._changes} if files is None else files
         before = (d for file in files for d in self._decisions.pop(file, ()))
-        origins = {d.key: d.origin for d in _questions(before)}
+        origins = {d.key: d.origin for d in _all_questions(before)}
         for file in files:
             self._changes.pop(file, None)
         changed = {change.path: change for change in changes}
@@ -382,7 +385,7 @@ class Review:
         self.touched = {s.number for s in sections.values() if s.file in files}
 
 
-def _questions(decisions: Iterable[Decision]) -> Iterator[Decision]:
+def _all_questions(decisions: Iterable[Decision]) -> Iterator[Decision]:
     return (question for decision in decisions for question in decision.questions)
 
 

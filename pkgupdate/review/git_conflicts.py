@@ -44,7 +44,11 @@ class GitConflicts:
         """Each side's files, including the parts that Git already merged."""
         return {
             name: MemoryTree(
-                {f.path: text for f in self._files if (text := self._version(f, name)) is not None}
+                {
+                    f.path: text
+                    for f in self._files
+                    if (text := self._read_side(f, name)) is not None
+                }
             )
             for name in Sides._fields
         }
@@ -53,20 +57,20 @@ class GitConflicts:
         """Return the files with these answers."""
         unasked: dict[DecisionKey, Choice] = {d.key: "local" for d in self._decisions}
         answers = self.answers({**unasked, **choices})
-        decisions = [_decided(d, choices.get(d.key)) for d in self._decisions]
+        decisions = [_apply_choice(d, choices.get(d.key)) for d in self._decisions]
         changes = []
         for file in self._files:
-            before = self._version(file, "local")
+            before = self._read_side(file, "local")
             if file.text is not None:
                 after: bytes | None = file.resolved(answers).encode()
             else:
                 (decision,) = file.collisions()
                 is_upstream = answers[decision.key] == "upstream"
-                after = self._version(file, "upstream") if is_upstream else before
-            changes.append(FileChange(file.path, _state(before), _state(after)))
+                after = self._read_side(file, "upstream") if is_upstream else before
+            changes.append(FileChange(file.path, _file_state(before), _file_state(after)))
         return Resolution(decisions, changes)
 
-    def _version(self, file: OpenFile, name: str) -> bytes | None:
+    def _read_side(self, file: OpenFile, name: str) -> bytes | None:
         """Return a file as one side has it; None if that has none."""
         if file.text is None or name == "original":
             return self._contents.get(getattr(file.version_ids(), name))
@@ -92,11 +96,11 @@ def _lines_of_blocks(file: OpenFile) -> Iterator[int]:
         yield start + 2 - (firsts[-1] if firsts and decision.resource else 1)
 
 
-def _state(content: bytes | None) -> FileState | None:
+def _file_state(content: bytes | None) -> FileState | None:
     return None if content is None else FileState.whole(FileKind.FILE, content)
 
 
-def _decided(decision: Decision, choice: Choice | None) -> Decision:
+def _apply_choice(decision: Decision, choice: Choice | None) -> Decision:
     if choice is None:
         return decision
     if isinstance(choice, FreeValue):

@@ -47,13 +47,15 @@ def _match_lines(base: Sequence[str], lines: Sequence[str]) -> list[tuple[int, i
     i = j = 0
     for a, b in [*pairs, (len(base), len(lines))]:
         if i < a and j < b:
-            left, right = ([_field(line) for line in part] for part in (base[i:a], lines[j:b]))
+            left, right = (
+                [_key_or_indent(line) for line in part] for part in (base[i:a], lines[j:b])
+            )
             found += ((i + x, j + y) for x, y in align(left, right))
         i, j = a + 1, b + 1
     return sorted(found)
 
 
-def _field(line: str) -> str:
+def _key_or_indent(line: str) -> str:
     """Return a line's key, or its indentation if it has none."""
     key, colon, _ = line.partition(":")
     return key if colon else line[: len(line) - len(line.lstrip(" -"))]

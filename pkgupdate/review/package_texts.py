@@ -109,7 +109,7 @@ class PackageTexts:
         found = {name: text for name, text in texts.items() if text is not None}
         here = found.get("local", found.get(RESULT))
         for name in found.keys() & {"original", "upstream"} if here else ():
-            found[name] = _as_fetched(found[name], here or "", paths[0])
+            found[name] = _add_fetch_metadata(found[name], here or "", paths[0])
         if self._shows_secrets:
             return found
         mask = Mask()
@@ -126,7 +126,7 @@ class PackageTexts:
         return text if text is None or self._shows_secrets else Mask().text(text)
 
 
-def _as_fetched(text: str, here: str, path: str) -> str:
+def _add_fetch_metadata(text: str, here: str, path: str) -> str:
     """Add the metadata that fetching wrote to the local text, so that it is not a difference."""
     if text.count("\n") > MOST_LINES:
         return text
@@ -144,41 +144,41 @@ class _Side:
         self._texts: dict[str, list[tuple[str, str]]] = {}
 
     def find(self, resource: str, paths: Iterable[str]) -> str | None:
-        texts = [text for path in paths if (text := self._text(path)) is not None]
+        texts = [text for path in paths if (text := self._read_text(path)) is not None]
         if not resource:
             return texts[0] if texts else None
         for path in paths:
-            for identity, text in self._resources(path):
+            for identity, text in self._resource_texts(path):
                 if identity == resource:
                     return text
         if isinstance(self._tree, MemoryTree):  # upstream may have it in another file
-            return self._elsewhere.get(resource)
+            return self._resources_in_other_files.get(resource)
         return None
 
-    def _text(self, path: str) -> str | None:
+    def _read_text(self, path: str) -> str | None:
         if path not in self._tree.entries:
             return None
         return decode(self._tree.read(path))
 
-    def _resources(self, path: str) -> list[tuple[str, str]]:
+    def _resource_texts(self, path: str) -> list[tuple[str, str]]:
         """Return the resources of a file with their texts; those in a List, too."""
         if path not in self._texts:
-            text = self._text(path)
+            text = self._read_text(path)
             found = self._texts[path] = []
             for part in Stream(text).parts if text else ():
                 name = str(identity_of_part(part) or "")
                 found.append((name, part.text))
                 if "List" in name:
-                    found += _items(part, holds_secrets="SecretList" in name)
+                    found += _list_item_texts(part, holds_secrets="SecretList" in name)
         return self._texts[path]
 
     @cached_property
-    def _elsewhere(self) -> dict[str, str]:
+    def _resources_in_other_files(self) -> dict[str, str]:
         paths = [path for path in self._tree.entries if path.endswith((".yaml", ".yml", ".json"))]
-        return {name: text for path in paths for name, text in self._resources(path) if name}
+        return {name: text for path in paths for name, text in self._resource_texts(path) if name}
 
 
-def _items(part: Part, *, holds_secrets: bool) -> Iterator[tuple[str, str]]:
+def _list_item_texts(part: Part, *, holds_secrets: bool) -> Iterator[tuple[str, str]]:
     """Yield the resources in a List, each as a text of its own, named as `resource_of` does."""
     with suppress(DocumentError):
         root = part.document.root

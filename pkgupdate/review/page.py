@@ -156,10 +156,10 @@ def render_pages(
         script=Markup(script),
         script_hash=_csp_hash(script),
     )
-    return _for_logs(text)
+    return _escape_ci_commands(text)
 
 
-def _for_logs(page: str) -> str:
+def _escape_ci_commands(page: str) -> str:
     """Escape CI workflow commands, since the page may be printed to a job log."""
     from pkgupdate.printable import without_commands
 

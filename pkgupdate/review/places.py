@@ -49,8 +49,8 @@ def rows_of(
     hunks = _hunks_in_result(decisions)
 
     @cache
-    def version(name: str) -> _Version | None:
-        return _version(name, lines[name], table, is_yaml=is_yaml)
+    def indexed_version(name: str) -> _Version | None:
+        return _index_version(name, lines[name], table, is_yaml=is_yaml)
 
     found: dict[Path, range] = {}
     for decision in decisions:
@@ -61,19 +61,19 @@ def rows_of(
         else:
             wanted = sorted(names, key=lambda name: name != first)
         tries = (
-            _rows_in(known, decision, hunks.get(path), len(table))
-            for known in map(version, wanted)
+            _decision_rows(known, decision, hunks.get(path), len(table))
+            for known in map(indexed_version, wanted)
             if known
         )
         rows = next(filter(None, tries), None)
         if rows is None and isinstance(path[-1], Foreign) and "local" in names:
-            rows = _rows_of_added(version("local"), decision, lines, table)
+            rows = _rows_of_added(indexed_version("local"), decision, lines, table)
         if rows:
             found[path] = rows
     return found
 
 
-def _version(
+def _index_version(
     name: str, lines: Sequence[str], table: Sequence[TableRow], *, is_yaml: bool
 ) -> _Version | None:
     """Index one version; return None if it is too long or is invalid YAML."""
@@ -105,7 +105,9 @@ def _hunks_in_result(decisions: Iterable[Decision]) -> dict[Path, range]:
     return found
 
 
-def _rows_in(version: _Version, decision: Decision, hunk: range | None, end: int) -> range | None:
+def _decision_rows(
+    version: _Version, decision: Decision, hunk: range | None, end: int
+) -> range | None:
     """Return the rows that a decision is about, if this version has them.
 
     hunk: a line range within a text. end: the number of all rows.
@@ -113,17 +115,17 @@ def _rows_in(version: _Version, decision: Decision, hunk: range | None, end: int
     document = version.document
     if decision.config_format and decision.text is None:
         lines = _key_lines(version.text, decision.config_format).get(decision.path)
-        return _around(version, lines, end) if lines else None
+        return _hunk_rows(version, lines, end) if lines else None
     if document is None or (hunk is not None and decision.text is None):
-        return None if hunk is None else _around(version, hunk, end)
+        return None if hunk is None else _hunk_rows(version, hunk, end)
     entry = entry_at(document.root, decision.text or decision.path)
     if entry is None:
         return None
-    first, last = _lines(document, entry)
+    first, last = _entry_line_range(document, entry)
     if decision.text is not None and document.text[entry.value.start] in "|>":
         start = document.line_of(entry.value.start)
         if hunk is not None:
-            return _around(version, range(start + hunk.start, start + hunk.stop), end)
+            return _hunk_rows(version, range(start + hunk.start, start + hunk.stop), end)
         if inner := _line_in_text(decision, entry):
             first = last = start + inner - 1
     if first not in version.rows:
@@ -131,13 +133,13 @@ def _rows_in(version: _Version, decision: Decision, hunk: range | None, end: int
     return range(version.rows[first], version.rows.get(last, version.rows[first]) + 1)
 
 
-def _around(version: _Version, hunk: range, end: int) -> range:
+def _hunk_rows(version: _Version, hunk: range, end: int) -> range:
     """Return the rows of some lines, and of those that other versions have in their place."""
     before = version.rows.get(hunk.start - 1, -1)
     return range(before + 1, max(version.rows.get(hunk.stop, end), before + 2))
 
 
-def _lines(document: Document, entry: Entry) -> tuple[int, int]:
+def _entry_line_range(document: Document, entry: Entry) -> tuple[int, int]:
     """Return the first and the last line of an entry, from 0."""
     start = (entry.key or entry.value).start
     return document.line_of(start) - 1, document.line_of(max(start, entry.value.end - 1)) - 1
@@ -151,7 +153,7 @@ def _line_in_text(decision: Decision, text: Entry) -> int:
             lines = _key_lines(text.value.text, decision.config_format).get(below)
             return lines.start + 1 if lines else 0
         with suppress(DocumentError):
-            inner = _parsed(text.value.text)
+            inner = _parse_embedded(text.value.text)
             if place := entry_at(inner.root, below):
                 return inner.line_of((place.key or place.value).start)
     return 0
@@ -164,7 +166,7 @@ def _key_lines(text: str, format: str) -> dict[Path, range]:
 
 
 @lru_cache(1)
-def _parsed(text: str) -> Document:
+def _parse_embedded(text: str) -> Document:
     """Parse an embedded document, cached for consecutive decisions about it."""
     return Document(text)
 
@@ -181,7 +183,7 @@ def _rows_of_added(
     around = entry_at(local.document.root, decision.path[:-1])
     if around is None:
         return None
-    first, last = _lines(local.document, around)
+    first, last = _entry_line_range(local.document, around)
     rows = range(local.rows.get(first, 0), local.rows.get(last + 1, len(table)))
     added = [number for number in rows if "local" not in table[number]]
     words = _first_words(decision.result if decision.result else decision.upstream)

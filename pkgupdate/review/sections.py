@@ -47,11 +47,11 @@ def sections_of(items: Iterable[Item], changes: Iterable[FileChange]) -> list[Re
     names = Names(items)
     found: list[ReviewSection] = []
 
-    def place(item: Item) -> tuple[str, str]:
+    def section_key(item: Item) -> tuple[str, str]:
         decision = item.decision
         return decision.file, "" if is_kptfile(decision.file) else resource_of(decision)[1]
 
-    for (file, resource), group in groupby(sorted(items, key=place), place):
+    for (file, resource), group in groupby(sorted(items, key=section_key), section_key):
         members = tuple(group)
         kinds = {item.decision.kind for item in members}
         urgent = next(kind for kind in URGENT if kind in kinds)

@@ -161,12 +161,12 @@ class ReviewServer:
             Route("/assets/{name}", self._asset),
             Route("/check", self._check, methods=["POST"]),
             *(
-                Route(f"/{name}", self._acting(act), methods=["POST"])
+                Route(f"/{name}", self._make_endpoint(act), methods=["POST"])
                 for name, act in {
-                    "choose": self._choose,
+                    "choose": self._handle_choice,
                     "undo": self._undo,
-                    "apply": self._finish,
-                    "save": self._store,
+                    "apply": self._handle_finish,
+                    "save": self._handle_store,
                 }.items()
             ),
             Route("/arrive", self._arrive, methods=["POST"]),
@@ -176,17 +176,17 @@ class ReviewServer:
 
         async def checked(scope: Any, receive: Any, send: Any) -> None:
             request = Request(scope, receive)
-            refusal = self._refusal(request)
+            refusal = self._rejection_reason(request)
             if refusal:
                 response = PlainTextResponse(refusal, status_code=403, headers=_HEADERS)
                 await response(scope, receive, send)
                 return
             self._last_request, self._left_at = time.monotonic(), None
-            await application(scope, receive, _with_headers(send))
+            await application(scope, receive, _add_response_headers(send))
 
         return checked
 
-    def _refusal(self, request: Request) -> str:
+    def _rejection_reason(self, request: Request) -> str:
         """Return the reason to reject a request, or an empty string."""
         hosts = [f"{name}:{self.port}" for name in (LOOPBACK, "localhost")]
         host = request.headers.get("host", "")
@@ -251,23 +251,23 @@ class ReviewServer:
         return Response(asset(name), media_type=kinds[name])
 
     async def _page(self, request: Request) -> Response:
-        return self._rendered(request, self._section(request.query_params.get("r", "")))
+        return self._render_response(request, self._find_section(request.query_params.get("r", "")))
 
     async def _lines(self, request: Request) -> Response:
         """Serve collapsed lines of a document."""
-        section, asked = self._section(request.query_params.get("r", "")), request.query_params
+        section, asked = self._find_section(request.query_params.get("r", "")), request.query_params
         start, end = (asked.get(name, "") for name in ("from", "to"))
         if section is None or not (f"{start}{end}".isdecimal() and max(len(start), len(end)) < 9):
             return PlainTextResponse("There are no such lines.", status_code=404)
         text = (
             templates()
             .get_template("lines.html")
-            .render(numbers=range(int(start or 0), int(end or 0)), **self._document(section))
+            .render(numbers=range(int(start or 0), int(end or 0)), **self._section_context(section))
         )
         return HTMLResponse(text)
 
     async def _file(self, request: Request) -> Response:
-        section = self._section(request.query_params.get("r", ""))
+        section = self._find_section(request.query_params.get("r", ""))
         text = self._review.file(section) if section else None
         if text is None:
             return PlainTextResponse("The merged file is binary or deleted.", status_code=404)
@@ -276,7 +276,7 @@ class ReviewServer:
     async def _check(self, request: Request) -> Response:
         """Validate a value that is being edited."""
         form = await _form(request)
-        decision = self._decision(form)
+        decision = self._find_decision(form)
         written, are_lines = form.get("value", ""), self._review.are_lines
         value = (
             read_value(written, decision, are_lines=are_lines) if decision else "reload the page"
@@ -295,7 +295,7 @@ class ReviewServer:
             self._left_at = time.monotonic()
         return Response(status_code=204)
 
-    def _acting(self, act: Callable[[dict[str, str]], None]) -> Endpoint:
+    def _make_endpoint(self, act: Callable[[dict[str, str]], None]) -> Endpoint:
         """Wrap an action in an endpoint that responds with the updated page."""
 
         async def endpoint(request: Request) -> Response:
@@ -311,16 +311,16 @@ class ReviewServer:
                 except PkgUpdateError as error:
                     self._error = error
                 break
-            section = self._section(form.get("r", ""))
+            section = self._find_section(form.get("r", ""))
             if request.headers.get("x-parts"):
-                return self._rendered(request, section, form.get("undone", ""))
+                return self._render_response(request, section, form.get("undone", ""))
             place = f"/?r={section.number if section else 0}#d{form.get('d', '')}"
             return RedirectResponse(place, status_code=303)
 
         return endpoint
 
-    def _choose(self, form: dict[str, str]) -> None:
-        decision, answer = self._decision(form), form.get("answer")
+    def _handle_choice(self, form: dict[str, str]) -> None:
+        decision, answer = self._find_decision(form), form.get("answer")
         if decision is None:
             return
         if answer not in ("upstream", "local", "protect", "edit"):
@@ -337,30 +337,30 @@ class ReviewServer:
             form["r"] = str(section.number)
             form["d"] = form["undone"] = id_of(undone.key)
 
-    def _finish(self, form: dict[str, str]) -> None:
-        self._end(self._apply)
+    def _handle_finish(self, form: dict[str, str]) -> None:
+        self._end_review(self._apply)
 
-    def _store(self, form: dict[str, str]) -> None:
+    def _handle_store(self, form: dict[str, str]) -> None:
         if self._save:
-            self._end(self._save)
+            self._end_review(self._save)
 
-    def _end(self, write: Callable[[], str]) -> None:
+    def _end_review(self, write: Callable[[], str]) -> None:
         if self._rest:
             raise MergePending
         self._done = write()
 
-    def _section(self, number: str) -> ReviewSection | None:
+    def _find_section(self, number: str) -> ReviewSection | None:
         sections = self._review.sections
         is_known = number.isdecimal() and len(number) < 9 and int(number) < len(sections)
         return sections[int(number)] if is_known else next(iter(sections), None)
 
-    def _decision(self, form: dict[str, str]) -> Decision | None:
-        section, wanted = self._section(form.get("r", "")), form.get("d", "")
+    def _find_decision(self, form: dict[str, str]) -> Decision | None:
+        section, wanted = self._find_section(form.get("r", "")), form.get("d", "")
         found = (i.decision.key for i in section.items) if section else ()
         key = next((key for key in found if id_of(key) == wanted), None)
         return self._review.decision(key) if key else None
 
-    def _rendered(
+    def _render_response(
         self, request: Request, section: ReviewSection | None, undone: str = ""
     ) -> Response:
         """Render the page, or only its changed fragments. `undone` is an undone decision's id."""
@@ -371,7 +371,7 @@ class ReviewServer:
             title=title,
             summary=summary,
             review=self._review,
-            **self._document(section),
+            **self._section_context(section),
             undone=undone,
             can_save=self._save is not None,
             can_protect=self._can_protect,
@@ -384,16 +384,16 @@ class ReviewServer:
         )
         return HTMLResponse(text)
 
-    def _document(self, section: ReviewSection | None) -> dict[str, Any]:
+    def _section_context(self, section: ReviewSection | None) -> dict[str, Any]:
         """Return the template context for a section."""
         return {
             "current": section,
             "content": self._review.content(section) if section else None,
-            "value_of": cache(partial(self._value_of, section.items if section else ())),
+            "value_of": cache(partial(self._form_context, section.items if section else ())),
             "done": self._done,
         }
 
-    def _value_of(self, items: Sequence[Item], key: Any) -> dict[str, Any]:
+    def _form_context(self, items: Sequence[Item], key: Any) -> dict[str, Any]:
         """Return the template context for a decision's form."""
         decision = self._review.decision(key)
         assert decision is not None
@@ -422,7 +422,7 @@ class ReviewServer:
         }
 
 
-def _with_headers(send: Any) -> Any:
+def _add_response_headers(send: Any) -> Any:
     async def sending(message: Any) -> None:
         if message["type"] == "http.response.start":
             added = [(k.lower().encode(), v.encode()) for k, v in _HEADERS.items()]

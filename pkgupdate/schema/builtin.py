@@ -33,13 +33,13 @@ class BuiltinTypes:
 
     def find(self, api_version: str, kind: str) -> Schema | None:
         """Return the kind in exactly this version."""
-        type_id = self._types_of(api_version).get(kind)
+        type_id = self._type_ids_by_kind(api_version).get(kind)
         return self.type(type_id) if type_id else None
 
     def find_newest(self, group: str, kind: str) -> Schema | None:
         """Return the kind in the newest version of the group that has it."""
         for name in (group, *_FORMER_GROUPS.get(group, ())):
-            for api_version in self._versions.get(name, ()):
+            for api_version in self._versions_by_group.get(name, ()):
                 if found := self.find(api_version, kind):
                     return found
         return None
@@ -52,7 +52,7 @@ class BuiltinTypes:
 
     def type(self, type_id: str) -> Schema:
         """Return the schema of a struct, without field-level merge markers."""
-        return self._value("", type_id, {})
+        return self._value_schema("", type_id, {})
 
     def definition(self, reference: str) -> Schema | None:
         """Return the struct of an OpenAPI reference
@@ -62,13 +62,13 @@ class BuiltinTypes:
         found = next((t for t in (f"{name}@{group}.{version}", name) if t in self._types), None)
         return self.type(found) if found else None
 
-    def _types_of(self, api_version: str) -> dict[str, str]:
+    def _type_ids_by_kind(self, api_version: str) -> dict[str, str]:
         words = self._kinds.get(api_version, "").split()
         pairs = (word.partition("=") for word in words)
         return {kind: type_id or kind for kind, _, type_id in pairs}
 
     @cached_property
-    def _versions(self) -> dict[str, list[str]]:
+    def _versions_by_group(self) -> dict[str, list[str]]:
         """The API versions of each group, newest first."""
         groups: dict[str, list[str]] = {}
         for api_version in self._kinds:
@@ -80,24 +80,24 @@ class BuiltinTypes:
     def _struct(self, type_id: str) -> Children:
         found = self._structs.get(type_id)
         if found is None:
-            fields = (self._field(word) for word in self._types[type_id].split())
+            fields = (self._parse_field(word) for word in self._types[type_id].split())
             found = self._structs[type_id] = Children(dict(fields))
         return found
 
-    def _field(self, word: str) -> tuple[str, Schema]:
+    def _parse_field(self, word: str) -> tuple[str, Schema]:
         match = _WORD.fullmatch(word)
         assert match is not None, word
         name, shape, type_id, marks = match.groups(default="")
         pairs = (mark.partition("=") for mark in marks.split(";"))
-        return name, self._value(shape, type_id, {mark: value for mark, _, value in pairs})
+        return name, self._value_schema(shape, type_id, {mark: value for mark, _, value in pairs})
 
-    def _value(self, shape: str, type_id: str, marks: dict[str, str]) -> Schema:
+    def _value_schema(self, shape: str, type_id: str, marks: dict[str, str]) -> Schema:
         """Build a schema from a value's shape, type and merge markers."""
         type_name = type_id.partition("@")[0]
         strategies = tuple(marks["patch"].split(",")) if "patch" in marks else ()
         if shape.startswith("[]"):
             return Schema(
-                lambda: Children(item=self._value(shape[2:], type_id, {})),
+                lambda: Children(item=self._value_schema(shape[2:], type_id, {})),
                 shape="list",
                 type_name=type_name,
                 list_rule=_list_rule(marks),
@@ -107,7 +107,7 @@ class BuiltinTypes:
             )
         if shape.startswith("{}"):
             return Schema(
-                lambda: Children(values=self._value(shape[2:], type_id, {})),
+                lambda: Children(values=self._value_schema(shape[2:], type_id, {})),
                 shape="map",
                 type_name=type_name,
                 patch_strategies=strategies,

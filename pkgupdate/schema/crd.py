@@ -30,21 +30,27 @@ def crd_schemas(resource: object) -> dict[tuple[str, str, str], Schema]:
     resource: plain data of any resource; no result if it is not a CustomResourceDefinition, or one
     without a usable schema. Both `apiextensions.k8s.io/v1` and `v1beta1` are read.
     """
-    crd = _map(resource)
+    crd = _map_or_empty(resource)
     group, _ = split_api_version(str(crd.get("apiVersion", "")))
     if group != "apiextensions.k8s.io" or crd.get("kind") != "CustomResourceDefinition":
         return {}
-    spec = _map(crd.get("spec"))
-    names = _map(spec.get("names"))
-    shared = _map(spec.get("validation"))
-    versions = [_map(v) for v in _list(spec.get("versions"))] or [{"name": spec.get("version")}]
-    kind = _text(names.get("kind"))
+    spec = _map_or_empty(crd.get("spec"))
+    names = _map_or_empty(spec.get("names"))
+    shared = _map_or_empty(spec.get("validation"))
+    versions = [_map_or_empty(v) for v in _list_or_empty(spec.get("versions"))] or [
+        {"name": spec.get("version")}
+    ]
+    kind = _string_or_empty(names.get("kind"))
     schemas = {}
     for version in versions:
-        root = (_map(version.get("schema")) or shared).get("openAPIV3Schema")
+        root = (_map_or_empty(version.get("schema")) or shared).get("openAPIV3Schema")
         if kind and isinstance(root, Mapping):
-            identity = (_text(spec.get("group")), _text(version.get("name")), kind)
-            schemas[identity] = _resource(root, type_name=kind)
+            identity = (
+                _string_or_empty(spec.get("group")),
+                _string_or_empty(version.get("name")),
+                kind,
+            )
+            schemas[identity] = _resource_schema(root, type_name=kind)
     return schemas
 
 
@@ -59,14 +65,14 @@ def generic_resource(type_name: str = "") -> Schema:
     )
 
 
-def _resource(schema: Mapping[str, Any], type_name: str = "") -> Schema:
+def _resource_schema(schema: Mapping[str, Any], type_name: str = "") -> Schema:
     """Build the schema of a root or embedded resource, adding the standard metadata."""
 
-    def expand() -> Children:
-        declared = _children(schema)
+    def build_children() -> Children:
+        declared = _child_schemas(schema)
         return declared._replace(fields={**declared.fields, **_resource_fields()})
 
-    return Schema(expand, shape="struct", type_name=type_name, is_resource=True)
+    return Schema(build_children, shape="struct", type_name=type_name, is_resource=True)
 
 
 def _resource_fields() -> dict[str, Schema]:
@@ -75,45 +81,49 @@ def _resource_fields() -> dict[str, Schema]:
     return {"apiVersion": scalar, "kind": scalar, "metadata": metadata}
 
 
-def _value(data: object) -> Schema:
+def _convert_schema(data: object) -> Schema:
     """Convert a JSON schema to a `Schema`."""
     if not isinstance(data, Mapping):
         return UNKNOWN
     if data.get("x-kubernetes-embedded-resource") is True:
-        return _resource(data)
+        return _resource_schema(data)
     rule = _list_rule(data)
     strategy = data.get("x-kubernetes-patch-strategy")
     return Schema(
-        lambda: _children(data),
-        shape=_shape(data),
+        lambda: _child_schemas(data),
+        shape=_schema_shape(data),
         list_rule=rule,
         atomic=rule is not None and rule.kind == "atomic",
         patch_strategies=tuple(strategy.split(",")) if isinstance(strategy, str) else (),
-        patch_merge_key=_text(data.get("x-kubernetes-patch-merge-key")),
+        patch_merge_key=_string_or_empty(data.get("x-kubernetes-patch-merge-key")),
     )
 
 
-def _children(schema: Mapping[str, Any]) -> Children:
-    declared = _map(schema.get("properties"))
+def _child_schemas(schema: Mapping[str, Any]) -> Children:
+    declared = _map_or_empty(schema.get("properties"))
     values = schema.get("additionalProperties")
     is_open = (
         values is True
         or schema.get("x-kubernetes-preserve-unknown-fields") is True
-        or (_shape(schema) == "any")
+        or (_schema_shape(schema) == "any")
     )
     return Children(
-        fields={str(name): _value(field) for name, field in declared.items()},
-        values=_value(values) if isinstance(values, Mapping) else UNKNOWN if is_open else None,
-        item=_value(schema.get("items")),
+        fields={str(name): _convert_schema(field) for name, field in declared.items()},
+        values=_convert_schema(values)
+        if isinstance(values, Mapping)
+        else UNKNOWN
+        if is_open
+        else None,
+        item=_convert_schema(schema.get("items")),
     )
 
 
-def _shape(schema: Mapping[str, Any]) -> Shape:
+def _schema_shape(schema: Mapping[str, Any]) -> Shape:
     if isinstance(schema.get("properties"), Mapping):
         return "struct"
     if isinstance(schema.get("additionalProperties"), Mapping):
         return "map"
-    return _SHAPES.get(_text(schema.get("type")), "any")
+    return _SHAPES.get(_string_or_empty(schema.get("type")), "any")
 
 
 def _list_rule(schema: Mapping[str, Any]) -> ListRule | None:
@@ -123,7 +133,7 @@ def _list_rule(schema: Mapping[str, Any]) -> ListRule | None:
         case "set":
             return ListRule("set")
         case "map":
-            keys = _list(schema.get("x-kubernetes-list-map-keys"))
+            keys = _list_or_empty(schema.get("x-kubernetes-list-map-keys"))
         case _:
             keys = [schema.get("x-kubernetes-patch-merge-key")]
     names = tuple(key for key in keys if isinstance(key, str) and key)
@@ -133,8 +143,8 @@ def _list_rule(schema: Mapping[str, Any]) -> ListRule | None:
 
 
 def _key_defaults(schema: Mapping[str, Any], keys: tuple[str, ...]) -> dict[str, str]:
-    fields = _map(_map(schema.get("items")).get("properties"))
-    defaults = {key: _map(fields.get(key)).get("default") for key in keys}
+    fields = _map_or_empty(_map_or_empty(schema.get("items")).get("properties"))
+    defaults = {key: _map_or_empty(fields.get(key)).get("default") for key in keys}
     return {key: _scalar_text(d) for key, d in defaults.items() if isinstance(d, str | int | float)}
 
 
@@ -145,13 +155,13 @@ def _scalar_text(value: str | int | float) -> str:
     return str(value)
 
 
-def _text(data: object) -> str:
+def _string_or_empty(data: object) -> str:
     return data if isinstance(data, str) else ""
 
 
-def _map(data: object) -> Mapping[str, Any]:
+def _map_or_empty(data: object) -> Mapping[str, Any]:
     return data if isinstance(data, Mapping) else {}
 
 
-def _list(data: object) -> list[Any]:
+def _list_or_empty(data: object) -> list[Any]:
     return data if isinstance(data, list) else []

@@ -83,30 +83,32 @@ class _Amended(Schema):
     def field(self, key: str) -> Schema:
         found = self._fields.get(key)
         if found is None:
-            found = self._fields[key] = self._below(self._base.field(key), key)
+            found = self._fields[key] = self._amend_child(self._base.field(key), key)
         return found
 
     def items(self) -> Schema:
         if self._item is None:
-            self._item = self._below(self._base.items(), ANY)
+            self._item = self._amend_child(self._base.items(), ANY)
         return self._item
 
     def has_field(self, key: str) -> bool:
         return self._base.has_field(key)
 
-    def _below(self, base: Schema, segment: str | Wildcard) -> Schema:
-        rests = [(rest, r) for path, r in self._pending for rest in _remainders(path, segment)]
+    def _amend_child(self, base: Schema, segment: str | Wildcard) -> Schema:
+        rests = [
+            (rest, r) for path, r in self._pending for rest in _remaining_patterns(path, segment)
+        ]
         rule = next((r for rest, r in rests if all(part is ANY_DEPTH for part in rest)), None)
         pending = tuple((rest, r) for rest, r in dict.fromkeys(rests) if rest)
         return _Amended(base, pending, rule) if pending or rule else base
 
 
-def _remainders(path: Pattern, segment: str | Wildcard) -> Iterator[Pattern]:
+def _remaining_patterns(path: Pattern, segment: str | Wildcard) -> Iterator[Pattern]:
     """Yield the possible remainders of the path after a key, or a list item (`ANY`)."""
     if not path:
         return
     if path[0] is ANY_DEPTH:
         yield path
-        yield from _remainders(path[1:], segment)
+        yield from _remaining_patterns(path[1:], segment)
     elif path[0] is ANY or path[0] == segment:
         yield path[1:]

@@ -37,7 +37,7 @@ class SchemaSet:
         key = (api_version, kind)
         found = self._found.get(key)
         if found is None:
-            found = self._found[key] = self._make(api_version, kind)
+            found = self._found[key] = self._build_schema(api_version, kind)
         return found
 
     def resolve(self, schema: Schema, api_version: str, kind: str) -> Schema:
@@ -57,23 +57,23 @@ class SchemaSet:
         """
         return builtin_types().find(api_version, kind) is not None
 
-    def _make(self, api_version: str, kind: str) -> Schema:
+    def _build_schema(self, api_version: str, kind: str) -> Schema:
         if not kind:
             return UNKNOWN
         group, _ = split_api_version(api_version)
         entries = (
             entry for entry in (*self._entries, *KUSTOMIZATION) if entry.is_about(group, kind)
         )
-        return with_entries(self._base(api_version, kind), entries)
+        return with_entries(self._base_schema(api_version, kind), entries)
 
-    def _base(self, api_version: str, kind: str) -> Schema:
+    def _base_schema(self, api_version: str, kind: str) -> Schema:
         group, version = split_api_version(api_version)
         return (
             self._custom.get((group, version, kind))
             or builtin_types().find(api_version, kind)
             or self._newest_custom(group, kind)
             or builtin_types().find_newest(group, kind)
-            or (self._list_of(api_version, kind) if kind.endswith("List") else None)
+            or (self._list_schema(api_version, kind) if kind.endswith("List") else None)
             or generic_resource(kind)
         )
 
@@ -83,10 +83,10 @@ class SchemaSet:
             return None
         return self._custom[group, max(versions, key=version_priority), kind]
 
-    def _list_of(self, api_version: str, kind: str) -> Schema:
+    def _list_schema(self, api_version: str, kind: str) -> Schema:
         """Build the schema of a resource list; items of a plain `List` declare their kind."""
 
-        def expand() -> Children:
+        def build_children() -> Children:
             item = self.for_resource(api_version, kind.removesuffix("List"))
             items = Schema(
                 lambda: Children(item=item if item.is_resource else generic_resource()),
@@ -94,4 +94,6 @@ class SchemaSet:
             )
             return Children({"items": items})
 
-        return Schema(expand, shape="struct", type_name=kind, is_known=False, is_resource=True)
+        return Schema(
+            build_children, shape="struct", type_name=kind, is_known=False, is_resource=True
+        )

@@ -22,12 +22,12 @@ def stated_schema(comment: str) -> Schema | None:
     if not IN_COMMENT.match(comment):
         return None
     try:
-        return _schema(json.loads(comment.lstrip("#")))
+        return _build_schema(json.loads(comment.lstrip("#")))
     except (ValueError, RecursionError):
         return None
 
 
-def _schema(stated: Any) -> Schema | None:
+def _build_schema(stated: Any) -> Schema | None:
     if not isinstance(stated, dict):
         return None
     if isinstance(reference := stated.get("$ref"), str):
@@ -36,7 +36,7 @@ def _schema(stated: Any) -> Schema | None:
     strategies = str(stated.get("x-kubernetes-patch-strategy", "")).split(",")
     if not isinstance(key, str) or "merge" not in strategies:
         return None
-    item = _schema(stated.get("items")) or UNKNOWN
+    item = _build_schema(stated.get("items")) or UNKNOWN
     return Schema(
         lambda: Children(item=item),
         shape="list",

@@ -64,9 +64,11 @@ def rule_of(text: str, then: Then, name: str, where: Location | None = None) -> 
     Raises PolicyError `bad-condition` for a syntax error, an unknown name or a non-boolean result,
     and `rules-unavailable` if the CEL library is missing.
     """
-    holds = _predicate(text, where, tuple(NAMES))
+    holds = _compile_predicate(text, where, tuple(NAMES))
     asks_history = _HISTORY_VARIABLE.search(text) is not None
-    return PolicyRule(name, lambda asked: holds(lambda: _facts(asked)), then, asks_history)
+    return PolicyRule(
+        name, lambda asked: holds(lambda: _condition_variables(asked)), then, asks_history
+    )
 
 
 def resource_condition(text: str) -> Callable[[Mapping[str, Any]], bool]:
@@ -74,9 +76,11 @@ def resource_condition(text: str) -> Callable[[Mapping[str, Any]], bool]:
 
     Both compiling and evaluating raise PolicyError `bad-condition`.
     """
-    holds = _predicate(text, None, tuple(name for name in NAMES if name.startswith("resource.")))
+    holds = _compile_predicate(
+        text, None, tuple(name for name in NAMES if name.startswith("resource."))
+    )
 
-    def matches(resource: Mapping[str, Any]) -> bool:
+    def matches_resource(resource: Mapping[str, Any]) -> bool:
         try:
             return holds(lambda: {f"resource.{name}": value for name, value in resource.items()})
         except ConditionFailed as error:
@@ -84,14 +88,14 @@ def resource_condition(text: str) -> Callable[[Mapping[str, Any]], bool]:
             hint = "check that a label exists: 'app' in resource.labels && ..."
             raise _bad_condition(text, where, str(error), hint) from error
 
-    return matches
+    return matches_resource
 
 
-def _predicate(
+def _compile_predicate(
     text: str, where: Location | None, names: tuple[str, ...]
 ) -> Callable[[Callable[[], Mapping[str, Any]]], bool]:
     """Compile a boolean expression. Failing to gather or evaluate facts raises ConditionFailed."""
-    expression = _compiled(text, where, names)
+    expression = _compile_expression(text, where, names)
     from cel_expr_python import cel
 
     if expression.return_type() not in (cel.Type.BOOL, cel.Type.DYN):
@@ -99,7 +103,7 @@ def _predicate(
             text, where, "it does not return a boolean", "use a comparison: ==, !=, <, in"
         )
 
-    def holds(facts: Callable[[], Mapping[str, Any]]) -> bool:
+    def evaluate(facts: Callable[[], Mapping[str, Any]]) -> bool:
         try:
             result = expression.eval(data=facts())
         except Exception as error:  # the library defines no exception types
@@ -109,10 +113,10 @@ def _predicate(
         found = _SAFE_ERROR.search(str(result.value()))
         raise ConditionFailed(printable(found[0]) if found else "it returned no boolean")
 
-    return holds
+    return evaluate
 
 
-def _compiled(text: str, where: Location | None, names: tuple[str, ...]) -> Any:
+def _compile_expression(text: str, where: Location | None, names: tuple[str, ...]) -> Any:
     try:
         return _environment(names).compile(text)
     except RuntimeError as error:
@@ -158,10 +162,10 @@ def _bad_condition(text: str, where: Location | None, why: str, hint: str) -> Po
     )
 
 
-def _facts(asked: Asked) -> dict[str, Any]:
+def _condition_variables(asked: Asked) -> dict[str, Any]:
     """Return the values of the variables in `NAMES`."""
     origin = asked.origin or _NO_ORIGIN
-    *group, kind, namespace, name = _identity(asked.place.resource)
+    *group, kind, namespace, name = _split_identity(asked.place.resource)
     original, upstream, local = (
         None if isinstance(value, Missing) else to_plain(value) for value in asked.values
     )
@@ -185,7 +189,7 @@ def _facts(asked: Asked) -> dict[str, Any]:
     }
 
 
-def _identity(resource: str) -> tuple[str, str, str, str]:
+def _split_identity(resource: str) -> tuple[str, str, str, str]:
     """Split into group, kind, namespace and name. Unlike a kind, a group starts in lower case."""
     parts = resource.split("/")
     group = parts.pop(0) if len(parts) > 1 and parts[0][:1].islower() else ""

@@ -119,13 +119,13 @@ def load_config(
         branches=next(filter(None, (p.branches for p in policies)), ()),
         policies=tuple(policies),
         rules=(
-            *_rules(where, keep_local=keep_local),
+            *_rules_from_flags(where, keep_local=keep_local),
             *(rule for policy in policies for rule in policy.rules),
         ),
     )
 
 
-def _rules(where: str, *, keep_local: bool) -> Iterator[PolicyRule]:
+def _rules_from_flags(where: str, *, keep_local: bool) -> Iterator[PolicyRule]:
     """Yield the rules for `--where` and `--keep-local`."""
     if where:
         from pkgupdate.merge.decisions import Then

@@ -50,7 +50,7 @@ def with_protection(text: str, folder: Path, target: Target) -> str:
     """
     if Document(text, name=POLICY_FILE).data == NULL:
         text += "\n" * (text[-1:] not in ("", "\n")) + _new_policy(folder)
-    document, root = _parsed(text)
+    document, root = _parse_policy_text(text)
     item: dict[Value, Value] = {"resource": target.resource}
     if target.path:
         item["path"] = format_path(target.path)
@@ -75,7 +75,7 @@ def without_protection(
     Returns an empty string if only the generated header would remain.
     protected: the entries parsed from this text. Raises DocumentError `edit-failed`.
     """
-    document, root = _parsed(text)
+    document, root = _parse_policy_text(text)
     protect = root.get("protect")
     assert isinstance(protect, Sequence)
     edits: list[Edit] = [DeleteEntry(protect, i) for i, t in enumerate(protected) if t == target]
@@ -100,7 +100,7 @@ def added_protections(before: str, after: str, folder: Path) -> tuple[Target, ..
     return added if before == after else ()
 
 
-def _parsed(text: str) -> tuple[Document, Mapping]:
+def _parse_policy_text(text: str) -> tuple[Document, Mapping]:
     document = Document(text, name=POLICY_FILE)
     assert isinstance(document.root, Mapping)
     return document, document.root

@@ -285,27 +285,27 @@ class _Reader(FieldReader):
             if key in _HEADER and self.where == "policy":
                 continue
             if key in _LISTS and self.where == "policy":
-                file = self._with_list(file, key, self.items(entry.value))
+                file = self._read_list(file, key, self.items(entry.value))
                 continue
             setting = BY_KEY.get(key)
             if setting is None or (setting.where == "user" and self.where == "policy"):
-                raise self.unknown(key, self._known(), entry.value)
+                raise self.unknown(key, self._known_keys(), entry.value)
             plain = self.plain(entry.value)
             values[setting.name] = checked(setting, plain, self.location(entry.value, key))
         return file
 
-    def _with_list(self, file: SettingsFile, key: str, items: Iterator[nodes.Node]) -> SettingsFile:
+    def _read_list(self, file: SettingsFile, key: str, items: Iterator[nodes.Node]) -> SettingsFile:
         if key == "protect":
-            return file._replace(protected=tuple(self._target(item, key) for item in items))
+            return file._replace(protected=tuple(self._read_target(item, key) for item in items))
         if key == "scope":
-            return file._replace(scope=tuple(self._target(item, key) for item in items))
+            return file._replace(scope=tuple(self._read_target(item, key) for item in items))
         if key == "schema":
             return file._replace(schema=tuple(map(self._schema_entry, items)))
         if key == "rules":
-            rules = (self._rule(item, f"rules[{i}]") for i, item in enumerate(items))
+            rules = (self._read_rule(item, f"rules[{i}]") for i, item in enumerate(items))
             return file._replace(rules=tuple(rules))
         if key == "branches":
-            return file._replace(branches=tuple(map(self._branch, items)))
+            return file._replace(branches=tuple(map(self._read_branch, items)))
         from pkgupdate.settings.check_settings import profile_row, warning_rule
 
         if key == "warnings":
@@ -322,13 +322,13 @@ class _Reader(FieldReader):
             )
         return super().unknown(key, known, node)
 
-    def _known(self) -> tuple[str, ...]:
+    def _known_keys(self) -> tuple[str, ...]:
         if self.where == "user":
             return tuple(BY_KEY)
         keys = (key for key, setting in BY_KEY.items() if setting.where == "policy")
         return (*_HEADER, *keys, *_LISTS)
 
-    def _target(self, node: nodes.Node, key: str) -> Target:
+    def _read_target(self, node: nodes.Node, key: str) -> Target:
         fields = self.fields(node, ("resource", "path"))
         resource = fields.get("resource")
         if not isinstance(resource, str) or not resource:
@@ -338,7 +338,7 @@ class _Reader(FieldReader):
         with self.located(node):
             return Target(resource, parse_pattern(str(fields.get("path") or "")))
 
-    def _rule(self, node: nodes.Node, name: str) -> PolicyRule:
+    def _read_rule(self, node: nodes.Node, name: str) -> PolicyRule:
         from pkgupdate.merge.decisions import Then
         from pkgupdate.settings.conditions import rule_of
 
@@ -355,7 +355,7 @@ class _Reader(FieldReader):
             )
         return rule_of(when, Then(then), name, self.location(node, name))
 
-    def _branch(self, node: nodes.Node) -> str:
+    def _read_branch(self, node: nodes.Node) -> str:
         name = self.plain(node)
         if not isinstance(name, str) or not name:
             raise self.error(

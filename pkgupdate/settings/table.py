@@ -107,7 +107,7 @@ def checked(setting: Setting, value: object, where: Location) -> Any:
         return text
     if setting.kind == "path" and isinstance(value, str) and text:
         return text
-    if setting.kind == "list" and (items := _strings(value)) is not None:
+    if setting.kind == "list" and (items := _parse_string_list(value)) is not None:
         return items
     if setting.kind == "seconds" and not isinstance(value, bool):
         try:
@@ -123,12 +123,12 @@ def checked(setting: Setting, value: object, where: Location) -> Any:
         "bad-setting",
         f"{setting.key} cannot be {text!r}",
         where=where,
-        why=f"it must be {_expected(setting)}",
+        why=f"it must be {_describe_expected_type(setting)}",
         hint=near_match(text, setting.choices),
     )
 
 
-def _strings(value: object) -> tuple[str, ...] | None:
+def _parse_string_list(value: object) -> tuple[str, ...] | None:
     """Read a list of strings, or one comma-separated string."""
     items = value.split(",") if isinstance(value, str) else value
     if isinstance(items, list) and all(isinstance(item, str) for item in items):
@@ -142,7 +142,7 @@ def near_match(word: str, words: tuple[str, ...]) -> str:
     return f"did you mean {found[0]!r}?" if found else ""
 
 
-def _expected(setting: Setting) -> str:
+def _describe_expected_type(setting: Setting) -> str:
     return {
         "bool": "true or false",
         "choice": "one of " + ", ".join(setting.choices),

@@ -47,7 +47,7 @@ def parse_source(text: str) -> SourceAddress | None:
     if release_repository(url):
         if VERSION not in url and (release := _RELEASE.search(url)):
             tag, asset = unquote(release[1] or ""), url[release.end() :]
-            own = _version_in(tag, asset)
+            own = _version_in_asset_name(tag, asset)
             prefix = tag.removesuffix(own)
             version = version.removeprefix(prefix) or own or LATEST
             asset = asset.replace(own or VERSION, VERSION)
@@ -63,7 +63,7 @@ def parse_source(text: str) -> SourceAddress | None:
     return SourceAddress("url", url, version, match[2] or "")
 
 
-def _version_in(tag: str, asset: str) -> str:
+def _version_in_asset_name(tag: str, asset: str) -> str:
     """Return the end of a tag that an asset's name repeats, such as `2.1.0` of `v2.1.0`."""
     last, number = tag.rpartition("/")[2], re.search(r"\d+\.\d.*", tag)
     endings = (last, f"v{number[0]}", number[0]) if number else (last,)

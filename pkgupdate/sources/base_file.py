@@ -72,16 +72,16 @@ def parse_base(text: str) -> Base:
         }
         return Base(str(data["source"]), str(data["version"]), str(data["salt"]), files)
     except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as error:
-        raise _damaged("it is not in the expected format") from error
+        raise _damaged_base_error("it is not in the expected format") from error
 
 
 def read_base(tree: Tree, kptfile: Kptfile) -> Base:
     """Read a package's base and verify it against the Kptfile."""
     if BASE_FILE not in tree.entries:
-        raise _damaged("the file is missing; it must be committed with the package")
+        raise _damaged_base_error("the file is missing; it must be committed with the package")
     base = parse_base(decode(tree.read(BASE_FILE)) or "")
     if base.id != kptfile.tracking.get("base"):
-        raise _damaged("it does not match the annotation pkgupdate.dev/base")
+        raise _damaged_base_error("it does not match the annotation pkgupdate.dev/base")
     check_upstream_paths(frozenset(base.files))
     return base
 
@@ -92,7 +92,7 @@ def base_tree(tree: Tree, kptfile: Kptfile) -> Tree:
     return MemoryTree(Masker(base.salt).restore(base.files, tree))
 
 
-def _damaged(why: str) -> PackageError:
+def _damaged_base_error(why: str) -> PackageError:
     return PackageError(
         "base-damaged",
         "the stored merge base cannot be used",

@@ -59,7 +59,7 @@ def read_input(path: str) -> Download:
 def unpack(content: bytes, name: str, folder: str = "") -> Download:
     """Read a manifest, or a folder of an archive. The type is determined from the content."""
     # Twice: a server may apply `Content-Encoding: gzip` to a compressed file.
-    plain = _decompressed(_decompressed(content, name), name)
+    plain = _decompress(_decompress(content, name), name)
     is_old_tar = plain is not content and plain.endswith(bytes(tarfile.BLOCKSIZE))
     if plain.startswith(b"PK\x03\x04") or plain[257:262] == b"ustar" or is_old_tar:
         return Download(select(read_archive(plain, name), folder, name, strip_top=True))
@@ -75,16 +75,16 @@ def unpack(content: bytes, name: str, folder: str = "") -> Download:
     )
 
 
-def _decompressed(content: bytes, name: str) -> bytes:
+def _decompress(content: bytes, name: str) -> bytes:
     for magic, module in _COMPRESSIONS.items():
         if content.startswith(magic):
-            with _reading(name):
+            with _convert_archive_errors(name):
                 return read_limited(import_module(module).open(io.BytesIO(content)), name)
     return content
 
 
 @contextmanager
-def _reading(name: str) -> Iterator[None]:
+def _convert_archive_errors(name: str) -> Iterator[None]:
     try:
         yield
     except PkgUpdateError:
@@ -145,7 +145,7 @@ def read_archive(content: bytes, name: str) -> Files:
     files: Files = {}
     size = 0
     members = _zip_members if content.startswith(b"PK\x03\x04") else _tar_members
-    with _reading(name):
+    with _convert_archive_errors(name):
         for number, (path, mode, data) in enumerate(members(content, name), 1):
             check_size(size := size + len(data), name)
             if number > LIMITS.max_entries:
@@ -166,7 +166,7 @@ def read_archive(content: bytes, name: str) -> Files:
 
 def _tar_members(content: bytes, name: str) -> Iterator[tuple[str, int, bytes]]:
     # Decompressing first verifies the checksum, which tarfile never reaches.
-    content = _decompressed(content, name)
+    content = _decompress(content, name)
     with tarfile.open(fileobj=io.BytesIO(content), mode="r:") as archive:
         for member in archive:
             check_size(member.size, name)

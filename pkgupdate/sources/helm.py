@@ -71,7 +71,9 @@ def parse_chart(text: str) -> SourceAddress:
             "`helm repo add`; for a local chart, pipe `helm template` into --from -",
         )
     repository, chart, version = match[1], match[2], match[3] or ""
-    if "://" not in repository and not (repository := _repositories().get(repository, "")):
+    if "://" not in repository and not (
+        repository := _configured_repositories().get(repository, "")
+    ):
         bad_address(
             text,
             f"helm has no repository named '{printable(match[1])}'",
@@ -114,19 +116,23 @@ class HelmSource:
     def versions(self) -> list[str]:
         """List the chart's versions. Helm cannot list a registry, so that takes `oras`."""
         with TemporaryDirectory(prefix="pkgupdate-") as folder:
-            chart, *flags = self._locate(folder)
+            chart, *flags = self._chart_reference(folder)
             if self.note:
                 with suppress(UpstreamError):
-                    if load_values(self._helm("show", "chart", chart, *flags)).get("deprecated"):
+                    if load_values(self._run_helm("show", "chart", chart, *flags)).get(
+                        "deprecated"
+                    ):
                         self.note(f"the newest version of {printable(self.source)} is deprecated")
             if self.source.startswith("oci://"):
-                return [tag.replace("_", "+") for tag in self._tags()]
-            found = self._helm("search", "repo", chart, *flags, "--versions", "--devel", "-ojson")
+                return [tag.replace("_", "+") for tag in self._list_registry_tags()]
+            found = self._run_helm(
+                "search", "repo", chart, *flags, "--versions", "--devel", "-ojson"
+            )
         return [entry["version"] for entry in json.loads(found) if entry["name"] == chart]
 
-    def _tags(self) -> list[str]:
+    def _list_registry_tags(self) -> list[str]:
         """List a registry with helm's login, or else with Docker's, as helm does."""
-        config = self._helm("env", "HELM_REGISTRY_CONFIG").decode().strip()
+        config = self._run_helm("env", "HELM_REGISTRY_CONFIG").decode().strip()
         if Path(config).is_file():
             with suppress(UpstreamError):
                 return OciSource(self.source, self.timeout, registry_config=config).versions()
@@ -136,10 +142,10 @@ class HelmSource:
         """Download the chart once and render it twice, which reveals its random values."""
         options = {"releaseName": "release", "namespace": "default", **self.options}
         options["helmVersion"] = (
-            self._helm("version", "--template={{.Version}}").decode().split(".")[0]
+            self._run_helm("version", "--template={{.Version}}").decode().split(".")[0]
         )
         with TemporaryDirectory(prefix="pkgupdate-") as folder:
-            archive = self._pull(folder, version)
+            archive = self._pull_chart(folder, version)
             options["kubeVersion"] = options.get("kubeVersion") or self._default_kube_version(
                 folder
             )
@@ -178,13 +184,13 @@ class HelmSource:
             helm=json.dumps(options, sort_keys=True),
             version=version if is_exact else str(chart.metadata.get("version", version)),
             unused=unused,
-            passwords=_passwords(chart, given),
+            passwords=_password_candidates(chart, given),
         )
 
-    def _pull(self, folder: str, version: str) -> Path:
-        chart, *flags = self._locate(folder)
+    def _pull_chart(self, folder: str, version: str) -> Path:
+        chart, *flags = self._chart_reference(folder)
         words = [f"{chart}@{version}"] if ":" in version else [chart, f"--version={version}"]
-        self._helm("pull", *words, *flags, "-d", folder)
+        self._run_helm("pull", *words, *flags, "-d", folder)
         archive = next(Path(folder).glob("*.tgz"))
         check_size(archive.stat().st_size, self.source)
         return archive
@@ -211,7 +217,7 @@ class HelmSource:
             words.append(f"--values={copy}")
             names[str(copy)] = printable(name)
         try:
-            return self._helm("template", *words, "--", options["releaseName"], str(archive))
+            return self._run_helm("template", *words, "--", options["releaseName"], str(archive))
         except UpstreamError as error:
             why = re.sub("|".join(map(re.escape, names)), lambda m: names[m[0]], error.why)
             hint = "check the chart's values; if it requires an API, add --api-versions"
@@ -221,18 +227,20 @@ class HelmSource:
                 error.code, error.what, why=why, hint=printable(hint) if why else error.hint
             ) from None
 
-    def _locate(self, folder: str) -> list[str]:
+    def _chart_reference(self, folder: str) -> list[str]:
         """Return the chart's reference and flags, using a configured repository for its login."""
         if self.source.startswith("oci://"):
             return [parse_oci(self.source).source, *["--plain-http"] * is_loopback(self.source)]
         url, _, chart = self.source.rpartition("/")
         check_transport(url)
         flags = [f"--repository-cache={folder}/cache"]
-        if alias := next((name for name, known in _repositories().items() if known == url), ""):
-            self._helm("repo", "update", alias, *flags)
+        if alias := next(
+            (name for name, known in _configured_repositories().items() if known == url), ""
+        ):
+            self._run_helm("repo", "update", alias, *flags)
         else:
             flags.append(f"--repository-config={folder}/repositories.yaml")
-            self._helm("repo", "add", alias := "upstream", url, *flags)
+            self._run_helm("repo", "add", alias := "upstream", url, *flags)
         return [f"{alias}/{chart}", *flags]
 
     def _default_kube_version(self, folder: str) -> str:
@@ -241,9 +249,9 @@ class HelmSource:
         (chart / "templates").mkdir(parents=True)
         (chart / "Chart.yaml").write_text("{apiVersion: v2, name: probe, version: 1.0.0}")
         (chart / "templates/v.yaml").write_text("v: {{ .Capabilities.KubeVersion.Version }}")
-        return self._helm("template", str(chart)).split()[-1].decode()
+        return self._run_helm("template", str(chart)).split()[-1].decode()
 
-    def _helm(self, *words: str) -> bytes:
+    def _run_helm(self, *words: str) -> bytes:
         return run_program("helm", *words, timeout=self.timeout)
 
 
@@ -255,9 +263,9 @@ def _missing_apis(chart: Chart, options: Mapping[str, Any], trials: Trials) -> l
     return [api for api in asked if api not in inert]
 
 
-def _passwords(chart: Chart, given: Mapping[Keys, tuple[str, Any]]) -> tuple[str, ...]:
+def _password_candidates(chart: Chart, given: Mapping[Keys, tuple[str, Any]]) -> tuple[str, ...]:
     """List the values that a salted hash may be made from, the likeliest first."""
-    own = [leaf for keys, (_, value) in given.items() for leaf in _scalars(keys, value)]
+    own = [leaf for keys, (_, value) in given.items() for leaf in _walk_values(keys, value)]
     named = [
         leaf
         for leaf in (*own, *chart.defaults.items())
@@ -266,10 +274,10 @@ def _passwords(chart: Chart, given: Mapping[Keys, tuple[str, Any]]) -> tuple[str
     return tuple(str(v) for _, v in (*named, *own) if v and type(v) in (str, int))
 
 
-def _scalars(keys: Keys, value: Any) -> Iterator[tuple[Keys, Any]]:
+def _walk_values(keys: Keys, value: Any) -> Iterator[tuple[Keys, Any]]:
     for item in value if isinstance(value, list) else ():
         for leaf in leaves(item, keys):
-            yield from _scalars(*leaf)
+            yield from _walk_values(*leaf)
     yield keys, value
 
 
@@ -299,7 +307,7 @@ def split_render(output: bytes) -> tuple[Files, list[str]]:
     return files, omitted
 
 
-def _repositories() -> dict[str, str]:
+def _configured_repositories() -> dict[str, str]:
     try:
         listing = json.loads(run_program("helm", "repo", "list", "-ojson", timeout=None) or "[]")
     except UpstreamError as error:

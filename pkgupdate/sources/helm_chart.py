@@ -86,11 +86,11 @@ class Chart:
 
     def mentions(self, keys: Keys) -> bool:
         """Return whether a template visibly reads a value. It may also do so through a variable."""
-        exact, whole = self._uses
+        exact, whole = self._used_value_paths
         return keys in exact or any(keys[:n] in whole for n in range(1, len(keys)))
 
     @cached_property
-    def _uses(self) -> tuple[set[Keys], set[Keys]]:
+    def _used_value_paths(self) -> tuple[set[Keys], set[Keys]]:
         def find(*patterns: str) -> set[Keys]:
             return {
                 (*(() if path.startswith(".global") else prefix), *path.split(".")[1:])

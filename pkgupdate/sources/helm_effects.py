@@ -73,21 +73,21 @@ def unused_values(
     def has_no_effect(group: Sequence[Keys]) -> bool:
         # Either change alone can be invisible: `x | default 1` hides removal, `if x` an edit.
         return all(
-            trials.is_same(_nested({keys: change(given[keys][1]) for keys in group}))
-            for change in (_altered, _emptied)
+            trials.is_same(_nest_values({keys: change(given[keys][1]) for keys in group}))
+            for change in (_altered_value, _empty_value)
         )
 
     for is_known in (False, True):
         group = [keys for keys in suspects if (keys in chart.defaults) == is_known]
         for keys in trials.inert(group, has_no_effect):
-            yield UnusedValue(given[keys][0], keys, _successor(keys, chart))
+            yield UnusedValue(given[keys][0], keys, _renamed_key(keys, chart))
 
 
-def _emptied(value: Any) -> Any:
+def _empty_value(value: Any) -> Any:
     return type(value)() if isinstance(value, bool | int | float | str) else None
 
 
-def _altered(value: Any) -> Any:
+def _altered_value(value: Any) -> Any:
     if isinstance(value, bool):
         return not value
     if isinstance(value, int | float):
@@ -95,7 +95,7 @@ def _altered(value: Any) -> Any:
     return [] if isinstance(value, list) else f"{value}x"
 
 
-def _nested(values: Mapping[Keys, Any]) -> dict[str, Any]:
+def _nest_values(values: Mapping[Keys, Any]) -> dict[str, Any]:
     tree: dict[str, Any] = {}
     for keys, value in values.items():
         node = tree
@@ -107,10 +107,10 @@ def _nested(values: Mapping[Keys, Any]) -> dict[str, Any]:
     return tree
 
 
-def _successor(old: Keys, chart: Chart) -> Keys:
+def _renamed_key(old: Keys, chart: Chart) -> Keys:
     """Return the only key of the chart that ends like `old`, or the one with a similar path."""
 
-    def ratio(a: str, b: str) -> float:
+    def name_similarity(a: str, b: str) -> float:
         return SequenceMatcher(None, a.lower(), b.lower()).ratio()
 
     stem = old[-1].lower().removesuffix("s")
@@ -118,21 +118,21 @@ def _successor(old: Keys, chart: Chart) -> Keys:
         keys
         for keys in chart.defaults
         if keys != old
-        and (stem in keys[-1].lower() or ratio(keys[-1], old[-1]) >= MIN_SUCCESSOR_SCORE)
+        and (stem in keys[-1].lower() or name_similarity(keys[-1], old[-1]) >= MIN_SUCCESSOR_SCORE)
     ]
 
     def is_close(keys: Keys) -> bool:
         """Compare the keys that only one path has. If one has none, the value only moved."""
         gone, added = (".".join(k for k in a if k not in b) for a, b in ((old, keys), (keys, old)))
         is_extended = gone.lower().removesuffix("s") in added.lower()
-        return is_extended or not added or ratio(gone, added) >= MIN_SUCCESSOR_SCORE
+        return is_extended or not added or name_similarity(gone, added) >= MIN_SUCCESSOR_SCORE
 
     # `hosts` more likely became `hostname` than `extraHosts`.
     return max(
         similar if [k[-1] for k in similar] == [old[-1]] else filter(is_close, similar),
         key=lambda k: (
             k[:-1] == old[:-1] and k[-1].lower().startswith(stem),
-            ratio(".".join(k), ".".join(old)),
+            name_similarity(".".join(k), ".".join(old)),
         ),
         default=(),
     )

@@ -51,12 +51,14 @@ class Masker:
     def mask(self, files: Files) -> Files:
         """Replace secret values by placeholders, and remember the values for `restore`."""
         masked, secrets = self._mask_values(files)
-        texts = _texts(masked) if secrets or self._restored else {}
+        texts = _decode_files(masked) if secrets or self._restored else {}
         if copies := copy_pattern(secrets | self._restored, "\n".join(texts.values())):
             # An existing placeholder matches first, so a hexadecimal secret cannot damage it.
             pattern = re.compile(f"{PLACEHOLDER.pattern}|{copies.pattern}")
             for path, text in texts.items():
-                if (new := pattern.sub(lambda match: self._verbatim(match[0]), text)) != text:
+                if (
+                    new := pattern.sub(lambda match: self._raw_text_placeholder(match[0]), text)
+                ) != text:
                     masked[path] = with_texts(masked[path], [new])
         self._secrets |= secrets
         return masked
@@ -79,7 +81,7 @@ class Masker:
 
     def restore(self, files: Files, *trees: Tree) -> Files:
         """Replace placeholders by remembered values, searching `trees` for the missing ones."""
-        texts = _texts(files)
+        texts = _decode_files(files)
         wanted = {path: set(PLACEHOLDER.findall(text)) for path, text in texts.items()}
         needed = set().union(*wanted.values())
         for tree in trees:
@@ -87,9 +89,11 @@ class Masker:
                 tree.entries.keys() - {BASE_FILE}, key=lambda p: (not wanted.get(p), p)
             ):
                 if needed - self._known.keys() and (state := state_in(tree, path)):
-                    self._learn(path, state, wanted.get(path, set()))
-        for word in self._guesses(texts.values(), trees) if needed - self._known.keys() else ():
-            if self._verbatim(word) in needed:
+                    self._learn_secrets(path, state, wanted.get(path, set()))
+        for word in (
+            self._candidate_values(texts.values(), trees) if needed - self._known.keys() else ()
+        ):
+            if self._raw_text_placeholder(word) in needed:
                 self._restored.add(word)
                 if needed <= self._known.keys():
                     break
@@ -103,7 +107,7 @@ class Masker:
             if wanted[path]
         }
 
-    def _learn(self, path: str, state: FileState, wanted: set[str]) -> None:
+    def _learn_secrets(self, path: str, state: FileState, wanted: set[str]) -> None:
         """Remember the secrets of a local file, whose line endings Git may have converted."""
         self._secrets |= self._mask_values({path: state})[1]
         text = (decode(state.content) or "") if wanted - self._known.keys() else ""
@@ -111,10 +115,10 @@ class Masker:
             other = text.replace("\r\n", "\n") if "\r\n" in text else text.replace("\n", "\r\n")
             self._mask_values({path: with_texts(state, [other])})
 
-    def _guesses(self, masked: Iterable[str], trees: Iterable[Tree]) -> Iterator[str]:
+    def _candidate_values(self, masked: Iterable[str], trees: Iterable[Tree]) -> Iterator[str]:
         """Yield possible values of masked copies. Their Secret may be deleted or encrypted."""
         files = {p: s for t in trees for p in t.entries if p != BASE_FILE and (s := state_in(t, p))}
-        local = "\n".join(_texts(files).values())
+        local = "\n".join(_decode_files(files).values())
         for line in (line for text in masked for line in text.split("\n")):
             if set(PLACEHOLDER.findall(line)) - self._known.keys():
                 yield from values_between(PLACEHOLDER.split(line.strip()), local)
@@ -132,7 +136,7 @@ class Masker:
             return self._mask_text(text)
         found = set(_secret_scalars(document.root, hidden(document.data)))
         self._found.update(scalar.text for scalar in found)
-        sources = {s: self._placeholder(s.text, spelling(document, s)) for s in found}
+        sources = {s: self._make_placeholder(s.text, spelling(document, s)) for s in found}
         for _, scalar in scalars(document.root):
             if "\n" in scalar.text and may_be_redacted(scalar.text):
                 self._found.update(passwords_in(scalar.text))
@@ -150,7 +154,7 @@ class Masker:
         values = {text[start:end] for start, end in spans or ()}
         # Escapes or folding can keep a value from appearing literally in the source.
         if not spans or scalar.anchor or any(text.count(v) != source.count(v) for v in values):
-            return self._placeholder(text, spelling(document, scalar))
+            return self._make_placeholder(text, spelling(document, scalar))
         in_source = []
         for start, end in spans:
             value = text[start:end]
@@ -162,7 +166,7 @@ class Masker:
         """Mask unparsed text, entirely if it has a Secret. A template of one has no values yet."""
         is_template = "{{" in text
         if is_secret or _PRIVATE_KEY in text or (_SENSITIVE.search(text) and not is_template):
-            return self._verbatim(text)
+            return self._raw_text_placeholder(text)
         return self._mask_parts(text, is_example=is_template)
 
     def _mask_parts(self, text: str, *, is_example: bool = False) -> str:
@@ -170,22 +174,22 @@ class Masker:
         spans = secret_spans(text, is_example=is_example)
         if spans is None and PLACEHOLDER.search(text):  # a digest must not cover a different digest
             spans = [each[:2] for each in credentials_in(text)]
-        return self._verbatim(text) if spans is None else self._replace(text, spans)
+        return self._raw_text_placeholder(text) if spans is None else self._replace(text, spans)
 
     def _replace(self, text: str, spans: Iterable[tuple[int, int]]) -> str:
         pieces, position = list[str](), 0
         for start, end in sorted(spans):
             if position <= start < end and not PLACEHOLDER.search(text, start, end):
                 self._found.add(text[start:end])
-                pieces += (text[position:start], self._verbatim(text[start:end]))
+                pieces += (text[position:start], self._raw_text_placeholder(text[start:end]))
                 position = end
         return "".join([*pieces, text[position:]])
 
-    def _verbatim(self, text: str) -> str:
+    def _raw_text_placeholder(self, text: str) -> str:
         """Return a placeholder for raw text, distinct from that of a scalar with this value."""
-        return self._placeholder(f"\0{text}", text)
+        return self._make_placeholder(f"\0{text}", text)
 
-    def _placeholder(self, value: str, source: str) -> str:
+    def _make_placeholder(self, value: str, source: str) -> str:
         if PLACEHOLDER.fullmatch(source):
             return source
         placeholder = f"pkgupdate-secret-{_digest(value, self.salt)}"
@@ -202,7 +206,7 @@ def placeholders(files: Files) -> set[str]:
     }
 
 
-def _texts(files: Files) -> dict[str, str]:
+def _decode_files(files: Files) -> dict[str, str]:
     return {path: decode(s.content) or "" for path, s in files.items() if s.kind.is_file}
 
 

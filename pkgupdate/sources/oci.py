@@ -33,16 +33,16 @@ class OciSource:
 
     def versions(self) -> list[str]:
         """List the repository's tags."""
-        return self._oras("", "repo", "tags").decode(errors="replace").split()
+        return self._run_oras("", "repo", "tags").decode(errors="replace").split()
 
     def fetch(self, version: str) -> Download:
         """Download all layers of a tag or digest; of an index, those of its first manifest."""
-        manifest = self._manifest(version)
+        manifest = self._fetch_manifest(version)
         files: Files = {}
         try:
             data = json.loads(manifest)
             if data.get("manifests"):
-                data = json.loads(self._manifest(data["manifests"][0]["digest"]))
+                data = json.loads(self._fetch_manifest(data["manifests"][0]["digest"]))
             layers = data["layers"]
             check_size(sum(layer["size"] for layer in layers), self._url)
             for layer in layers:
@@ -58,9 +58,9 @@ class OciSource:
             select(files, self._folder, self._url, strip_top=is_folder), digest_of(manifest)
         )
 
-    def _manifest(self, version: str) -> bytes:
+    def _fetch_manifest(self, version: str) -> bytes:
         separator = "@" if ":" in version else ":"
-        return self._oras(f"{separator}{version}", "manifest", "fetch", "--output=-")
+        return self._run_oras(f"{separator}{version}", "manifest", "fetch", "--output=-")
 
     def _read_layer(self, layer: dict[str, Any]) -> Files:
         annotations, media_type = layer.get("annotations", {}), layer["mediaType"]
@@ -72,12 +72,12 @@ class OciSource:
             )
         title = annotations.get(_TITLE, "")
         is_archive = not title or media_type == _FLUX or annotations.get(_UNPACK) == "true"
-        content = self._oras(f"@{layer['digest']}", "blob", "fetch", "--output=-")
+        content = self._run_oras(f"@{layer['digest']}", "blob", "fetch", "--output=-")
         if is_archive or title.endswith((".tgz", ".tar.gz", ".tar")):
             return read_archive(content, self._url)
         return {title.removeprefix("./"): FileState.whole(FileKind.FILE, content)}
 
-    def _oras(self, suffix: str, *words: str) -> bytes:
+    def _run_oras(self, suffix: str, *words: str) -> bytes:
         return run_program(
             "oras",
             *words,

@@ -36,27 +36,29 @@ def random_spans(text: str, other: str, offset: int = 0) -> Iterator[Span]:
     if ours[::2] == theirs[::2]:
         for word, twin in zip(WORD.finditer(text), theirs[1::2], strict=True):
             if word[0] != twin:
-                head, tail = (0, 0) if _ATOM.match(twin) else _margins(word[0], twin, "[-/_]")
+                head, tail = (
+                    (0, 0) if _ATOM.match(twin) else _fixed_end_lengths(word[0], twin, "[-/_]")
+                )
                 yield Span(offset + word.start() + head, offset + word.end() - tail, True)
     elif len(lines := _LINE.findall(text)) == len(twins := _LINE.findall(other)) > 1:
         for line, twin in zip(lines, twins, strict=True):
             yield from random_spans(line, twin, offset)
             offset += len(line)
     else:
-        head, tail = _margins(text, other, r"\W")
+        head, tail = _fixed_end_lengths(text, other, r"\W")
         yield Span(offset + head, offset + len(text) - tail)
 
 
-def _margins(one: str, other: str, separator: str) -> tuple[int, int]:
+def _fixed_end_lengths(one: str, other: str, separator: str) -> tuple[int, int]:
     """Measure the fixed text at both ends of two strings, cut at a separator."""
 
-    def margin(a: str, b: str) -> str:
+    def common_prefix(a: str, b: str) -> str:
         match = re.match(f"(?s).*{separator}", commonprefix([a, b]))  # noqa: RUF071
         return match[0] if match else ""
 
-    head = margin(one, other)
+    head = common_prefix(one, other)
     head = head if _FIXED.search(head) else ""
-    tail = margin(one[len(head) :][::-1], other[len(head) :][::-1])
+    tail = common_prefix(one[len(head) :][::-1], other[len(head) :][::-1])
     return len(head), len(tail) if head or _FIXED.search(tail) else 0
 
 
@@ -86,17 +88,17 @@ class _Words:
         return self.matches[slot - 1].end() if slot else 0
 
     @cached_property
-    def _lines(self) -> list[str]:
+    def _text_lines(self) -> list[str]:
         return self.text.split("\n")
 
     def section(self, slot: int) -> tuple[str, ...]:
         """Return the enclosing lines: those that are indented less, and an INI header."""
         number = self.text.count("\n", 0, self.start(slot))
-        own, found = self._lines[number], []
+        own, found = self._text_lines[number], []
         depth = len(own) - len(own.lstrip())
         if own.lstrip().startswith("- "):  # a list item that begins with the value
-            found += self._lines[number + 1 : number + 2]
-        for line in reversed(self._lines[:number]):
+            found += self._text_lines[number + 1 : number + 2]
+        for line in reversed(self._text_lines[:number]):
             if re.fullmatch(r"\s*\[.+\]\s*", line):
                 return (*found, line.strip())
             if line.strip() and (indent := len(line) - len(line.lstrip())) < depth:
@@ -119,7 +121,7 @@ def previous_parts(text: str, spans: Sequence[Span], previous: str) -> list[tupl
         elif found is not None and found < len(old.words):
             word = new.matches[slot]
             head, tail = text[word.start() : span.start], text[span.end : word.end()]
-            part = _within(old.words[found], head, span.end - span.start, tail)
+            part = _generated_part(old.words[found], head, span.end - span.start, tail)
             new.words[slot] = old.words[found]  # context for the next part
             if not part:
                 parts.append((Span(*word.span(), True), old.words[found]))
@@ -132,17 +134,17 @@ def _same_slot(new: _Words, slot: int, old: _Words) -> int | None:
     """Match a slot by its preceding word, then its section, then more preceding words."""
     ours, theirs = list(range(len(new.words) + 1)), list(range(len(old.words) + 1))
 
-    def narrow(key: Callable[[_Words, int], Hashable]) -> bool:
+    def narrow_candidates(key: Callable[[_Words, int], Hashable]) -> bool:
         wanted = key(new, slot)
         ours[:] = (each for each in ours if key(new, each) == wanted)
         theirs[:] = (each for each in theirs if key(old, each) == wanted)
         return len(ours) == len(theirs) == 1
 
-    if narrow(lambda side, at: side.before(at, 1)) or narrow(_Words.section):
+    if narrow_candidates(lambda side, at: side.before(at, 1)) or narrow_candidates(_Words.section):
         return theirs[0]
     is_reshaped = len(ours) != len(theirs)
     for count in range(2, MAX_CONTEXT):
-        if narrow(lambda side, at, count=count: side.before(at, count)):  # type: ignore[misc]
+        if narrow_candidates(lambda side, at, count=count: side.before(at, count)):  # type: ignore[misc]
             # Earlier lines may belong to a neighbour, if an entry was inserted or removed.
             is_far = "\n" in new.text[new.start(max(0, slot - count + 1)) : new.start(slot)]
             agrees = new.words[slot + 1 : slot + 4] == old.words[theirs[0] + 1 : theirs[0] + 4]
@@ -150,7 +152,7 @@ def _same_slot(new: _Words, slot: int, old: _Words) -> int | None:
     return None
 
 
-def _within(word: str, head: str, length: int, tail: str) -> str:
+def _generated_part(word: str, head: str, length: int, tail: str) -> str:
     """Cut a generated part out of a word such as `app-x7k2p`, whose fixed ends may have changed."""
     if _ATOM.match(word) or PLACEHOLDER.fullmatch(word):
         return ""

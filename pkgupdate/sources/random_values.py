@@ -131,12 +131,12 @@ class _Random:
     def fill(self, values: Mapping[str, str]) -> None:
         """Compute `result` from the kept values."""
         parts = [
-            values.get(word) or part or _substitute(word, values)
+            values.get(word) or part or _substitute_values(word, values)
             for word, part in zip(self.words, self.parts, strict=True)
         ]
         self.result = filled(self.text, self.spans, parts)
         if self.text != self.scalar.text:
-            self.result = _encoded(self.result)
+            self.result = _encode_base64(self.result)
         is_unknown = any(a == b for a, b in zip(parts, self.words, strict=True))
         if is_unknown and PLACEHOLDER.fullmatch(self.old):  # changed or removed locally
             self.result = self.old
@@ -152,9 +152,9 @@ def stabilize(
     """
     found = list(_random_values(first, second))
     previous = PreviousResources(base, first)
-    edited = _counterparts(found, PreviousResources(local, first))
+    edited = _previous_values(found, PreviousResources(local, first))
     values: dict[str, str] = {}
-    for each, (text, source) in _counterparts(found, previous).items():
+    for each, (text, source) in _previous_values(found, previous).items():
         each.old, each.source = text, source
     for each in found:
         is_masked = PLACEHOLDER.fullmatch(each.old)
@@ -168,8 +168,8 @@ def stabilize(
     for each in found:
         each.fill(values)
     if base is not local:  # an adopted copy has edits, so differences prove no change
-        _follow_changes(found, unverified, previous, _written(first, found))
-    files = _written(first, found)
+        _follow_changes(found, unverified, previous, _write_kept_values(first, found))
+    files = _write_kept_values(first, found)
     _find_replaced(found, base, files)
     names: dict[bool, list[str]] = defaultdict(list)
     for each in found:
@@ -203,7 +203,7 @@ def _random_values(first: Files, second: Files) -> Iterator[_Random]:
                         yield _Random(*place, steps, scalar, twins[steps].text)
 
 
-def _counterparts(
+def _previous_values(
     found: Sequence[_Random], previous: PreviousResources
 ) -> dict[_Random, tuple[str, str]]:
     """Return the text and spelling that each value has in another version."""
@@ -221,11 +221,11 @@ def _secret_texts(files: Files) -> Iterator[str]:
     for _, identity, part in resources_in(files):
         if identity.kind == "Secret":
             with suppress(DocumentError):
-                texts = _data(part.document).values()
+                texts = _decoded_entries(part.document).values()
                 yield from (text for text in texts if "\n" not in text.strip())
 
 
-def _data(document: Document) -> dict[str, str]:
+def _decoded_entries(document: Document) -> dict[str, str]:
     """Return the decoded entries of a Secret or ConfigMap."""
     return {
         steps[-1]: from_base64(scalar.text) or scalar.text
@@ -244,7 +244,7 @@ def _renew_hashes(
         if word in values and re.fullmatch(SALTED_HASH, word):
             candidates = [*passwords, *generated]
             if now := current_hash(
-                word, values[word], candidates, lambda p: _substitute(p, values)
+                word, values[word], candidates, lambda p: _substitute_values(p, values)
             ):
                 values[word] = now
             else:
@@ -263,7 +263,7 @@ def _follow_changes(
         ):
             continue
         with suppress(DocumentError):
-            before, after = _data(old), _data(part.document)
+            before, after = _decoded_entries(old), _decoded_entries(part.document)
             changed = {
                 key
                 for key in before.keys() | after.keys()
@@ -279,7 +279,7 @@ def _follow_changes(
 def _find_replaced(found: Sequence[_Random], base: Files, files: Files) -> None:
     """Flag new generated words if a word of the same shape vanished from that kind of resource."""
 
-    def shape(word: str) -> object:
+    def word_shape(word: str) -> object:
         return word[:30] if word.startswith("-----") else (len(word), word == word.lower())
 
     def words_in(side: Files, kind: str) -> set[str]:
@@ -299,40 +299,44 @@ def _find_replaced(found: Sequence[_Random], base: Files, files: Files) -> None:
         new = [w for w, part in pairs if not part and w in result and len(w) >= MIN_WORD]
         if new and not each.is_checksum:
             if kind not in gone:
-                gone[kind] = set(map(shape, words_in(base, kind) - words_in(files, kind)))
-            each.problem = each.problem if gone[kind].isdisjoint(map(shape, new)) else _REPLACED
+                gone[kind] = set(map(word_shape, words_in(base, kind) - words_in(files, kind)))
+            each.problem = (
+                each.problem if gone[kind].isdisjoint(map(word_shape, new)) else _REPLACED
+            )
 
 
-def _written(first: Files, found: Sequence[_Random]) -> Files:
+def _write_kept_values(first: Files, found: Sequence[_Random]) -> Files:
     files, spellings = dict(first), {each.old: each.source for each in found if each.old}
     for file, in_file in groupby(found, lambda each: each.file):
         texts = [part.text for part in parts_of(first[file])]
         for part, in_part in groupby(in_file, lambda each: each.part):
             edited = [each for each in in_part if each.result != each.scalar.text]
-            if edits := {each.scalar: _respell(each, each.result, spellings) for each in edited}:
+            if edits := {
+                each.scalar: _format_like_render(each, each.result, spellings) for each in edited
+            }:
                 texts[part] = replaced(edited[0].document, edits)
         files[file] = with_texts(first[file], texts)
     return files
 
 
-def _encoded(text: str) -> str:
+def _encode_base64(text: str) -> str:
     """Encode as base64, except a placeholder, which `record_snapshot` must be able to see."""
     masked = PLACEHOLDER.search(text)
     return masked[0] if masked else base64.b64encode(text.encode()).decode()
 
 
-def _substitute(text: str, values: Mapping[str, str]) -> str:
+def _substitute_values(text: str, values: Mapping[str, str]) -> str:
     if text in values:
         return values[text]
-    if (plain := from_base64(text)) and (kept := _substitute(plain, values)) != plain:
-        return _encoded(kept)
+    if (plain := from_base64(text)) and (kept := _substitute_values(plain, values)) != plain:
+        return _encode_base64(kept)
     for new in sorted(values, key=len, reverse=True):
         if len(new) >= MIN_WORD:
             text = text.replace(new, values[new])
     return text
 
 
-def _respell(value: _Random, text: str, spellings: Mapping[str, str]) -> str:
+def _format_like_render(value: _Random, text: str, spellings: Mapping[str, str]) -> str:
     """Write a kept value in the style of the render, so that repeating it changes nothing."""
     source = value.document.text[value.scalar.start : value.scalar.end].rstrip()
     if PLACEHOLDER.fullmatch(text):

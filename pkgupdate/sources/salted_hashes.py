@@ -28,12 +28,12 @@ def current_hash(new: str, old: str, passwords: Iterable[str], kept: Callable[[s
     if not (_BCRYPT.fullmatch(new) and _BCRYPT.fullmatch(old)):
         return ""
 
-    def encoded(password: str) -> bytes:
+    def encode_password(password: str) -> bytes:
         return password.encode(errors="replace")[:_MAX_BYTES]
 
     for password in islice(dict.fromkeys(passwords), MAX_PASSWORDS):
-        if bcrypt.checkpw(encoded(password), new.encode()):
-            current = encoded(kept(password))
+        if bcrypt.checkpw(encode_password(password), new.encode()):
+            current = encode_password(kept(password))
             if bcrypt.checkpw(current, old.encode()):
                 return old
             return bcrypt.hashpw(current, new.encode()).decode()  # with the salt of `new`

@@ -74,7 +74,7 @@ class UrlSource:
                 "source-failed",
                 f"cannot download {printable(name)}",
                 why=f"HTTP status {status}" if status else clean(str(cause).partition("?")[0]),
-                hint=_hint(url, status, cause),
+                hint=_download_hint(url, status, cause),
             ) from None
         download = unpack(content, name, folder)
         if download.is_file and not download.notes:  # the same with and without compression
@@ -101,7 +101,7 @@ class UrlSource:
     def _download(self, url: str, name: str, headers: Mapping[str, str] | None = None) -> bytes:
         deadline = time.monotonic() + (self.timeout or math.inf)
         content = bytearray()
-        with self._open(url, headers or self._authorization(url)) as response:
+        with self._open(url, headers or self._authorization_header(url)) as response:
             while chunk := response.read1(1 << 16):
                 content += chunk
                 check_size(len(content) + (response.length or 0), name)
@@ -140,31 +140,31 @@ class UrlSource:
                 url = urljoin(url, error.headers.get("Location", ""))
         raise HTTPException(f"more than {MAX_REDIRECTS} redirects")
 
-    def _authorization(self, url: str) -> dict[str, str]:
-        login = self._login(url)
+    def _authorization_header(self, url: str) -> dict[str, str]:
+        login = self._find_login(url)
         return {"Authorization": f"Basic {b64encode(login.encode()).decode()}"} if login else {}
 
-    def _login(self, url: str) -> str:
+    def _find_login(self, url: str) -> str:
         if userinfo := self.address.userinfo:
             return unquote(userinfo if ":" in userinfo else f"{userinfo}:")
         # The `default` entry is ignored: a cloned Kptfile may name any host.
         with suppress(OSError, NetrcParseError, KeyError):
-            user, _, password = _netrc().hosts[urlsplit(url).hostname or ""]
+            user, _, password = _read_netrc().hosts[urlsplit(url).hostname or ""]
             return f"{user}:{password}"
         return ""
 
 
-def _netrc() -> netrc:
+def _read_netrc() -> netrc:
     """Read the logins. Given a path, Python accepts any file mode, as curl does."""
     return netrc(os.environ.get("NETRC") or str(Path("~/.netrc").expanduser()))
 
 
-def _hint(url: str, status: int, cause: object) -> str:
+def _download_hint(url: str, status: int, cause: object) -> str:
     if status in (401, 403, 404) and _ASSET.match(url):
         return "check the version and the asset's name; for a private repository, set GH_TOKEN"
     if status in (401, 403):
         try:
-            _netrc()
+            _read_netrc()
         except NetrcParseError as error:  # its message may quote a password
             return f"fix the syntax of ~/.netrc near line {error.lineno}"
         except (OSError, ValueError):

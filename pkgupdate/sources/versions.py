@@ -44,12 +44,12 @@ class VersionList(Upstream):
         """Resolve a constraint. Any other name is taken literally, without asking the source."""
         current = fetched.ref if fetched else ""
         if ref != current and is_constraint(ref):
-            ref = self._highest(ref, current, prereleases)
+            ref = self._highest_matching(ref, current, prereleases)
         return ResolvedRef(
             fetched.commit if fetched and ref == current else blob_id(ref.encode()), ref, "tag"
         )
 
-    def _highest(self, constraint: str, current: str, prereleases: bool) -> str:
+    def _highest_matching(self, constraint: str, current: str, prereleases: bool) -> str:
         if not self.refs().tags:
             raise UpstreamError(
                 "version-unknown",

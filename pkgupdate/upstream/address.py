@@ -72,7 +72,7 @@ def parse_address(text: str) -> Address:
     Raises UpstreamError `bad-address`.
     """
     check_text(text, text)
-    repo, rest = _split(from_web_url(text) or _from_kustomize_url(text) or text)
+    repo, rest = _split_repository(from_web_url(text) or _from_kustomize_url(text) or text)
     directory, _, ref = rest.partition("@")
     remote = parse_remote(repo).stored
     return Address(remote.url, normal_directory(directory), check_ref(ref))
@@ -153,7 +153,7 @@ def check_ref(ref: str) -> str:
     return ref
 
 
-def _split(text: str) -> tuple[str, str]:
+def _split_repository(text: str) -> tuple[str, str]:
     """Return the repository and what follows it (`/DIRECTORY@REF`)."""
     scheme, _, after = text.partition("://")
     if after and scheme.lower() != "file":

@@ -79,7 +79,9 @@ def cache_entries(root: Path) -> list[CacheEntry]:
     """List the cached repositories below `root`, most recently used first."""
     names = [path for path in _list_folder(root) if _ENTRY.fullmatch(path.name)]
     found = [
-        CacheEntry(path, sum(state.st_blocks * 512 for _, state in _walk(path)), _last_used(path))
+        CacheEntry(
+            path, sum(state.st_blocks * 512 for _, state in _walk_folder(path)), _last_used(path)
+        )
         for path in names
     ]
     return sorted(found, key=lambda entry: -entry.used)
@@ -109,7 +111,7 @@ def remove_entries(root: Path, *, unused_for: float = 0.0) -> Iterator[tuple[Cac
         if _ABANDONED.fullmatch(path.name) and now - _last_used(path) >= max(
             unused_for, LOCK_SECONDS
         ):
-            _remove(path)
+            _remove_path(path)
 
 
 def default_cache_dir() -> Path:
@@ -145,7 +147,7 @@ class Cache:
                 if not self.path.is_dir():
                     raise
         except OSError as error:
-            raise _unwritable(self.root, error) from error
+            raise _unwritable_error(self.root, error) from error
 
     def check(self) -> None:
         """Record this use, and verify the type and owner of every cached file.
@@ -155,7 +157,7 @@ class Cache:
         """
         try:
             os.utime(self.path, follow_symlinks=False)
-            for path, state in _walk(self.path):
+            for path, state in _walk_folder(self.path):
                 if not stat.S_ISDIR(state.st_mode) and not stat.S_ISREG(state.st_mode):
                     raise CacheDamaged(f"{path} is neither file nor folder")
                 if state.st_uid != os.geteuid() and state.st_uid != _owner_of_new(self.root):
@@ -174,8 +176,8 @@ class Cache:
             with contextlib.suppress(FileNotFoundError):
                 self.path.rename(trash / "repository")
         except OSError as error:
-            raise _unwritable(self.root, error) from error
-        _remove(trash)
+            raise _unwritable_error(self.root, error) from error
+        _remove_path(trash)
 
     @contextlib.contextmanager
     def lock(self, seconds: float = LOCK_SECONDS) -> Iterator[None]:
@@ -194,14 +196,14 @@ class Cache:
                     hint="wait for it to finish, or set PKGUPDATE_CACHE_DIR to another folder",
                 ) from None
             except OSError as error:
-                raise _unwritable(self.root, error) from error
+                raise _unwritable_error(self.root, error) from error
             yield
 
     def sweep(self) -> None:
         """Remove the leftovers of a killed fetch. The caller must hold the lock."""
         for pattern in _LEFTOVERS:
             for leftover in self.path.glob(pattern):
-                _remove(leftover)
+                _remove_path(leftover)
 
     def has_many_packs(self) -> bool:
         """Return whether to repack. Every fetch adds a pack, which slows reading."""
@@ -211,7 +213,7 @@ class Cache:
         """Return whether the trees of `commit`, and the blobs below `directory`, were fetched."""
         if directory is None:
             return self.has(commit)
-        return self.has(f"{commit}.all") or self.has(_mark(commit, directory))
+        return self.has(f"{commit}.all") or self.has(_marker_name(commit, directory))
 
     def set_ready(self, commit: str, directory: str | None = None, *, whole: bool = False) -> None:
         """Mark a commit and a directory as fetched. whole: mark every directory."""
@@ -219,7 +221,7 @@ class Cache:
         if whole:
             self.record(f"{commit}.all")
         elif directory is not None:
-            self.record(_mark(commit, directory))
+            self.record(_marker_name(commit, directory))
 
     def has(self, mark: str) -> bool:
         """Return whether `mark` was recorded."""
@@ -246,7 +248,7 @@ class Cache:
             error, FileNotFoundError | FileExistsError | IsADirectoryError | NotADirectoryError
         ):
             return CacheDamaged(f"{error.filename}: {error.strerror}")
-        return _unwritable(self.root, error)
+        return _unwritable_error(self.root, error)
 
     def keep_listing(self, listing: bytes) -> None:
         """Save the list of branches and tags, ignoring write errors."""
@@ -284,7 +286,7 @@ def _read(path: Path) -> bytes | None:
         return None
 
 
-def _mark(commit: str, directory: str) -> str:
+def _marker_name(commit: str, directory: str) -> str:
     return f"{commit}.{hashlib.sha256(directory.encode()).hexdigest()[:16]}"
 
 
@@ -302,10 +304,10 @@ def _list_folder(root: Path) -> list[Path]:
     except FileNotFoundError:
         return []
     except OSError as error:
-        raise _unwritable(root, error) from error
+        raise _unwritable_error(root, error) from error
 
 
-def _walk(top: Path) -> Iterator[tuple[str, os.stat_result]]:
+def _walk_folder(top: Path) -> Iterator[tuple[str, os.stat_result]]:
     """Walk a folder without following symlinks, skipping files that disappear meanwhile."""
     pending = [os.fspath(top)]
     while pending:
@@ -330,14 +332,14 @@ def _owner_of_new(root: Path) -> int:
         return os.fstat(file.fileno()).st_uid
 
 
-def _remove(path: Path) -> None:
+def _remove_path(path: Path) -> None:
     if path.is_dir() and not path.is_symlink():
         shutil.rmtree(path, ignore_errors=True)
     else:
         path.unlink(missing_ok=True)
 
 
-def _unwritable(root: Path, error: OSError) -> UpstreamError:
+def _unwritable_error(root: Path, error: OSError) -> UpstreamError:
     return UpstreamError(
         "cache-unwritable",
         "the cache of upstream repositories cannot be written",

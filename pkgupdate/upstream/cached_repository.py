@@ -99,21 +99,21 @@ class CachedRepository:
                     if blob.oid == absent and len(blob.data) < LARGE:  # not filtered out
                         note = f"lacked files, which were refetched (object {absent} is missing)"
                     if note:
-                        self._report(note)
+                        self._report_cache_event(note)
                         note = ""
                     yield blob.oid, blob.data
                 return
             except TooLarge as error:
-                raise TooLarge(error.oid, error.size, self._path_of(error.oid)) from error
+                raise TooLarge(error.oid, error.size, self._blob_path(error.oid)) from error
             except Absent as absence:
                 if is_refetched:  # the size filter omitted it again
-                    raise TooLarge(absence.oid, path=self._path_of(absence.oid)) from absence
+                    raise TooLarge(absence.oid, path=self._blob_path(absence.oid)) from absence
                 self._online(self._fetch_again)
                 is_refetched, absent = True, absence.oid
             except CacheDamaged as damage:
                 if is_rebuilt:
-                    raise self._damaged(damage) from damage
-                self._rebuild()
+                    raise self._damaged_cache_error(damage) from damage
+                self._rebuild_cache()
                 is_rebuilt, note = True, _damage_note(str(damage))
 
     def read_one(self, oid: str) -> bytes:
@@ -126,9 +126,9 @@ class CachedRepository:
             with self._locked():
                 self._fetch_blobs(self._ensured)
         except FilterRefused:
-            self._rebuild()
+            self._rebuild_cache()
 
-    def _path_of(self, oid: str) -> str:
+    def _blob_path(self, oid: str) -> str:
         """Return a blob's path in the fetched directories; empty if it is not found."""
         for commit, directory in self._ensured:
             if directory is None:
@@ -158,7 +158,7 @@ class CachedRepository:
                     self._fetch_blobs(without, known)
             except FilterRefused:
                 self._fetcher.filtering = False
-                self._discard()
+                self._discard_cache()
                 everything = dict.fromkeys([*commits, *(commit for commit, _ in self._ensured)])
                 self._fetcher.commits(list(everything), self._is_cached, self.repo)
             for commit, directory in without:
@@ -208,7 +208,7 @@ class CachedRepository:
         is_sha256 = self._is_sha256 or any(len(commit) == 64 for commit, _ in self._ensured)
         self._cache.create("sha256" if is_sha256 else "sha1")
 
-    def _discard(self) -> None:
+    def _discard_cache(self) -> None:
         self._reader.close()
         self._cache.discard()
         self._create()
@@ -252,7 +252,7 @@ class CachedRepository:
                 why = clean(failure.stderr, self._remote.secrets).partition("\n")[0] or "git failed"
         except CacheDamaged as damage:
             why = str(damage)
-        self._rebuild()
+        self._rebuild_cache()
         try:
             result = work()
         except GitFailure as failure:
@@ -261,21 +261,21 @@ class CachedRepository:
             )
             raise error from failure
         except CacheDamaged as damage:
-            raise self._damaged(damage) from damage
+            raise self._damaged_cache_error(damage) from damage
         if why:
-            self._report(_damage_note(why))
+            self._report_cache_event(_damage_note(why))
         return result
 
-    def _report(self, what: str) -> None:
+    def _report_cache_event(self, what: str) -> None:
         if self._note:
             self._note(f"the cache of {self.repo} {what}")
 
-    def _rebuild(self) -> None:
+    def _rebuild_cache(self) -> None:
         """Discard the cache and refetch everything requested through `ensure`."""
         if self._offline:
-            raise self._damaged(CacheDamaged("it cannot be rebuilt in offline mode"))
+            raise self._damaged_cache_error(CacheDamaged("it cannot be rebuilt in offline mode"))
         with self._cache.lock(self._lock_seconds):
-            self._discard()
+            self._discard_cache()
         self._is_checked = True
         try:
             self._fill(list(self._ensured))
@@ -285,9 +285,9 @@ class CachedRepository:
             )
             raise error from failure
         except CacheDamaged as damage:
-            raise self._damaged(damage) from damage
+            raise self._damaged_cache_error(damage) from damage
 
-    def _damaged(self, damage: CacheDamaged) -> UpstreamError:
+    def _damaged_cache_error(self, damage: CacheDamaged) -> UpstreamError:
         return UpstreamError(
             "cache-damaged",
             f"the cache of {self.repo} is damaged",

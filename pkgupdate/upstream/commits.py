@@ -40,12 +40,14 @@ def log(
     The history of both commits must be cached. Raises GitFailure.
     """
     order = "--first-parent" if first_parents else "--topo-order"
-    return _commits(gateway, order, f"{old}..{new}", "--", *(p.strip("/") or "." for p in paths))
+    return _read_commits(
+        gateway, order, f"{old}..{new}", "--", *(p.strip("/") or "." for p in paths)
+    )
 
 
 def commits_named(gateway: Gateway, ids: Sequence[str]) -> list[Commit]:
     """Return these commits, in their order. Raises GitFailure."""
-    return _commits(gateway, "--no-walk=unsorted", *ids) if ids else []
+    return _read_commits(gateway, "--no-walk=unsorted", *ids) if ids else []
 
 
 def parents(gateway: Gateway, ids: Sequence[str]) -> dict[str, list[str]]:
@@ -86,7 +88,7 @@ def independent(gateway: Gateway, ids: Sequence[str]) -> list[str]:
     return gateway.run("merge-base", "--independent", *ids).stdout.decode().split() if ids else []
 
 
-def _commits(gateway: Gateway, *which: str) -> list[Commit]:
+def _read_commits(gateway: Gateway, *which: str) -> list[Commit]:
     output = gateway.run(
         "--literal-pathspecs",
         "log",
@@ -122,9 +124,9 @@ def verify(gateway: Gateway, reader: ObjectReader, commit: str, tag: str, tag_ob
     """
     if tag_object:
         data = reader.read_one(tag_object).data
-        headers = inner = _headers(data)
+        headers = inner = _tag_headers(data)
         while inner["type"] == "tag":  # a tag of a tag
-            inner = _headers(reader.read_one(inner["object"]).data)
+            inner = _tag_headers(reader.read_one(inner["object"]).data)
         name = headers["tag"]
         if (name, inner["object"]) != (tag, commit):
             raise UpstreamError(
@@ -144,7 +146,7 @@ def verify(gateway: Gateway, reader: ObjectReader, commit: str, tag: str, tag_ob
     _check(gateway, "verify-commit", commit, f"commit {commit[:12]}")
 
 
-def _headers(tag_object: bytes) -> dict[str, str]:
+def _tag_headers(tag_object: bytes) -> dict[str, str]:
     lines = tag_object.partition(b"\n\n")[0].decode("utf-8", "replace").split("\n")
     found = dict(line.split(" ", 1) for line in lines if " " in line)
     return {"object": "", "type": "", "tag": ""} | found

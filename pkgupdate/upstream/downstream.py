@@ -150,15 +150,15 @@ class Downstream(Upstream):
         """
         changed = {os.fsencode(path)} - {b""}
         if not changed and (base := self.merge_base(tip, commit)):
-            changed = self._differing(base, commit)
+            changed = self._differing_paths(base, commit)
         if not changed:
             return False
         args = ("--literal-pathspecs", "log", "--first-parent", "--format=%H", "--stdin")
         listed = b"\n".join((f"{tip}\n^{commit}\n--".encode(), *changed, b""))
         since = self._recovering(lambda: self.git.run(*args, stdin=listed)).stdout.decode().split()
-        return any(changed.isdisjoint(self._differing(taking, commit)) for taking in since)
+        return any(changed.isdisjoint(self._differing_paths(taking, commit)) for taking in since)
 
-    def _differing(self, one: str, other: str) -> set[bytes]:
+    def _differing_paths(self, one: str, other: str) -> set[bytes]:
         """Return the paths that differ between two commits."""
         args = ("diff-tree", "-r", "-z", "--name-only", "--no-renames", one, other)
         return {*self._recovering(lambda: self.git.run(*args)).stdout.split(b"\0")} - {b""}
@@ -201,7 +201,7 @@ class Downstream(Upstream):
     def make_commits(self, drafts: Sequence[CommitDraft]) -> list[str]:
         """Write commits into the cache with one Git process, and return their ids."""
         stream = b"feature done\n" + b"".join(
-            _as_stream(draft, number) for number, draft in enumerate(drafts, 1)
+            _fast_import_stream(draft, number) for number, draft in enumerate(drafts, 1)
         )
         stream += b"".join(b"get-mark :%d\n" % number for number in range(1, len(drafts) + 1))
         with self._locked():
@@ -225,14 +225,14 @@ class Downstream(Upstream):
         also `NOT_ASKED`.
         """
         wanted, args = list(changes), list(options)
-        refused = self._online(lambda: self._push(wanted, args))
+        refused = self._online(lambda: self._push_refs(wanted, args))
         declined = [c for c in wanted if refuses_whole_push(refused.get(c.name, ""))]
         for change in declined if len(declined) > 1 else ():
             del refused[change.name]
-            refused |= self._online(partial(self._push, [change], args))
+            refused |= self._online(partial(self._push_refs, [change], args))
         return refused
 
-    def _push(self, changes: list[RefChange], options: list[str]) -> dict[str, str]:
+    def _push_refs(self, changes: list[RefChange], options: list[str]) -> dict[str, str]:
         refused: dict[str, str] = {}
         tries = _RETRIES
         while changes:
@@ -253,7 +253,7 @@ class Downstream(Upstream):
                         hint="`refsFor` and `pushOptions` need them; use `command` to open pull "
                         "requests",
                     ) from failure
-                found = self._refusals(changes, failure)
+                found = self._refusal_reasons(changes, failure)
                 is_blocked = any(why.endswith(IN_THE_WAY) for why in found.values())
                 if tries and not is_blocked and changed_meanwhile(failure):
                     tries -= 1
@@ -272,7 +272,7 @@ class Downstream(Upstream):
         found = _OPTIONS_FAILED.search(" ".join(line.strip() for line in lines))
         return f"{NOT_ASKED}{found[1]}" if found else ""
 
-    def _refusals(self, changes: Iterable[RefChange], failure: GitFailure) -> dict[str, str]:
+    def _refusal_reasons(self, changes: Iterable[RefChange], failure: GitFailure) -> dict[str, str]:
         text = clean(failure.stderr, self._remote.secrets)
         reasons = dict(_REFUSED.findall(text))
         for name, existing, beside in _REF_CONFLICT.findall(text):
@@ -293,7 +293,7 @@ def _has_crlf(edit: FileEdit) -> bool:
     return b"\r\n" in text and b"\0" not in text and edit.mode != "120000"
 
 
-def _as_stream(draft: CommitDraft, number: int) -> bytes:
+def _fast_import_stream(draft: CommitDraft, number: int) -> bytes:
     """Serialize a commit for `git fast-import`."""
     message = draft.message.encode("utf-8", "surrogateescape")
     head = (
@@ -306,7 +306,7 @@ def _as_stream(draft: CommitDraft, number: int) -> bytes:
         f"\nfrom {draft.parent}\n".encode(),
     ]
     for path, mode, content in draft.edits:
-        name = _quoted(os.fsencode(path))
+        name = _quote_path(os.fsencode(path))
         if content is None:
             parts.append(b"D " + name + b"\n")
         else:
@@ -315,7 +315,7 @@ def _as_stream(draft: CommitDraft, number: int) -> bytes:
     return b"".join(parts)
 
 
-def _quoted(path: bytes) -> bytes:
+def _quote_path(path: bytes) -> bytes:
     if b"\n" not in path and not path.startswith(b'"'):
         return path
     for char, escape in ((b"\\", b"\\\\"), (b'"', b'\\"'), (b"\n", b"\\n")):

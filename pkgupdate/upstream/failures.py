@@ -90,27 +90,27 @@ _ERRORS = (
 
 def refused_ids(failure: GitFailure) -> bool:
     """Return whether the server refuses fetches by id, or lacks the commit."""
-    return _matches(failure, _REFUSED)
+    return _stderr_matches(failure, _REFUSED)
 
 
 def refused_filter(failure: GitFailure) -> bool:
     """Return whether the server supports partial clones, but not this filter."""
-    return _matches(failure, "filter '[^']*' not supported")
+    return _stderr_matches(failure, "filter '[^']*' not supported")
 
 
 def is_hash_mismatch(failure: GitFailure) -> bool:
     """Return whether server and cache use different object formats (SHA-1, SHA-256)."""
-    return _matches(failure, "mismatched algorithms")
+    return _stderr_matches(failure, "mismatched algorithms")
 
 
 def not_found(failure: GitFailure) -> bool:
     """Return whether there is no repository at the address."""
-    return _matches(failure, _NOT_FOUND) and not _matches(failure, _NO_CONNECTION)
+    return _stderr_matches(failure, _NOT_FOUND) and not _stderr_matches(failure, _NO_CONNECTION)
 
 
 def changed_meanwhile(failure: GitFailure) -> bool:
     """Return whether a concurrent push may have changed the advertised refs."""
-    return _matches(failure, _CHANGED)
+    return _stderr_matches(failure, _CHANGED)
 
 
 def refuses_whole_push(why: str) -> bool:
@@ -129,7 +129,7 @@ def classify_failure(failure: GitFailure, remote: Remote) -> UpstreamError | Non
             hint="try again, or raise the timeout",
         )
     for code, pattern, what, hint in _ERRORS:
-        if _matches(failure, pattern):
+        if _stderr_matches(failure, pattern):
             return UpstreamError(
                 code,
                 what.format(repo=repo),
@@ -148,5 +148,5 @@ def unknown_failure(failure: GitFailure, remote: Remote) -> UpstreamError:
     )
 
 
-def _matches(failure: GitFailure, pattern: str) -> bool:
+def _stderr_matches(failure: GitFailure, pattern: str) -> bool:
     return re.search(pattern, failure.stderr, re.IGNORECASE) is not None

@@ -96,7 +96,9 @@ class Fetcher:
         """
         self._cache.sweep()
         try:
-            output = self._fetch(f"--depth={depth}", "--stdin", REMOTE, stdin=_refspecs(commits))
+            output = self._fetch(
+                f"--depth={depth}", "--stdin", REMOTE, stdin=_commit_refspecs(commits)
+            )
         except GitFailure as failure:
             if not refused_ids(failure):
                 raise
@@ -138,7 +140,7 @@ class Fetcher:
         """Fetch the history of commits. Raises GitFailure."""
         self._cache.sweep()
         self._cache.record(HISTORY)
-        output = self._fetch(_WHOLE_HISTORY, "--stdin", REMOTE, stdin=_refspecs(commits))
+        output = self._fetch(_WHOLE_HISTORY, "--stdin", REMOTE, stdin=_commit_refspecs(commits))
         self.record(commits, output)
 
     def tag(self, tag: str) -> None:
@@ -157,32 +159,34 @@ class Fetcher:
         tips = [f"--negotiation-tip={commit}" for commit in dict.fromkeys(known)]
         try:
             for having in [tips, []] if tips else [[]]:
-                if missing := self._missing(wanted):
-                    self._fetch_below(trees, having, missing)
+                if missing := self._missing_objects(wanted):
+                    self._fetch_tree_contents(trees, having, missing)
         except GitFailure as failure:
             if refused_ids(failure):
                 raise FilterRefused from failure
             raise
 
-    def _fetch_below(self, trees: Iterable[str], having: list[str], blobs: Iterable[str]) -> None:
+    def _fetch_tree_contents(
+        self, trees: Iterable[str], having: list[str], blobs: Iterable[str]
+    ) -> None:
         """Fetch the trees' contents, or the blobs by id if the server has no size filter."""
         negotiate = "" if having else "noop"
         try:
             # Without a depth, Git would not ask for trees that it has.
             options = ("--depth=1", *having, "--stdin", REMOTE)
-            self._fetch(*options, stdin=_lines(trees), negotiate=negotiate, blobs=True)
+            self._fetch(*options, stdin=_oid_lines(trees), negotiate=negotiate, blobs=True)
         except GitFailure as failure:
             if not refused_filter(failure):
                 raise
-            self._fetch("--stdin", REMOTE, stdin=_lines(blobs), negotiate="noop")
+            self._fetch("--stdin", REMOTE, stdin=_oid_lines(blobs), negotiate="noop")
 
     def repack(self) -> None:
         """Combine all packs, keeping unreachable objects. Raises GitFailure."""
         self._gateway.run("repack", "-a", "-d", "-k", "-q", config=_PROMISOR)
         self._gateway.run("pack-refs", "--all")
 
-    def _missing(self, oids: Iterable[str]) -> list[str]:
-        answer = self._gateway.run("cat-file", "--batch-check", stdin=_lines(oids)).stdout
+    def _missing_objects(self, oids: Iterable[str]) -> list[str]:
+        answer = self._gateway.run("cat-file", "--batch-check", stdin=_oid_lines(oids)).stdout
         lines = (line.split() for line in bare_lines(answer.decode()))
         return [fields[0] for fields in lines if fields[1:] == ["missing"]]
 
@@ -227,11 +231,11 @@ class Fetcher:
         return self._gateway.ask(*args, config=config, stdin=stdin)
 
 
-def _lines(oids: Iterable[str]) -> bytes:
+def _oid_lines(oids: Iterable[str]) -> bytes:
     return "".join(f"{oid}\n" for oid in dict.fromkeys(oids)).encode()
 
 
-def _refspecs(commits: Iterable[str]) -> bytes:
+def _commit_refspecs(commits: Iterable[str]) -> bytes:
     """Return refspecs for the commits. They go to stdin to avoid the argument length limit."""
     return "".join(f"+{commit}:refs/pkgupdate/{commit}\n" for commit in commits).encode()
 

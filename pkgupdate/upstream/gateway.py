@@ -157,10 +157,10 @@ class _Listener:
                 self.last_output = time.monotonic()
                 *lines, line = re.split(rb"(?<=[\r\n])", line + chunk)
                 for whole in lines:
-                    self._take(whole)
-        self._take(line)
+                    self._handle_line(whole)
+        self._handle_line(line)
 
-    def _take(self, line: bytes) -> None:
+    def _handle_line(self, line: bytes) -> None:
         found = self._PROGRESS.match(line)
         if found is None:
             self._kept.append(line)
@@ -207,7 +207,7 @@ class Gateway:
         self, *args: str, config: Mapping[str, str] | None = None, stdin: bytes = b""
     ) -> Output:
         """Run `git ARGS` to completion. Raises GitFailure on a non-zero status or a timeout."""
-        return self._finish(
+        return self._run_to_completion(
             args, config or {}, stdin, _ProcessContext(self._work_tree or self.git_dir, ())
         )
 
@@ -223,11 +223,11 @@ class Gateway:
             # Always request progress: stall detection depends on it.
             more = ("--progress",) if is_fetch else ()
             args = (args[0], *more, *args[1:])
-            return self._finish(args, config or {}, stdin, context, is_remote=True)
+            return self._run_to_completion(args, config or {}, stdin, context, is_remote=True)
         finally:
             report("")
 
-    def _finish(
+    def _run_to_completion(
         self,
         args: Sequence[str],
         config: Mapping[str, str],
@@ -237,10 +237,10 @@ class Gateway:
         is_remote: bool = False,
     ) -> Output:
         command, began = args[0], time.monotonic()
-        child = (self._spawn_for_server if is_remote else self._spawn)(args, config, context)
+        child = (self._spawn_for_server if is_remote else self._spawn_local)(args, config, context)
         if stdin and (pipe := child.stdin):
             child.stdin = None  # `communicate` writes nothing more once it has timed out
-            threading.Thread(target=_feed, args=(pipe, stdin), daemon=True).start()
+            threading.Thread(target=_feed_stdin, args=(pipe, stdin), daemon=True).start()
         try:
             listener = _Listener(child, self._report_objects) if is_remote else None
             import_until(lambda: child.poll() is not None)
@@ -292,9 +292,9 @@ class Gateway:
         Raises UpstreamError `git-missing`.
         """
         self._log_command(args)
-        return self._spawn(args, {}, _ProcessContext(self._work_tree or self.git_dir, ()))
+        return self._spawn_local(args, {}, _ProcessContext(self._work_tree or self.git_dir, ()))
 
-    def _spawn(
+    def _spawn_local(
         self, args: Sequence[str], config: Mapping[str, str], context: _ProcessContext
     ) -> subprocess.Popen[bytes]:
         """Start a local command directly, which is faster than loading GitPython."""
@@ -304,7 +304,7 @@ class Gateway:
             inherited = {k: v for k, v in os.environ.items() if k not in dropped}
         try:
             return subprocess.Popen(
-                [_program(), self._repository, *args],
+                [_git_executable(), self._repository, *args],
                 cwd=context.folder if context.folder.is_dir() else None,
                 env={**inherited, "LANGUAGE": "C", "LC_ALL": "C", **env},
                 stdin=subprocess.PIPE,
@@ -319,11 +319,11 @@ class Gateway:
         self, args: Sequence[str], config: Mapping[str, str], context: _ProcessContext
     ) -> subprocess.Popen[bytes]:
         self.started.append(args[0])
-        git, not_found = _gitpython()
+        git, not_found = _load_gitpython()
         env, dropped = self._environment([*context.settings, *_inherited_config(), *config.items()])
-        command = [_program(), self._repository, *args]
+        command = [_git_executable(), self._repository, *args]
         try:
-            with _spawning, _without(dropped):
+            with _spawning, _unset_variables(dropped):
                 wrapper = git(context.folder if context.folder.is_dir() else None).execute(
                     command,
                     istream=subprocess.PIPE,
@@ -376,7 +376,7 @@ class Gateway:
         amount = f", {size}" if size else ""
         self._progress(f"fetching {self._name}: {number} of {total} objects{amount}")
 
-    def _top(self) -> Path:
+    def _work_tree_root(self) -> Path:
         """Return the work tree root, against which Git resolves relative paths in settings."""
         top = self._run_here("rev-parse", "--show-toplevel").removesuffix(b"\n")
         with contextlib.suppress(FileNotFoundError):  # the folder is gone
@@ -390,7 +390,7 @@ class Gateway:
         env = os.environ | no_bare_repository()
         try:
             here = subprocess.run(
-                [_program(), *command],
+                [_git_executable(), *command],
                 env=env,
                 capture_output=True,
                 check=False,
@@ -419,10 +419,10 @@ class Gateway:
         The settings come from the current repository's config and from conditional includes.
         """
         command = ("config", "--list", "--show-scope", "-z")
-        settings = _settings(self._run_here(*command))
+        settings = _parse_settings(self._run_here(*command))
         known: Counter[tuple[str, str, str]] = Counter()
         if any(key.startswith("includeif.") for _, key, _ in settings):
-            known.update(_settings(self.run(*command).stdout))
+            known.update(_parse_settings(self.run(*command).stdout))
         else:  # the user's own settings are the same everywhere
             known.update(each for each in settings if each[0] not in ("local", "worktree"))
         added = []
@@ -437,7 +437,7 @@ class Gateway:
         )
         named = {value for _, key, value in settings if key.endswith("insteadof")}
         named |= {key[5:].rpartition(".")[0] for _, key, _ in settings if key.startswith("http.")}
-        return _ProcessContext(self._top() if needs_top else self.git_dir, added, named)
+        return _ProcessContext(self._work_tree_root() if needs_top else self.git_dir, added, named)
 
     def _environment(self, config: Sequence[tuple[str, str]]) -> tuple[dict[str, str], list[str]]:
         """Return the variables to set and the inherited ones to drop."""
@@ -487,7 +487,7 @@ def _inherited_config() -> list[tuple[str, str]]:
     ]
 
 
-def _settings(listing: bytes) -> list[tuple[str, str, str]]:
+def _parse_settings(listing: bytes) -> list[tuple[str, str, str]]:
     """Parse settings into (scope, key, value). A key without a value means `true`."""
     fields = os.fsdecode(listing).split("\0")
     items = (item.partition("\n") for item in fields[1::2])
@@ -512,13 +512,13 @@ def _may_be_relative(key: str, value: str) -> bool:
     return False
 
 
-def _feed(pipe: IO[bytes], stdin: bytes) -> None:
+def _feed_stdin(pipe: IO[bytes], stdin: bytes) -> None:
     """Write a process's input, tolerating an early exit."""
     with contextlib.suppress(OSError), pipe:
         pipe.write(stdin)
 
 
-def _program() -> str:
+def _git_executable() -> str:
     return os.environ.get("GIT_PYTHON_GIT_EXECUTABLE", "git")
 
 
@@ -530,7 +530,7 @@ def _is_interactive() -> bool:
 
 
 @contextlib.contextmanager
-def _without(names: list[str]) -> Iterator[None]:
+def _unset_variables(names: list[str]) -> Iterator[None]:
     """Temporarily unset environment variables, because GitPython passes all of them on."""
     hidden = {name: os.environ.pop(name) for name in names if name in os.environ}
     try:
@@ -540,7 +540,7 @@ def _without(names: list[str]) -> Iterator[None]:
 
 
 @functools.cache
-def _gitpython() -> tuple[Any, type[Exception]]:
+def _load_gitpython() -> tuple[Any, type[Exception]]:
     """Load only GitPython's command class and its error for a missing `git`.
 
     A full import would double start-up time and run `git version` twice. The partial modules are

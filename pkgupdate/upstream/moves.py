@@ -83,7 +83,7 @@ def former_name(upstream: _History, path: str, commit: str) -> str:
     parents = upstream.parents([commit]).get(commit)
     if not parents or upstream.content_id(parents[0], path):
         return ""
-    return _choose(path, _candidates(upstream, path, commit, parents[0]))
+    return _choose_successor(path, _score_candidates(upstream, path, commit, parents[0]))
 
 
 def _is_gone(upstream: _History, path: str, known: str, target: str) -> bool:
@@ -102,9 +102,9 @@ def _is_gone(upstream: _History, path: str, known: str, target: str) -> bool:
 def _next_name(upstream: _History, path: str, known: str, target: str) -> tuple[str, str]:
     """Return the path's next name towards `target`, and a commit that has this name."""
     listed: dict[str, float] = {}
-    for old, new in _crossings(upstream, path, known, target):
-        scores = _candidates(upstream, path, old, new)
-        if name := _choose(path, scores):
+    for old, new in _disappearance_points(upstream, path, known, target):
+        scores = _score_candidates(upstream, path, old, new)
+        if name := _choose_successor(path, scores):
             return name, new
         listed = scores | listed
     if listed:
@@ -112,10 +112,12 @@ def _next_name(upstream: _History, path: str, known: str, target: str) -> tuple[
     return "", known
 
 
-def _crossings(upstream: _History, path: str, known: str, target: str) -> Iterator[tuple[str, str]]:
+def _disappearance_points(
+    upstream: _History, path: str, known: str, target: str
+) -> Iterator[tuple[str, str]]:
     """Yield pairs of a commit with the path and a commit without it, the closest pair first."""
     is_known = bool(upstream.content_id(known, path))
-    files = list(_files(upstream, known, path)) if is_known else [path[1:]]
+    files = list(_identifying_files(upstream, known, path)) if is_known else [path[1:]]
     if removal := upstream.query("rev-list", "-1", target, "--", *files).split():
         parents = upstream.parents(removal).get(removal[0], ())
         yield from ((each, removal[0]) for each in parents if upstream.content_id(each, path))
@@ -126,7 +128,7 @@ def _crossings(upstream: _History, path: str, known: str, target: str) -> Iterat
         yield known, target
 
 
-def _files(upstream: _History, commit: str, path: str) -> dict[str, int]:
+def _identifying_files(upstream: _History, commit: str, path: str) -> dict[str, int]:
     """Map the files that identify a path to their depth below it. YAML takes precedence."""
     if upstream.is_file(commit, path):
         return {path[1:]: 0}
@@ -135,9 +137,9 @@ def _files(upstream: _History, commit: str, path: str) -> dict[str, int]:
     return {f"{path[1:]}/{name}": 1 + name.count("/") for name in names[:MAX_COMPARED]}
 
 
-def _candidates(upstream: _History, path: str, old: str, new: str) -> dict[str, float]:
+def _score_candidates(upstream: _History, path: str, old: str, new: str) -> dict[str, float]:
     """Score the paths of `new` that may replace a path of `old` by their mean similarity."""
-    sources = _files(upstream, old, path)
+    sources = _identifying_files(upstream, old, path)
     added = _added_files(upstream, old, new, sources)
     if not added:
         return {}
@@ -182,7 +184,7 @@ def _added_files(upstream: _History, old: str, new: str, sources: Collection[str
     return [str(file) for file in added[: MAX_COMPARED + len(sources)]]
 
 
-def _choose(path: str, scores: Mapping[str, float]) -> str:
+def _choose_successor(path: str, scores: Mapping[str, float]) -> str:
     """Return the clear successor among the candidates; empty if there is none."""
     top = max(scores.values(), default=0)
     close = [name for name, score in scores.items() if score > top - MIN_LEAD]

@@ -84,8 +84,8 @@ class ObjectReader:
         while batch := list(islice(queue, _IN_FLIGHT)):
             done = False
             try:
-                self._request(batch)
-                answers = [self._response(oid) for oid in batch]
+                self._request_objects(batch)
+                answers = [self._read_response(oid) for oid in batch]
                 done = True
             finally:
                 if not done:  # unread responses would be attributed to later requests
@@ -98,7 +98,7 @@ class ObjectReader:
 
     def id_of(self, name: str) -> str:
         """Resolve a ref or `REF^{commit}` to an object id; empty if it does not exist."""
-        self._request([name])
+        self._request_objects([name])
         assert self._child and self._child.stdout
         fields = self._child.stdout.readline().decode("utf-8", "replace").split()
         if len(fields) != 3 or not fields[2].isdigit():
@@ -106,7 +106,7 @@ class ObjectReader:
         self._child.stdout.read(int(fields[2]) + 1)
         return fields[0]
 
-    def _request(self, oids: list[str]) -> None:
+    def _request_objects(self, oids: list[str]) -> None:
         if self._child is None:
             self._child = self._gateway.start("cat-file", "--batch")
         assert self._child.stdin and self._child.stdout
@@ -120,7 +120,7 @@ class ObjectReader:
         if not answers.poll(LIMITS.stall_timeout * 1000):
             raise CacheDamaged(f"git cat-file stalled for {LIMITS.stall_timeout:g} seconds")
 
-    def _response(self, oid: str) -> GitObject:
+    def _read_response(self, oid: str) -> GitObject:
         assert self._child and self._child.stdout
         header = self._child.stdout.readline()
         fields = header.decode("utf-8", "replace").split()
@@ -189,9 +189,9 @@ class TreeLister:
         Raises UpstreamError `directory-missing` (with near matches) and `too-large`.
         """
         found: dict[str, TreeEntry] = {}
-        top = self._require(commit, directory, repo)
+        top = self._require_entry(commit, directory, repo)
         if stat.S_ISREG(top.mode):
-            return {top.name: TreeEntry(top.name, top.mode, top.oid, _kind(top.mode))}
+            return {top.name: TreeEntry(top.name, top.mode, top.oid, _kind_from_mode(top.mode))}
         level = [("", top.oid)]
         while level:
             self._load(oid for _, oid in level)
@@ -202,7 +202,9 @@ class TreeLister:
                     if stat.S_ISDIR(item.mode):
                         below.append((path + "/", item.oid))
                     else:
-                        found[path] = TreeEntry(path, item.mode, item.oid, _kind(item.mode))
+                        found[path] = TreeEntry(
+                            path, item.mode, item.oid, _kind_from_mode(item.mode)
+                        )
                 if len(found) + len(below) > LIMITS.max_entries:
                     raise _too_many()
             level = below
@@ -210,17 +212,17 @@ class TreeLister:
 
     def tree_id(self, commit: str, directory: str, repo: str) -> str:
         """Return the id of a directory or file. Raises UpstreamError `directory-missing`."""
-        return self._require(commit, directory, repo).oid
+        return self._require_entry(commit, directory, repo).oid
 
     def find(self, commit: str, path: str) -> _Item | None:
         """Return the directory or regular file at a path, if there is one."""
-        item, reached = self._descend(commit, path)
+        item, reached = self._deepest_entry(commit, path)
         is_usable = stat.S_ISDIR(item.mode) or stat.S_ISREG(item.mode)
         return item if is_usable and reached.strip("/") == path.strip("/") else None
 
-    def _descend(self, commit: str, path: str) -> tuple[_Item, str]:
+    def _deepest_entry(self, commit: str, path: str) -> tuple[_Item, str]:
         """Return the deepest existing entry along a path, and that entry's path."""
-        item, reached = _Item("", stat.S_IFDIR, self._root(commit)), ""
+        item, reached = _Item("", stat.S_IFDIR, self._root_tree_id(commit)), ""
         for part in filter(None, path.split("/")):
             if not stat.S_ISDIR(item.mode):
                 break
@@ -231,11 +233,11 @@ class TreeLister:
             item, reached = child, f"{reached}/{part}"
         return item, reached
 
-    def _require(self, commit: str, path: str, repo: str) -> _Item:
+    def _require_entry(self, commit: str, path: str, repo: str) -> _Item:
         if found := self.find(commit, path):
             return found
-        item, reached = self._descend(commit, path)
-        if (kind := _kind(item.mode)) in ("submodule", "link"):
+        item, reached = self._deepest_entry(commit, path)
+        if (kind := _kind_from_mode(item.mode)) in ("submodule", "link"):
             raise UpstreamError(
                 "directory-missing",
                 f"{printable(reached)} is a {kind} in {repo} at {commit[:12]}",
@@ -243,17 +245,17 @@ class TreeLister:
                 if kind == "link"
                 else f"follow the repository that .gitmodules names for it, at {item.oid[:12]}",
             )
-        return self._missing(commit, path, repo)
+        return self._raise_missing_directory(commit, path, repo)
 
-    def _root(self, commit: str) -> str:
+    def _root_tree_id(self, commit: str) -> str:
         seen = self._reader.read_one(commit)
         while seen.type == "tag":
-            seen = self._reader.read_one(_header(seen.data, b"object"))
+            seen = self._reader.read_one(_header_value(seen.data, b"object"))
         if seen.type == "tree":
             return seen.oid
         if seen.type != "commit":
             raise UpstreamError("ref-unknown", f"{commit} is a {seen.type}, not a commit")
-        return _header(seen.data, b"tree")
+        return _header_value(seen.data, b"tree")
 
     def _load(self, oids: Iterable[str]) -> None:
         new = dict.fromkeys(oid for oid in oids if oid not in self._trees)
@@ -265,11 +267,11 @@ class TreeLister:
                     "unsafe-path", f"upstream's tree {tree.oid} is malformed", why=str(error)
                 ) from error
 
-    def _missing(self, commit: str, directory: str, repo: str) -> NoReturn:
+    def _raise_missing_directory(self, commit: str, directory: str, repo: str) -> NoReturn:
         """Raise `directory-missing`, suggesting similar paths in that commit."""
         wanted = directory.strip("/")
         kind = "file" if wanted.endswith((".yaml", ".yml", ".json")) else "directory"
-        paths = self._directories(commit)
+        paths = self._list_directories(commit)
         if kind == "file":
             folders = {path: self.find(commit, path) for path in ("", *paths)}
             paths = [
@@ -287,10 +289,10 @@ class TreeLister:
             else "check the directory and the ref",
         )
 
-    def _directories(self, commit: str) -> list[str]:
+    def _list_directories(self, commit: str) -> list[str]:
         """List a bounded number of directories, breadth first, for suggestions."""
         paths: list[str] = []
-        level = [("", self._root(commit))]
+        level = [("", self._root_tree_id(commit))]
         while level and len(paths) < LIMITS.max_entries // 20:
             self._load(oid for _, oid in level)
             level = [
@@ -321,7 +323,7 @@ def _similar_paths(wanted: str, paths: list[str]) -> list[str]:
     return list(dict.fromkeys([*by_name, *by_path]))[:_MAX_SUGGESTIONS]
 
 
-def _header(data: bytes, name: bytes) -> str:
+def _header_value(data: bytes, name: bytes) -> str:
     """Return the value of the first header line of a commit or tag."""
     key, _, value = data.partition(b"\n")[0].partition(b" ")
     if key != name:
@@ -329,7 +331,7 @@ def _header(data: bytes, name: bytes) -> str:
     return value.decode("ascii", "replace")
 
 
-def _kind(mode: int) -> Kind:
+def _kind_from_mode(mode: int) -> Kind:
     if stat.S_ISLNK(mode):
         return "link"
     if stat.S_IFMT(mode) == 0o160000:

@@ -161,7 +161,7 @@ def full_names(ref: str, directory: str) -> list[str]:
     """Return the full ref names that `ref` may mean, in order of precedence."""
     if ref.startswith((TAGS, BRANCHES)):
         return [ref]
-    tags = (f"{TAGS}{prefix}{ref}" for prefix in _levels(directory))
+    tags = (f"{TAGS}{prefix}{ref}" for prefix in _directory_prefixes(directory))
     return [*filter(is_name, tags), f"{BRANCHES}{ref}"]
 
 
@@ -207,7 +207,7 @@ def resolve_constraint(
     highest = {refs.tags[v.tag]: v for v in matching if compare(v, matching[-1]) == 0}
     best = highest[newest(highest)] if len(highest) > 1 else matching[-1]
     found = ResolvedRef(refs.tags[best.tag], best.tag, "tag")
-    order = _order(now, best) if now else 0
+    order = _compare_unless_prefix(now, best) if now else 0
     if text != LATEST or not fetched or best.tag == tag or order < 0:
         return found
     if order == 0 and newest((found.commit, fetched.commit)) == found.commit:
@@ -234,7 +234,7 @@ def package_versions(refs: Refs, directory: str, tag: str) -> list[Version]:
             why="tags in this format cannot be ordered",
             hint="find a newer tag in the repository and specify it: PKG@TAG",
         )
-    for family in _families(directory):
+    for family in _tag_prefixes(directory):
         if versions := family_versions(refs.tags, family):
             return [version for version in versions if not version.is_date] or versions
     return []
@@ -268,11 +268,11 @@ def version_order(resolved: ResolvedRef, fetched: Fetched) -> int:
         for ref in (fetched.ref, resolved.ref)
     )
     if one and other and (one.family, one.is_date) == (other.family, other.is_date):
-        return _order(other, one)
+        return _compare_unless_prefix(other, one)
     return 0
 
 
-def _order(one: Version, other: Version) -> int:
+def _compare_unless_prefix(one: Version, other: Version) -> int:
     """Compare versions; 0 if one is a prefix of the other, since `v1` may be ahead of `v1.2`."""
     shared = min(len(one.numbers), len(other.numbers))
     may_be_same = one.numbers != other.numbers and one.numbers[:shared] == other.numbers[:shared]
@@ -284,7 +284,9 @@ def may_be_locked_as(ref: str, locked: str, directory: str) -> bool:
     if locked == ref:
         return True
     if not is_constraint(ref):
-        return ref in (locked.removeprefix(prefix) for prefix in _levels(directory) if prefix)
+        return ref in (
+            locked.removeprefix(prefix) for prefix in _directory_prefixes(directory) if prefix
+        )
     version = parse_version(locked)
     return version is not None and parse_constraint(ref, prereleases=True).allows(version)
 
@@ -300,15 +302,15 @@ def _other_versions(refs: Refs) -> str:
     return f"specify one of the tags: {listed}" if listed else "no tag is a version such as v1.2.3"
 
 
-def _families(directory: str) -> Iterator[str]:
+def _tag_prefixes(directory: str) -> Iterator[str]:
     """Yield the possible tag prefixes of the package in `directory`, most specific first."""
-    for prefix in _levels(directory):
+    for prefix in _directory_prefixes(directory):
         yield prefix
         if name := prefix.rstrip("/").rpartition("/")[2]:
             yield from (form.format(name) for form in _FAMILY_FORMATS)
 
 
-def _levels(directory: str) -> Iterator[str]:
+def _directory_prefixes(directory: str) -> Iterator[str]:
     """Yield `a/b/`, `a/` and the empty prefix for `/a/b`."""
     parts = [part for part in directory.split("/") if part]
     for size in range(len(parts), -1, -1):

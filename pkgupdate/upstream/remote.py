@@ -45,14 +45,14 @@ class Remote(NamedTuple):
     @property
     def url(self) -> str:
         """The address to hand to git, credentials included."""
-        return self._format(self.userinfo)
+        return self._format_url(self.userinfo)
 
     @property
     def public(self) -> str:
         """The address without credentials: for the lock, messages, reports and cache names."""
         if self.scheme == "ssh":
-            return self._format(self.userinfo.partition(":")[0])
-        return self._format("")
+            return self._format_url(self.userinfo.partition(":")[0])
+        return self._format_url("")
 
     @property
     def secrets(self) -> tuple[str, ...]:
@@ -80,7 +80,7 @@ class Remote(NamedTuple):
             path = self.path if is_repository(Path(path)) else path
         return self._replace(path=path)
 
-    def _format(self, userinfo: str) -> str:
+    def _format_url(self, userinfo: str) -> str:
         at = f"{userinfo}@" if userinfo else ""
         if self.kind == "path":
             return self.path

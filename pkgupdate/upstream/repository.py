@@ -82,7 +82,7 @@ class Upstream(CachedRepository):
             return self._default_branch()
         if is_commit_id(ref):
             return ResolvedRef(ref, ref, "commit")
-        if is_other_ref(ref) and (commit := self._commit_of(ref)):
+        if is_other_ref(ref) and (commit := self._remote_commit(ref)):
             return ResolvedRef(commit, ref, "branch")
         refs = self.refs() if not (self._offline and is_short_id(ref)) else NO_REFS
         if found := resolve_name(ref, directory, refs):
@@ -179,7 +179,7 @@ class Upstream(CachedRepository):
         among = list(among)
         with contextlib.suppress(UpstreamError):
             self.ensure_history(among)
-        dates = {commit: date for commit, date in self._dates(among).items() if date}
+        dates = {commit: date for commit, date in self._commit_dates(among).items() if date}
         ids = {self._full_id(commit): commit for commit in reversed(dates)}
         last = self._recovering(lambda: commits.independent(self.git, list(ids)))
         return max((ids[commit] for commit in last), key=dates.__getitem__, default="")
@@ -192,7 +192,7 @@ class Upstream(CachedRepository):
         is_next: a branch moved from `other` to `commit`. A later date is then trusted, to avoid
             fetching history on every branch update.
         """
-        dates = self._dates((commit, other))
+        dates = self._commit_dates((commit, other))
         if not all(dates.values()) or (is_next and dates[commit] > dates[other]):
             return False
         try:
@@ -215,10 +215,10 @@ class Upstream(CachedRepository):
             self.ensure_history([new, old])
         else:
             self._online(lambda: self._fetch_recent([new, old]))
-        ahead, behind = (len(self._log(*span, directory)) for span in ((old, new), (new, old)))
+        ahead, behind = (len(self._read_log(*span, directory)) for span in ((old, new), (new, old)))
         return ahead, behind
 
-    def _dates(self, commits: Iterable[str]) -> dict[str, int]:
+    def _commit_dates(self, commits: Iterable[str]) -> dict[str, int]:
         """Return each commit's Unix timestamp; 0 if upstream no longer has the commit."""
         found = {}
         for commit in commits:
@@ -370,9 +370,9 @@ class Upstream(CachedRepository):
         first, last = self._full_id(old), self._full_id(new)
         self.ensure_history([first, last])
         names = self._names_between(first, last, directory)
-        return self._log(first, last, *names, first_parents=first_parents)
+        return self._read_log(first, last, *names, first_parents=first_parents)
 
-    def _log(
+    def _read_log(
         self, old: str, new: str, *paths: str, first_parents: bool = False
     ) -> list[commits.Commit]:
         places = [normal_directory(path) for path in paths]
@@ -422,7 +422,7 @@ class Upstream(CachedRepository):
         if self._has_all_history and all(map(self._is_cached, wanted)):
             return
         if not all(self._cache.has(f"{commit}.log") for commit in wanted):
-            self._online(lambda: self._deepen(wanted))
+            self._online(lambda: self._deepen_history(wanted))
 
     def verify_signature(self, commit: str, ref: str) -> None:
         """Have git verify the annotated tag `ref`, else the commit itself.
@@ -438,7 +438,7 @@ class Upstream(CachedRepository):
             self._online(lambda: self._fetch_tag(tag))
         self._recovering(lambda: commits.verify(self.git, self._reader, full, tag, tag_object))
 
-    def _commit_of(self, ref: str) -> str:
+    def _remote_commit(self, ref: str) -> str:
         """Ask the server for the commit of a full ref; empty if it has no such ref."""
         peeled = f"{ref}^{{}}"
         _, found = parse_all_refs(self._online(lambda: self._fetcher.all_refs([ref, peeled])))
@@ -463,7 +463,7 @@ class Upstream(CachedRepository):
         if commit not in self._expanded:
             if not is_short_id(commit):
                 raise UpstreamError("ref-unknown", f"'{printable(commit)}' is not a commit id")
-            found = self._recovering(lambda: self._lookup(commit))
+            found = self._recovering(lambda: self._expand_short_id(commit))
             if not found and not self._offline:
                 found = self._online(lambda: self._fetch_all_for(commit))
             if not found:
@@ -471,7 +471,7 @@ class Upstream(CachedRepository):
             self._expanded = {**self._expanded, commit: found}
         return self._expanded[commit]
 
-    def _lookup(self, short: str) -> str:
+    def _expand_short_id(self, short: str) -> str:
         try:
             output = self.git.run("rev-parse", "--verify", f"{short}^{{commit}}")
         except GitFailure as failure:
@@ -489,7 +489,7 @@ class Upstream(CachedRepository):
     def _fetch_all_for(self, short: str) -> str:
         with self._locked():
             self._fetcher.everything()
-        return self._lookup(short)
+        return self._expand_short_id(short)
 
     def _fetch_tag(self, tag: str) -> None:
         with self._locked():
@@ -523,7 +523,7 @@ class Upstream(CachedRepository):
         with self._locked():
             self._fetcher.commits(commits, self._is_cached, self.repo, depth=_RECENT)
 
-    def _deepen(self, commits: list[str]) -> None:
+    def _deepen_history(self, commits: list[str]) -> None:
         with self._locked():
             try:
                 self._fetcher.deepen(commits)

@@ -81,14 +81,14 @@ def adopt(
         whole_folder=whole_folder,
     )
     if form is AdoptFormat.JSON:
-        console.result(json.dumps(_data(found, dry_run), indent=2) + "\n")
+        console.result(json.dumps(_report_data(found, dry_run), indent=2) + "\n")
     elif console.is_quiet():
         console.result(f"{found.base}\n")
     else:
-        console.result("\n".join(_lines(found, dry_run)) + "\n")
+        console.result("\n".join(_report_lines(found, dry_run)) + "\n")
 
 
-def _lines(found: Adoption, dry_run: bool) -> Iterator[str]:
+def _report_lines(found: Adoption, dry_run: bool) -> Iterator[str]:
     title = f"{'Would adopt' if dry_run else 'Adopt'} {found.root} from {found.source}"
     yield console.style(printable(title), "title")
     yield f"\n  base       {found.base}"
@@ -114,8 +114,8 @@ def _lines(found: Adoption, dry_run: bool) -> Iterator[str]:
     yield f"next: {printable(found.update_command)}"
 
 
-def _data(found: Adoption, dry_run: bool) -> dict[str, Any]:
-    def candidate(each: Candidate) -> dict[str, Any]:
+def _report_data(found: Adoption, dry_run: bool) -> dict[str, Any]:
+    def candidate_data(each: Candidate) -> dict[str, Any]:
         return {
             "commit": each.commit,
             "date": each.date,
@@ -132,8 +132,8 @@ def _data(found: Adoption, dry_run: bool) -> dict[str, Any]:
         "directory": str(found.root),
         "source": found.source,
         "dryRun": dry_run,
-        "base": candidate(found.base),
-        "runnersUp": [candidate(each) for each in found.runners_up],
+        "base": candidate_data(found.base),
+        "runnersUp": [candidate_data(each) for each in found.runners_up],
         "files": found.files,
         "notes": found.notes,
         "localChanges": [difference_data(difference) for difference in found.local_changes],

@@ -62,18 +62,24 @@ def bisect(
     options = update_settings(load(context, package))._replace(allow_dirty=True)
     with Repositories(options) as repositories:
         found = bisect_package(
-            package, good, bad, command, options, repositories, lambda t: console.note(_line(t))
+            package,
+            good,
+            bad,
+            command,
+            options,
+            repositories,
+            lambda t: console.note(_format_trial(t)),
         )
-    console.result(_as_json(found) if form is BisectFormat.JSON else _as_text(found))
+    console.result(_render_json(found) if form is BisectFormat.JSON else _render_text(found))
 
 
-def _line(trial: Trial) -> str:
+def _format_trial(trial: Trial) -> str:
     if trial.commit is None:
         return printable(f"{trial.verdict}: {trial.ref}")
     return printable(f"{trial.verdict}: {trial.commit.commit[:_COMMIT]} {trial.commit.subject}")
 
 
-def _as_text(found: Bisection) -> str:
+def _render_text(found: Bisection) -> str:
     if len(found.culprits) == 1:
         (commit,) = found.culprits
         head = f"the package breaks with {commit.commit}"
@@ -86,7 +92,7 @@ def _as_text(found: Bisection) -> str:
     return "".join(f"{printable(line)}\n" for line in lines)
 
 
-def _as_json(found: Bisection) -> str:
+def _render_json(found: Bisection) -> str:
     data = {
         "apiVersion": API_VERSION,
         "kind": "PackageBisection",

@@ -68,7 +68,7 @@ def blame(
     from pkgupdate.planning.packages import readable
     from pkgupdate.provenance.history_cache import cached_output
 
-    def answer() -> tuple[str, bool]:
+    def render_output() -> tuple[str, bool]:
         from pkgupdate.inspect import blame as forms
         from pkgupdate.settings.policy_file import parse_target
 
@@ -86,6 +86,6 @@ def blame(
 
     question = (__version__, str(package), target, deep, form.value, console.style("x", "title"))
     with readable(package):
-        text = cached_output(package, question, Checkout(package).uncommitted, answer)
+        text = cached_output(package, question, Checkout(package).uncommitted, render_output)
     text = console.fitted(text) if form is BlameFormat.TEXT else text
     console.result(text, paged=form is not BlameFormat.JSON)

@@ -27,16 +27,16 @@ _DAY = 24 * 60 * 60
 
 def info(cache_dir: CacheDir = None) -> None:
     """List the fetched repositories, their sizes, and when each was last used."""
-    root = _root(cache_dir)
+    root = _cache_root(cache_dir)
     entries = cache_entries(root)
-    total = _size(sum(entry.size for entry in entries))
+    total = _format_size(sum(entry.size for entry in entries))
     lines = [
         f"{printable(str(root))}: {count(len(entries), 'repository', 'repositories')}, {total}"
     ]
     for entry in entries:
         days = int(time.time() - entry.used) // _DAY
         used = f"{count(days, 'day')} ago" if days else "today"
-        lines.append(f"  {_size(entry.size):>10}  {used:>12}  {entry.path.name}")
+        lines.append(f"  {_format_size(entry.size):>10}  {used:>12}  {entry.path.name}")
     console.result("\n".join(lines) + "\n")
 
 
@@ -50,29 +50,29 @@ def prune(
     ] = 60,
 ) -> None:
     """Remove cached repositories that have not been used for 60 days."""
-    _remove(cache_dir, days * _DAY)
+    _remove_cached_repositories(cache_dir, days * _DAY)
 
 
 def clear(cache_dir: CacheDir = None) -> None:
     """Remove all cached repositories. They are fetched again when needed."""
-    _remove(cache_dir, 0)
+    _remove_cached_repositories(cache_dir, 0)
 
 
-def _remove(cache_dir: Path | None, unused_for: float) -> None:
+def _remove_cached_repositories(cache_dir: Path | None, unused_for: float) -> None:
     removed = []
-    for entry, is_gone in remove_entries(_root(cache_dir), unused_for=unused_for):
+    for entry, is_gone in remove_entries(_cache_root(cache_dir), unused_for=unused_for):
         if is_gone:
             removed.append(entry.size)
         else:
             console.note(f"note: {entry.path.name} is in use and was kept")
     number = count(len(removed), "repository", "repositories")
-    console.result(f"removed {number}, {_size(sum(removed))}\n")
+    console.result(f"removed {number}, {_format_size(sum(removed))}\n")
 
 
-def _root(cache_dir: Path | None) -> Path:
+def _cache_root(cache_dir: Path | None) -> Path:
     chosen = cache_dir or load_config()["cache_dir"]
     return Path(chosen).absolute() if chosen else default_cache_dir()
 
 
-def _size(number: int) -> str:
+def _format_size(number: int) -> str:
     return f"{number / 1024:,.0f} KiB" if number < 1 << 20 else f"{number / (1 << 20):,.1f} MiB"

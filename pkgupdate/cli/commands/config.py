@@ -73,7 +73,7 @@ def show(
         }
         console.result(json.dumps(data, indent=2) + "\n")
         return
-    cells = [(key, _shown(row.value), row.source) for key, row in rows]
+    cells = [(key, _format_value(row.value), row.source) for key, row in rows]
     cells += [
         (name, f"{target['resource']} {target['path']}".rstrip(), target["source"])
         for name, targets in places.items()
@@ -137,7 +137,7 @@ def schema(
     console.data(known[kind].read_text("utf-8"))
 
 
-def _shown(value: object) -> str:
+def _format_value(value: object) -> str:
     if isinstance(value, tuple):
         return ",".join(value) or "-"
     return "-" if value is None else str(value).lower() if isinstance(value, bool) else str(value)

@@ -134,9 +134,11 @@ def diff(  # noqa: C901
                 pages.append(difference_page(versions, kind))
                 return FormattedDiff("", bool(pages[-1].sections))
             if keep_local:
-                return _dropped(versions, wanted, stat=stat)
+                return _format_dropped_changes(versions, wanted, stat=stat)
             if not tool:
-                return _rendered(versions, kind, wanted, show_secrets=show_secrets, stat=stat)
+                return _compare_and_format(
+                    versions, kind, wanted, show_secrets=show_secrets, stat=stat
+                )
             options = diff_tool_opts or os.environ.get(OPTIONS_VARIABLE, "")
             console.clear_progress()
             return FormattedDiff("", run_diff_tool(versions, kind, tool, options))
@@ -160,7 +162,7 @@ def diff(  # noqa: C901
     elif not tool:
         (first, *_) = found.values()
         alone = first.text if isinstance(first, FormattedDiff) and not targets.are_many else None
-        console.result(_joined(found, wanted) if alone is None else alone, paged=True)
+        console.result(_join_package_diffs(found, wanted) if alone is None else alone, paged=True)
     failed = {name: one for name, one in found.items() if isinstance(one, PkgUpdateError)}
     print_errors(failed.items())
     differs = any(one.differs for one in found.values() if isinstance(one, FormattedDiff))
@@ -207,7 +209,9 @@ def _in_one_line(found: Sequence[FormattedDiff | PkgUpdateError]) -> str:
     return f"{sum(one.differs for one in compared)} of {len(found)} packages differ\n"
 
 
-def _joined(found: Mapping[str, FormattedDiff | PkgUpdateError], form: DiffFormat) -> str:
+def _join_package_diffs(
+    found: Mapping[str, FormattedDiff | PkgUpdateError], form: DiffFormat
+) -> str:
     """Combine the output for several packages, adding a table to text and Markdown."""
     from pkgupdate.report.display import columns
     from pkgupdate.report.markdown import code, escape, table
@@ -244,7 +248,9 @@ def _joined(found: Mapping[str, FormattedDiff | PkgUpdateError], form: DiffForma
     return "\n".join([*parts, console.style(head, "title"), *lines]) + "\n"
 
 
-def _dropped(versions: ComparedVersions, form: DiffFormat, *, stat: bool) -> FormattedDiff:
+def _format_dropped_changes(
+    versions: ComparedVersions, form: DiffFormat, *, stat: bool
+) -> FormattedDiff:
     """Format the upstream changes that `--keep-local` would drop."""
     from pkgupdate.inspect.compared_versions import DiffType
     from pkgupdate.inspect.differences import dropped
@@ -252,10 +258,12 @@ def _dropped(versions: ComparedVersions, form: DiffFormat, *, stat: bool) -> For
 
     trees = versions.trees
     found = dropped(Sides(trees["original"], trees["upstream"], trees["local"]))
-    return _by_path(versions, DiffType.REMOTE, form, {("original", "upstream"): found}, stat=stat)
+    return _format_field_diff(
+        versions, DiffType.REMOTE, form, {("original", "upstream"): found}, stat=stat
+    )
 
 
-def _by_path(
+def _format_field_diff(
     versions: ComparedVersions, kind: DiffType, form: DiffFormat, changes: Found, *, stat: bool
 ) -> FormattedDiff:
     """Format field-level differences."""
@@ -279,7 +287,7 @@ def _by_path(
     return FormattedDiff(text, any(changes.values()), size)
 
 
-def _rendered(
+def _compare_and_format(
     versions: ComparedVersions, kind: DiffType, form: DiffFormat, *, show_secrets: bool, stat: bool
 ) -> FormattedDiff:
     """Compare the versions and format the result."""
@@ -294,7 +302,7 @@ def _rendered(
         for pair, differing in changes.items():
             if pair == ("original", "local") and not stat:
                 changes[pair] = with_origins(versions.package.root, differing)
-        return _by_path(versions, kind, form, changes, stat=stat)
+        return _format_field_diff(versions, kind, form, changes, stat=stat)
     if len(kind.pairs) > 1:
         raise UsageError(
             "usage", f"a diff of type {kind.value} has the formats text, json and markdown only"

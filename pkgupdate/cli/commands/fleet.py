@@ -93,9 +93,9 @@ def discover(
         before = fleet.read_text(encoding="utf-8")
     named = {member.key: member for member in map(Member, reversed(urls))}  # once each
     members = list(reversed(named.values()))
-    with _engine(engine, workers) as (opened, expect):
+    with _start_engine(engine, workers) as (opened, expect):
         expect(len(members), "repositories")
-        surveys = _survey(members, opened, flags_of(context))
+        surveys = _survey_repositories(members, opened, flags_of(context))
     text = with_repositories(before, surveys).encode()
     write_file(fleet, FileState.whole(FileKind.FILE, text))
     number = count(sum(len(survey.forks) for survey in surveys), "package")
@@ -118,7 +118,7 @@ def status(
     workers: WorkersOption = None,
 ) -> int:
     """Count the forks at each version, and list those that are behind or have no upstream."""
-    with _opened(context, fleet, engine, workers) as run:
+    with _open_fleet_run(context, fleet, engine, workers) as run:
         standing = standing_of(run.surveys, run.packages, run.repositories)
     if form is TableFormat.JSON:
         console.result(json.dumps(standing_data(standing), indent=2) + "\n")
@@ -189,7 +189,7 @@ def report(
 
     if form is not PageFormat.MARKDOWN:
         check_available()
-    with _opened(context, fleet, engine, workers) as run:
+    with _open_fleet_run(context, fleet, engine, workers) as run:
         rollout = run.rollout(Detail.TEXT, again=True)
         found = [*rollout.outcomes.values(), *rollout.run(run.engine, dry_run=True)]
         outcomes = sorted(found, key=place_of)
@@ -225,7 +225,7 @@ def _roll_out(
     detail: Detail | None = None,
 ) -> int:
     interrupted, code = "", 0
-    with _log_file(log) as lines, _opened(context, fleet, engine, workers) as run:
+    with _log_file(log) as lines, _open_fleet_run(context, fleet, engine, workers) as run:
         rollout = run.rollout(detail, commits=not dry_run)
         rollout.width = console.width(sys.stdout)
         known, outcomes = list(rollout.outcomes.values()), []
@@ -241,7 +241,7 @@ def _roll_out(
                     lines.flush()
                 outcomes.append(outcome)
             if prune and not dry_run:
-                code = _prune(run, rollout)
+                code = _delete_obsolete_branches(run, rollout)
         except KeyboardInterrupt:  # still report the finished work
             left = len(known) + rollout.size - len(outcomes)
             interrupted = f"{count(left, 'update')} not started; run the command again to resume"
@@ -318,25 +318,25 @@ class _FleetRun(NamedTuple):
 
 
 @contextmanager
-def _opened(
+def _open_fleet_run(
     context: typer.Context, fleet: Path, engine: str, workers: int | None
 ) -> Iterator[_FleetRun]:
     """Survey all repositories and resolve each package's target version."""
     inventory, options, flags = read_fleet(fleet), _options(context), flags_of(context)
     reviews = any(group.hand_in.for_review for group in inventory.groups)
     with (
-        _engine(engine, workers) as (opened, expect),
+        _start_engine(engine, workers) as (opened, expect),
         Repositories(options) as repositories,
     ):
         expect(len(inventory.members), "repositories")
-        surveys = _survey(inventory.members, opened, flags, reviews=reviews)
+        surveys = _survey_repositories(inventory.members, opened, flags, reviews=reviews)
         packages = find_packages_of(inventory, surveys, repositories, flags)
         for line in missing_packages(inventory, surveys, packages):
             console.note(f"note: {printable(line)}")
         yield _FleetRun(opened, expect, repositories, options, flags, surveys, packages)
 
 
-def _prune(run: _FleetRun, rollout: Rollout) -> int:
+def _delete_obsolete_branches(run: _FleetRun, rollout: Rollout) -> int:
     """Delete obsolete branches and return the exit code."""
     unneeded = rollout.unneeded(run.surveys).items()
     deletions = [Deletion(member, changes, run.flags) for member, changes in unneeded]
@@ -374,7 +374,7 @@ class _Progress:
     def expect(self, number: int, what: str) -> None:
         """Start a phase with `number` items."""
         self._done, self._what = 0, f"{number} {what}"
-        self._refresh()
+        self._refresh_display()
 
     def listen(self, name: str, begins: bool) -> None:
         """Record that a task started or finished; see `Listener`."""
@@ -383,14 +383,16 @@ class _Progress:
         elif name in self._open:
             self.lines.remove_task(self._open.pop(name))
             self._done += 1
-            self._refresh()
+            self._refresh_display()
 
-    def _refresh(self) -> None:
+    def _refresh_display(self) -> None:
         self.lines.update(self._whole, description=f"{self._done} of {self._what}")
 
 
 @contextmanager
-def _engine(name: str, workers: int | None) -> Iterator[tuple[Engine, Callable[[int, str], None]]]:
+def _start_engine(
+    name: str, workers: int | None
+) -> Iterator[tuple[Engine, Callable[[int, str], None]]]:
     """Open the engine, with a callback that starts a progress phase."""
     if console.shows_progress():
         progress = _Progress()
@@ -405,7 +407,7 @@ def _options(context: typer.Context) -> UpdateOptions:
     return update_settings(load(context, None))._replace(progress=None)
 
 
-def _survey(
+def _survey_repositories(
     members: Sequence[Member], engine: Engine, flags: Mapping[str, Any], *, reviews: bool = False
 ) -> list[Survey]:
     """Survey the repositories, preserving their order."""

@@ -34,14 +34,14 @@ def enable(
     """Register the merge driver, write the attributes and install the hooks."""
     from pkgupdate.git import setup
 
-    _show(setup.enable(_scope(local, globally), with_hooks=hooks), SetupFormat.TEXT)
+    _print_status(setup.enable(_config_scope(local, globally), with_hooks=hooks), SetupFormat.TEXT)
 
 
 def disable(local: _Local = False, globally: _Global = False) -> None:
     """Remove the merge driver, its attributes and the hooks."""
     from pkgupdate.git import setup
 
-    _show(setup.disable(_scope(local, globally)), SetupFormat.TEXT)
+    _print_status(setup.disable(_config_scope(local, globally)), SetupFormat.TEXT)
 
 
 def status(
@@ -54,7 +54,7 @@ def status(
     """Show whether the driver and hooks are active."""
     from pkgupdate.git import setup
 
-    _show(setup.status(_scope(local, globally)), form)
+    _print_status(setup.status(_config_scope(local, globally)), form)
 
 
 def merge_driver(
@@ -66,15 +66,15 @@ def merge_driver(
     return main(words)
 
 
-def _scope(local: bool, globally: bool) -> Scope:
+def _config_scope(local: bool, globally: bool) -> Scope:
     if local and globally:
         raise typer.BadParameter("--local and --global cannot be combined")
     return "global" if globally else "local"
 
 
-def _show(status: Status, form: SetupFormat) -> None:
+def _print_status(status: Status, form: SetupFormat) -> None:
     if form is SetupFormat.JSON:
-        console.result(json.dumps(_as_json(status), indent=2) + "\n")
+        console.result(json.dumps(_status_data(status), indent=2) + "\n")
         return
     from pkgupdate.git.setup import program_of
 
@@ -94,7 +94,7 @@ def _show(status: Status, form: SetupFormat) -> None:
         console.note(f"note: {text}")
 
 
-def _as_json(status: Status) -> dict[str, object]:
+def _status_data(status: Status) -> dict[str, object]:
     from pkgupdate.report.as_json import API_VERSION
 
     return {

@@ -32,7 +32,7 @@ _LINK: Final = regex(r"\[([^\]]+)\]\([^)\s]+\)")
 
 def complete_name(incomplete: str) -> list[str]:
     """List the explainable names that start with `incomplete`."""
-    return [name for name in _sections() if name.startswith(incomplete)]
+    return [name for name in _read_help_sections() if name.startswith(incomplete)]
 
 
 def show_help(
@@ -66,8 +66,8 @@ def explain(
 
     from pkgupdate.settings.table import near_match
 
-    sections = _sections()
-    name = _slug(name).removeprefix("error").strip("[]:")
+    sections = _read_help_sections()
+    name = _slugify(name).removeprefix("error").strip("[]:")
     name = _FORMER_NAMES.get(name, name)
     if name not in sections:
         hint = near_match(name, tuple(sections)) or "use the NAME from error[NAME], or `glossary`"
@@ -80,18 +80,18 @@ def explain(
         no_color=not has_color,
     )
     with page.capture() as capture:
-        page.print(Group(*_rendered(sections[name])))
+        page.print(Group(*_render_section(sections[name])))
     lines = (line.rstrip() for line in bare_lines(capture.get()))
     console.result(f"{console.style(name, 'title')}\n\n" + "\n".join(lines) + "\n", paged=True)
 
 
-def _sections() -> dict[str, str]:
+def _read_help_sections() -> dict[str, str]:
     """Read the documentation of each term, error, warning and rule."""
     glossary = _read_page("glossary.md")
     sections = {"glossary": glossary[glossary.index("## ") :]}
     for terms, text in _TERM.findall(glossary):
         for term in terms.split("**, **"):
-            sections[_slug(term)] = f"{text[0].upper()}{text[1:]}\n"
+            sections[_slugify(term)] = f"{text[0].upper()}{text[1:]}\n"
     for page in _PAGES:
         for name, text in _SECTION.findall(_read_page(page)):
             sections[name] = f"{sections.get(name, '')}{text.strip()}\n\n"
@@ -104,11 +104,11 @@ def _read_page(name: str) -> str:
     return _HIDDEN.sub("", (get_data("pkgupdate.cli", f"pages/{name}") or b"").decode())
 
 
-def _slug(term: str) -> str:
+def _slugify(term: str) -> str:
     return term.lower().replace(" ", "-")
 
 
-def _rendered(section: str) -> Iterator[RenderableType]:
+def _render_section(section: str) -> Iterator[RenderableType]:
     """Render a section, with the files of each example side by side if they fit."""
     from rich.columns import Columns
     from rich.markdown import Markdown

@@ -89,11 +89,11 @@ def match(
         *(ignore_path(path) for path in ignore or ()),
     )
     if form is MatchFormat.JSON:
-        console.result(json.dumps(_report(found, show_secrets), indent=2) + "\n")
+        console.result(json.dumps(_report_data(found, show_secrets), indent=2) + "\n")
     elif form is MatchFormat.MARKDOWN:
-        console.result(_markdown(found, show_secrets))
+        console.result(_render_markdown(found, show_secrets))
     else:
-        console.result(_text(found, show_secrets))
+        console.result(_render_text(found, show_secrets))
     differs = any(m.state is not drift.State.IN_SYNC for m in found)
     return 1 if exit_code and differs else 0
 
@@ -102,7 +102,7 @@ def _is_kptfile(resource: dict[str, Any]) -> bool:
     return str(resource["kind"]) == "Kptfile"
 
 
-def _report(found: list[Match], show_secrets: bool) -> dict[str, Any]:
+def _report_data(found: list[Match], show_secrets: bool) -> dict[str, Any]:
     return {
         "apiVersion": API_VERSION,
         "kind": "MatchReport",
@@ -111,43 +111,45 @@ def _report(found: list[Match], show_secrets: bool) -> dict[str, Any]:
             {
                 "resource": str(m.identity),
                 "state": m.state.value,
-                "changes": [_change(m, change, show_secrets) for change in m.changes],
-                "patch": _shown(m, m.patch, (), show_secrets),
+                "changes": [_change_data(m, change, show_secrets) for change in m.changes],
+                "patch": _redact_unless_shown(m, m.patch, (), show_secrets),
             }
             for m in found
         ],
     }
 
 
-def _change(m: Match, change: FieldChange, show_secrets: bool) -> dict[str, Any]:
+def _change_data(m: Match, change: FieldChange, show_secrets: bool) -> dict[str, Any]:
     """Describe a change. `absent` distinguishes a missing field from null."""
     sides = {"live": change.before, "desired": change.after}
     return {
         "path": path_text(change.path),
         "order": change.order,
         **{
-            name: None if side is MISSING else _shown(m, side, change.path, show_secrets)
+            name: None
+            if side is MISSING
+            else _redact_unless_shown(m, side, change.path, show_secrets)
             for name, side in sides.items()
         },
         "absent": [name for name, side in sides.items() if side is MISSING],
     }
 
 
-def _shown(m: Match, data: Data, path: Any, show_secrets: bool) -> Data:
+def _redact_unless_shown(m: Match, data: Data, path: Any, show_secrets: bool) -> Data:
     return data if show_secrets else hidden(data, path, m.secrets)
 
 
-def _text(found: list[Match], show_secrets: bool) -> str:
+def _render_text(found: list[Match], show_secrets: bool) -> str:
     lines = []
     for m in found:
         style = "applied" if m.state is State.IN_SYNC else "collision"
         lines.append(f"{console.style(m.state.value, style)}  {printable(str(m.identity))}")
-        lines += [f"  {_line(m, change, show_secrets)}" for change in m.changes]
+        lines += [f"  {_format_change(m, change, show_secrets)}" for change in m.changes]
     counts = (f"{sum(m.state is state for m in found)} {state.value}" for state in State)
     return "\n".join([*lines, ", ".join(counts)]) + "\n"
 
 
-def _markdown(found: list[Match], show_secrets: bool) -> str:
+def _render_markdown(found: list[Match], show_secrets: bool) -> str:
     drifted = [m for m in found if m.state is not State.IN_SYNC]
     head = f"## ⚠ {len(drifted)} of {count(len(found), 'resource')} out of sync"
     if not drifted:
@@ -155,12 +157,12 @@ def _markdown(found: list[Match], show_secrets: bool) -> str:
     rows = [
         (code(str(m.identity)), m.state.value, escape(line))
         for m in drifted
-        for line in [_line(m, change, show_secrets) for change in m.changes] or [""]
+        for line in [_format_change(m, change, show_secrets) for change in m.changes] or [""]
     ]
     return "\n".join([head, "", *table(("resource", "state", "what"), rows)]) + "\n"
 
 
-def _line(m: Match, change: FieldChange, show_secrets: bool) -> str:
+def _format_change(m: Match, change: FieldChange, show_secrets: bool) -> str:
     if change.order:
         return f"{path_text(change.path)}: the items are in a different order"
     sides = []
@@ -168,6 +170,8 @@ def _line(m: Match, change: FieldChange, show_secrets: bool) -> str:
         if side is MISSING:
             sides.append("(absent)")
         else:
-            text = json.dumps(_shown(m, side, change.path, show_secrets), ensure_ascii=False)
+            text = json.dumps(
+                _redact_unless_shown(m, side, change.path, show_secrets), ensure_ascii=False
+            )
             sides.append(text if len(text) <= _WIDTH else text[: _WIDTH - 1] + "…")
     return f"{path_text(change.path)}: live {sides[0]}, desired {sides[1]}"

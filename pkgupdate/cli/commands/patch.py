@@ -66,10 +66,10 @@ def create(
 
     The patch is printed in full, a Secret's values included.
     """
-    sides = [_resource(original), _resource(modified)]
+    sides = [_read_single_document(original), _read_single_document(modified)]
     if current is not None:
-        sides.append(_resource(current))
-    patch = _created(sides, patch_type, SchemaSet(), overwrite=overwrite)
+        sides.append(_read_single_document(current))
+    patch = _create_patch(sides, patch_type, SchemaSet(), overwrite=overwrite)
     if form is PatchFormat.JSON:
         console.data(to_json(patch) + "\n")
     else:
@@ -113,7 +113,7 @@ def apply(
     texts = apply_patches(
         files,
         read_patches(read_text(patch), name=patch),
-        SchemaSet(crds=_crds(files)),
+        SchemaSet(crds=_read_crds(files)),
         patch_type=patch_type.value if patch_type else None,
     )
     if output == "-":
@@ -125,7 +125,7 @@ def apply(
         console.note(f"{'would patch' if dry_run else 'patched'}: {name}")
 
 
-def _resource(name: str) -> Map:
+def _read_single_document(name: str) -> Map:
     """Read a file's only document. It needs no kind, since JSON patches work on any data."""
     parts = [part for part in Stream(read_text(name), name=name).parts if not part.is_empty]
     data = kubernetes_data(parts[0].document.data) if len(parts) == 1 else None
@@ -139,7 +139,7 @@ def _resource(name: str) -> Map:
     return data
 
 
-def _created(
+def _create_patch(
     sides: list[Map], patch_type: PatchType, schemas: SchemaSet, *, overwrite: bool
 ) -> Any:
     original, modified, *current = sides
@@ -169,7 +169,7 @@ def _created(
     return patch
 
 
-def _crds(files: dict[str, str]) -> list[Map]:
+def _read_crds(files: dict[str, str]) -> list[Map]:
     """Return the CRDs, which declare the merge keys of custom resources."""
     return [r for r in resources_in(files) if r.get("kind") == "CustomResourceDefinition"]
 
@@ -177,7 +177,7 @@ def _crds(files: dict[str, str]) -> list[Map]:
 def _write(file: Path, texts: dict[str, str | None]) -> None:
     """Write a single file, or a package's files atomically."""
 
-    def patched(name: str, kind: FileKind) -> FileState | None:
+    def patched_state(name: str, kind: FileKind) -> FileState | None:
         text = texts[name]
         return (
             FileState.whole(kind, encode_for(file / name if file.is_dir() else Path(name), text))
@@ -187,12 +187,12 @@ def _write(file: Path, texts: dict[str, str | None]) -> None:
 
     if not file.is_dir():
         for name in texts:
-            write_file(Path(name), patched(name, FileKind.FILE))
+            write_file(Path(name), patched_state(name, FileKind.FILE))
         return
     tree = DiskTree(file)
     changes = []
     for name in texts:
         before = state_in(tree, name)
         kind = before.kind if before else FileKind.FILE
-        changes.append(FileChange(name, before, patched(name, kind)))
+        changes.append(FileChange(name, before, patched_state(name, kind)))
     apply_changes(file, changes)

@@ -34,10 +34,10 @@ def recover(package: Package = Path()) -> None:
     outcome = recover(package)
     if outcome is None:
         check_package(package)
-    console.result(f"{_name(package)}: {words[outcome]}\n")
+    console.result(f"{_display_name(package)}: {words[outcome]}\n")
 
 
-def _name(package: Path) -> str:
+def _display_name(package: Path) -> str:
     """Return the package's path as given, or its folder name for `.` and `..`."""
     return str(package if package.name.strip(".") else package.resolve().name)
 
@@ -60,11 +60,11 @@ def undo(
     from pkgupdate.operations.undo import undo_package, updated_packages
     from pkgupdate.report.display import count
 
-    def show(package: Path, paths: Sequence[str]) -> None:
+    def print_restored(package: Path, paths: Sequence[str]) -> None:
         done = f"restored {count(len(paths), 'file')}" if paths else "already restored"
         names = "".join(f"  {printable(path)}\n" for path in paths if console.is_verbose())
-        console.result(f"{_name(package)}: {done}\n{names}")
+        console.result(f"{_display_name(package)}: {done}\n{names}")
 
     named = folders(packages or (), everywhere=False)
     for package in [package for folder in named for package in updated_packages(folder)]:
-        undo_package(package, partial(show, package), console.note, whole_walk=walk)
+        undo_package(package, partial(print_restored, package), console.note, whole_walk=walk)

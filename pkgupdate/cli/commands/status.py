@@ -56,8 +56,8 @@ def status(
     """
     from pkgupdate.inspect.status import render_status, status_line
 
-    found = _statuses(context, paths, everywhere=everywhere)
-    text = _rendered(found, form)
+    found = _collect_statuses(context, paths, everywhere=everywhere)
+    text = _render_json_or_markdown(found, form)
     if text is None and console.is_quiet():
         text = status_line(found)
     elif text is None:
@@ -80,20 +80,20 @@ def outdated(
     """List the packages that are behind: upstream has newer commits in their directory."""
     from pkgupdate.inspect.status import render_outdated
 
-    statuses = _statuses(context, paths, everywhere=everywhere, local=False)
+    statuses = _collect_statuses(context, paths, everywhere=everywhere, local=False)
     for status in statuses:
         note_interruption(status.root)
     found = [s for s in statuses if s.is_behind or s.error]
-    text = _rendered(found, form)
+    text = _render_json_or_markdown(found, form)
     if text is None:
         text = console.fitted(render_outdated(statuses, style=console.style))
     console.result(text)
     if form is StatusFormat.TEXT and (behind := [s for s in found if s.is_behind]):
-        console.note(f"next: {_update_of(behind)}")
+        console.note(f"next: {_suggest_update_command(behind)}")
     return _exit_code(found, wanted=exit_code and any(s.is_behind for s in found))
 
 
-def _update_of(behind: Sequence[PackageStatus]) -> str:
+def _suggest_update_command(behind: Sequence[PackageStatus]) -> str:
     """Suggest the command that updates these packages to their newest versions."""
     from pkgupdate.operations.next_steps import FEW
 
@@ -105,7 +105,7 @@ def _update_of(behind: Sequence[PackageStatus]) -> str:
     return join(["pkgupdate", "update", *dict.fromkeys(words)])
 
 
-def _statuses(
+def _collect_statuses(
     context: typer.Context, paths: list[Path] | None, *, everywhere: bool, local: bool = True
 ) -> list[PackageStatus]:
     from pkgupdate.inspect.status import package_statuses
@@ -116,7 +116,7 @@ def _statuses(
     return package_statuses(roots, settings, local=local)
 
 
-def _rendered(found: list[PackageStatus], form: StatusFormat) -> str | None:
+def _render_json_or_markdown(found: list[PackageStatus], form: StatusFormat) -> str | None:
     """Format JSON or Markdown; return None for text, which differs between the commands."""
     from pkgupdate.inspect.status import render_status_json, render_status_markdown
 

@@ -35,12 +35,12 @@ def orphans(document: Document, intent: Intent) -> Iterator[tuple[Place, Content
             if id(alias.target) not in successors or moved:
                 successors.add(id(alias.target))
                 name = "" if moved else alias.name
-                yield place, _content(document, intent, alias, source), name
+                yield place, _expanded_content(document, intent, alias, source), name
         elif any(_moves_before_anchor(changes, alias) for changes in moved):
-            yield place, _content(document, intent, alias, source), ""
+            yield place, _expanded_content(document, intent, alias, source), ""
 
 
-def _content(document: Document, intent: Intent, alias: Alias, source: Place) -> Content:
+def _expanded_content(document: Document, intent: Intent, alias: Alias, source: Place) -> Content:
     """Return the text of the anchored node, or its value where other edits change it."""
     value = intent.of(alias)
     return FromEntry(document, *source) if value == alias.data else FromData(value)

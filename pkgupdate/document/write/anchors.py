@@ -72,20 +72,20 @@ class Anchors:
             node.data == alias.data or is_same_place(self.document, node, source, alias.target)
         ):
             return node
-        path = _path_to(source, alias.target)
-        renamed = self._by_path.get(_path_key(path))
+        path = _path_to_node(source, alias.target)
+        renamed = self._anchors_by_path.get(_path_key(path))
         if (
             renamed
             and self._known_as(renamed.anchor, position) is renamed
             and (renamed.data == alias.data or _is_keyed_path(path))
         ):
             return renamed
-        place = None if node else self._without_anchor(alias, source, position)
+        place = None if node else self._find_unanchored_value(alias, source, position)
         return place[0].entries[place[1]].value if place else None
 
     def _known_as(self, name: str, position: int) -> Node | None:
         """Return the node that an anchor name refers to at a position."""
-        known = [node for node in self._present.get(name, ()) if node.start < position]
+        known = [node for node in self._remaining_anchors.get(name, ()) if node.start < position]
         return known[-1] if known and not self.has_moved(known[-1]) else None
 
     def name(self, alias: Alias, source: Document, position: int) -> str:
@@ -104,7 +104,7 @@ class Anchors:
 
     def keeps_anchor(self, node: Node) -> bool:
         """Return whether a node is copied together with its anchor."""
-        return id(node) in self._incoming
+        return id(node) in self._incoming_anchor_offsets
 
     def keeps_alias(self, alias: Alias, source: Document, position: int) -> bool:
         """Return whether an alias is kept, adding an anchor for it if necessary."""
@@ -112,16 +112,16 @@ class Anchors:
             return True
         node = self.target(alias, source, position)
         if node is not None and not node.anchor:
-            place = self._without_anchor(alias, source, position)
+            place = self._find_unanchored_value(alias, source, position)
             assert place
             self.added[id(node)] = place, alias.name
         return node is not None
 
     def _is_copied(self, node: Node, position: int) -> bool:
-        return self._incoming.get(id(node), position + 1) <= position
+        return self._incoming_anchor_offsets.get(id(node), position + 1) <= position
 
     @cached_property
-    def _incoming(self) -> dict[int, int]:
+    def _incoming_anchor_offsets(self) -> dict[int, int]:
         """The offsets of incoming nodes that keep their anchor, by node id."""
         return {
             id(node): position
@@ -131,17 +131,17 @@ class Anchors:
             for node in walk(root)
             if node.anchor
             and (
-                self._successors.get(node.anchor) is node
+                self._alias_successors.get(node.anchor) is node
                 or self._is_free(node.anchor, source, position)
             )
         }
 
     def has_successor(self, node: Node) -> bool:
         """Return whether an equal incoming value takes over a removed node's anchor."""
-        return node.anchor in self._successors and self._is_removed(node)
+        return node.anchor in self._alias_successors and self._is_removed(node)
 
     @cached_property
-    def _successors(self) -> dict[str, Node]:
+    def _alias_successors(self) -> dict[str, Node]:
         """Incoming values that take over the aliases of equal removed values, by anchor name.
 
         This happens when the key of an anchored value is renamed.
@@ -188,16 +188,17 @@ class Anchors:
 
     def _can_release_anchor(self, node: Node) -> bool:
         """Return whether a node can lose its anchor to an incoming node of the same name."""
-        place = self._places.get(id(node))
+        place = self._node_locations.get(id(node))
         return (
             place is not None
             and self._is_covered(*place)
             and not any(
-                alias.target is node and self._stays(alias) for alias in self.document.tree.aliases
+                alias.target is node and self._keeps_target(alias)
+                for alias in self.document.tree.aliases
             )
         )
 
-    def _stays(self, alias: Alias) -> bool:
+    def _keeps_target(self, alias: Alias) -> bool:
         """Return whether an alias, or a same-named replacement, still refers to its target."""
         is_new_one = self._new_aliases.get(alias.start) == alias.name
         return not self._is_replaced(alias) or (is_new_one and not self._is_removed(alias.target))
@@ -213,7 +214,7 @@ class Anchors:
         return frozenset(node.anchor for root in arriving for node in walk(root) if node.anchor)
 
     def _is_replaced(self, alias: Alias) -> bool:
-        place = self._places.get(id(alias))
+        place = self._node_locations.get(id(alias))
         return place is not None and self._is_covered(*place)
 
     @cached_property
@@ -223,11 +224,11 @@ class Anchors:
         return {position: node.name for node, position in arriving if isinstance(node, Alias)}
 
     @cached_property
-    def _places(self) -> dict[int, Place]:
+    def _node_locations(self) -> dict[int, Place]:
         return places_of(self.document.root)
 
     @cached_property
-    def _present(self) -> dict[str, list[Node]]:
+    def _remaining_anchors(self) -> dict[str, list[Node]]:
         """The anchored nodes that stay, by name."""
         return {
             name: [node for node in nodes if not self._is_removed(node)]
@@ -235,14 +236,18 @@ class Anchors:
         }
 
     @cached_property
-    def _by_path(self) -> dict[str, Node]:
+    def _anchors_by_path(self) -> dict[str, Node]:
         """The remaining anchored nodes, by path."""
-        nodes = [node for known in self._present.values() for node in known]
-        return {_path_key(_path_to(self.document, node)): node for node in nodes}
+        nodes = [node for known in self._remaining_anchors.values() for node in known]
+        return {_path_key(_path_to_node(self.document, node)): node for node in nodes}
 
-    def _without_anchor(self, alias: Alias, source: Document, position: int) -> Place | None:
+    def _find_unanchored_value(self, alias: Alias, source: Document, position: int) -> Place | None:
         """Find the unanchored value in this document that corresponds to an alias's target."""
-        place = None if self._present.get(alias.name) else self._place(alias, source)
+        place = (
+            None
+            if self._remaining_anchors.get(alias.name)
+            else self._corresponding_location(alias, source)
+        )
         if place is None:
             return None
         node = place[0].entries[place[1]].value
@@ -255,10 +260,10 @@ class Anchors:
 
     def value_here(self, alias: Alias, source: Document, position: int) -> Node | None:
         """Return this document's node at the path of an alias's target."""
-        place = self._place(alias, source)
+        place = self._corresponding_location(alias, source)
         return place[0].entries[place[1]].value if place else None
 
-    def _place(self, alias: Alias, source: Document) -> Place | None:
+    def _corresponding_location(self, alias: Alias, source: Document) -> Place | None:
         path = source.anchor_paths.get(id(alias.target))
         if not path or source is self.document:
             return None
@@ -299,7 +304,7 @@ def is_same_place(one: Document, node: Node, other: Document, other_node: Node) 
     List items are compared by name. Unnamed items are compared by position, but only in lists of
     equal length, since positions may otherwise have shifted.
     """
-    path, other_path = _path_to(one, node), _path_to(other, other_node)
+    path, other_path = _path_to_node(one, node), _path_to_node(other, other_node)
     return len(path) == len(other_path) and all(
         a.name == b.name and (a.position == b.position or a.length != b.length or bool(a.name))
         for a, b in zip(path, other_path, strict=True)
@@ -315,7 +320,7 @@ def is_same_anchor(one: Document, node: Node, other: Document, other_node: Node)
         return False
     return (
         node.data == other_node.data
-        or _is_keyed_path(_path_to(one, node))
+        or _is_keyed_path(_path_to_node(one, node))
         or all(
             known.data != value.data
             for document, value in ((one, other_node), (other, node))
@@ -332,7 +337,7 @@ class _Step(NamedTuple):
     length: int = 0
 
 
-def _path_to(document: Document, node: Node) -> list[_Step]:
+def _path_to_node(document: Document, node: Node) -> list[_Step]:
     path = []
     here = document.root
     for step in document.anchor_paths.get(id(node), ()):

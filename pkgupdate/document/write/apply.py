@@ -25,7 +25,9 @@ def apply_edits(document: Document, edits: Iterable[Edit]) -> str:
     """
     document, edits = on_copy(document, edits)
     document_comments = [edit for edit in edits if isinstance(edit, SetDocumentComment)]
-    text = _applied(document, [edit for edit in edits if not isinstance(edit, SetDocumentComment)])
+    text = _apply_body_edits(
+        document, [edit for edit in edits if not isinstance(edit, SetDocumentComment)]
+    )
     if document_comments:
         from pkgupdate.document.write.document_comments import set_document_comments
 
@@ -40,7 +42,7 @@ def reads_as_edited(document: Document, edits: Iterable[Edit], text: str) -> boo
     return Expectation(document, changes, Intent(document, changes)).holds(text)
 
 
-def _applied(document: Document, edits: list[Edit]) -> str:
+def _apply_body_edits(document: Document, edits: list[Edit]) -> str:
     """Return the text with all edits but those of the document's own comments."""
     if not edits:
         return document.text

@@ -37,7 +37,7 @@ class BlockEditor:
     def run(self) -> None:
         """Add the splices for deletes, inserts and the order."""
         if self.changes.reordered or (self.compact and self._first_changes()):
-            self._rewrite()
+            self._rewrite_all_entries()
             return
         self._delete()
         self._insert()
@@ -54,15 +54,15 @@ class BlockEditor:
         slots = self.changes.slots()
         return not slots or slots[0] != 0
 
-    def _join(self, lines: list[str]) -> str:
+    def _join_lines(self, lines: list[str]) -> str:
         return "".join(line + self.geometry.newline for line in lines)
 
-    def _fragment(self, insert: InsertEntry) -> Fragment:
+    def _build_fragment(self, insert: InsertEntry) -> Fragment:
         return self.builder.entry(insert.content, insert.key, self.collection)
 
     def _insert(self) -> None:
         for anchor, inserts in self.changes.groups():
-            fragments = [self._fragment(insert) for insert in inserts]
+            fragments = [self._build_fragment(insert) for insert in inserts]
             if not fragments:
                 continue
             position, blanks_before, blanks_after = self._place_after(anchor, fragments)
@@ -72,7 +72,7 @@ class BlockEditor:
                     lines += [""] * fragment.blanks_before
                 lines += indented(fragment.entry, self.column)
             lines += [""] * blanks_after
-            self.splices.put(position, position, self._join(lines), depth=self.depth)
+            self.splices.put(position, position, self._join_lines(lines), depth=self.depth)
 
     def _place_after(self, anchor: int, new: list[Fragment]) -> tuple[int, int, int]:
         """Return where new entries go, and how many blank lines they bring before and after them.
@@ -132,7 +132,7 @@ class BlockEditor:
         for start, end in merged(sorted(ranges)):
             self.splices.put(start, end, depth=self.depth)
 
-    def _rewrite(self) -> None:
+    def _rewrite_all_entries(self) -> None:
         """Rewrite all entries as moved spans, leaving the gaps between them in place."""
         geometry, collection = self.geometry, self.collection
         count = len(collection.entries)
@@ -140,21 +140,21 @@ class BlockEditor:
             geometry.start(collection, 0) if self.compact else geometry.owned_head(collection, 0)
         )
         end = geometry.tail(collection, count - 1)
-        gaps, last_gap = self._gaps()
+        gaps, last_gap = self._entry_gaps()
         pieces: list[Piece] = []
         above: list[str] = []
         keeps = False  # does the entry before end in a scalar that would swallow blank lines?
         for number, slot in enumerate(self.changes.slots()):
             beside_dash = self.compact and number == 0
             if isinstance(slot, InsertEntry):
-                fragment = self._fragment(slot)
+                fragment = self._build_fragment(slot)
                 lines = fragment.entry
                 if beside_dash:
                     above += lines[: fragment.heads]
                     lines = lines[fragment.heads :]
                 elif number:
                     pieces.append(geometry.newline * fragment.blanks_before)
-                text = self._join(indented(lines, self.column))
+                text = self._join_lines(indented(lines, self.column))
                 pieces.append(text[self.column :] if beside_dash else text)
             else:
                 gap = gaps.pop(0)
@@ -166,8 +166,8 @@ class BlockEditor:
                         for x in bare_lines(piece)
                     ]
                 else:
-                    pieces += self._without_blanks(gap) if keeps else gap
-                pieces += self._moved(slot, beside_dash, above)
+                    pieces += self._gap_without_blank_lines(gap) if keeps else gap
+                pieces += self._moved_entry_pieces(slot, beside_dash, above)
                 keeps = geometry.keeps_blank_lines(collection.entries[slot].value)
         pieces += [piece for gap in gaps for piece in gap] + last_gap
         self.splices.put(start, end, *pieces, depth=self.depth)
@@ -175,10 +175,10 @@ class BlockEditor:
             line = geometry.line_start(start)
             pad = len(geometry.text[line:start]) - len(geometry.text[line:start].lstrip(" "))
             self.splices.put(
-                line, line, self._join(indented(above, pad)), depth=self.depth, leads=True
+                line, line, self._join_lines(indented(above, pad)), depth=self.depth, leads=True
             )
 
-    def _moved(self, index: int, beside_dash: bool, above: list[str]) -> list[Piece]:
+    def _moved_entry_pieces(self, index: int, beside_dash: bool, above: list[str]) -> list[Piece]:
         geometry, collection = self.geometry, self.collection
         start, tail = geometry.start(collection, index), geometry.tail(collection, index)
         if beside_dash:
@@ -192,11 +192,11 @@ class BlockEditor:
             return [" " * self.column, Span(start, tail)]
         return [Span(geometry.owned_head(collection, index), tail)]
 
-    def _without_blanks(self, gap: list[Piece]) -> list[Piece]:
+    def _gap_without_blank_lines(self, gap: list[Piece]) -> list[Piece]:
         texts = [p if isinstance(p, str) else self.geometry.text[p.start : p.end] for p in gap]
-        return [self._join([x for text in texts for x in bare_lines(text) if x.strip()])]
+        return [self._join_lines([x for text in texts for x in bare_lines(text) if x.strip()])]
 
-    def _gaps(self) -> tuple[list[list[Piece]], list[Piece]]:
+    def _entry_gaps(self) -> tuple[list[list[Piece]], list[Piece]]:
         """Return the gap before each surviving entry, and the trailing gap.
 
         Comments of gaps around deleted entries stay; their blank lines go.
@@ -210,7 +210,7 @@ class BlockEditor:
             if index in self.changes.deletes or not gaps:
                 comments = [x for x in geometry.lines(begin, finish) if x.strip()]
                 if comments:
-                    pending.append(self._join(comments))
+                    pending.append(self._join_lines(comments))
                 if index in self.changes.deletes:
                     continue
                 gap: list[Piece] = []

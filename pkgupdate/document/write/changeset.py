@@ -54,9 +54,9 @@ class Changes:
     @property
     def reordered(self) -> bool:
         """Whether the surviving entries change order."""
-        return self.order is not None and self._order() != self.live
+        return self.order is not None and self._final_order() != self.live
 
-    def _order(self) -> list[int]:
+    def _final_order(self) -> list[int]:
         live = self.live
         if not self.order:
             return live
@@ -77,7 +77,7 @@ class Changes:
             position = bisect_right(live, insert.after)
             anchor = live[position - 1] if position else -1
             followers.setdefault(anchor, []).append(insert)
-        return [(i, followers.get(i, [])) for i in (-1, *self._order())]
+        return [(i, followers.get(i, [])) for i in (-1, *self._final_order())]
 
     def slots(self) -> list[Slot]:
         """Return all entries after the edits."""

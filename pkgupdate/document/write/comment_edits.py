@@ -68,10 +68,10 @@ class CommentEditor:
                 column = self._indent_at(collection.end - 1) + _DEEPER
             self._set_lines(span, lines, column)
 
-    def _put(self, start: int, end: int, text: str, leads: bool = False) -> None:
+    def _add_splice(self, start: int, end: int, text: str, leads: bool = False) -> None:
         self.splices.put(start, end, text, depth=self.depth, leads=leads)
 
-    def _join(self, lines: tuple[str, ...], column: int) -> str:
+    def _join_lines(self, lines: tuple[str, ...], column: int) -> str:
         return "".join(line + self.geometry.newline for line in indented(list(lines), column))
 
     def _set_in_flow(self, index: int, place: CommentPlace, lines: tuple[str, ...]) -> None:
@@ -90,7 +90,7 @@ class CommentEditor:
     def _set_lines(self, span: tuple[int, int] | None, lines: tuple[str, ...], column: int) -> None:
         if span is None:
             raise SpliceError("no line available for the comment")
-        self._put(*span, self._join(lines, column), leads=True)
+        self._add_splice(*span, self._join_lines(lines, column), leads=True)
 
     def _set_beside(self, span: tuple[int, int] | None, lines: tuple[str, ...]) -> None:
         """Write a comment at the end of a line."""
@@ -102,7 +102,7 @@ class CommentEditor:
             start -= len(self.geometry.gap_before(start))
         elif start == end and not self.geometry.gap_before(start):
             text = with_gap(text) if text else ""
-        self._put(start, end, text)
+        self._add_splice(start, end, text)
 
     def _set_head(self, index: int, lines: tuple[str, ...]) -> None:
         geometry = self.geometry
@@ -110,11 +110,13 @@ class CommentEditor:
         line = geometry.line_start(start)
         if geometry.on_own_line(self.collection, index):
             head = geometry.head(self.collection, index)
-            self._put(head, line, self._join(lines, geometry.column(start)), leads=True)
+            self._add_splice(
+                head, line, self._join_lines(lines, geometry.column(start)), leads=True
+            )
         else:  # beside a dash: the comment goes above the line
             before = geometry.text[line:start]
             column = len(before) - len(before.lstrip(" "))
-            self._put(line, line, self._join(lines, column), leads=True)
+            self._add_splice(line, line, self._join_lines(lines, column), leads=True)
 
     def _set_line(self, index: int, lines: tuple[str, ...]) -> None:
         geometry, collection = self.geometry, self.collection
@@ -127,12 +129,14 @@ class CommentEditor:
                 start = geometry.start(collection, index)  # `- name: x` has no place for it
                 line = geometry.line_start(start)
                 column = geometry.column(start) if geometry.on_own_line(collection, index) else 0
-                self._put(line, line, self._join((lines[0].lstrip(),), column), leads=True)
+                self._add_splice(
+                    line, line, self._join_lines((lines[0].lstrip(),), column), leads=True
+                )
                 return
             position = geometry.comment_anchor(collection, index)
             rest = geometry.text[position : geometry.line_end(position)].rstrip("\r\n")
             start, end = (position + len(text) for text in (rest.rstrip(), rest))
-            self._put(start, end, with_gap(lines[0]))
+            self._add_splice(start, end, with_gap(lines[0]))
 
     def _set_foot(self, index: int, lines: tuple[str, ...]) -> None:
         geometry, collection = self.geometry, self.collection
@@ -150,4 +154,4 @@ class CommentEditor:
                 last = last.entries[-1].value
             if is_block_scalar(last):
                 foot = column + 1  # anything deeper could become its content
-        self._put(start, end, self._join(lines, foot))
+        self._add_splice(start, end, self._join_lines(lines, foot))

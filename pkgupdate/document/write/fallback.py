@@ -40,19 +40,19 @@ def write_with_fallback(
     Raises DocumentError `edit-failed`.
     """
     if not document.has_odd_breaks:
-        text = _by_value(document, edits, intent, expectation)
+        text = _rewrite_from_data(document, edits, intent, expectation)
         if text is None:
-            text = _enclosing(document, intent, expectation)
+            text = _rewrite_enclosing_collection(document, intent, expectation)
         if text is not None:
             return text
     if not any(isinstance(edit, SetComment | SetRoot) for edit in edits):
         text = round_trip(intent)
         if text is not None and expectation.holds(text):
             return text
-    raise edit_failed(document, _position(edits))
+    raise edit_failed(document, _first_edit_offset(edits))
 
 
-def _by_value(
+def _rewrite_from_data(
     document: Document, edits: list[Edit], intent: Intent, expectation: Expectation
 ) -> str | None:
     """Render from data the content that cannot be copied; failing that, all content."""
@@ -81,9 +81,11 @@ def _by_value(
     return None
 
 
-def _enclosing(document: Document, intent: Intent, expectation: Expectation) -> str | None:
+def _rewrite_enclosing_collection(
+    document: Document, intent: Intent, expectation: Expectation
+) -> str | None:
     """Rewrite the smallest collection that contains all edits, or else one of its ancestors."""
-    for collection in _around(intent):
+    for collection in _enclosing_collections(intent):
         content = FromData(intent.of(collection))
         place = intent.parents.get(id(collection))
         edit: Edit = SetValue(*place, content) if place else SetRoot(content)
@@ -94,7 +96,7 @@ def _enclosing(document: Document, intent: Intent, expectation: Expectation) -> 
     return None
 
 
-def _around(intent: Intent) -> Iterator[Collection]:
+def _enclosing_collections(intent: Intent) -> Iterator[Collection]:
     """Yield the collections that hold all changed ones, the innermost first."""
     chains: list[list[Collection]] = []
     for changes in intent.changes.by_collection.values():
@@ -108,7 +110,7 @@ def _around(intent: Intent) -> Iterator[Collection]:
     yield from (node for node in chains[0] if id(node) in common)
 
 
-def _position(edits: list[Edit]) -> int:
+def _first_edit_offset(edits: list[Edit]) -> int:
     """Return the offset of the first edit."""
     for edit in edits:
         if isinstance(edit, SetRoot | SetDocumentComment | OnCopy):
@@ -136,7 +138,7 @@ def round_trip(intent: Intent) -> str | None:
     buffer = io.StringIO()
     try:
         tree = yaml.load(document.text.replace("\r\n", "\n"))
-        _change(document.root, tree, intent)
+        _apply_to_ruamel_tree(document.root, tree, intent)
         yaml.dump(tree, buffer)
     except Exception:
         # It fails in many ways on odd documents; what it cannot write is reported by the caller.
@@ -147,19 +149,19 @@ def round_trip(intent: Intent) -> str | None:
     return text if document.newline == "\n" else text.replace("\n", "\r\n")
 
 
-def _change(node: Node | None, tree: Any, intent: Intent) -> None:  # noqa: C901
+def _apply_to_ruamel_tree(node: Node | None, tree: Any, intent: Intent) -> None:  # noqa: C901
     """Make the changes at and below `node` on the matching part of ruamel.yaml's tree."""
     if not isinstance(node, Mapping | Sequence):
         return
     keys = list(tree.keys()) if isinstance(node, Mapping) else list(range(len(node.entries)))
     for entry, key in zip(node.entries, keys, strict=True):
-        _change(entry.value, tree[key], intent)
+        _apply_to_ruamel_tree(entry.value, tree[key], intent)
     own = intent.changes.of(node)
     if own is None:
         return
     old = {index: tree[key] for index, key in enumerate(keys)}
     for index, content in own.sets.items():
-        old[index] = _plain(intent.content(content))
+        old[index] = _quote_if_needed(intent.content(content))
     if not own.reordered:
         for index in own.sets:
             tree[keys[index]] = old[index]
@@ -172,23 +174,27 @@ def _change(node: Node | None, tree: Any, intent: Intent) -> None:  # noqa: C901
         new = isinstance(slot, InsertEntry)
         if not new and not own.reordered:
             continue
-        value = _plain(intent.content(slot.content)) if isinstance(slot, InsertEntry) else old[slot]
+        value = (
+            _quote_if_needed(intent.content(slot.content))
+            if isinstance(slot, InsertEntry)
+            else old[slot]
+        )
         if isinstance(node, Sequence):
             tree.insert(position, value)
         elif isinstance(slot, InsertEntry):
             assert slot.key is not None
-            tree.insert(position, _plain(slot.key), value)
+            tree.insert(position, _quote_if_needed(slot.key), value)
         else:
             tree.insert(position, keys[slot], value)
 
 
-def _plain(value: Value) -> Any:
+def _quote_if_needed(value: Value) -> Any:
     from ruamel.yaml.scalarstring import DoubleQuotedScalarString, PlainScalarString
 
     if isinstance(value, dict):
-        return {_plain(key): _plain(item) for key, item in value.items()}
+        return {_quote_if_needed(key): _quote_if_needed(item) for key, item in value.items()}
     if isinstance(value, list):
-        return [_plain(item) for item in value]
+        return [_quote_if_needed(item) for item in value]
     if isinstance(value, Typed):
         if value.text or value.tag in AS_WRITTEN | {"merge"}:
             return PlainScalarString(value.text or value.value)

@@ -52,71 +52,75 @@ class FlowEditor:
         structural = self.changes.inserts or self.changes.deletes or self.changes.reordered
         for index, content in self.changes.sets.items():
             new = self.builder.value(content, self.collection, index)
-            self._set(index, self._text(new, self._line_indent(self._start(index))))
+            self._set_entry_text(
+                index, self._render_value(new, self._line_indent(self._entry_start(index)))
+            )
         if not structural:
             return
-        single_pair = self.geometry.text[self._opening()] not in "{["  # `[a: 1]` holds a map
+        single_pair = (
+            self.geometry.text[self._opening_bracket_offset()] not in "{["
+        )  # `[a: 1]` holds a map
         if single_pair:
-            self._put(self._start(0), self._start(0), "{")
+            self._add_splice(self._entry_start(0), self._entry_start(0), "{")
         if not self.changes.live and not self.changes.inserts and self._is_spread_out():
-            self._clear(keeps_comments)
+            self._delete_all_entries(keeps_comments)
         elif not self.changes.live:
-            self._refill(single_pair)
+            self._replace_all_entries(single_pair)
         elif self.changes.reordered:
-            self._rewrite()
+            self._rewrite_all_entries()
         else:
             self._delete()
             self._insert()
         if single_pair:
-            self._put(self._end(0), self._end(0), "}")
+            self._add_splice(self._entry_end(0), self._entry_end(0), "}")
 
-    def _opening(self) -> int:
+    def _opening_bracket_offset(self) -> int:
         """Return the offset of the opening bracket."""
         position = self.geometry.after_properties(self.collection)
         while self.geometry.text[position].isspace():
             position += 1
         return position
 
-    def _put(self, start: int, end: int, *pieces: Piece, extra: int = 0) -> None:
+    def _add_splice(self, start: int, end: int, *pieces: Piece, extra: int = 0) -> None:
         self.splices.put(start, end, *pieces, depth=self.depth + extra)
 
-    def _start(self, index: int) -> int:
+    def _entry_start(self, index: int) -> int:
         return self.geometry.start(self.collection, index)
 
-    def _end(self, index: int) -> int:
+    def _entry_end(self, index: int) -> int:
         return self.geometry.flow_end(self.collection, index)
 
-    def _set(self, index: int, text: str) -> None:
+    def _set_entry_text(self, index: int, text: str) -> None:
         entry = self.collection.entries[index]
         value = entry.value
         if value.end > value.start:
             anchor = f"&{value.anchor} " if value.anchor else ""
-            self._put(value.start, value.end, anchor + text, extra=3)
+            self._add_splice(value.start, value.end, anchor + text, extra=3)
             return
         if entry.key is None:
             raise SpliceError("an empty item of a flow list")
         try:
             lead = self.geometry.lead(self.collection, index)
         except SpliceError:
-            self._put(entry.key.end, entry.key.end, ": " + text, extra=3)
+            self._add_splice(entry.key.end, entry.key.end, ": " + text, extra=3)
         else:
-            self._put(lead, lead, " " + text, extra=3)
+            self._add_splice(lead, lead, " " + text, extra=3)
 
-    def _item(self, insert: InsertEntry, line_indent: str) -> str:
+    def _render_entry(self, insert: InsertEntry, line_indent: str) -> str:
         """Return a new entry on a line that begins with these blanks."""
         new = self.builder.entry(insert.content, insert.key, self.collection)
-        value = self._text(new, line_indent)
+        value = self._render_value(new, line_indent)
         if not isinstance(self.collection, Mapping):
             return value
-        return new.flow_key + self._colon + value
+        return new.flow_key + self._key_separator + value
 
-    def _text(self, new: Fragment, line_indent: str) -> str:
+    def _render_value(self, new: Fragment, line_indent: str) -> str:
         """Return a new value. It takes several lines if it did in its source, or its
         neighbours do.
         """
         geometry, lines = self.geometry, new.spread or [new.flow]
         is_collection = isinstance(new.data, dict | list)
-        if self._colon == ":":  # it is minified
+        if self._key_separator == ":":  # it is minified
             is_rendered = is_collection and (new.spread or not new.is_own_text)
             lines = [flow_text(new.data, json_style=True, gap="") if is_rendered else new.flow]
         elif is_collection and not new.is_own_text and not new.spread and self._is_spread():
@@ -131,7 +135,7 @@ class FlowEditor:
         )
 
     @cached_property
-    def _colon(self) -> str:
+    def _key_separator(self) -> str:
         return colon_in(self.builder.target, self.collection)
 
     def _indent_step(self) -> str:
@@ -162,22 +166,22 @@ class FlowEditor:
         line = self.geometry.text[start : self.geometry.line_end(position)]
         return line[: len(line) - len(line.lstrip())]
 
-    def _separator(self) -> str:
+    def _entry_separator(self) -> str:
         """Return the separator between this collection's entries."""
         text, count = self.geometry.text, len(self.collection.entries)
         if count > 1:
-            between = text[self._end(0) : self._start(1)]
+            between = text[self._entry_end(0) : self._entry_start(1)]
             if _SEPARATOR.fullmatch(between):
                 return between
             if self._has_line(0) and self._has_line(1):  # with a comment between them
                 return "," + self.geometry.newline + self._indent()
         elif count == 1:
-            opening = text[self.collection.start : self._start(0)]
+            opening = text[self.collection.start : self._entry_start(0)]
             if "\n" in opening and "#" not in opening:
                 return "," + opening[opening.index("\n") - opening.count("\r") :]
-        return self._separator_around()
+        return self._inherited_separator()
 
-    def _separator_around(self) -> str:
+    def _inherited_separator(self) -> str:
         """Return the single-line separator of an ancestor, or of the new entries' source."""
         models, parents = [], self.builder.intent.parents
         outer = self.collection
@@ -197,91 +201,91 @@ class FlowEditor:
         ends = (opening_span, closing_span)
         return all(span(self.geometry, self.collection) is not None for span in ends)
 
-    def _clear(self, keeps_comments: bool) -> None:
+    def _delete_all_entries(self, keeps_comments: bool) -> None:
         """Delete all entries with their comments."""
         geometry = self.geometry
         opening = opening_span(geometry, self.collection)
         closing = closing_span(geometry, self.collection)
         assert opening and closing
         below = geometry.line_end(opening[1])
-        self._put(below, closing[0])
+        self._add_splice(below, closing[0])
         if not keeps_comments:
-            self._put(opening[1], below)
-            self._put(closing[1], self.collection.end - 1)
+            self._add_splice(opening[1], below)
+            self._add_splice(closing[1], self.collection.end - 1)
 
-    def _refill(self, single_pair: bool) -> None:
+    def _replace_all_entries(self, single_pair: bool) -> None:
         """Replace all entries."""
         inserts = sorted(self.changes.inserts, key=lambda insert: insert.after)
         if self.collection.entries and inserts and self._has_line(0):
             self._refill_lines(inserts)
             return
-        line_indent, separator = self._line_indent(self.collection.start), self._separator()
+        line_indent, separator = self._line_indent(self.collection.start), self._entry_separator()
         separator = ", " if "\n" in separator else separator
         here = self.geometry.text[self.collection.start : self.collection.end]
         keeps_layout = bool(self.collection.entries) and "\n" not in here
-        text = separator.join(self._item(insert, line_indent) for insert in inserts)
+        text = separator.join(self._render_entry(insert, line_indent) for insert in inserts)
         if single_pair or (text and keeps_layout):
-            self._put(self._start(0), self._end(-1), text)
+            self._add_splice(self._entry_start(0), self._entry_end(-1), text)
         else:
-            start = self._opening() + 1
+            start = self._opening_bracket_offset() + 1
             end = self.collection.end - 1
-            first = self._start(0) if self.collection.entries else end
+            first = self._entry_start(0) if self.collection.entries else end
             if "#" in self.geometry.text[start:first]:  # that comment stays
                 start = first
                 if not self.collection.entries:
                     start = end = self.geometry.line_start(end)
                     text = f"{line_indent}  {text}" + self.geometry.newline
-            self._put(start, end, text)
+            self._add_splice(start, end, text)
 
     def _refill_lines(self, inserts: list[InsertEntry]) -> None:
         """Put new entries in the place of all that are there, with a line for each."""
         geometry, indent = self.geometry, self._indent()
-        separator = self._separator()
+        separator = self._entry_separator()
         gap = separator if "\n" in separator else "," + geometry.newline + indent
         head = flow_span(geometry, self.collection, 0, "head")
         assert head
-        end = self._end(-1)
+        end = self._entry_end(-1)
         rest = _REST_OF_LINE.match(geometry.text, end)
         text, note = indent, ""
         for number, insert in enumerate(inserts):
-            text += _with_comment(gap, note) if number else ""
-            text += self._head_comments(insert, gap) + self._item(insert, indent)
+            text += _separator_with_comment(gap, note) if number else ""
+            text += self._head_comments(insert, gap) + self._render_entry(insert, indent)
             note = self._line_comment(insert, gap)
         if rest:
             end, text = rest.end(), text + rest[1] + note
-        self._put(head[0], end, text)
+        self._add_splice(head[0], end, text)
 
     def _insert(self) -> None:
         live = self.changes.live
-        for anchor, inserts in self._insertions():
+        for anchor, inserts in self._insertions_by_index():
             if anchor < 0:
                 self._put_first(inserts, live[0])
                 continue
-            text, line_indent, note = "", self._line_indent(self._start(anchor)), ""
+            text, line_indent, note = "", self._line_indent(self._entry_start(anchor)), ""
             for insert in inserts:
-                gap = self._gap(insert)
+                gap = self._separator_for_insertion(insert)
                 line_indent = gap.rpartition("\n")[2] if "\n" in gap else line_indent
-                text += _with_comment(gap, note)
-                text += self._head_comments(insert, gap) + self._item(insert, line_indent)
+                text += _separator_with_comment(gap, note)
+                text += self._head_comments(insert, gap) + self._render_entry(insert, line_indent)
                 note = self._line_comment(insert, gap)
             self._put_after(anchor, text, note)
 
     def _put_first(self, inserts: list[InsertEntry], index: int) -> None:
         """Insert entries before entry `index` and its head comments."""
-        start = self._start(index)
+        start = self._entry_start(index)
         line_indent = self._line_indent(start)
-        gaps = [self._gap(insert) for insert in inserts]
+        gaps = [self._separator_for_insertion(insert) for insert in inserts]
         text = "".join(
             self._head_comments(insert, gap)
-            + self._item(insert, line_indent)
-            + _with_comment(gap, self._line_comment(insert, gap))
+            + self._render_entry(insert, line_indent)
+            + _separator_with_comment(gap, self._line_comment(insert, gap))
             for insert, gap in zip(inserts, gaps, strict=True)
         )
         head = flow_span(self.geometry, self.collection, index, "head")
         if head and all("\n" in gap for gap in gaps):
             start = head[0]
             text = line_indent + text[: text.rindex("\n") + 1]
-        self._put(start, start, text)
+        self._add_splice(start, start, text)
 
     def _head_comments(self, insert: InsertEntry, gap: str) -> str:
         """Return the comment lines that a new entry on a line of its own brings."""
@@ -315,32 +319,35 @@ class FlowEditor:
 
         note: the line comment of the last new entry.
         """
-        end = self._end(index)
+        end = self._entry_end(index)
         rest = _REST_OF_LINE.match(self.geometry.text, end)
         is_cut = index + 1 in self.changes.deletes and not self._has_line(index + 1)
         if rest is None or is_cut or text[1:].lstrip(" \t\r")[:1] != "\n":
-            self._put(end, end, text)
+            self._add_splice(end, end, text)
         elif rest[1]:
             is_last = index == self.changes.live[-1]
-            ends_bare = is_last and not _COMMA.match(self.geometry.text, self._end(-1))
-            self._put(rest.end(), rest.end(), text[1:] + "," * (not ends_bare) + note)
+            ends_bare = is_last and not _COMMA.match(self.geometry.text, self._entry_end(-1))
+            self._add_splice(rest.end(), rest.end(), text[1:] + "," * (not ends_bare) + note)
         else:
-            self._put(end, end, ",", extra=2)  # before a comment that arrives there
-            self._put(rest.end(), rest.end(), text[1:] + note)
+            self._add_splice(end, end, ",", extra=2)  # before a comment that arrives there
+            self._add_splice(rest.end(), rest.end(), text[1:] + note)
 
-    def _gap(self, insert: InsertEntry) -> str:
+    def _separator_for_insertion(self, insert: InsertEntry) -> str:
         """Return the separator between a new entry and its neighbour.
 
         In a collection over several lines it has a line of its own if it had one in its source.
         """
         content, text = insert.content, self.geometry.text
-        if isinstance(content, FromEntry) and "\n" in text[self.collection.start : self._end(-1)]:
+        if (
+            isinstance(content, FromEntry)
+            and "\n" in text[self.collection.start : self._entry_end(-1)]
+        ):
             source, geometry = content.collection, content.document.geometry
             if source.flow and "\n" in geometry.text[source.start : source.end]:
                 if not geometry.on_own_line(source, content.index):
                     return ", "
                 return "," + self.geometry.newline + self._indent()
-        return self._separator()
+        return self._entry_separator()
 
     def _indent(self) -> str:
         """Return the blanks before the entries that have a line of their own."""
@@ -348,8 +355,8 @@ class FlowEditor:
         alone = (i for i in places if self.geometry.on_own_line(self.collection, i))
         index = next(alone, None)
         if index is None:
-            return " " * self.geometry.column(self._start(0))
-        return self._line_indent(self._start(index))
+            return " " * self.geometry.column(self._entry_start(0))
+        return self._line_indent(self._entry_start(index))
 
     def _delete(self) -> None:
         last = self.changes.live[-1]
@@ -358,65 +365,78 @@ class FlowEditor:
             if self._has_line(index):
                 head = flow_span(geometry, self.collection, index, "head")
                 assert head
-                self._put(head[0], geometry.line_end(self._end(index)))
-            elif index < last and "#" in text[self._end(index) : self._start(index + 1)]:
-                rest = _LEFT.match(text, self._end(index))  # the comment is about others, too
-                self._put(self._start(index), rest.end() if rest else self._end(index))
+                self._add_splice(head[0], geometry.line_end(self._entry_end(index)))
+            elif (
+                index < last and "#" in text[self._entry_end(index) : self._entry_start(index + 1)]
+            ):
+                rest = _LEFT.match(text, self._entry_end(index))  # the comment is about others, too
+                self._add_splice(
+                    self._entry_start(index), rest.end() if rest else self._entry_end(index)
+                )
             elif index < last:
-                self._put(self._start(index), self._start(index + 1))
-            elif "#" in text[self._end(index - 1) : self._start(index)]:
-                rest = _COMMA.match(text, self._end(index))
-                self._put(self._start(index), rest.end() if rest else self._end(index))
+                self._add_splice(self._entry_start(index), self._entry_start(index + 1))
+            elif "#" in text[self._entry_end(index - 1) : self._entry_start(index)]:
+                rest = _COMMA.match(text, self._entry_end(index))
+                self._add_splice(
+                    self._entry_start(index), rest.end() if rest else self._entry_end(index)
+                )
             else:
-                self._put(self._end(index - 1), self._end(index))
+                self._add_splice(self._entry_end(index - 1), self._entry_end(index))
         final = len(self.collection.entries) - 1
-        if final > last and self._has_line(last + 1) and not _COMMA.match(text, self._end(final)):
-            comma = _COMMA.match(text, self._end(last))
-            if comma and last not in dict(self._insertions()):
-                self._put(self._end(last), comma.end())
+        if (
+            final > last
+            and self._has_line(last + 1)
+            and not _COMMA.match(text, self._entry_end(final))
+        ):
+            comma = _COMMA.match(text, self._entry_end(last))
+            if comma and last not in dict(self._insertions_by_index()):
+                self._add_splice(self._entry_end(last), comma.end())
 
     def _has_line(self, index: int) -> bool:
         """Return whether the entry is alone on its line, apart from a comment."""
-        is_alone = _REST_OF_LINE.match(self.geometry.text, self._end(index)) is not None
+        is_alone = _REST_OF_LINE.match(self.geometry.text, self._entry_end(index)) is not None
         return is_alone and self.geometry.on_own_line(self.collection, index)
 
-    def _insertions(self) -> list[tuple[int, list[InsertEntry]]]:
+    def _insertions_by_index(self) -> list[tuple[int, list[InsertEntry]]]:
         """Group new entries by the index that they follow (-1 for the start)."""
         return [(anchor, inserts) for anchor, inserts in self.changes.groups() if inserts]
 
-    def _rewrite(self) -> None:
+    def _rewrite_all_entries(self) -> None:
         count = len(self.collection.entries)
         if all(map(self._has_line, range(count))):
             self._rewrite_lines()
             return
-        gaps = [self.geometry.text[self._end(i) : self._start(i + 1)] for i in range(count - 1)]
+        gaps = [
+            self.geometry.text[self._entry_end(i) : self._entry_start(i + 1)]
+            for i in range(count - 1)
+        ]
         pieces: list[Piece] = []
         for number, slot in enumerate(self.changes.slots()):
             if number:
-                pieces.append(gaps[number - 1] if number <= len(gaps) else self._separator())
+                pieces.append(gaps[number - 1] if number <= len(gaps) else self._entry_separator())
             if isinstance(slot, InsertEntry):
-                pieces.append(self._item(slot, self._line_indent(self._start(0))))
+                pieces.append(self._render_entry(slot, self._line_indent(self._entry_start(0))))
             else:
-                pieces.append(Span(self._start(slot), self._end(slot)))
-        self._put(self._start(0), self._end(count - 1), *pieces)
+                pieces.append(Span(self._entry_start(slot), self._entry_end(slot)))
+        self._add_splice(self._entry_start(0), self._entry_end(count - 1), *pieces)
 
     def _rewrite_lines(self) -> None:
         """Put the entries, which have a line each, in their new order, with their comments."""
         geometry, text, indent = self.geometry, self.geometry.text, self._indent()
-        ends_bare = _COMMA.match(text, self._end(-1)) is None
+        ends_bare = _COMMA.match(text, self._entry_end(-1)) is None
         slots = list(self.changes.slots())
         spans = []
         for index in range(len(self.collection.entries)):
             head = flow_span(geometry, self.collection, index, "head")
-            rest = _REST_OF_LINE.match(text, self._end(index))
+            rest = _REST_OF_LINE.match(text, self._entry_end(index))
             assert head and rest
-            spans.append((head[0], self._end(index), rest.end()))
+            spans.append((head[0], self._entry_end(index), rest.end()))
         pieces: list[Piece] = []
         for number, slot in enumerate(slots):
             comma = "" if ends_bare and number == len(slots) - 1 else ","
             if isinstance(slot, InsertEntry):
                 gap = "," + geometry.newline + indent
-                entry = self._head_comments(slot, gap) + self._item(slot, indent)
+                entry = self._head_comments(slot, gap) + self._render_entry(slot, indent)
                 pieces.append(indent + entry + comma + self._line_comment(slot, gap))
             else:
                 start, end, below = spans[slot]
@@ -429,9 +449,9 @@ class FlowEditor:
                 pieces += [Span(start, end), comma + note]
             if number < len(slots) - 1:
                 pieces.append(geometry.newline)
-        self._put(spans[0][0], spans[-1][2], *pieces)
+        self._add_splice(spans[0][0], spans[-1][2], *pieces)
 
 
-def _with_comment(gap: str, note: str) -> str:
+def _separator_with_comment(gap: str, note: str) -> str:
     """Insert a line comment into a separator."""
     return re.sub(r"(?=\r?\n)", lambda _: note, gap, count=1)

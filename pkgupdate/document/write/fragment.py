@@ -111,30 +111,30 @@ class FragmentBuilder:
         """Return a new entry of `collection`."""
         style = self.style_in(collection)
         json_style = is_json(self.target, collection)
-        fragment = self._rendered(content, key, style, json_style)
+        fragment = self._render_with_style(content, key, style, json_style)
         if isinstance(content, FromData) or id(content) in self.by_value:
-            return _usable(fragment)
+            return _require_text(fragment)
         self._use_value_text(fragment, content, collection, style, json_style)
         if isinstance(content, FromEntry) and _has_key(content, key):
             if not content.collection.flow:
                 self._use_entry_text(fragment, content, style)
-                return _usable(fragment)
+                return _require_text(fragment)
             if key is not None and not json_style:
                 fragment.flow_key = self._key_text(content)
-        fragment.entry = self._assembled(fragment, key, style)
+        fragment.entry = self._assemble_entry(fragment, key, style)
         return fragment
 
     def value(self, content: Content, collection: Collection, index: int) -> Fragment:
         """Return a new value for entry `index` of `collection`."""
         style, json_style = self.style_in(collection), is_json(self.target, collection)
-        fragment = self._rendered(content, None, style, json_style)
-        if isinstance(content, FromEntry) and _is_cut_off(content.document, _node(content)):
-            self._imitate(fragment, FromData(fragment.data, content), collection, index)
+        fragment = self._render_with_style(content, None, style, json_style)
+        if isinstance(content, FromEntry) and _is_cut_off(content.document, _content_node(content)):
+            self._copy_replaced_style(fragment, FromData(fragment.data, content), collection, index)
         elif isinstance(content, FromData):
-            self._imitate(fragment, content, collection, index)
+            self._copy_replaced_style(fragment, content, collection, index)
         elif id(content) not in self.by_value:
             self._use_value_text(fragment, content, collection, style, json_style)
-        return _usable(fragment)
+        return _require_text(fragment)
 
     def whole(self, inserts: list[InsertEntry]) -> Content | None:
         """Return the source collection if the inserts are exactly its entries, in order."""
@@ -152,12 +152,12 @@ class FragmentBuilder:
 
     def root(self, content: Content) -> Fragment:
         """Return a new root node."""
-        fragment = self._rendered(content, None, self.style, False)
+        fragment = self._render_with_style(content, None, self.style, False)
         if not isinstance(content, FromData) and id(content) not in self.by_value:
             self._use_value_text(fragment, content, None, self.style, False)
         return fragment
 
-    def _rendered(
+    def _render_with_style(
         self, content: Content, key: Value | None, style: Style, json_style: bool
     ) -> Fragment:
         fragment = Fragment(self.intent.content(content))
@@ -184,7 +184,7 @@ class FragmentBuilder:
             fragment.flow_key = scalar_text(key, '"' if json_style else "")
         fragment.entry = entry_lines(key, data, style)
 
-    def _imitate(
+    def _copy_replaced_style(
         self, fragment: Fragment, content: FromData, collection: Collection, index: int
     ) -> None:
         """Use the style of the scalar or flow collection that is replaced."""
@@ -192,13 +192,13 @@ class FragmentBuilder:
         if isinstance(old, Scalar) and not isinstance(data, dict | list):
             theirs = node_of(content.like) if content.like else None
             was_text = isinstance(old.data, str)
-            quote = _quote_of(old if was_text else theirs)
+            quote = _quote_character(old if was_text else theirs)
             fragment.inline = inline_lines(data, quote)
             if quote:
                 fragment.flow = scalar_text(data, quote)
             elif was_text and isinstance(data, str) and "\n" not in data:
                 text = unquoted(data, in_flow=collection.flow)
-                fragment.flow = text or scalar_text(data, _quote_of(theirs))
+                fragment.flow = text or scalar_text(data, _quote_character(theirs))
                 fragment.inline = [fragment.flow]
             if isinstance(data, Typed) and old.tag == data.tag and is_block_scalar(old):
                 data = data.value  # the tag stays where it is
@@ -213,7 +213,7 @@ class FragmentBuilder:
     ) -> None:
         """Format a multi-line string like the string that it replaces."""
         other = None
-        if isinstance(like, FromEntry) and isinstance(_node(like), Scalar):
+        if isinstance(like, FromEntry) and isinstance(_content_node(like), Scalar):
             other = Written.at(like.document, like.collection, like.index)
         lines = changed_text(text, old, other)
         if lines:
@@ -233,10 +233,10 @@ class FragmentBuilder:
         source = source_of(content)
         assert source is not None
         try:
-            relocation = self._relocation(content, source, style)
+            relocation = self._make_relocation(content, source, style)
             if relocation is None:
                 return
-            node = _node(content)
+            node = _content_node(content)
             is_block_alias = isinstance(node, Alias) and is_block(node.target)
             if is_block_alias and not relocation.keeps(node):
                 return
@@ -282,18 +282,20 @@ class FragmentBuilder:
         source, collection, index = content.document, content.collection, content.index
         key = collection.entries[index].key
         try:
-            relocation = self._relocation(content, source, style)
+            relocation = self._make_relocation(content, source, style)
             if relocation is None:
-                fragment.entry = self._assembled(fragment, None if key is None else key.data, style)
+                fragment.entry = self._assemble_entry(
+                    fragment, None if key is None else key.data, style
+                )
                 return
             fragment.entry, fragment.heads = relocation.entry(collection, index)
             if (
-                isinstance(node := _node(content), Alias)
+                isinstance(node := _content_node(content), Alias)
                 and is_block(node.target)
                 and not relocation.keeps(node)
                 and not source.comments(collection, index).line
             ):
-                entry = self._assembled(fragment, None if key is None else key.data, style)
+                entry = self._assemble_entry(fragment, None if key is None else key.data, style)
                 fragment.entry[fragment.heads :] = entry
             fragment.blanks_before, fragment.blanks_after = relocation.blanks(collection, index)
         except SpliceError:
@@ -314,7 +316,9 @@ class FragmentBuilder:
             return ""
         return text[key.start : key.end]
 
-    def _relocation(self, content: Content, source: Document, style: Style) -> Relocation | None:
+    def _make_relocation(
+        self, content: Content, source: Document, style: Style
+    ) -> Relocation | None:
         if source.has_odd_breaks:
             return None
         # Files may mix indents. If both have the same style, keep the source's indentation.
@@ -323,12 +327,12 @@ class FragmentBuilder:
         position = self.intent.anchors.landing(content)
         return Relocation(source, None if other == Style() else other, self.intent, position)
 
-    def _assembled(self, fragment: Fragment, key: Value | None, style: Style) -> list[str]:
+    def _assemble_entry(self, fragment: Fragment, key: Value | None, style: Style) -> list[str]:
         """Return an entry put together from its key and the forms of the value."""
         lead = "-" if key is None else (fragment.flow_key or scalar_text(key)) + ":"
         props = f" {fragment.properties}" if fragment.properties else ""
         if not fragment.lines:
-            first, *rest = _usable(fragment).inline
+            first, *rest = _require_text(fragment).inline
             return [f"{lead} {first}".rstrip(), *rest]
         first = fragment.lines[0]
         if key is None and not props and not first.lstrip().startswith("#"):
@@ -340,7 +344,7 @@ class FragmentBuilder:
         return [lead + props, *indented(fragment.lines, indent)]
 
 
-def _usable(fragment: Fragment) -> Fragment:
+def _require_text(fragment: Fragment) -> Fragment:
     """Return the fragment, if it has a text at all."""
     if not fragment.inline and not fragment.lines:
         raise SpliceError("content without a form in text")
@@ -355,7 +359,7 @@ def _has_key(content: FromEntry, key: Value | None) -> bool:
     return key_data(entry) == key
 
 
-def _node(content: Content) -> Node:
+def _content_node(content: Content) -> Node:
     """Return the node that new content stands for."""
     node = node_of(content)
     if node is None:
@@ -370,7 +374,7 @@ def _is_bare_pair(source: Document, node: Node) -> bool:
     return source.text[source.geometry.after_properties(node) :].lstrip()[:1] != "{"
 
 
-def _quote_of(node: Node | None) -> str:
+def _quote_character(node: Node | None) -> str:
     return node.style if isinstance(node, Scalar) and node.style in ("'", '"') else ""
 
 

@@ -44,7 +44,7 @@ class Intent:
         self.document = document
         self.changes = changes
         self.parents = document.parents if changes.by_collection else {}
-        self.touched = self._touched()
+        self.touched = self._affected_collections()
         self.anchors = Anchors(document, changes, self.is_removed, self.is_covered_entry)
         self._aliases: dict[int, Value] = {}
         self._replaced = {
@@ -53,7 +53,7 @@ class Intent:
             for i, content in c.sets.items()
         }
 
-    def _touched(self) -> set[int]:
+    def _affected_collections(self) -> set[int]:
         """Return the changed collections and all collections around them, through aliases too."""
         pending: list[Node] = [c.collection for c in self.changes.by_collection.values()]
         touched: set[int] = set()
@@ -79,7 +79,7 @@ class Intent:
         if isinstance(node, Scalar):
             return node.data
         if isinstance(node, Alias):
-            return self._of_alias(node)
+            return self._alias_value(node)
         if id(node) not in self.touched and not self.document.tree.aliases:
             return node.data
         changes = self.changes.of(node)
@@ -103,10 +103,10 @@ class Intent:
             else:
                 entry = node.entries[slot]
                 value = self.content(sets[slot]) if slot in sets else self.of(entry.value)
-                pairs.append((keys[slot] if slot in keys else self._key(entry), value))
+                pairs.append((keys[slot] if slot in keys else self._entry_key(entry), value))
         return tagged(node.tag, map_data(pairs))
 
-    def _key(self, entry: Entry) -> Value:
+    def _entry_key(self, entry: Entry) -> Value:
         return as_key(self.of(entry.key)) if isinstance(entry.key, Alias) else key_data(entry)
 
     def _new_key(self, insert: InsertEntry) -> Value:
@@ -143,10 +143,10 @@ class Intent:
         if isinstance(node, Scalar):
             return node.data
         if id(node) not in known:
-            known[id(node)] = self._arriving(node, source, position, known)
+            known[id(node)] = self._compute_incoming_value(node, source, position, known)
         return known[id(node)]
 
-    def _arriving(
+    def _compute_incoming_value(
         self, node: Alias | Collection, source: Document, position: int, known: dict[int, Value]
     ) -> Value:
         if isinstance(node, Alias):
@@ -176,7 +176,7 @@ class Intent:
             if isinstance(inner, Alias)
         )
 
-    def _of_alias(self, alias: Alias) -> Value:
+    def _alias_value(self, alias: Alias) -> Value:
         target = alias.target
         if id(target) not in self._aliases:
             self._aliases[id(target)] = self.of_target(target)

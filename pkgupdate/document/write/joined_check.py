@@ -41,7 +41,7 @@ def check_text(path: str, text: str, documents: Sequence[str]) -> None:
             continue
         if above is _Above.MARKER and _is_empty(document):
             above = _Above.NOTHING
-        found = _found(document, text, position, above, line_ends or ["\n"])
+        found = _form_at_position(document, text, position, above, line_ends or ["\n"])
         if found is None:
             place = f"document {number}" if number else "the top of the file"
             raise write_refused(path, f"{place} would differ from the merge result")
@@ -80,7 +80,7 @@ def documents_after(
     """
     texts = [changed.get(index, text) for index, text in enumerate(documents)]
     first = texts[0]
-    top = _top(documents[0] if first is None else first) if has_header else ""
+    top = _leading_comments(documents[0] if first is None else first) if has_header else ""
     if first is not None:
         texts[0] = first.removeprefix(_BOM)[len(top) :]
     following: dict[int, list[str]] = {}
@@ -116,7 +116,7 @@ def _above_next(document: str, *, is_top: bool) -> _Above:
         return _Above.END
     if not _is_empty(document):
         return _Above.DOCUMENT
-    is_marked = is_top and _unmarked(document) != document
+    is_marked = is_top and _without_start_marker(document) != document
     return _Above.MARKER if is_marked else _Above.NOTHING
 
 
@@ -125,27 +125,27 @@ def _line_end(text: str, newline: int) -> str:
     return "\r\n" if newline > 0 and text[newline - 1] == "\r" else "\n"
 
 
-def _found(
+def _form_at_position(
     document: str, text: str, position: int, above: _Above, line_ends: Sequence[str]
 ) -> str | None:
     """Return the form of the document that appears at `position`, if any."""
-    for form in _forms(document, above, line_ends):
+    for form in _valid_forms(document, above, line_ends):
         if text.startswith(form, position):
             return form
     if not document.endswith("\n"):
-        for form in _forms(document, above, line_ends):
-            closed = _closed(form, text[position:])
+        for form in _valid_forms(document, above, line_ends):
+            closed = _with_strip_indicator(form, text[position:])
             if text.startswith(closed, position):
                 return closed
     return None
 
 
-def _forms(document: str, above: _Above, line_ends: Sequence[str]) -> Iterator[str]:
+def _valid_forms(document: str, above: _Above, line_ends: Sequence[str]) -> Iterator[str]:
     """Yield the valid forms of a document after `above`, the likeliest first."""
     whole = document.removeprefix(_BOM)
     for end in line_ends if whole and not whole.endswith("\n") else ("",):
         text = whole + end
-        bare = _unmarked(text)
+        bare = _without_start_marker(text)
         opening = text[_comments_end(text) :][:3]
         if above in (_Above.NOTHING, _Above.END) or (above is _Above.DOCUMENT and opening == "---"):
             yield text
@@ -158,7 +158,7 @@ def _forms(document: str, above: _Above, line_ends: Sequence[str]) -> Iterator[s
 
 def _is_empty(document: str) -> bool:
     """Return whether the document has only comments, blank lines and an optional ``---``."""
-    bare = _unmarked(document.removeprefix(_BOM))
+    bare = _without_start_marker(document.removeprefix(_BOM))
     return _comments_end(bare) == len(bare)
 
 
@@ -168,7 +168,7 @@ def _is_ended(document: str) -> bool:
     return end >= 0 and _comments_end(document, document.find("\n", end + 1) + 1) == len(document)
 
 
-def _closed(document: str, text: str) -> str:
+def _with_strip_indicator(document: str, text: str) -> str:
     """Return the document with ``-`` after a ``|`` or ``>``, if that is where it differs from the
     text.
 
@@ -181,14 +181,14 @@ def _closed(document: str, text: str) -> str:
     return f"{document[:same]}-{indicators.replace('+', '')}{rest}"
 
 
-def _unmarked(document: str) -> str:
+def _without_start_marker(document: str) -> str:
     """Return the document without the ``---`` line that it begins with."""
     start = _comments_end(document)
     end = document.find("\n", start) + 1
     return document[:start] + document[end:] if document[start:end].rstrip() == "---" else document
 
 
-def _top(document: str) -> str:
+def _leading_comments(document: str) -> str:
     """Return the comments above a document, also below a ``---`` line that comes first.
 
     None if there is nothing else, or if directives follow.

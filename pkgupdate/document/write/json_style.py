@@ -71,7 +71,7 @@ def in_json(document: Document, edits: Iterable[Edit]) -> Iterator[Edit]:
             where = Location(document.name, document.line_of(edit.collection.start))
             edit = replace(edit, content=_content_in_json(edit.content, where))
             if isinstance(edit, InsertEntry) and isinstance(edit.key, Typed):
-                edit = replace(edit, key=_as_key(edit.key))
+                edit = replace(edit, key=_to_json_key(edit.key))
         yield edit
 
 
@@ -82,7 +82,7 @@ def as_json(value: Value, where: Location | None = None) -> Value:
     Raises DocumentError `edit-failed` at `where` for infinity and NaN.
     """
     if isinstance(value, dict):
-        return {_as_key(key): as_json(item, where) for key, item in value.items()}
+        return {_to_json_key(key): as_json(item, where) for key, item in value.items()}
     if isinstance(value, list):
         return [as_json(item, where) for item in value]
     if isinstance(value, Typed):
@@ -101,7 +101,7 @@ def as_json(value: Value, where: Location | None = None) -> Value:
     return value
 
 
-def _as_key(key: Value) -> Value:
+def _to_json_key(key: Value) -> Value:
     return key_text(key) if isinstance(key, Typed) and key.tag != "merge" else key
 
 

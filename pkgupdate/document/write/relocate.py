@@ -50,7 +50,7 @@ class Relocation:
                 geometry.owned_head(collection, index), geometry.line_start(start)
             )
         above = self._comment_lines(head, geometry.column(start))
-        return above + self._body(collection, index), len(above)
+        return above + self._entry_body_lines(collection, index), len(above)
 
     def blanks(self, collection: Collection, index: int) -> tuple[int, int]:
         """Return how many blank lines precede and follow the entry, between it and its
@@ -80,7 +80,9 @@ class Relocation:
         if collection is None:
             return self.collection(node), 0
         indent = column - geometry.column(geometry.start(collection, index))
-        return self._above(collection, index, node) + self.collection(node), indent
+        return self._lines_above_first_entry(collection, index, node) + self.collection(
+            node
+        ), indent
 
     def collection(self, node: Collection) -> list[str]:
         """Return a block collection at column 0, without the comments above its first entry."""
@@ -89,7 +91,7 @@ class Relocation:
         if (text := self._verbatim_lines(node)) is not None:
             first, *rest = text
             return [first, *dedented(rest, column)]
-        lines = self._body(node, 0)
+        lines = self._entry_body_lines(node, 0)
         for index in range(1, len(node.entries)):
             gap = geometry.lines(geometry.tail(node, index - 1), geometry.head(node, index))
             lines += self._comment_lines(gap, column)
@@ -115,7 +117,7 @@ class Relocation:
         """
         if self.keeps(node):
             first, *rest = self._source_text(node.start, node.end).split("\n")
-            return self._reindented(node, column, [first, *dedented(rest, column)])
+            return self._reindent_value(node, column, [first, *dedented(rest, column)])
         return self._inline_text(node, node.end, column)
 
     def _source_text(self, start: int, end: int) -> str:
@@ -152,14 +154,14 @@ class Relocation:
         """Return the text of a node up to `end`, without anchors that cannot stay."""
         if self.keeps(node):
             first, *rest = self._source_lines(node.start, end)
-            return self._reindented(node, column, [first, *dedented(rest, column)])
+            return self._reindent_value(node, column, [first, *dedented(rest, column)])
         if isinstance(node, Scalar):
             first, *rest = self.geometry.lines(self.geometry.after_properties(node), end) or [""]
             return [f"{self.properties(node)} {first.strip()}".strip(), *dedented(rest, column)]
         value = self.intent.arriving(node, self.source, self.position, {})
         return [flow_text(value) + self.geometry.text[node.end : end].rstrip()]
 
-    def _reindented(self, node: Node, column: int, lines: list[str]) -> list[str]:
+    def _reindent_value(self, node: Node, column: int, lines: list[str]) -> list[str]:
         """Re-indent a multi-line scalar or flow collection to the target's map indent.
 
         This applies only if it used the source's map indent and has no indentation indicator.
@@ -185,7 +187,7 @@ class Relocation:
             raise SpliceError("properties on several lines")
         return text
 
-    def _body(self, collection: Collection, index: int) -> list[str]:
+    def _entry_body_lines(self, collection: Collection, index: int) -> list[str]:
         """Return the lines of a block entry, without head comments."""
         geometry = self.geometry
         key = collection.entries[index].key
@@ -233,7 +235,10 @@ class Relocation:
         if self.style:
             width = self.style.indent(collection, value, width)
             width = max(width, 2) if isinstance(collection, Sequence) else width
-        return [rest, *indented(self._above(collection, index, value) + inner, width)]
+        return [
+            rest,
+            *indented(self._lines_above_first_entry(collection, index, value) + inner, width),
+        ]
 
     def _inline_value(
         self, collection: Collection, index: int, lead: int, column: int
@@ -255,7 +260,9 @@ class Relocation:
         first, *rest = self._inline_text(value, end, column)
         return [gap + first.lstrip(), *rest]
 
-    def _above(self, collection: Collection, index: int, value: Collection) -> list[str]:
+    def _lines_above_first_entry(
+        self, collection: Collection, index: int, value: Collection
+    ) -> list[str]:
         """Return the comment and blank lines between a key and the first entry of its block
         value.
         """

@@ -197,10 +197,10 @@ def indented(lines: list[str], width: int) -> list[str]:
 
 def dedented(lines: list[str], width: int) -> list[str]:
     """Return the lines moved left by up to `width` blanks."""
-    return [_dedented(line, width) for line in lines]
+    return [_dedent_line(line, width) for line in lines]
 
 
-def _dedented(line: str, width: int) -> str:
+def _dedent_line(line: str, width: int) -> str:
     if isinstance(line, Loose):
         return line.moved(-width)
     if line and not line.strip(" "):

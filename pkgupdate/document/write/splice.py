@@ -69,7 +69,7 @@ class Splicer:
             everything = self.changes.by_collection.values()
             for changes in sorted(everything, key=lambda changes: bool(changes.collection.entries)):
                 if not self.intent.is_covered(changes.collection):
-                    self._collection(changes)
+                    self._edit_collection(changes)
             for alias_place, content, anchor in orphans(self.document, self.intent):
                 self._expand_alias(*alias_place, content, anchor)
             for place, name in self.intent.anchors.added.values():
@@ -88,26 +88,26 @@ class Splicer:
         end = "\r" if self.document.text.endswith("\r") else ""  # half a line end
         return [c.removesuffix(newline) + end for c in candidates] + candidates
 
-    def _depth(self, node: Node) -> int:
+    def _node_depth(self, node: Node) -> int:
         depth = 0
         while id(node) in self.intent.parents:
             node, depth = self.intent.parents[id(node)][0], depth + 2
         return depth
 
-    def _collection(self, changes: Changes) -> None:
-        collection, depth = changes.collection, self._depth(changes.collection)
+    def _edit_collection(self, changes: Changes) -> None:
+        collection, depth = changes.collection, self._node_depth(changes.collection)
         for index, new in changes.keys.items():
             key = collection.entries[index].key
             if not isinstance(key, Scalar) or key.anchor or key.tag:
                 raise SpliceError("a key with more than a name")
             self.splices.put(key.start, key.end, scalar_text(new, key.style), depth=depth + 1)
         if not collection.entries:
-            self._fill(changes, depth)
+            self._fill_empty_collection(changes, depth)
         elif collection.flow:
             editor = FlowEditor(self.geometry, self.builder, self.splices, changes, depth)
             editor.run(keeps_comments=self._keeps_comments(collection))
         else:
-            self._block(changes, depth)
+            self._edit_block_collection(changes, depth)
 
     def _keeps_comments(self, collection: Collection) -> bool:
         """Return whether a flow collection has comments at its brackets after the edits."""
@@ -124,7 +124,7 @@ class Splicer:
             "closing", closing[0] < closing[1]
         )
 
-    def _block(self, changes: Changes, depth: int) -> None:
+    def _edit_block_collection(self, changes: Changes, depth: int) -> None:
         collection = changes.collection
         comments = self.comments[id(collection)]
         editor = BlockEditor(self.geometry, self.builder, self.splices, changes, depth)
@@ -139,7 +139,7 @@ class Splicer:
             if place != "head" or index not in beside_dash:
                 comment_editor.set(index, place, lines)
         if not changes.live and not changes.inserts:
-            self._empty(collection, depth)
+            self._delete_all_entries(collection, depth)
         else:
             editor.run()
 
@@ -152,7 +152,7 @@ class Splicer:
         is_same = new is None or (isinstance(new, Alias) and new.name == alias.name)
         return is_same and self.intent.of(alias) == self.intent.content(content)
 
-    def _empty(self, collection: Collection, depth: int) -> None:
+    def _delete_all_entries(self, collection: Collection, depth: int) -> None:
         """Delete all entries, leaving `{}` or `[]` after the key."""
         geometry, text = self.geometry, empty_text(collection)
         place = self.intent.parents.get(id(collection))
@@ -177,7 +177,7 @@ class Splicer:
                 if index + 1 < count:
                     self.splices.put(end, after, depth=depth)
 
-    def _fill(self, changes: Changes, depth: int) -> None:
+    def _fill_empty_collection(self, changes: Changes, depth: int) -> None:
         """Insert entries into an empty collection; `{}` becomes a block below its key."""
         collection = changes.collection
         place = self.intent.parents.get(id(collection))
@@ -253,7 +253,7 @@ class Splicer:
 
     def _add_anchor(self, collection: Collection, index: int, name: str) -> None:
         """Give a value the anchor that an inserted alias refers to."""
-        value, depth = collection.entries[index].value, self._depth(collection) + 1
+        value, depth = collection.entries[index].value, self._node_depth(collection) + 1
         if is_block(value):
             position = self.geometry.first_line_end(collection, index)
             self.splices.put(position, position, f" &{name}", depth=depth)
@@ -267,7 +267,7 @@ class Splicer:
         self.intent.anchors.put(content, collection.entries[index].value.start)
         new = self.builder.value(content, collection, index)
         mark = f"&{anchor} " if anchor else ""
-        depth = self._depth(collection) + 1
+        depth = self._node_depth(collection) + 1
         if collection.flow:
             value = collection.entries[index].value
             self.splices.put(value.start, value.end, mark + new.flow, depth=depth)

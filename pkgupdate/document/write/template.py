@@ -70,12 +70,12 @@ def restore(
     parts = Stream(body, first_line=before.count("\n"), has_header=False).parts
     starts = [rebuilt.add_document(*pair) for pair in zip(parts, kept, strict=True)]
     positions = rebuilt.positions()
-    rows = _rows(rebuilt.unquoted(), template.hidden, positions)
+    rows = _interleave_hidden_lines(rebuilt.unquoted(), template.hidden, positions)
     ends = [*starts[1:], len(rebuilt.lines)]
-    rows = _with_documents(rows, starts[0], ends, added, rebuilt.newline)
+    rows = _insert_new_documents(rows, starts[0], ends, added, rebuilt.newline)
     texts = [t if t.endswith("\n") else t + rebuilt.newline for t, _, _ in rows[:-1]]
     text = "".join(texts) + rows[-1].text
-    if _trimmed(text) != _trimmed(template.source.removeprefix(BOM)):
+    if _lines_after_trim_tags(text) != _lines_after_trim_tags(template.source.removeprefix(BOM)):
         raise UnsafeTemplate
     numbers = [*zip(rows, accumulate((t.count("\n") for t in texts), initial=1), strict=True)]
     enclosed, uneven = set(rebuilt.enclosed(positions)), set(rebuilt.uneven(positions))
@@ -118,7 +118,7 @@ class _Rebuild:
             self._before, self._after = part.document, Document(text, first_line=start)
             if self._before.root and self._after.root:
                 roots = self._before.root, self._after.root
-                self._match(*roots, self._span(*roots))
+                self._match(*roots, self._line_span(*roots))
         elif text:
             self._spans.append(
                 _Span(first, first + len(lines) - 1, start, len(self.lines) - 1, True)
@@ -128,7 +128,7 @@ class _Rebuild:
     def _has_hidden(self, after: int, until: int) -> bool:
         return bisect_right(self._hidden_lines, after) < bisect_right(self._hidden_lines, until)
 
-    def _span(self, old: Node, new: Node) -> _Span:
+    def _line_span(self, old: Node, new: Node) -> _Span:
         before, after = self._before.line_of, self._after.line_of
         return _Span(before(old.start), before(old.end), after(new.start), after(new.end))
 
@@ -143,7 +143,7 @@ class _Rebuild:
             raise UnsafeTemplate
 
     def _match_leaf(self, old: Node, new: Node) -> None:
-        span = self._span(old, new)._replace(is_leaf=True)
+        span = self._line_span(old, new)._replace(is_leaf=True)
         self._spans.append(span)
         if self._has_hidden(span.start, span.end):
             self._require_unchanged(span)
@@ -159,14 +159,14 @@ class _Rebuild:
             self._sources.append((span.new_start, column, column + new.end - new.start, written))
 
     def _match_entries(self, old: nodes.Collection, new: nodes.Collection, parent: _Span) -> None:
-        pairs = _pairs(old, new)
+        pairs = _matching_entry_indexes(old, new)
         for i, j in pairs.items():
             before, after = old.entries[i], new.entries[j]
             if before.key and after.key:
                 self._match_leaf(before.key, after.key)
             start = self._before.geometry.start(old, i)
-            span = self._span(before.value, after.value)._replace(
-                start=self._before.line_of(start), new_start=_line_of(self._after, new, j)
+            span = self._line_span(before.value, after.value)._replace(
+                start=self._before.line_of(start), new_start=_entry_line(self._after, new, j)
             )
             if (pin := (span.start, self._before.geometry.column(start))) in self._pinned:
                 self._require_unchanged(span)
@@ -180,7 +180,7 @@ class _Rebuild:
         for j in added:
             if tags_in(new.entries[j].value.data).keys() & self._tags:
                 raise UnsafeTemplate
-            self._added.append((_line_of(self._after, new, j), parent))
+            self._added.append((_entry_line(self._after, new, j), parent))
 
     def _require_unchanged(self, span: _Span) -> None:
         if self._old[span.start : span.end + 1] != self.lines[span.new_start : span.new_end + 1]:
@@ -192,21 +192,25 @@ class _Rebuild:
             raise UnsafeTemplate  # an entry was deleted, but its alternative was not
         found, blocks, floor = [], [len(self._old)], 0
         for hidden in self._template.hidden:
-            low, high = self._bounds(hidden.line, blocks[-max(hidden.closes, 1)])
+            low, high = self._hidden_line_bounds(hidden.line, blocks[-max(hidden.closes, 1)])
             if hidden.opens and not hidden.closes and not hidden.emits:
-                trivia = _trivia(self._old[hidden.line :])
-                position = max(high - min(trivia, _trivia(self.lines[low:high][::-1])), floor)
+                trivia = _count_leading_trivia(self._old[hidden.line :])
+                position = max(
+                    high - min(trivia, _count_leading_trivia(self.lines[low:high][::-1])), floor
+                )
             else:
                 low = self._below_children(hidden, low, high) if hidden.emits else low
-                trivia = _trivia(self._old[: hidden.line][::-1])
-                position = floor = max(low + min(trivia, _trivia(self.lines[low:high])), floor)
+                trivia = _count_leading_trivia(self._old[: hidden.line][::-1])
+                position = floor = max(
+                    low + min(trivia, _count_leading_trivia(self.lines[low:high])), floor
+                )
             if not low <= position <= high:
                 raise UnsafeTemplate  # entries moved across the statement
             found.append(position)
             blocks[len(blocks) - hidden.closes :] = [hidden.line] * hidden.opens
         return [*accumulate(reversed(found), min)][::-1]
 
-    def _bounds(self, line: int, block: int) -> tuple[int, int]:
+    def _hidden_line_bounds(self, line: int, block: int) -> tuple[int, int]:
         """Return the positions that keep a hidden line of a block between the same nodes."""
         ends = (
             s.new_end if s.end < line and (s.is_leaf or s.start >= block) else s.new_start
@@ -218,7 +222,7 @@ class _Rebuild:
 
     def _below_children(self, hidden: Hidden, low: int, high: int) -> int:
         """Move a line that renders entries below the new children of the entry before it."""
-        above = hidden.line - 1 - _trivia(self._old[: hidden.line][::-1])
+        above = hidden.line - 1 - _count_leading_trivia(self._old[: hidden.line][::-1])
         span = next((s for s in reversed(self._spans) if above in (s.start, s.end)), None)
         if above >= 0 and (span is None or not (span.is_leaf or span.start == above)):
             raise UnsafeTemplate
@@ -232,7 +236,7 @@ class _Rebuild:
             raise UnsafeTemplate  # the indentation of its output is unknown
         return children[-1] + 1 if children else low
 
-    def _blocks(self, positions: list[int]) -> Iterator[tuple[Hidden, Hidden, slice]]:
+    def _template_blocks(self, positions: list[int]) -> Iterator[tuple[Hidden, Hidden, slice]]:
         """Yield the statements around each block or branch, and its merged lines."""
         opened: list[tuple[Hidden, int]] = []
         for hidden, position in zip(self._template.hidden, positions, strict=True):
@@ -243,7 +247,7 @@ class _Rebuild:
     def uneven(self, positions: list[int]) -> Iterator[Hidden]:
         """Yield each `else` with YAML on both sides, of which the merge changed only one."""
         was_changed: dict[Hidden, bool] = {}
-        for opener, closer, lines in self._blocks(positions):
+        for opener, closer, lines in self._template_blocks(positions):
             if before := [*filterfalse(is_trivia, self._old[opener.line : closer.line])]:
                 was_changed[closer] = before != [*filterfalse(is_trivia, self.lines[lines])]
                 if was_changed.get(opener, was_changed[closer]) != was_changed[closer]:
@@ -251,7 +255,7 @@ class _Rebuild:
 
     def enclosed(self, positions: list[int]) -> Iterator[int]:
         """Yield the lines of new entries that lie in a block although their parent does not."""
-        blocks = [(lines.start, lines.stop) for *_, lines in self._blocks(positions)]
+        blocks = [(lines.start, lines.stop) for *_, lines in self._template_blocks(positions)]
         for line, parent in self._added:
             if any(
                 a <= line < b and (parent.new_start < a or parent.new_end >= b) for a, b in blocks
@@ -266,16 +270,16 @@ class _Rebuild:
         return [self._template.indented.get(line, line) for line in lines]
 
 
-def _line_of(document: Document, collection: nodes.Collection, index: int) -> int:
+def _entry_line(document: Document, collection: nodes.Collection, index: int) -> int:
     return document.line_of(document.geometry.start(collection, index))
 
 
-def _trivia(lines: Sequence[str]) -> int:
+def _count_leading_trivia(lines: Sequence[str]) -> int:
     """Count the leading blank lines and comments."""
     return sum(1 for _ in takewhile(is_trivia, lines))
 
 
-def _pairs(old: nodes.Collection, new: nodes.Collection) -> dict[int, int]:
+def _matching_entry_indexes(old: nodes.Collection, new: nodes.Collection) -> dict[int, int]:
     """Match the entries of a collection before and after the merge, by index."""
     if isinstance(old, Mapping) and isinstance(new, Mapping):
         found = ((i, new.index(key_data(entry))) for i, entry in enumerate(old.entries))
@@ -311,12 +315,14 @@ class _Row(NamedTuple):
     hidden: Hidden | None = None
 
 
-def _rows(lines: list[str], hidden: list[Hidden], positions: list[int]) -> list[_Row]:
+def _interleave_hidden_lines(
+    lines: list[str], hidden: list[Hidden], positions: list[int]
+) -> list[_Row]:
     rows = [_Row(h.text, position, h) for h, position in zip(hidden, positions, strict=True)]
     return sorted(rows + [_Row(t, i) for i, t in enumerate(lines)], key=lambda row: row.line)
 
 
-def _with_documents(
+def _insert_new_documents(
     rows: list[_Row], top: int, ends: list[int], added: Sequence[tuple[int, str]], newline: str
 ) -> list[_Row]:
     """Insert each new document at the first separator after its predecessor outside all blocks."""
@@ -339,7 +345,7 @@ def _with_documents(
     return [r for i, row in enumerate(rows) for r in (*new[i], row)] + new[len(rows)]
 
 
-def _trimmed(text: str) -> list[tuple[int, bool, bool]]:
+def _lines_after_trim_tags(text: str) -> list[tuple[int, bool, bool]]:
     """Describe the line after each tag that removes the whitespace which follows it."""
     lines = [*filter(str.strip, lines_of(text)), ""]
     return [

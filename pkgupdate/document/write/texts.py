@@ -130,7 +130,7 @@ def changed_text(text: str, old: Written, other: Written | None = None) -> list[
     if old.style == '"':
         lines = _in_double_quotes(text, old, other)
     elif _is_as_printable(text, old.text) and (old.style in ("|", ">") or len(old.lines) > 1):
-        lines = _in_parts(text, old, other)
+        lines = _lines_in_style(text, old, other)
     return lines if lines and _reads_back(text, lines, old) else None
 
 
@@ -235,7 +235,7 @@ def _indent(written: Written, texts: list[str]) -> int:
     return widths[0] if header else min(widths)
 
 
-def _in_parts(text: str, old: Written, other: Written | None) -> list[str] | None:
+def _lines_in_style(text: str, old: Written, other: Written | None) -> list[str] | None:
     """Return the lines of a text in any style but double quotes."""
     style, is_block = old.style, old.style in ("|", ">")
     parts, layout = _Parts.of(text, is_block), _Layout.of(old)
@@ -261,20 +261,20 @@ def _in_parts(text: str, old: Written, other: Written | None) -> list[str] | Non
             own = layout.lines[matches[index]]
         else:
             written = part.replace("'", "''") if style == "'" else part
-            own = formatted.get(part) or _folded(written, known)
+            own = formatted.get(part) or _fold_paragraph(written, known)
             if part in gaps and len(gaps[part]) == len(empty[index]):
                 empty[index] = gaps[part]
         lines += empty[index]
         lines += [" " * layout.indent + line for line in own]
     if is_block:
-        header = _header(old, parts, layout.indent - old.column)
+        header = _block_scalar_header(old, parts, layout.indent - old.column)
         return [header, *lines, *empty[-1]] if header else None
     lines[0] = style + lines[0][layout.indent :]
     lines[-1] += style
     return lines
 
 
-def _folded(text: str, known: Mapping[str, set[str]]) -> list[str]:
+def _fold_paragraph(text: str, known: Mapping[str, set[str]]) -> list[str]:
     """Fold a paragraph, reusing known source lines where they occur.
 
     known: these lines by their first word.
@@ -311,7 +311,7 @@ def _empty_lines(
     return found
 
 
-def _header(old: Written, parts: _Parts, width: int) -> str:
+def _block_scalar_header(old: Written, parts: _Parts, width: int) -> str:
     """Return the header of a block scalar, as it was if that fits; '' where no header does."""
     match = _HEADER.match(old.lines[0])
     assert match
@@ -335,8 +335,10 @@ def _is_cut_off(written: Written) -> bool:
 def _in_double_quotes(text: str, old: Written, other: Written | None) -> list[str]:
     """Return the lines of a text in double quotes, where a line of the text may end anywhere."""
     before, after = lines_of(old.text), lines_of(text)
-    chunks = _chunks(old)
-    formatted = dict(zip(lines_of(other.text), _chunks(other), strict=False)) if other else {}
+    chunks = _split_quoted_source(old)
+    formatted = (
+        dict(zip(lines_of(other.text), _split_quoted_source(other), strict=False)) if other else {}
+    )
     matches = {new: old for old, new in align(before, after)} if len(chunks) == len(before) else {}
     breaks = [match[0] for _, chunk in chunks[1:] if (match := _ESCAPED_BREAK.match(chunk))]
     indent = next((indent for indent, _ in chunks if indent), " " * (old.column + 2))
@@ -358,7 +360,7 @@ def _in_double_quotes(text: str, old: Written, other: Written | None) -> list[st
     return f'"{out}"'.split("\n")
 
 
-def _chunks(written: Written) -> list[tuple[str, str]]:
+def _split_quoted_source(written: Written) -> list[tuple[str, str]]:
     """Split double-quoted source at the value's newlines into (indent, text) pairs."""
     if written.style != '"':
         return []

@@ -32,13 +32,13 @@ class ValueEditor:
         self.depth = depth
         self.comments = comments
 
-    def _put(self, start: int, end: int, text: str) -> None:
+    def _add_splice(self, start: int, end: int, text: str) -> None:
         self.splices.put(start, end, text, depth=self.depth)
 
-    def _join(self, lines: list[str]) -> str:
+    def _join_lines(self, lines: list[str]) -> str:
         return "".join(line + self.geometry.newline for line in lines)
 
-    def _inline(self, new: Fragment, anchor: str, column: int) -> str:
+    def _inline_text(self, new: Fragment, anchor: str, column: int) -> str:
         first, *rest = _without_anchor(new.inline, anchor)
         rest = rest if new.is_placed else indented(rest, column)
         return self.geometry.newline.join([first, *rest])
@@ -67,11 +67,11 @@ class ValueEditor:
     def _replace_inline(
         self, start: int, end: int, lead: int, anchor: str, new: Fragment, column: int
     ) -> None:
-        text = (anchor + self._inline(new, anchor, column)).rstrip(" ")
+        text = (anchor + self._inline_text(new, anchor, column)).rstrip(" ")
         if end > start and text:
-            self._put(start, end, text)
+            self._add_splice(start, end, text)
         else:
-            self._put(lead, max(lead, end), " " + text if text else "")
+            self._add_splice(lead, max(lead, end), " " + text if text else "")
 
     def _replace_text(self, collection: Collection, index: int, new: Fragment) -> None:
         """Replace one block scalar with another, keeping the comment on its header."""
@@ -82,12 +82,12 @@ class ValueEditor:
         assert header and new_header
         below = geometry.line_end(header.start())
         if header[0] != new_header[0]:
-            self._put(*header.span(), new_header[0])
+            self._add_splice(*header.span(), new_header[0])
         lines = new.inline[1:]
         if not new.is_placed:
             column = geometry.column(geometry.start(collection, index))
             lines = indented(lines, column + self._beyond_foot(collection, index, lines))
-        self._put(below, geometry.content_end(collection, index), self._join(lines))
+        self._add_splice(below, geometry.content_end(collection, index), self._join_lines(lines))
 
     def _replace_lines(
         self, collection: Collection, index: int, value: Collection, new: Fragment
@@ -101,16 +101,18 @@ class ValueEditor:
             column = geometry.column(geometry.start(collection, index))
             indent = self._indent(collection, new)
             lines = indented(new.lines, column + indent)
-            self._put(start, end, self._join(lines + self._foot(collection, index, indent)))
+            self._add_splice(
+                start, end, self._join_lines(lines + self._foot_comments(collection, index, indent))
+            )
             return
         column = geometry.column(first)
         indent = column - geometry.column(geometry.start(collection, index))
-        lines = indented(new.lines, column) + self._foot(collection, index, indent)
+        lines = indented(new.lines, column) + self._foot_comments(collection, index, indent)
         if new.lines[0].startswith("#"):
             lead = geometry.lead(collection, index)
-            self._put(lead, end, geometry.newline + self._join(lines))
+            self._add_splice(lead, end, geometry.newline + self._join_lines(lines))
         else:
-            self._put(first, end, self._join(lines)[column:])
+            self._add_splice(first, end, self._join_lines(lines)[column:])
 
     def _replace_all(self, collection: Collection, index: int, anchor: str, new: Fragment) -> None:
         """Rewrite everything after the ``:`` or dash, keeping the line comment."""
@@ -123,12 +125,12 @@ class ValueEditor:
         foot: list[str] = []
         if is_block(value) or new.lines or (index, "foot") in self.comments:
             indent = self._indent(collection, new) if new.lines else 1 if new.is_block_scalar else 2
-            foot = self._foot(collection, index, indent)
+            foot = self._foot_comments(collection, index, indent)
             end = below = geometry.tail(collection, index)
         if new.lines:
             if not is_block(value) and not foot:
                 below = self._below_shared_blanks(end, new)
-            text = self._new_lines(collection, column, anchor, note, new) + self._join(foot)
+            text = self._new_lines(collection, column, anchor, note, new) + self._join_lines(foot)
         else:
             first, *rest = _without_anchor(new.inline, anchor)
             if new.is_block_scalar:
@@ -140,12 +142,12 @@ class ValueEditor:
                 first += note
             if new.is_block_scalar and not foot and not is_block(value):
                 rest = indented(rest, self._beyond_foot(collection, index, rest))
-            text = self._join([first, *indented(rest, column), *foot])
+            text = self._join_lines([first, *indented(rest, column), *foot])
         if below > end:
             first, text = text.split(geometry.newline, 1)
-            self._put(below, below, text)
+            self._add_splice(below, below, text)
             text = first + geometry.newline
-        self._put(lead, end, text)
+        self._add_splice(lead, end, text)
 
     def _below_shared_blanks(self, position: int, new: Fragment) -> int:
         """Return the offset for a block value, reusing existing blank lines below its key."""
@@ -170,10 +172,15 @@ class ValueEditor:
             width = max(2, self.builder.style_in(collection).after_dash or 2)
             lines = indented(new.lines, width)
             lines = [lines[0][1:], *indented(lines[1:], column)]
-            return self._join(lines)
+            return self._join_lines(lines)
         indent = column + self._indent(collection, new)
         properties = " " + properties if properties else ""
-        return properties + note + self.geometry.newline + self._join(indented(new.lines, indent))
+        return (
+            properties
+            + note
+            + self.geometry.newline
+            + self._join_lines(indented(new.lines, indent))
+        )
 
     def _beyond_foot(self, collection: Collection, index: int, lines: list[str]) -> int:
         """Return how much further right a block scalar must be than comments that stay below it."""
@@ -204,7 +211,7 @@ class ValueEditor:
             return gap + old
         return with_gap(pending[0], gap or " ") if pending else ""
 
-    def _foot(self, collection: Collection, index: int, indent: int) -> list[str]:
+    def _foot_comments(self, collection: Collection, index: int, indent: int) -> list[str]:
         """Return the new comments below a value, or else the existing ones."""
         geometry = self.geometry
         begin, end = geometry.content_end(collection, index), geometry.tail(collection, index)

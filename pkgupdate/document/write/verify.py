@@ -68,12 +68,12 @@ class Expectation:
             return
         for changes in self.changes.by_collection.values():
             try:
-                ranges = list(self._ranges(changes))
+                ranges = list(self._changed_ranges(changes))
             except SpliceError:
                 continue
             yield from ranges
 
-    def _ranges(self, changes: Changes) -> Iterator[tuple[int, int]]:  # noqa: C901
+    def _changed_ranges(self, changes: Changes) -> Iterator[tuple[int, int]]:  # noqa: C901
         geometry, collection = self.document.geometry, changes.collection
         for index in changes.deletes:
             start = geometry.start(collection, index)

@@ -86,7 +86,7 @@ def with_comments_by_lines(
     own = line_counts(texts.local) - line_counts(texts.original)
     if any(line_counts(full)[line] < line_counts(text)[line] for line in own):
         return found
-    return _verified(full, merged, untouched, freeze) or found
+    return _split_if_same_data(full, merged, untouched, freeze) or found
 
 
 def _merged_by_lines(
@@ -121,16 +121,16 @@ def _merged_by_lines(
         else partial(_fingerprint, merged=_merged_texts(decisions), is_ordered=has_order)
     )
     lost = _detached_comments(texts, merged, lines)
-    doubled = _doubled(texts, merged)
+    doubled = _comments_above_repeated_lines(texts, merged)
     unplaced = unplaced_lines(*texts, belongs=is_comment) & line_counts(merged).keys()
     unplaced |= lost | doubled
     filled = fill_gaps(merged, lines, unplaced)
-    expected, common = _expected_counts(texts, filled, lost), _common(texts, doubled)
+    expected, common = _expected_counts(texts, filled, lost), _common_comment_counts(texts, doubled)
     if missing := {line for line, count in expected.items() if line_counts(filled)[line] < count}:
         filled = fill_gaps(merged, lines, unplaced, frozenset(missing))
     other = _CommentedLines(merged)
     resolved = _resolved_like(lines, merged)
-    filled = _indented_as(merged, _without_orphans(filled, texts))
+    filled = _indented_as(merged, _drop_orphaned_comments(filled, texts))
     candidates = [filled, merged, resolved] if lines.collisions else [filled, resolved, merged]
     for text in sorted(candidates, key=lambda text: _count_errors(text, expected, doubled)):
         one = _CommentedLines(text)
@@ -145,7 +145,7 @@ def _merged_by_lines(
             is_same = one.by_next == other.by_next
         if is_same and (text is merged or not has_odd_spacing):
             return None
-        if verified := _verified(mark + text, merged, untouched, fingerprint):
+        if verified := _split_if_same_data(mark + text, merged, untouched, fingerprint):
             return verified
     return None
 
@@ -165,12 +165,12 @@ def _resolved_like(lines: TextMerge, merged: str) -> str:
     """Resolve line collisions for the side that the field merge chose, using its quoting."""
     now = line_counts(merged)
 
-    def winner(hunk: Hunk) -> Winner:
+    def pick_winner(hunk: Hunk) -> Winner:
         theirs, ours = (content_lines(lines_of(side)) for side in (hunk.upstream, hunk.local))
         is_local = all(now[line] for line in ours) and not theirs
         return "upstream" if all(now[line] for line in theirs) and not is_local else "local"
 
-    winners = map(winner, lines.collisions)
+    winners = map(pick_winner, lines.collisions)
     by_unquoted = {_QUOTE.sub("", line): line for line in content_lines(lines_of(merged))}
     found = []
     for line in lines_of(lines.with_answers(winners)):
@@ -200,7 +200,7 @@ def _count_errors(text: str, expected: Mapping[str, int], doubled: set[str]) -> 
     return sum(abs(now[line] - count) for line, count in expected.items() if line not in doubled)
 
 
-def _without_orphans(text: str, texts: Sides[str]) -> str:
+def _drop_orphaned_comments(text: str, texts: Sides[str]) -> str:
     """Remove comments that upstream deleted together with the first entry of their paragraph."""
     original, upstream, local = texts.map(line_counts)
     now, before = (Counter(map(str.rstrip, lines_of(t))) for t in (text, texts.local))
@@ -228,16 +228,18 @@ def _without_orphans(text: str, texts: Sides[str]) -> str:
 
 def _detached_comments(texts: Sides[str], merged: str, lines: TextMerge) -> set[str]:
     """Return inserted comments whose entry was deleted, leaving them above a different entry."""
-    known = {(comment, entry_name(line)) for text in texts for comment, line in _subjects(text)}
+    known = {
+        (comment, entry_name(line)) for text in texts for comment, line in _comment_subjects(text)
+    }
     now = line_counts(merged)
     names = {*map(entry_name, now)}
     stay = {comment for comment, name in known if name in names}
     lost = {
         comment
-        for comment, line in _subjects(lines.text)
+        for comment, line in _comment_subjects(lines.text)
         if not now[comment] and comment not in stay and (comment, entry_name(line)) not in known
     }
-    lost &= _attached(texts.upstream) | _attached(texts.local)
+    lost &= _attached_comments(texts.upstream) | _attached_comments(texts.local)
     if not lost:
         return lost
     before = lines_of(texts.original)
@@ -250,7 +252,7 @@ def _detached_comments(texts: Sides[str], merged: str, lines: TextMerge) -> set[
     }
 
 
-def _attached(text: str) -> set[str]:
+def _attached_comments(text: str) -> set[str]:
     """Return the comments with no blank line between them and the next content line."""
     found = set()
     is_separated = True
@@ -273,7 +275,7 @@ def _with_lost_comments(
     if not COMMENT_LINE.search(texts.local):
         return None
     now = line_counts(merged)
-    common = _common(texts, _doubled(texts, merged))
+    common = _common_comment_counts(texts, _comments_above_repeated_lines(texts, merged))
     lost = Counter({line: count - now[line] for line, count in common.items()})
     if not any(lost.values()):
         return None
@@ -293,7 +295,7 @@ def _with_lost_comments(
             lost[line.strip()] += 1
             lines[index] = ""
     text = "".join("".join((line, *inserted[i])) for i, line in enumerate(["", *lines], -1))
-    return _verified(text, merged, untouched, freeze)
+    return _split_if_same_data(text, merged, untouched, freeze)
 
 
 def _line_key(line: str) -> str:
@@ -307,14 +309,14 @@ def _constrains_comments(decision: Decision) -> bool:
     return decision.kind is Kind.WITHHELD or (decision.subject in BLOCKS and not is_open)
 
 
-def _verified(
+def _split_if_same_data(
     text: str, merged: str, untouched: Sequence[str], fingerprint: Callable[[Value], Hashable]
 ) -> list[str] | None:
     """Split a text into header and documents; None if its data differs from `merged`."""
     header, rest = cut_header(text)
     documents = _restore_untouched([part.text for part in Stream(rest).parts], untouched)
-    data = _data(header + "".join(documents or ()), fingerprint)
-    is_same = data is not None and data == _data(merged, fingerprint)
+    data = _data_fingerprint(header + "".join(documents or ()), fingerprint)
+    is_same = data is not None and data == _data_fingerprint(merged, fingerprint)
     return [header, *documents] if documents and is_same else None
 
 
@@ -348,7 +350,7 @@ def _keeps_comments(texts: Sides[str], text: str, merged: str, common: Mapping[s
     )
 
 
-def _common(texts: Sides[str], doubled: set[str]) -> dict[str, int]:
+def _common_comment_counts(texts: Sides[str], doubled: set[str]) -> dict[str, int]:
     """Count the comments that occur equally often in all versions, except those in `doubled`."""
     original, upstream, local = texts.map(line_counts)
     return {
@@ -358,17 +360,17 @@ def _common(texts: Sides[str], doubled: set[str]) -> dict[str, int]:
     }
 
 
-def _doubled(texts: Sides[str], merged: str) -> set[str]:
+def _comments_above_repeated_lines(texts: Sides[str], merged: str) -> set[str]:
     """Return the comments above lines that occur more often in `merged` than in any version."""
     now, numbers = line_counts(merged), texts.map(line_counts)
     return {
         comment
-        for comment, line in _subjects(merged)
+        for comment, line in _comment_subjects(merged)
         if line and now[line] > max(number[line] for number in numbers)
     }
 
 
-def _subjects(text: str) -> set[tuple[str, str]]:
+def _comment_subjects(text: str) -> set[tuple[str, str]]:
     """Pair each comment with the next content line."""
     found: set[tuple[str, str]] = set()
     below = ""
@@ -408,7 +410,7 @@ class _CommentedLines:
         self.others = [line for line in lines if not is_comment(line)]
 
 
-def _data(text: str, fingerprint: Callable[[Value], Hashable]) -> Hashable | None:
+def _data_fingerprint(text: str, fingerprint: Callable[[Value], Hashable]) -> Hashable | None:
     """Fingerprint the data and inline comments of all documents; None if they do not parse."""
     try:
         documents = [part.document for part in Stream(text).parts if not part.is_empty]
@@ -428,7 +430,9 @@ def _data(text: str, fingerprint: Callable[[Value], Hashable]) -> Hashable | Non
 def _merged_texts(decisions: Iterable[Decision]) -> frozenset[Hashable]:
     """Fingerprint the embedded YAML strings that both sides changed."""
     found = (d.result for d in decisions if d.rule is Rule.YAML and isinstance(d.result, str))
-    return frozenset(data for text in found if (data := _data(text, freeze)) is not None)
+    return frozenset(
+        data for text in found if (data := _data_fingerprint(text, freeze)) is not None
+    )
 
 
 def _fingerprint(value: Value, merged: frozenset[Hashable], *, is_ordered: bool) -> Hashable:
@@ -440,6 +444,6 @@ def _fingerprint(value: Value, merged: frozenset[Hashable], *, is_ordered: bool)
         items = [*map(fingerprint, value)]
         return ("[]", *(items if is_ordered else [frozenset(Counter(items).items())]))
     if isinstance(value, str) and "\n" in value and _YAML.search(value):
-        data = _data(value, freeze)
+        data = _data_fingerprint(value, freeze)
         return data if data in merged else value
     return freeze(value)

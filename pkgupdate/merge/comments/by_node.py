@@ -105,20 +105,20 @@ def _merge_entry_comments(
     elif not all(map(_has_opening, sides)) and not _is_only_line_new(comments):
         comments = comments.map(_on_first_line)
     for place, subject in _PLACES:
-        lines = Sides(*(_lines(entry, place) for entry in comments))
+        lines = Sides(*(_comment_lines_at(entry, place) for entry in comments))
         if _is_upstream_only(lines) and not _has_room(local, place):
             _note_no_room(record, lines, path, subject)
             continue
         is_opening = place == "line" and comments.local.line != beside
         edit = partial(SetComment, collection, position, "opening" if is_opening else place)
-        gap = _gap(sides) if place == "line" else ""
-        merge_comment(record, lines, path, subject, partial(_with_gap, edit, gap))
+        gap = _line_comment_spacing(sides) if place == "line" else ""
+        merge_comment(record, lines, path, subject, partial(_edit_with_spacing, edit, gap))
 
 
-def _gap(sides: SlotSides) -> str:
+def _line_comment_spacing(sides: SlotSides) -> str:
     """Return upstream's spacing before a line comment; empty if local changed the spacing."""
 
-    def gap(slot: Slot | Missing) -> str:
+    def spacing_before_comment(slot: Slot | Missing) -> str:
         if isinstance(slot, Missing) or slot.collection is None:
             return ""
         geometry, collection, position = slot.document.geometry, slot.collection, slot.position
@@ -128,11 +128,13 @@ def _gap(sides: SlotSides) -> str:
             span = geometry.line_comment(collection, position)
         return geometry.gap_before(span[0]) if span and span[0] < span[1] else ""
 
-    original, upstream, local = sides.map(gap)
+    original, upstream, local = sides.map(spacing_before_comment)
     return upstream if local in ("", original) else ""
 
 
-def _with_gap(edit: Callable[[tuple[str, ...]], Edit], gap: str, lines: tuple[str, ...]) -> Edit:
+def _edit_with_spacing(
+    edit: Callable[[tuple[str, ...]], Edit], gap: str, lines: tuple[str, ...]
+) -> Edit:
     return edit(tuple(gap + line for line in lines))
 
 
@@ -143,7 +145,7 @@ def _is_upstream_only(lines: Sides[tuple[str, ...]]) -> bool:
 def _note_no_room(
     record: Record, lines: Sides[tuple[str, ...]], path: Path, subject: Subject
 ) -> None:
-    case = record.case(path, lines.map(_value), subject)
+    case = record.case(path, lines.map(_lines_as_value), subject)
     note = "upstream's comment does not fit the local layout"
     record.decisions.append(note_decision(case, Rule.COMMENT, note))
 
@@ -243,14 +245,14 @@ def no_room_note(content: FromEntry, document: Document | None, point: Insertion
         return ""  # an empty collection becomes block style
     value = content.collection.entries[content.index].value
     entry = Slot(content.document, content.collection, content.index, value)
-    lost = _listed(Counter(_comments_around(entry, is_deleted=True)))
+    lost = _abbreviate_comments(Counter(_comments_of_slot(entry, is_deleted=True)))
     return f"its comment does not fit the local layout: {lost}" if lost else ""
 
 
 def lost_local_note(original: Slot | Missing, local: Slot, *, is_deleted: bool) -> str:
     """Describe the local comments lost with a deleted or replaced entry, if any."""
     now, before = (
-        Counter(_comments_around(slot, is_deleted=is_deleted)) for slot in (local, original)
+        Counter(_comments_of_slot(slot, is_deleted=is_deleted)) for slot in (local, original)
     )
     return removed_comments_note(now - before)
 
@@ -259,11 +261,11 @@ def lost_upstream_note(sides: SlotSides) -> str:
     """Describe upstream's new comments on a locally deleted or replaced entry, if any."""
     is_deleted = isinstance(sides.local, Missing)
     now, before = (
-        Counter(_comments_around(slot, is_deleted=is_deleted))
+        Counter(_comments_of_slot(slot, is_deleted=is_deleted))
         for slot in (sides.upstream, sides.original)
     )
     new = now - before
-    return f"upstream's comments were not applied: {_listed(new)}" if new else ""
+    return f"upstream's comments were not applied: {_abbreviate_comments(new)}" if new else ""
 
 
 def removed_comments_note(comments: Counter[str]) -> str:
@@ -272,10 +274,10 @@ def removed_comments_note(comments: Counter[str]) -> str:
     if not count:
         return ""
     what = "a local comment is removed" if count == 1 else f"{count} local comments are removed"
-    return f"{what} with it: {_listed(comments)}"
+    return f"{what} with it: {_abbreviate_comments(comments)}"
 
 
-def _listed(comments: Counter[str]) -> str:
+def _abbreviate_comments(comments: Counter[str]) -> str:
     shown = [
         text if len(text) <= _MAX_NOTE_WIDTH else f"{text[:_MAX_NOTE_WIDTH]}…" for text in comments
     ]
@@ -283,13 +285,13 @@ def _listed(comments: Counter[str]) -> str:
     return ", ".join(shown[:_MAX_NOTE_COMMENTS] + more)
 
 
-def _comments_around(slot: Slot | Missing, *, is_deleted: bool) -> Iterator[str]:
+def _comments_of_slot(slot: Slot | Missing, *, is_deleted: bool) -> Iterator[str]:
     """Yield the comments inside a value and, if the entry is deleted, the entry's own."""
     if isinstance(slot, Missing) or slot.collection is None:
         return
     own = comments_of(slot)
     if is_deleted:
-        yield from (*own.head, *_lines(own, "line"), *own.foot)
+        yield from (*own.head, *_comment_lines_at(own, "line"), *own.foot)
     if isinstance(slot.node, Mapping | Sequence):
         geometry = slot.document.geometry
         start, end = geometry.start(slot.collection, slot.position), slot.node.end
@@ -316,7 +318,7 @@ def merge_comment(  # noqa: C901
     outcome = decide(*lines)
     if outcome is None:
         return lines.local
-    block, values = None, lines.map(_value)
+    block, values = None, lines.map(_lines_as_value)
     is_setter = any("kpt-set:" in line for line in (*lines.upstream, *lines.original))
     winner = (
         _value_winner(record, path, is_setter=is_setter)
@@ -329,8 +331,8 @@ def merge_comment(  # noqa: C901
         outcome = outcome._replace(kind=Kind.APPLIED, winner="upstream")
     if outcome.kind is Kind.COLLISION:
         if not is_setter and record.policy.refinements.merges_comments:
-            merged = _by_lines(lines)
-            if merged.text != _text(lines.local):
+            merged = _merge_comment_lines(lines)
+            if merged.text != _join_lines(lines.local):
                 block = merged
             elif merged.collisions:
                 values = _colliding_lines(merged)
@@ -346,8 +348,8 @@ def merge_comment(  # noqa: C901
         block = None
     if block is not None:
         verdict = verdict._replace(winner=FreeValue(list(bare_lines(block.text))))
-    result = _chosen(verdict, lines)
-    is_new, shown = result != lines.local, _value(result)
+    result = _winning_lines(verdict, lines)
+    is_new, shown = result != lines.local, _lines_as_value(result)
     for index, mark in marks:
         result = (*result[:index], mark, *result[index:])
     edits = (edit(tuple(map(record.as_written, result))),) if edit and is_new else ()
@@ -368,7 +370,7 @@ def _value_winner(record: Record, path: Path, *, is_setter: bool) -> Winner | No
         return None
     upstream, local, result = last.upstream, last.local, last.result
     if path and last.path == path[:-1]:  # a union
-        upstream, local, result = (_field(part, path[-1]) for part in (upstream, local, result))
+        upstream, local, result = (_get_field(part, path[-1]) for part in (upstream, local, result))
     if result is MISSING or last.path not in (path, path[:-1]):
         return None
     if last.rule in (Rule.IMAGE_PARTS, Rule.NEWER_VERSION) and not is_setter:
@@ -385,7 +387,7 @@ def _last_value_decision(record: Record, path: Path) -> Decision | None:
     return next((decision for decision in near if decision.subject is Subject.VALUE), None)
 
 
-def _field(fields: MaybeValue, name: Segment) -> MaybeValue:
+def _get_field(fields: MaybeValue, name: Segment) -> MaybeValue:
     if not isinstance(fields, dict) or not isinstance(name, str):
         return MISSING
     return fields.get(name, MISSING)
@@ -396,34 +398,34 @@ def _image_version(image: MaybeValue) -> MaybeValue:
     return image.removeprefix(image_name(image)) or image if isinstance(image, str) else image
 
 
-def _by_lines(lines: Sides[tuple[str, ...]]) -> TextMerge:
+def _merge_comment_lines(lines: Sides[tuple[str, ...]]) -> TextMerge:
     """Merge a comment block by line; local wins collisions."""
-    return merge_lines(*lines.map(_text), on_conflict=OnConflict.LOCAL, adds_beside=True)
+    return merge_lines(*lines.map(_join_lines), on_conflict=OnConflict.LOCAL, adds_beside=True)
 
 
-def _text(lines: Lines[str]) -> str:
+def _join_lines(lines: Lines[str]) -> str:
     return "".join(f"{line}\n" for line in lines)
 
 
 def _colliding_lines(block: TextMerge) -> Sides[MaybeValue]:
     """Return the lines that both sides changed."""
     hunks = zip(*((h.original, h.upstream, h.local) for h in block.collisions), strict=True)
-    return Sides(*(_value(bare_lines("".join(side))) for side in hunks))
+    return Sides(*(_lines_as_value(bare_lines("".join(side))) for side in hunks))
 
 
-def _chosen(verdict: Verdict, lines: Sides[tuple[str, ...]]) -> tuple[str, ...]:
+def _winning_lines(verdict: Verdict, lines: Sides[tuple[str, ...]]) -> tuple[str, ...]:
     if isinstance(verdict.winner, FreeValue):
         value = verdict.winner.value
         return tuple(map(str, value)) if isinstance(value, list) else ()
     return lines.upstream if verdict.winner == "upstream" else lines.local
 
 
-def _lines(comments: Comments, place: CommentPlace) -> tuple[str, ...]:
+def _comment_lines_at(comments: Comments, place: CommentPlace) -> tuple[str, ...]:
     if place in ("line", "opening"):
         text = comments.line if place == "line" else comments.opening
         return (text,) if text else ()
     return {"head": comments.head, "foot": comments.foot, "closing": comments.closing}[place]
 
 
-def _value(lines: Lines[str]) -> MaybeValue:
+def _lines_as_value(lines: Lines[str]) -> MaybeValue:
     return list(lines) if lines else MISSING

@@ -59,12 +59,12 @@ def fill_gaps(
             current.append(_Gap(start - above[0] - 1, end - above[0] - 1, sides))
         if not current and (floating := [line for line in by_field if line.strip() in unplaced]):
             current = [_Gap(len(by_line), len(by_line), Sides(*[floating] * 3))]
-        found += _between(by_line, by_field, current, unplaced | extra) + theirs[j : j + 1]
+        found += _merge_gap(by_line, by_field, current, unplaced | extra) + theirs[j : j + 1]
         above = i, j
     return "".join(found)
 
 
-def _between(
+def _merge_gap(
     by_line: list[str], by_field: list[str], gaps: Sequence[_Gap], known: frozenset[str]
 ) -> list[str]:
     """Merge the lines between two aligned content lines. `known` lists extra comments to keep."""
@@ -76,7 +76,7 @@ def _between(
     if len(gaps) == 1:
         (*_, sides) = gaps[0]
         by_field = _dedupe_heading(by_field, sides)
-        both = _concatenated(*sides)
+        both = _concatenate_additions(*sides)
         in_order = list if sides.original else sorted  # additions may be in any order
         if both and in_order(content_lines(both)) == in_order(content_lines(by_field)):
             return above + both + below
@@ -86,7 +86,7 @@ def _between(
     kept = [
         line for line in by_field if is_content(line) or line.isspace() or line.strip() in known
     ]
-    return above + _trimmed(kept, texts) + below
+    return above + _fix_outer_blank_lines(kept, texts) + below
 
 
 def _dedupe_heading(lines: list[str], sides: Sides[list[str]]) -> list[str]:
@@ -137,7 +137,7 @@ def _surviving_lines(sides: Sides[list[str]], merged: list[str]) -> set[str]:
     return {*(upstream + local - original), *(with_entries & local.keys())}
 
 
-def _concatenated(original: list[str], upstream: list[str], local: list[str]) -> list[str]:
+def _concatenate_additions(original: list[str], upstream: list[str], local: list[str]) -> list[str]:
     """Join both sides' additions at one position; empty if their order is ambiguous.
 
     Items that continue the section above come before those that start a new section.
@@ -145,7 +145,7 @@ def _concatenated(original: list[str], upstream: list[str], local: list[str]) ->
     if original:
         if (upstream + local).count(original[0]) != 1:
             return []
-        theirs, ours = (_replacement(original, side) for side in (upstream, local))
+        theirs, ours = (_replacement_lines(original, side) for side in (upstream, local))
         added, changed = (upstream, ours) if theirs == original else (local, theirs)
         if changed is not None and added[: len(original)] == original:
             return changed + local[len(ours or []) :] + upstream[len(theirs or []) :]
@@ -164,7 +164,7 @@ def _concatenated(original: list[str], upstream: list[str], local: list[str]) ->
     return first[:cut] + second + first[cut:]
 
 
-def _replacement(original: list[str], side: list[str]) -> list[str] | None:
+def _replacement_lines(original: list[str], side: list[str]) -> list[str] | None:
     """Return the leading lines of a side that replace the original lines, or None."""
     if not any(map(is_content, original)):
         first = [*takewhile(lambda line: not is_content(line), side)]
@@ -200,7 +200,7 @@ def _without_suffix(lines: list[str], end: list[str]) -> list[str]:
     return lines[:size]
 
 
-def _trimmed(lines: list[str], sides: Iterable[list[str]]) -> list[str]:
+def _fix_outer_blank_lines(lines: list[str], sides: Iterable[list[str]]) -> list[str]:
     """Take the surrounding blank lines from the side that starts or ends with the same line."""
     for _ in range(2):
         while lines and lines[0].isspace():

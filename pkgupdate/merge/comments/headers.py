@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from pkgupdate.document.document import Document
 
 
-def _name_of(entry: Entry) -> Value:
+def _entry_identifier(entry: Entry) -> Value:
     """Identify an entry by its key, its `name` field or its value."""
     data = entry.value.data
     if entry.key is not None:
@@ -60,10 +60,10 @@ class _Header:
         self.entries = root.entries
         self.root = root
         self.start, self.end = header_range(document)
-        self.lines = self._lines(self.start, self.end)
-        self.first = _name_of(root.entries[0])
+        self.lines = self._stripped_lines(self.start, self.end)
+        self.first = _entry_identifier(root.entries[0])
 
-    def _lines(self, start: int, end: int) -> list[str]:
+    def _stripped_lines(self, start: int, end: int) -> list[str]:
         return [line.strip() for line in self.document.geometry.lines(start, end)]
 
     def offset(self, number: int) -> int:
@@ -78,16 +78,18 @@ class _Header:
         if self.first == other.first:
             return None
         if (below := other.above(self.first)) is not None:
-            return _cut(self.lines, other.lines, below)
+            return _count_header_lines(self.lines, other.lines, below)
         if (below := self.above(other.first)) is not None:
-            return other.cut_in(self, _cut(other.lines, self.lines, below))
-        return _cut(self.lines, other.lines, [])
+            return other.cut_in(self, _count_header_lines(other.lines, self.lines, below))
+        return _count_header_lines(self.lines, other.lines, [])
 
     def above(self, name: Value) -> list[str] | None:
         """Return the comment lines above a later entry; None if there is no such entry."""
         geometry = self.document.geometry
         for index, start in self.heads([name]).items():
-            return self._lines(start, geometry.line_start(geometry.start(self.root, index)))
+            return self._stripped_lines(
+                start, geometry.line_start(geometry.start(self.root, index))
+            )
         return None
 
     def heads(self, names: Lines[Value]) -> dict[int, int]:
@@ -96,7 +98,7 @@ class _Header:
         return {
             index: geometry.blank_lines_end(geometry.tail(self.root, index - 1))
             for index, entry in enumerate(self.entries)
-            if index and _name_of(entry) in names
+            if index and _entry_identifier(entry) in names
         }
 
     def cut_in(self, other: _Header, cut: int) -> int:
@@ -110,19 +112,23 @@ class _Header:
         is_header, blocks = any(own), 0
         if self.first == other.first:  # else the lowest of the lines belong to a new entry
             between = lines[above[1] + 1 : below[1]]
-            if is_header and not any(others) and _blocks(between) <= _blocks(own):
+            if (
+                is_header
+                and not any(others)
+                and _count_comment_blocks(between) <= _count_comment_blocks(own)
+            ):
                 return below[1]  # all rewritten lines are header
             is_on_top = cut == 0 and below < end
             is_header, blocks = not any(others) and (is_header or is_on_top), others.count("")
         return _end_of_blocks(lines, above[1] + 1, below[1], blocks, is_header=is_header)
 
 
-def _blocks(lines: Lines[str]) -> int:
+def _count_comment_blocks(lines: Lines[str]) -> int:
     """Count the comment blocks separated by blank lines."""
     return sum(has_text for has_text, _ in groupby(lines, key=bool))
 
 
-def _cut(lines: Lines[str], above: Lines[str], below: Lines[str]) -> int:
+def _count_header_lines(lines: Lines[str], above: Lines[str], below: Lines[str]) -> int:
     """Count the lines that stay on top when entries are inserted between `above` and `below`."""
     # Align from the end, so a comment stays with its entry even if a new entry repeats a line.
     found = align(lines[::-1], [*above, *below][::-1])

@@ -25,7 +25,10 @@ def confirmed_decisions(decisions: Iterable[Decision], before: str, after: str) 
         return decisions
     was, now = line_counts(before), line_counts(after)
     changes = {
-        id(d): (_block(d.local) - _block(d.result), _block(d.result) - _block(d.local))
+        id(d): (
+            _count_comment_lines(d.local) - _count_comment_lines(d.result),
+            _count_comment_lines(d.result) - _count_comment_lines(d.local),
+        )
         for d in decisions
         if d.subject in BLOCKS
     }
@@ -36,7 +39,9 @@ def confirmed_decisions(decisions: Iterable[Decision], before: str, after: str) 
         if decision.subject not in BLOCKS:
             return True
         if decision.kind is Kind.KEPT:
-            return all(now[line] >= count for line, count in _block(decision.local).items())
+            return all(
+                now[line] >= count for line, count in _count_comment_lines(decision.local).items()
+            )
         lost, new = changes[id(decision)]
         return all(line in moved or now[line] < was[line] for line in lost) and all(
             line in moved or now[line] > was[line] for line in new
@@ -50,9 +55,9 @@ def confirmed_decisions(decisions: Iterable[Decision], before: str, after: str) 
     )
     unreported = now - was - reported
 
-    def parts(decision: Decision) -> Iterator[Decision]:
+    def split_decision(decision: Decision) -> Iterator[Decision]:
         """Split off the upstream lines that the line merge applied after all."""
-        theirs = _block(decision.upstream) - _block(decision.original)
+        theirs = _count_comment_lines(decision.upstream) - _count_comment_lines(decision.original)
         applied: list[Value] = [line for line in theirs if unreported[line]]
         if decision.subject not in BLOCKS or decision.kind is not Kind.KEPT or not applied:
             yield decision
@@ -63,7 +68,12 @@ def confirmed_decisions(decisions: Iterable[Decision], before: str, after: str) 
         if left:
             yield decision._replace(upstream=left)
 
-    return [part for decision in decisions if is_confirmed(decision) for part in parts(decision)]
+    return [
+        part
+        for decision in decisions
+        if is_confirmed(decision)
+        for part in split_decision(decision)
+    ]
 
 
 def line_merge_decisions(
@@ -80,14 +90,18 @@ def line_merge_decisions(
     """
     reported = _reported_lines(decisions)
     found = [
-        note_decision(Case(place, (), Subject.COMMENT_FOOT, sides.map(_value)), Rule.COMMENT, "")
+        note_decision(
+            Case(place, (), Subject.COMMENT_FOOT, sides.map(_lines_as_value)), Rule.COMMENT, ""
+        )
         for sides in omitted_examples(texts, text)
         if not reported.keys() >= {*sides.upstream} - {*sides.original}
     ]
     now, fields, numbers = line_counts(text), line_counts(merged), texts.map(line_counts)
     removed = (numbers.original - numbers.upstream) & (numbers.local - now) & fields
     new = (numbers.upstream - numbers.original) & (now - numbers.local) & (now - fields)
-    before, after = (_value(filter(is_comment, lines - reported)) for lines in (removed, new))
+    before, after = (
+        _lines_as_value(filter(is_comment, lines - reported)) for lines in (removed, new)
+    )
     if before is after:
         return found
     outcome = Outcome(Kind.APPLIED, Rule.COMMENT_LINES, "upstream")
@@ -101,14 +115,16 @@ def _reported_lines(decisions: Sequence[Decision]) -> Counter[str]:
     reported: Counter[str] = Counter()
     for decision in decisions:
         if decision.subject in BLOCKS:
-            reported |= _block(decision.original) | _block(decision.upstream)
+            reported |= _count_comment_lines(decision.original) | _count_comment_lines(
+                decision.upstream
+            )
     return reported
 
 
-def _value(lines: Iterable[str]) -> MaybeValue:
+def _lines_as_value(lines: Iterable[str]) -> MaybeValue:
     return [*lines] or MISSING
 
 
-def _block(comment: MaybeValue) -> Counter[str]:
+def _count_comment_lines(comment: MaybeValue) -> Counter[str]:
     lines = comment if isinstance(comment, list) else []
     return Counter(line for line in lines if isinstance(line, str) and line)

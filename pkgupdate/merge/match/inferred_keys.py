@@ -63,7 +63,9 @@ class InferredKey(NamedTuple):
         for is_whole in (True, False):
             left = (self.old, olds - found.keys()), (self.new, news - {*found.values()})
             a, b = (
-                _holders((i, (keys[i],) if is_whole else keys[i]) for i in free if keys[i])
+                _positions_by_value(
+                    (i, (keys[i],) if is_whole else keys[i]) for i in free if keys[i]
+                )
                 for keys, free in left
             )
             links = {(a[k][0], b[k][0]) for k in a.keys() & b.keys() if len(a[k] + b[k]) == 2}
@@ -116,28 +118,28 @@ class InferredKey(NamedTuple):
 
 def infer_key(old: Iterable[Value], new: Iterable[Value]) -> InferredKey | None:
     """Return the field that distinguishes the items of two versions of a list, if any does."""
-    return _infer(*(dict(enumerate(map(_flatten, side))) for side in (old, new)))
+    return _best_key(*(dict(enumerate(map(_flatten, side))) for side in (old, new)))
 
 
-def _infer(old: Mapping[int, _Fields], new: Mapping[int, _Fields]) -> InferredKey | None:
+def _best_key(old: Mapping[int, _Fields], new: Mapping[int, _Fields]) -> InferredKey | None:
     sides = [*old.values()], [*new.values()]
     fields = dict.fromkeys(chain(*sides[0], *sides[1]))
-    ranks = {field: rank for field in fields if (rank := _rank(field, *sides))}
+    ranks = {field: rank for field in fields if (rank := _rank_field(field, *sides))}
     if not ranks:
         return None
     field = min(ranks, key=ranks.__getitem__)
     values = [{i: item.get(field, _ABSENT) for i, item in side.items()} for side in (old, new)]
-    a, b = (_holders((i, (value,)) for i, value in side.items()) for side in values)
+    a, b = (_positions_by_value((i, (value,)) for i, value in side.items()) for side in values)
     secondary = {
         value: key
         for value in a.keys() & b.keys()
         if len(a[value] + b[value]) > 2
-        if (key := _infer({i: old[i] for i in a[value]}, {i: new[i] for i in b[value]}))
+        if (key := _best_key({i: old[i] for i in a[value]}, {i: new[i] for i in b[value]}))
     }
     return InferredKey(field, values[0], values[1], (old, new), secondary)
 
 
-def _rank(field: str, old: list[_Fields], new: list[_Fields]) -> tuple[int, ...] | None:
+def _rank_field(field: str, old: list[_Fields], new: list[_Fields]) -> tuple[int, ...] | None:
     """Rank a field as a key, lowest first, or return None if it is unsuitable."""
     subjects = profile("subject")
     is_complete = all(field in item for item in chain(old, new))
@@ -168,13 +170,13 @@ def _flatten(item: Value, prefix: str = "") -> _Fields:
         elif value != NULL:
             if field in profile("action") and isinstance(value, str):
                 value = value.partition("@")[0]
-            parts = (_parts(field, v) for v in (value if isinstance(value, list) else [value]))
-            name = _synonyms().get(field, field)
+            parts = (_key_parts(field, v) for v in (value if isinstance(value, list) else [value]))
+            name = _field_synonyms().get(field, field)
             found[name] = found.get(name, _ABSENT).union(*parts)
     return found
 
 
-def _parts(field: str, entry: Value) -> list[Hashable]:
+def _key_parts(field: str, entry: Value) -> list[Hashable]:
     """Split an entry of a key into its scalars, except the match type of a path or header."""
     if field in profile("qualifier"):
         return [(field, freeze(entry))]
@@ -183,11 +185,11 @@ def _parts(field: str, entry: Value) -> list[Hashable]:
 
 
 @cache
-def _synonyms() -> dict[str, str]:
+def _field_synonyms() -> dict[str, str]:
     return {n: row["of"] for row in profiles.rows("matching", "synonym") for n in row["names"]}
 
 
-def _holders(items: Iterable[tuple[int, Iterable[T]]]) -> dict[T, list[int]]:
+def _positions_by_value(items: Iterable[tuple[int, Iterable[T]]]) -> dict[T, list[int]]:
     """Map each value to the positions of the items that have it."""
     holders = defaultdict(list)
     for position, values in items:

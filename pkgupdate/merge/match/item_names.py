@@ -102,7 +102,7 @@ def fields_of(item: Value) -> Keyed:
 
 def item_names(items: Sequence[Value]) -> list[str]:
     """Return each item's display name: its first unique label, a numbered label, or ''."""
-    labels = [*map(_labels, items)]
+    labels = [*map(_label_fields, items)]
     counts = Counter(chain.from_iterable(labels))
     seen: Counter[tuple[str, str]] = Counter()
     names = []
@@ -117,7 +117,7 @@ def item_names(items: Sequence[Value]) -> list[str]:
 
 def item_keys(items: Sequence[Value]) -> list[Keyed | None]:
     """Return each item's first unique scalar label, which a policy can use instead of an index."""
-    labels = [*map(_labels, items)]
+    labels = [*map(_label_fields, items)]
     counts = Counter(chain.from_iterable(labels))
     return [
         next((Keyed((n,)) for n in own if counts[n] == 1 and n in fields_of(item).pairs), None)
@@ -125,7 +125,7 @@ def item_keys(items: Sequence[Value]) -> list[Keyed | None]:
     ]
 
 
-def _labels(item: Value) -> list[tuple[str, str]]:
+def _label_fields(item: Value) -> list[tuple[str, str]]:
     """Return the label fields that hold one word. A list is labelled by its first entry."""
     labels = []
     if isinstance(item, dict):

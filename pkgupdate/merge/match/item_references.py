@@ -24,7 +24,7 @@ def has_new_reference(name: str, slot: Slot | Missing, original: Slot | Missing)
     """
     if isinstance(slot, Missing) or isinstance(original, Missing):
         return False
-    for row in types_with("defined_in", _field_of(slot)):
+    for row in types_with("defined_in", _field_name(slot)):
         if not row.get("host"):
             return (
                 _reference_changes(slot.document, original.document)[
@@ -45,25 +45,25 @@ def _reference_changes(document: Document, original: Document) -> Counter[Refere
 
 @lru_cache(maxsize=4)
 def _scalar_changes(document: Document, original: Document) -> dict[str, int]:
-    counts = Counter(_scalars(document.data))
-    counts.subtract(_scalars(original.data))
+    counts = Counter(_keys_and_scalars(document.data))
+    counts.subtract(_keys_and_scalars(original.data))
     return {text: count for text, count in counts.items() if count}
 
 
-def _field_of(slot: Slot) -> str:
+def _field_name(slot: Slot) -> str:
     """Return the map key of a slot; empty in a list."""
     parent = slot.collection
     return key_text(key_data(parent.entries[slot.position])) if isinstance(parent, Mapping) else ""
 
 
-def _scalars(value: Value) -> Iterator[str]:
+def _keys_and_scalars(value: Value) -> Iterator[str]:
     """Yield all keys and scalar values."""
     if isinstance(value, dict):
         for key, item in value.items():
             yield key_text(key)
-            yield from _scalars(item)
+            yield from _keys_and_scalars(item)
     elif isinstance(value, list):
         for item in value:
-            yield from _scalars(item)
+            yield from _keys_and_scalars(item)
     else:
         yield key_text(value)

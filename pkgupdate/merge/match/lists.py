@@ -79,7 +79,7 @@ class RowMatcher(Matcher[Row]):
 RowPass: TypeAlias = Pass[RowMatcher, Row]
 
 
-def _content(keys: Collection[str], item: Value) -> Hashable:
+def _distinctive_content(keys: Collection[str], item: Value) -> Hashable:
     rest = without_keys(item, keys)
     return freeze(rest) if is_distinctive(rest) else None
 
@@ -152,15 +152,17 @@ def _by_lone_port(m: RowMatcher) -> Pairs[Row]:
 
 
 def _by_renamed_namespace(m: RowMatcher) -> Pairs[Row]:
-    def identity(item: Value) -> dict[str, str]:
+    def identity_fields(item: Value) -> dict[str, str]:
         return {"namespace": "", **dict((by_identity(item) or Keyed(())).pairs)}
 
     def former_identity(item: Value) -> Hashable:
-        namespace, *rest = identity(item).values()
+        namespace, *rest = identity_fields(item).values()
         return former.get(namespace, namespace), *rest
 
-    before = {(i.pop("namespace"), tuple(i.values())) for i in map(identity, m.items.original)}
-    after = ({identity(item)["namespace"] for item in side} for side in m.items[1:])
+    before = {
+        (i.pop("namespace"), tuple(i.values())) for i in map(identity_fields, m.items.original)
+    }
+    after = ({identity_fields(item)["namespace"] for item in side} for side in m.items[1:])
     former = {new: old for side in after for old, new in renamed_namespaces(before, side).items()}
     return m.by_item(former_identity)
 
@@ -175,7 +177,7 @@ REQUOTED: Final[RowPass] = Pass("item-requoted", "exact", lambda m: m.by_item(by
 LONE_PORT: Final[RowPass] = Pass("item-lone-port", "heuristic", _by_lone_port)
 NAMESPACE: Final[RowPass] = Pass("item-namespace", "heuristic", _by_renamed_namespace)
 RENAME_PASSES: Final[tuple[RowPass, ...]] = (
-    Pass("item-content", "heuristic", lambda m: m.by_item(partial(_content, m.keys))),
+    Pass("item-content", "heuristic", lambda m: m.by_item(partial(_distinctive_content, m.keys))),
     Pass("item-content", "heuristic", lambda m: m.by_item(partial(_content_without_tag, m.keys))),
     Pass("item-image-suffix", "heuristic", _by_image_suffix),
 )
@@ -312,11 +314,11 @@ def join_rows(
             break
         m = RowMatcher(incomplete, items, keys, old, new).run([step])
         pairs = [(a, b) for a, b in m.pairs.items() if may_join(a, m.item[a], m.item[b])]
-        matching = _joined(matching, new, [(a, b, m.evidence[a]) for a, b in pairs])
+        matching = _join_added_rows(matching, new, [(a, b, m.evidence[a]) for a, b in pairs])
     return matching
 
 
-def _joined(
+def _join_added_rows(
     matching: ListMatching, side: int, pairs: list[tuple[Row, Row, Evidence]]
 ) -> ListMatching:
     """Combine old rows with rows that `side` added. Only a local rename changes the segment."""
@@ -350,7 +352,7 @@ def match_substituted(
             for row in other.rows
             if row.original in removed and row[side] in added and None not in (row[0], row[side])
         ]
-        best = _joined(best, side, pairs)
+        best = _join_added_rows(best, side, pairs)
     return best._replace(is_replaced=all(m.is_replaced for m in found))
 
 

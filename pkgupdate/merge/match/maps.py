@@ -33,9 +33,9 @@ class Fields:
         data = _with_common_keys(sides, sides.map(fields_of))
         for keys in renamed:
             named = zip(data, keys, strict=True)
-            data = Sides(*(_renamed({own: keys.local}, fields) for fields, own in named))
+            data = Sides(*(_rename_keys({own: keys.local}, fields) for fields, own in named))
         new = _requoted_keys(data)
-        self.data: Sides[dict[Value, Value]] = data.map(partial(_renamed, new)) if new else data
+        self.data: Sides[dict[Value, Value]] = data.map(partial(_rename_keys, new)) if new else data
         self.requoted = [key for key in new.values() if key in data.original]
         """Keys whose quoting upstream changed. They keep their local form."""
         self._positions = self.data.map(lambda data: {key: i for i, key in enumerate(data)})
@@ -68,14 +68,16 @@ class Fields:
         if key in self.data.local or isinstance(self.sides.local, Missing):
             return None
         positions = self._positions.local
-        after = next(reversed(positions), None) if self._appends else self._neighbours[key]
+        after = (
+            next(reversed(positions), None) if self._appends else self._new_key_predecessors[key]
+        )
         position = -1 if after is None else positions[after]
-        for other in self._needed_by(key):
+        for other in self._anchor_dependencies(key):
             if positions.get(other, -1) > position:
                 after, position = other, positions[other]
         return InsertionPoint(collection_in(self.sides.local), position, key)
 
-    def _needed_by(self, key: Value) -> Iterator[Value]:
+    def _anchor_dependencies(self, key: Value) -> Iterator[Value]:
         """Yield the upstream keys that define anchors for this entry, and so must precede it."""
         upstream = self.sides.upstream
         if not isinstance(upstream, Slot) or not upstream.document.tree.aliases:
@@ -89,7 +91,7 @@ class Fields:
                 yield other
 
     @cached_property
-    def _neighbours(self) -> dict[Value, Value | None]:
+    def _new_key_predecessors(self) -> dict[Value, Value | None]:
         """The predecessor of each new key. Key order has no meaning, so the local order stays."""
         keys: Sides[list[Value]] = self.data.map(lambda data: list(data))
         return insertion_points(keys, keys.local)
@@ -110,13 +112,19 @@ def _with_common_keys(
     names = sides.map(_alias_keys)
     common = {**names.original, **names.upstream, **names.local}
 
-    def renamed(fields: dict[Value, Value], own: dict[str, Value]) -> dict[Value, Value]:
-        return _renamed({key: common[name] for name, key in own.items()}, fields) if own else fields
+    def with_common_spelling(
+        fields: dict[Value, Value], own: dict[str, Value]
+    ) -> dict[Value, Value]:
+        return (
+            _rename_keys({key: common[name] for name, key in own.items()}, fields)
+            if own
+            else fields
+        )
 
-    return Sides(*map(renamed, data, names))
+    return Sides(*map(with_common_spelling, data, names))
 
 
-def _renamed(new: dict[Value, Value], fields: dict[Value, Value]) -> dict[Value, Value]:
+def _rename_keys(new: dict[Value, Value], fields: dict[Value, Value]) -> dict[Value, Value]:
     """Rename keys, unless that would merge two of them."""
     shared = {new.get(key, key): value for key, value in fields.items()}
     return shared if len(shared) == len(fields) else fields

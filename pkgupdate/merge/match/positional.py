@@ -42,8 +42,8 @@ class SideMatcher(Matcher[int]):
         self.before, self.after = items.original, items[side]
         self.frozen_before, self.frozen = frozen.original, frozen[side]
         self.keys = (
-            _with_names(frozen.original, names.original),
-            _with_names(self.frozen, names[side]),
+            _replace_items_by_names(frozen.original, names.original),
+            _replace_items_by_names(self.frozen, names[side]),
         )
         self.compare = compare
         self.aligned = align_most(*self.keys)
@@ -106,11 +106,13 @@ class SideMatcher(Matcher[int]):
         return x in self.pairs and self.frozen[self.pairs[x]] != self.frozen_before[x]
 
 
-def _with_names(frozen: list[Hashable], names: dict[int, Hashable]) -> list[Hashable]:
+def _replace_items_by_names(frozen: list[Hashable], names: dict[int, Hashable]) -> list[Hashable]:
     return [("name", names[i]) if i in names else item for i, item in enumerate(frozen)]
 
 
-def _by_unique(m: Matcher[int], old: Sequence[Hashable], new: Sequence[Hashable]) -> Pairs[int]:
+def _match_unique_keys(
+    m: Matcher[int], old: Sequence[Hashable], new: Sequence[Hashable]
+) -> Pairs[int]:
     """Propose items whose key occurs once in each entire list, matched items included."""
     counts = Counter([*old, *new])
     return m.by_key(
@@ -118,14 +120,14 @@ def _by_unique(m: Matcher[int], old: Sequence[Hashable], new: Sequence[Hashable]
     )
 
 
-def _by_flag(m: SideMatcher) -> Pairs[int]:
-    return _by_unique(m, *map(cli_flags.assigned_keys, (m.before, m.after)))
+def _match_by_flag(m: SideMatcher) -> Pairs[int]:
+    return _match_unique_keys(m, *map(cli_flags.assigned_keys, (m.before, m.after)))
 
 
-def _by_name(m: SideMatcher) -> Pairs[int]:
+def _match_by_name(m: SideMatcher) -> Pairs[int]:
     """Propose items that keep a unique name or resource identity."""
     names = ([by_identity(v) or by_name(v) or "" for v in side] for side in (m.before, m.after))
-    return _by_unique(m, *names)
+    return _match_unique_keys(m, *names)
 
 
 def _by_inferred_key(m: SideMatcher) -> Pairs[int]:
@@ -138,7 +140,7 @@ def _by_profile_field(m: SideMatcher) -> Pairs[int]:
     return (pair for pair in _by_inferred_key(m) if m.key and m.key.is_declared(*pair))
 
 
-def _by_similarity(m: SideMatcher) -> Pairs[int]:
+def _match_by_similarity(m: SideMatcher) -> Pairs[int]:
     """Propose similar items in each gap, and set the doubtful pairs aside as `replaced`."""
     for olds, news in m.gaps():
         found = _align_gap(m, olds, news, m.score)
@@ -173,19 +175,19 @@ def _align_gap(
 
 SIDE_PASSES: Final[tuple[Pass[SideMatcher, int], ...]] = (
     Pass("item-equal", "exact", lambda m: m.aligned),
-    Pass("item-moved", "exact", lambda m: _by_unique(m, *m.keys)),
-    Pass("item-flag", "exact", _by_flag),
+    Pass("item-moved", "exact", lambda m: _match_unique_keys(m, *m.keys)),
+    Pass("item-flag", "exact", _match_by_flag),
     Pass("item-profile-key", "declared", _by_profile_field),
-    Pass("item-name", "exact", _by_name),
+    Pass("item-name", "exact", _match_by_name),
     Pass("item-inferred-key", "heuristic", _by_inferred_key),
-    Pass("item-similar", "heuristic", _by_similarity),
+    Pass("item-similar", "heuristic", _match_by_similarity),
 )
 SHARED_EDIT: Final[Pass[SideMatcher, int]] = Pass("item-shared-edit", "heuristic")
 REPLACED: Final[Pass[SideMatcher, int]] = Pass("item-position", "heuristic")
 JOINED: Final[Pass[SideMatcher, int]] = Pass("item-joined", "heuristic")
 
 
-def _reconcile(upstream: SideMatcher, local: SideMatcher) -> None:
+def _reconcile_sides(upstream: SideMatcher, local: SideMatcher) -> None:
     """Correct each side's matches with the evidence of the other side."""
     for x, j, k in _shared_edits(upstream, local):
         upstream.accept(SHARED_EDIT, [(x, j)])
@@ -230,7 +232,7 @@ def _safe_replacements(own: SideMatcher, other: SideMatcher) -> Pairs[int]:
 def _shared_edits(upstream: SideMatcher, local: SideMatcher) -> list[tuple[int, ...]]:
     """Find rows for unmatched items in which one side's edit includes the other side's."""
     unmatched = {*upstream.removed(), *local.removed()}
-    theirs, ours = _occupants(upstream), _occupants(local)
+    theirs, ours = _successor_candidates(upstream), _successor_candidates(local)
     if sum(len(theirs[x]) * len(ours[x]) for x in unmatched) > thresholds.MAX_SHARED_EDITS:
         return []
     added_by_both = upstream.new_values() & local.new_values()
@@ -248,7 +250,7 @@ def _shared_edits(upstream: SideMatcher, local: SideMatcher) -> list[tuple[int, 
     return found
 
 
-def _occupants(m: SideMatcher) -> list[list[int]]:
+def _successor_candidates(m: SideMatcher) -> list[list[int]]:
     """Return, for each original item, its match or else the new items in its gap."""
     added, found, gap = m.additions(), [], -1
     for x in m.old:
@@ -281,7 +283,7 @@ class AdditionMatcher(Matcher[int]):
 
     def by_new_key(self, keys: _Keys) -> Pairs[int]:
         """Propose items whose key occurs once on each side and not in the original."""
-        return _by_unique(self, [*keys.local, *keys.original], keys.upstream)
+        return _match_unique_keys(self, [*keys.local, *keys.original], keys.upstream)
 
 
 def _added_in_same_gap(m: AdditionMatcher) -> Pairs[int]:
@@ -352,10 +354,12 @@ def _match(items: Items, compare: Similarity, names: Names) -> ListMatching:
         SideMatcher(items, frozen, names, side, compare).run(SIDE_PASSES)
         for side in (UPSTREAM, LOCAL)
     )
-    _reconcile(upstream, local)
+    _reconcile_sides(upstream, local)
     shared = {*names.upstream.values()} & {*names.local.values()}
     names = names.map(lambda side: {i: name for i, name in side.items() if name in shared})
-    added = AdditionMatcher(items, Sides(*map(_with_names, frozen, names)), upstream, local)
+    added = AdditionMatcher(
+        items, Sides(*map(_replace_items_by_names, frozen, names)), upstream, local
+    )
     added.run(ADDITION_PASSES if added.new else ())
     rows: list[Row] = [Sides(x, upstream.pairs.get(x), local.pairs.get(x)) for x in local.old]
     rows += [Sides(None, added.pairs.get(k), k) for k in added.old]

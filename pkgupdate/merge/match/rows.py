@@ -95,10 +95,10 @@ class ListMatching(NamedTuple):
 
     def by_position(self) -> ListMatching:
         """Address the items by local position, or by a foreign one if local lacks them."""
-        return ListMatching(self.rows, [*map(_position, self.rows)], self.evidence)
+        return ListMatching(self.rows, [*map(_positional_segment, self.rows)], self.evidence)
 
 
-def _position(row: Row) -> Segment:
+def _positional_segment(row: Row) -> Segment:
     if row.local is not None:
         return row.local
     return Foreign("~", row.original or 0) if row.upstream is None else Foreign("+", row.upstream)
@@ -115,11 +115,11 @@ def slots_of(sides: SlotSides, row: Row) -> SlotSides:
 def positions(rows: Sequence[Row]) -> Sides[list[int]]:
     """Return the row numbers in the order of each side."""
 
-    def ordered(side: int) -> list[int]:
+    def rows_in_order(side: int) -> list[int]:
         numbers = {i: number for number, row in enumerate(rows) if (i := row[side]) is not None}
         return [numbers[i] for i in sorted(numbers)]
 
-    return Sides(ORIGINAL, UPSTREAM, LOCAL).map(ordered)
+    return Sides(ORIGINAL, UPSTREAM, LOCAL).map(rows_in_order)
 
 
 def items_of(slot: Slot | Missing) -> list[Value]:

@@ -170,14 +170,20 @@ def _scalars_by_field(item: Mapping[Value, Value]) -> dict[str, Set[Hashable]]:
         if isinstance(value, dict) and value:
             found |= {f"{key_text(key)}.{k}": v for k, v in _scalars_by_field(value).items()}
         else:
-            found[key_text(key)] = {*_scalars(value)}
+            found[key_text(key)] = {*_flatten_scalars(value)}
     return found
 
 
-def _scalars(value: Value) -> list[Hashable]:
+def _flatten_scalars(value: Value) -> list[Hashable]:
     if isinstance(value, dict):
-        return [(key_text(key), leaf) for key, item in value.items() for leaf in _scalars(item)]
-    return [s for v in value for s in _scalars(v)] if isinstance(value, list) else [freeze(value)]
+        return [
+            (key_text(key), leaf) for key, item in value.items() for leaf in _flatten_scalars(item)
+        ]
+    return (
+        [s for v in value for s in _flatten_scalars(v)]
+        if isinstance(value, list)
+        else [freeze(value)]
+    )
 
 
 def _is_mostly_kept(old: Set[Hashable], new: Set[Hashable]) -> bool:

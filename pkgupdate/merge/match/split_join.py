@@ -42,7 +42,7 @@ def find_joined(
     deleted = [i for i in range(len(original)) if i not in other]
     for i in deleted if surviving and len(deleted) * (len(new) + 1) <= MAX_ITEM_PAIRS else ():
         for y in [own[i]] if i in own else new:
-            rest = _rest_of(side[y], original[i])
+            rest = _extra_entries(side[y], original[i])
             sources = [x for x in surviving if rest and _has_some_of(rest, original[x])]
             scores = [(similarity(original[x], side[y], ignore_extra=True), x) for x in sources]
             score, x = max(scores, default=(0.0, 0))
@@ -52,14 +52,14 @@ def find_joined(
                 break
 
 
-def _rest_of(joined: Value, part: Value) -> Value | None:
+def _extra_entries(joined: Value, part: Value) -> Value | None:
     """Return the entries that `joined` adds to the lists of `part`, if it contains those lists."""
     if isinstance(joined, list) and isinstance(part, list):
         rest = [item for item in joined if item not in part]
         return rest if rest and all(item in joined for item in part) else None
     if not isinstance(joined, dict) or not isinstance(part, dict):
         return None
-    found = {key: _rest_of(joined[key], part[key]) for key in joined.keys() & part.keys()}
+    found = {key: _extra_entries(joined[key], part[key]) for key in joined.keys() & part.keys()}
     return {key: value for key, value in found.items() if value is not None} or None
 
 
@@ -95,7 +95,7 @@ class Regrouped:
         if len(rows) < 2:
             return
         for side, other in ((UPSTREAM, LOCAL), (LOCAL, UPSTREAM)):
-            deleted = _deleted(items, rows.values(), side, other)
+            deleted = _deleted_entries(items, rows.values(), side, other)
             if not deleted:
                 continue
             for segment, row in rows.items():
@@ -119,7 +119,7 @@ class Regrouped:
         return slots
 
 
-def _deleted(
+def _deleted_entries(
     items: Items, rows: Collection[Row], side: int, other: int
 ) -> dict[_Owner, frozenset[Hashable]]:
     """Return the entries that side `other` purely deleted. An upstream move is not a deletion."""
@@ -130,11 +130,11 @@ def _deleted(
         place, original = row[other], items.original[row.original]
         if place is not None and items[other][place] == original:
             continue
-        left = {} if place is None else _lists(items[other][place])
-        for field, before in _lists(original).items():
+        left = {} if place is None else _entries_by_path(items[other][place])
+        for field, before in _entries_by_path(original).items():
             entries = left.get(field, frozenset())
             if entries < before:
-                deleted[_Owner(field, _siblings(original, field))] |= before - entries
+                deleted[_Owner(field, _item_without_list(original, field))] |= before - entries
     for row in rows if deleted and other == UPSTREAM else ():
         for held, entries in _nested_lists(items, row, other):
             for each in deleted.keys() & {*held}:
@@ -150,30 +150,30 @@ def _nested_lists(
         return
     item = items[side][place]
     before = item if row.original is None else items.original[row.original]
-    for field, entries in _lists(item).items():
+    for field, entries in _entries_by_path(item).items():
         if entries:
-            yield [_Owner(field, _siblings(of, field)) for of in (item, before)], entries
+            yield [_Owner(field, _item_without_list(of, field)) for of in (item, before)], entries
 
 
-def _lists(value: Value, field: _FieldPath = ()) -> dict[_FieldPath, frozenset[Hashable]]:
+def _entries_by_path(value: Value, field: _FieldPath = ()) -> dict[_FieldPath, frozenset[Hashable]]:
     """Return the entries of an item's nested lists by field path."""
     if isinstance(value, list):
         return {field: frozenset(map(freeze, value))}
     found: dict[_FieldPath, frozenset[Hashable]] = {}
     for key, held in value.items() if isinstance(value, dict) else ():
-        found |= _lists(held, (*field, key_text(key)))
+        found |= _entries_by_path(held, (*field, key_text(key)))
     return found
 
 
-def _siblings(item: Value, field: _FieldPath) -> Hashable:
+def _item_without_list(item: Value, field: _FieldPath) -> Hashable:
     """Return an item without the list at `field`."""
 
-    def without(value: Value, path: _FieldPath) -> Value:
+    def remove_path(value: Value, path: _FieldPath) -> Value:
         if not path or not isinstance(value, dict):
             return []
         return {
-            key: without(held, path[1:]) if key_text(key) == path[0] else held
+            key: remove_path(held, path[1:]) if key_text(key) == path[0] else held
             for key, held in value.items()
         }
 
-    return freeze(without(item, field))
+    return freeze(remove_path(item, field))

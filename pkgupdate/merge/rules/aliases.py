@@ -71,13 +71,13 @@ def expand_unsafe_aliases(
     """Return `found`, the plain merge's decisions, or merge again with unsafe aliases expanded."""
     assert documents.local is not None
     indexes = documents.map(AnchorIndex)
-    _store_merged_values(indexes, documents.local, _edits(found))
+    _store_merged_values(indexes, documents.local, _collect_edits(found))
     routes = sorted({*_suspect_routes(indexes), *_mismerged_routes(indexes)}, key=repr)
     if not routes:
         return found
     _follow_shared_anchors(indexes)
 
-    def merged(expanded: list[_Expansion]) -> _Attempt:
+    def try_merge(expanded: list[_Expansion]) -> _Attempt:
         in_local, in_upstream = (
             [expansion.route for expansion in expanded if expansion.is_local is is_local]
             for is_local in (True, False)
@@ -89,7 +89,7 @@ def expand_unsafe_aliases(
         assert local is not None
         decisions = merge(copies) if expanded else found
         collisions = sum(decision.kind is Kind.COLLISION for decision in decisions)
-        resolved = ResolvedData(apply_to_data(local, _edits(decisions)))
+        resolved = ResolvedData(apply_to_data(local, _collect_edits(decisions)))
         if local is not documents.local:
             copy = OnCopy(local)
             decisions = [d._replace(edits=(copy, *d.edits)) if d.edits else d for d in decisions]
@@ -97,19 +97,19 @@ def expand_unsafe_aliases(
 
     expansions = [_Expansion(route, True) for route in routes if route in indexes.local.aliases]
     expansions += [_Expansion(route, False) for route in routes]
-    wanted, unexpanded = merged(expansions), merged([])
+    wanted, unexpanded = try_merge(expansions), try_merge([])
     places = {route: _named_prefix(_value_route(route)) for route in routes}
     changed = [s for s in expansions if unexpanded.differs(wanted, places[s.route])]
     others = [expansion for expansion in changed if not expansion.is_local]
-    results = chain([unexpanded], map(merged, (others, changed)))
+    results = chain([unexpanded], map(try_merge, (others, changed)))
     best = next(filter(wanted.is_equivalent, results), wanted)
     for expansion in best.expanded if len(best.expanded) <= _MAX_MINIMIZED else ():
-        less = merged([other for other in best.expanded if other is not expansion])
+        less = try_merge([other for other in best.expanded if other is not expansion])
         best = less if wanted.is_equivalent(less) else best
-    return _with_notes(best.decisions, _expansion_notes(indexes, best.expanded, place))
+    return _append_notes(best.decisions, _expansion_notes(indexes, best.expanded, place))
 
 
-def _with_notes(decisions: list[Decision], notes: Iterable[Decision]) -> list[Decision]:
+def _append_notes(decisions: list[Decision], notes: Iterable[Decision]) -> list[Decision]:
     paths = [d.path for d in decisions if d.subject is Subject.VALUE]
     reported = {path[:length] for path in paths for length in range(len(path) + 1)}
     return decisions + [note for note in notes if note.path not in reported]
@@ -133,7 +133,7 @@ def _expansion_notes(
         yield note_decision(Case(place, side.paths[route]), Rule.UPSTREAM_ONLY, note)
 
 
-def _edits(decisions: list[Decision]) -> list[Edit]:
+def _collect_edits(decisions: list[Decision]) -> list[Edit]:
     return [edit for decision in decisions for edit in decision.edits]
 
 
@@ -145,7 +145,7 @@ def moved_values(documents: Sides[Document | None]) -> Sides[dict[int, Slot]]:
     """
     indexes = documents.map(AnchorIndex)
 
-    def moved(side: AnchorIndex) -> dict[int, Slot]:
+    def moved_slots(side: AnchorIndex) -> dict[int, Slot]:
         local = indexes.local
         common = {route for route in side.nodes.keys() & local.nodes.keys() if None not in route}
         there = side.groups(common)
@@ -158,7 +158,7 @@ def moved_values(documents: Sides[Document | None]) -> Sides[dict[int, Slot]]:
             for route in places
         }
 
-    return indexes.map(moved)
+    return indexes.map(moved_slots)
 
 
 def _suspect_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
@@ -214,24 +214,24 @@ def _adds_up(indexes: Sides[AnchorIndex], place: Route) -> bool:
         Counter(
             leaf
             for node in side.nodes.get(place, ())
-            for leaf in _leaves(without_merge_keys(node.data))
+            for leaf in _scalar_leaves(without_merge_keys(node.data))
         )
         for side in indexes
     )
     merged = indexes.local.merged.at(place)
     upstream.update(local)
     upstream.subtract(original)
-    return +upstream == Counter(() if merged is None else _leaves(merged))
+    return +upstream == Counter(() if merged is None else _scalar_leaves(merged))
 
 
-def _leaves(value: Value, above: Route = ()) -> Iterator[tuple[Route, Hashable]]:
+def _scalar_leaves(value: Value, above: Route = ()) -> Iterator[tuple[Route, Hashable]]:
     """Yield each scalar with the keys that lead to it."""
     if isinstance(value, dict):
         for key, item in value.items():
-            yield from _leaves(item, (*above, key))
+            yield from _scalar_leaves(item, (*above, key))
     elif isinstance(value, list):
         for item in value:
-            yield from _leaves(item, above)
+            yield from _scalar_leaves(item, above)
     else:
         yield above, freeze(value)
 
@@ -247,7 +247,7 @@ def _replaces_existing(
     return (
         route[-1] is not None
         and original.with_alias_routes(place) != other.with_alias_routes(place)
-    ) or any(_overlap(old, new) for old in old_values for new in aliased)
+    ) or any(_share_a_field(old, new) for old in old_values for new in aliased)
 
 
 def _is_expanded(
@@ -256,7 +256,7 @@ def _is_expanded(
     """Return whether a side replaced aliases with a literal value related to theirs."""
     if route[-1] == MERGE_KEY:
         before, now = (
-            {key for node in s.nodes.get(_value_route(route), ()) for key in _keys(node.data)}
+            {key for node in s.nodes.get(_value_route(route), ()) for key in _map_keys(node.data)}
             for s in (original, side)
         )
         aliased = {*merged_fields(removed)}
@@ -268,13 +268,13 @@ def _is_expanded(
     return len(old_values) < len(new_values) and any(
         own == value
         or (isinstance(own, list) and isinstance(value, list))
-        or not {*_keys(own)}.isdisjoint(_keys(value))
+        or not {*_map_keys(own)}.isdisjoint(_map_keys(value))
         for own in new_values
         for value in removed
     )
 
 
-def _keys(value: Value) -> Iterable[Value]:
+def _map_keys(value: Value) -> Iterable[Value]:
     return value if isinstance(value, dict) else ()
 
 
@@ -329,8 +329,8 @@ def _follow_shared_anchors(indexes: Sides[AnchorIndex]) -> None:
                     side.overrides[id(alias)] = side.merged_values[id(alias.target)]
 
 
-def _overlap(one: Value, other: Value) -> bool:
+def _share_a_field(one: Value, other: Value) -> bool:
     """Return whether two values are equal in at least one field."""
     if isinstance(one, dict) and isinstance(other, dict):
-        return any(_overlap(one[key], other[key]) for key in one.keys() & other.keys())
+        return any(_share_a_field(one[key], other[key]) for key in one.keys() & other.keys())
     return one == other

@@ -40,13 +40,13 @@ class ResolvedData:
         """Return the value at a route; None if it is absent or ambiguous."""
         value = self.value
         for step in route:
-            entries = self._named(value) if isinstance(value, list) else value
+            entries = self._items_by_name(value) if isinstance(value, list) else value
             if not isinstance(entries, dict) or step is None or step not in entries:
                 return None
             value = entries[step]
         return value
 
-    def _named(self, items: list[Value]) -> dict[Value, Value]:
+    def _items_by_name(self, items: list[Value]) -> dict[Value, Value]:
         if id(items) not in self._items:
             self._items[id(items)] = dict(zip(item_names(items), items, strict=True))
         return self._items[id(items)]
@@ -73,7 +73,7 @@ class AnchorIndex:
         self._places: dict[Route, list[tuple[Collection, int]]] = {}
         self._names: dict[int, Route] = {}
         if document is not None and document.root is not None:
-            self._visit(document.root, (), ())
+            self._index_node(document.root, (), ())
 
     @property
     def shared(self) -> set[Route]:
@@ -125,7 +125,7 @@ class AnchorIndex:
         """Return the first slot at a route."""
         assert self.document is not None
         node = self.nodes[route][0]
-        return Slot(self.document, *self._parents[id(node)], node)
+        return Slot(self.document, *self._parent_locations[id(node)], node)
 
     def with_alias_routes(self, route: Route) -> list[Value]:
         """Return the values at a route, with each alias replaced by its anchor's route."""
@@ -135,16 +135,18 @@ class AnchorIndex:
 
         return [replace_aliases(node, of_alias) for node in self.nodes.get(route, ())]
 
-    def _visit(self, node: Node, route: Route, path: Path) -> None:
+    def _index_node(self, node: Node, route: Route, path: Path) -> None:
         self.nodes.setdefault(route, []).append(node)
         if node.anchor:
             self._names[id(node)] = (*route, f"&{node.anchor}") if None in route else route
         if not isinstance(node, Mapping | Sequence):
             return
-        for index, (entry, step) in enumerate(zip(node.entries, _steps(node), strict=True)):
+        for index, (entry, step) in enumerate(
+            zip(node.entries, _route_segments(node), strict=True)
+        ):
             inner = (*route, step)
             entry_path = (*path, index if entry.key is None else key_text(key_data(entry)))
-            aliases = [n for n in _bases(entry) if isinstance(n, Alias)]
+            aliases = [n for n in _inherited_maps(entry) if isinstance(n, Alias)]
             for alias in aliases:
                 if id(alias.target) in self._names:  # anchors on keys are not indexed
                     self.aliases.setdefault(inner, {})[self._names[id(alias.target)]] = alias
@@ -152,7 +154,7 @@ class AnchorIndex:
                 self._places.setdefault(inner, []).append((node, index))
                 self.paths.setdefault(inner, entry_path)
             if not _is_merge(entry):
-                self._visit(entry.value, inner, entry_path)
+                self._index_node(entry.value, inner, entry_path)
 
     def expanded(self, routes: list[Route], original: AnchorIndex) -> Document | None:
         """Expand the aliases at these routes recursively, reusing the original's formatting."""
@@ -171,7 +173,7 @@ class AnchorIndex:
     def _expansion_edits(self, route: Route, original: AnchorIndex) -> Iterator[Edit]:
         for collection, index in self._places.get(route, ()):
             entry = collection.entries[index]
-            values = [self.overrides.get(id(node), node.data) for node in _bases(entry)]
+            values = [self.overrides.get(id(node), node.data) for node in _inherited_maps(entry)]
             if isinstance(collection, Mapping) and _is_merge(entry):
                 yield DeleteEntry(collection, index)
                 for key, value in merged_fields(values).items():
@@ -189,10 +191,10 @@ class AnchorIndex:
     def content(self, node: Node) -> FromEntry:
         """Return a node as content for an edit."""
         assert self.document is not None
-        return FromEntry(self.document, *self._parents[id(node)])
+        return FromEntry(self.document, *self._parent_locations[id(node)])
 
     @cached_property
-    def _parents(self) -> dict[int, tuple[Collection, int]]:
+    def _parent_locations(self) -> dict[int, tuple[Collection, int]]:
         return places_of(self.document.root if self.document else None)
 
 
@@ -200,14 +202,14 @@ def _is_merge(entry: Entry) -> bool:
     return entry.key is not None and entry.key.data == MERGE_KEY
 
 
-def _bases(entry: Entry) -> list[Node]:
+def _inherited_maps(entry: Entry) -> list[Node]:
     """Return the maps that a `<<` entry inherits from, or any other entry's value."""
     if _is_merge(entry) and isinstance(entry.value, Sequence):
         return [item.value for item in entry.value.entries]
     return [entry.value]
 
 
-def _steps(node: Mapping | Sequence) -> list[Value | None]:
+def _route_segments(node: Mapping | Sequence) -> list[Value | None]:
     """Return the route segment of each entry. Alias items are unnamed."""
     if isinstance(node, Mapping):
         return [key_data(entry) for entry in node.entries]

@@ -35,10 +35,10 @@ def combine_keys(node: Node, format: str) -> Combined | None:
     if isinstance(choice, str):
         policy = replace(policy, on_conflict=OnConflict(choice), prefer_newer=False)
 
-    def judge(outcome: Outcome, key: Path, values: Sides[MaybeValue]) -> Verdict:
+    def judge_config_key(outcome: Outcome, key: Path, values: Sides[MaybeValue]) -> Verdict:
         return judge_key(outcome, policy, record.case((*node.path, *key), values))
 
-    merged = merge_keys(Sides(*texts), format, judge, node.context.options.merge_data)
+    merged = merge_keys(Sides(*texts), format, judge_config_key, node.context.options.merge_data)
     kinds = {decision.kind for decision in merged.decisions} if merged else set()
     # Reports omit the parts of a Secret, so a withheld key has to withhold the entire string.
     if merged is None or (is_secret and Kind.WITHHELD in kinds):

@@ -152,12 +152,12 @@ def _combine_json(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
     try:
         merged = apply_edits(documents.local, edits)
         _load(merged)
-        return _combined(_with_merged_ending(merged, texts), Rule.JSON, decisions)
+        return _wrap_merged_string(_with_merged_ending(merged, texts), Rule.JSON, decisions)
     except (ValueError, DocumentError):
         pass
     if any(_load(d.text) != to_plain(d.data) for d in documents):
         return None  # to YAML, NaN and 1e400 are strings
-    return _combined(
+    return _wrap_merged_string(
         _with_merged_ending(_dump_like(texts.local, intended), texts), Rule.JSON, decisions
     )
 
@@ -193,7 +193,7 @@ def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
         decisions, changed = _merge_rows(rows, documents, policy, merge_data)
         only = guesses.followed.get((0,)) if len(documents.local) == 1 else None  # has no index
         decisions = marked(decisions, only) if only else [*map(guesses.mark, decisions)]
-        added = [*_added(rows, streams.upstream)]
+        added = [*_added_documents(rows, streams.upstream)]
         merged = streams.local.render(changed, added)
         parts = [part.text for part in streams.local.parts]
         check_text("", merged, documents_after(parts, changed, added))
@@ -203,7 +203,7 @@ def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
             merged = lines.text
         elif by_lines := with_comments_by_lines(texts, merged, decisions, policy):
             merged = "".join(by_lines)
-        return _combined(merged, Rule.YAML, decisions)
+        return _wrap_merged_string(merged, Rule.YAML, decisions)
     except DocumentError:
         return None
 
@@ -270,15 +270,17 @@ def _match_documents(documents: Sides[list[Document]], guesses: Guesses) -> list
 
 
 def _is_deleted_and_edited(row: Row, documents: Sides[list[Document]]) -> bool:
-    found = [_contents(side[i]) for side, i in zip(documents, row, strict=True) if i is not None]
+    found = [
+        _data_and_comments(side[i]) for side, i in zip(documents, row, strict=True) if i is not None
+    ]
     return row.original is not None and len(found) == 2 and found[0] != found[1]
 
 
-def _contents(document: Document) -> tuple[Value, list[str]]:
+def _data_and_comments(document: Document) -> tuple[Value, list[str]]:
     return document.data, [comment for _, comment in document.all_comments]
 
 
-def _added(rows: list[Row], upstream: Stream) -> Iterator[tuple[int, str]]:
+def _added_documents(rows: list[Row], upstream: Stream) -> Iterator[tuple[int, str]]:
     """Yield each new upstream document with the index of its local predecessor, or -1."""
     places = positions(rows)
     for number, neighbour in insertion_points(places, places.local).items():
@@ -288,7 +290,7 @@ def _added(rows: list[Row], upstream: Stream) -> Iterator[tuple[int, str]]:
             yield -1 if after is None else after, upstream.parts[row.upstream].text
 
 
-def _combined(text: str, rule: Rule, decisions: list[Decision]) -> Combined:
+def _wrap_merged_string(text: str, rule: Rule, decisions: list[Decision]) -> Combined:
     """Wrap a merged string, keeping the inner decisions if any need reporting."""
     duplicates = duplicates_in(decisions)
     decisions = [decision for decision in decisions if not decision.check]
@@ -327,7 +329,7 @@ def _is_plain_data(document: Document) -> bool:
         document.root is not None
         and isinstance(document.data, dict | list)
         and not document.duplicate_keys
-        and not any(_is_templated(key) for key in _keys(document.data))
+        and not any(_is_templated(key) for key in _nested_keys(document.data))
         and not any(map(_is_braced_text, walk(document.root)))
         and not any(_STATEMENT.search(comment) for _, comment in document.all_comments)
     )
@@ -351,26 +353,26 @@ def _is_templated(key: Value) -> bool:
     return is_map or _TEMPLATE.search(key_text(key)) is not None
 
 
-def _keys(value: Value) -> Iterator[Value]:
+def _nested_keys(value: Value) -> Iterator[Value]:
     """Yield the keys of all nested maps."""
     if isinstance(value, dict):
         yield from value
     if isinstance(value, dict | list):
         for item in value.values() if isinstance(value, dict) else value:
-            yield from _keys(item)
+            yield from _nested_keys(item)
 
 
 def _load(text: str) -> Any:
     """Parse JSON. Raises ValueError, also for a duplicate key."""
 
-    def unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    def reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
         data = dict(pairs)
         if len(data) < len(pairs):
             raise ValueError("a key repeats")
         return data
 
     try:
-        return json.loads(text, object_pairs_hook=unique)
+        return json.loads(text, object_pairs_hook=reject_duplicate_keys)
     except RecursionError as error:
         raise ValueError("it is nested too deep") from error
 

@@ -153,7 +153,7 @@ def _empties_allow_list(sides: SlotSides, path: Path) -> bool:
     name = path[-1] if path else None
     if not isinstance(name, str) or not _allow_list().fullmatch(name):
         return False
-    original, upstream, local = (_parts(data_of(side)) for side in sides)
+    original, upstream, local = (_collection_entries(data_of(side)) for side in sides)
     return (
         bool(upstream and local)
         and all(item in original for item in (*upstream, *local))
@@ -166,7 +166,7 @@ def _allow_list() -> re.Pattern[str]:
     return re.compile("|".join(profiles.names("merge_rules", "allow_list")))
 
 
-def _parts(value: MaybeValue) -> list[Value]:
+def _collection_entries(value: MaybeValue) -> list[Value]:
     if isinstance(value, dict):
         return [[key, value] for key, value in value.items()]
     return value if isinstance(value, list) else []
@@ -226,7 +226,7 @@ def _entries(
 
 def _filtered_copy(upstream: Slot, results: list[MaybeValue]) -> FromEntry:
     """Copy upstream's collection, with its comments, replacing its values by `results`."""
-    alone = _standalone(upstream.content())
+    alone = _copy_to_new_document(upstream.content())
     entries = collection_in(alone)
     edits: list[Edit] = []
     for i, (entry, result) in enumerate(zip(entries.entries, results, strict=True)):
@@ -235,17 +235,19 @@ def _filtered_copy(upstream: Slot, results: list[MaybeValue]) -> FromEntry:
         elif result != entry.value.data:
             edits.append(SetValue(entries, i, FromData(result)))
     document = Document(apply_edits(alone.document, edits))
-    return FromEntry(document, _root(document), 0)
+    return FromEntry(document, _root_collection(document), 0)
 
 
-def _standalone(content: Content) -> Slot:
+def _copy_to_new_document(content: Content) -> Slot:
     """Copy the content into a new document."""
     empty = Document("map:\n")
-    document = Document(apply_edits(empty, [SetValue(_root(empty), 0, content)]))
-    return Slot(document, _root(document), 0, _root(document).entries[0].value)
+    document = Document(apply_edits(empty, [SetValue(_root_collection(empty), 0, content)]))
+    return Slot(
+        document, _root_collection(document), 0, _root_collection(document).entries[0].value
+    )
 
 
-def _root(document: Document) -> Collection:
+def _root_collection(document: Document) -> Collection:
     root = root_slot(document)
     assert isinstance(root, Slot)
     return collection_in(root)

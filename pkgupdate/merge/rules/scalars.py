@@ -54,7 +54,7 @@ def new_setter_pattern(node: Node, proposal: Proposal) -> Proposal | None:
     present = getattr(node.values, proposal.outcome.winner if proposal.outcome else "local")
     if isinstance(value, Missing) or value == present:
         return None
-    return Proposal(_DERIVED, _from_setters(value), SUBSTITUTED)
+    return Proposal(_DERIVED, _substituted_result(value), SUBSTITUTED)
 
 
 def deleted_locally(node: Node, proposal: Proposal) -> Proposal | None:
@@ -88,7 +88,7 @@ def config_keys(node: Node, proposal: Proposal) -> Proposal | None:
     from pkgupdate.merge.rules.config_values import combine_keys
 
     combined = combine_keys(node, format)
-    return combined and _proposal_for(combined, node)
+    return combined and _make_proposal(combined, node)
 
 
 def combine_edits(node: Node, proposal: Proposal) -> Proposal | None:
@@ -98,10 +98,10 @@ def combine_edits(node: Node, proposal: Proposal) -> Proposal | None:
     combined = _combine(node)
     if combined is None:
         return Proposal(_DERIVED) if _mechanical_edit_rule(node) is Rule.DERIVED else None
-    return _proposal_for(combined, node)
+    return _make_proposal(combined, node)
 
 
-def _proposal_for(combined: Combined, node: Node) -> Proposal:
+def _make_proposal(combined: Combined, node: Node) -> Proposal:
     if combined.kind is Kind.APPLIED and combined.value == node.values.local:
         return Proposal(Outcome(Kind.KEPT, combined.rule, "local"), combined, combined.note)
     return Proposal(Outcome(combined.kind, combined.rule, "upstream"), combined, combined.note)
@@ -116,7 +116,7 @@ def shared_words(node: Node, proposal: Proposal) -> Proposal | None:
     return Proposal(proposal.outcome._replace(rule=Rule.WORDS)) if has_words else None
 
 
-def _from_setters(value: Value) -> Combined:
+def _substituted_result(value: Value) -> Combined:
     return Combined(value, Rule.DERIVED, False, SUBSTITUTED)
 
 
@@ -125,11 +125,11 @@ def _combine(node: Node) -> Combined | None:
     sides, values, path, record = node.sides, node.values, node.path, node.record
     substituted = resubstitute(sides, node.setters)
     if not isinstance(substituted, Missing):
-        return _from_setters(substituted)
+        return _substituted_result(substituted)
     choice = record.choice(path)
     if choice == "protect":
         return None
-    if (retyped := _retyped(sides)) is not None:
+    if (retyped := _combine_type_change(sides)) is not None:
         return Combined(retyped, Rule.TYPE, False, "")
     case = record.case(path, values)
     by_policy = record.policy.ends_collision(in_secret=case.is_secret)
@@ -172,7 +172,7 @@ def _breaks_config(node: Node, merged: Combined) -> bool:
     return breaks_format(node.values.map(str), str(merged.value), format)
 
 
-def _retyped(sides: SlotSides) -> Value | None:
+def _combine_type_change(sides: SlotSides) -> Value | None:
     """Combine a type-only change (`80` to `"80"`) with the other side's new text, if valid.
 
     `false` and `null` are never quoted, because Helm templates treat those strings as true.
@@ -192,7 +192,7 @@ def _retyped(sides: SlotSides) -> Value | None:
 
 
 def _with_new_type(original: Scalar, upstream: Scalar, local: Scalar) -> Value | None:
-    if _normalized(upstream.data) == _normalized(original.data):
+    if _normalize_scalar(upstream.data) == _normalize_scalar(original.data):
         return local.data
     retyped, other = (upstream, local) if upstream.text == original.text else (local, upstream)
     if retyped.text != original.text or NULL in (original.data, retyped.data):
@@ -215,7 +215,7 @@ def _is_boolean(value: Value) -> bool:
     return isinstance(value, Typed) and value.tag in ("bool", "bool11")
 
 
-def _normalized(value: Value) -> Value:
+def _normalize_scalar(value: Value) -> Value:
     """Normalize YAML 1.1 booleans, and treat the empty string as null."""
     if isinstance(value, Typed) and value.tag == "bool11":
         return Typed("bool", value.value.lower() in ("y", "yes", "on"))

@@ -78,7 +78,7 @@ def substitute(
     """
     if isinstance(like, list):
         name = _NAME.fullmatch(pattern)
-        return _list(values[name[1]]) if name and name[1] in values else MISSING
+        return _parse_list_setter(values[name[1]]) if name and name[1] in values else MISSING
     if isinstance(like, dict):
         return MISSING
     names = set(names_in(pattern))
@@ -118,7 +118,7 @@ def fillable(
             undefined = [name for name in names if name not in values and name not in parts]
             is_current = parts and contains_values(pattern, values, old)
             value = old if is_current else substitute(pattern, values, old, parts)
-            yield slot, _typed(value, slot, *keys), undefined
+            yield slot, _infer_placeholder_type(value, slot, *keys), undefined
         elif isinstance(slot.node, nodes.Mapping):
             for index, entry in reversed(list(enumerate(slot.node.entries))):
                 key = key_text(entry.key.data) if entry.key else ""
@@ -128,7 +128,7 @@ def fillable(
             pending += ((child(slot, index), keys) for index in reversed(range(count)))
 
 
-def _typed(value: MaybeValue, slot: Slot, parent: str, key: str) -> MaybeValue:
+def _infer_placeholder_type(value: MaybeValue, slot: Slot, parent: str, key: str) -> MaybeValue:
     """Let YAML type the value of an unquoted placeholder, unless the field holds only strings."""
     node = slot.node
     is_plain = isinstance(node, nodes.Scalar) and not node.style and not node.tag
@@ -141,7 +141,7 @@ def _typed(value: MaybeValue, slot: Slot, parent: str, key: str) -> MaybeValue:
     return typed if paths.isdisjoint(profiles.names("functions", "string_field")) else value
 
 
-def _list(text: str) -> MaybeValue:
+def _parse_list_setter(text: str) -> MaybeValue:
     """Parse the YAML value of a list setter."""
     from pkgupdate.document.document import Document
 

@@ -150,7 +150,7 @@ def loses_setter(sides: SlotSides, runs: Sequence[Setters]) -> bool:
     original, upstream, local = sides
     if not runs or isinstance(upstream, Missing) or isinstance(local, Missing):
         return False
-    names = sides.map(_setters_at)
+    names = sides.map(_setters_used_at)
     pattern, value = pattern_of(original), data_of(original)
     lost = (names.original & names.local & runs[0].local.keys()) - names.upstream
     new = names.upstream - names.original
@@ -183,7 +183,7 @@ def is_setter_list(sides: SlotSides, runs: Sequence[Setters]) -> bool:
     )
 
 
-def _setters_at(slot: Slot | Missing) -> set[str]:
+def _setters_used_at(slot: Slot | Missing) -> set[str]:
     """Return the setters used by a value or its descendants."""
     if isinstance(slot, Missing):
         return set()
@@ -216,10 +216,10 @@ def would_undo(sides: SlotSides, result: MaybeValue, runs: Sequence[Setters]) ->
 
 def substitute_incoming(document: Document, setters: Setters) -> Document:
     """Substitute the setters whose merged values differ from upstream's into its document."""
-    return _substituted(document, setters.merged, setters.are_upstreams_in)
+    return _substitute_in_document(document, setters.merged, setters.are_upstreams_in)
 
 
-def _substituted(
+def _substitute_in_document(
     document: Document,
     values: Mapping[str, str],
     unchanged: Callable[[str], bool] = lambda _: False,
@@ -259,19 +259,21 @@ class Substitution:
         if not self._runs or not has_setters or any(map(pattern_of, sides)):
             return sides, sides
 
-        def substituted(kind: _Mode) -> SlotSides:
+        def substituted_sides(kind: _Mode) -> SlotSides:
             copies = (
-                slot if isinstance(slot, Missing) else self._copy(slot.document, kind).slot(slot)
+                slot
+                if isinstance(slot, Missing)
+                else self._substituted_copy(slot.document, kind).slot(slot)
                 for slot in sides
             )
             return Sides(*copies)
 
-        return substituted("merged"), substituted("placeholder")
+        return substituted_sides("merged"), substituted_sides("placeholder")
 
     def incoming(self, slot: Slot) -> Slot:
         """Return an upstream value with the merged setters substituted."""
         is_same = not self._runs or self._runs[0].are_upstreams
-        return slot if is_same else self._copy(slot.document, "incoming").slot(slot)
+        return slot if is_same else self._substituted_copy(slot.document, "incoming").slot(slot)
 
     def apply(self, decision: Decision) -> Decision:
         """Substitute setters into a decision's edits.
@@ -288,9 +290,9 @@ class Substitution:
                 and not isinstance(content := edit.content, FromData)
                 and _has_setters(content)
             ):
-                new_content = self._copy(content.document, "incoming").content(content)
-                old, new = _data_in(content), _data_in(new_content)
-                result = _replaced(result, old, new)
+                new_content = self._substituted_copy(content.document, "incoming").content(content)
+                old, new = _entry_data(content), _entry_data(new_content)
+                result = _replace_in_result(result, old, new)
                 if old != new and isinstance(edit, SetValue):
                     unchanged.append(self._rendered_local(edit))
                 edit = replace(edit, content=new_content)
@@ -315,17 +317,21 @@ class Substitution:
     @cached_property
     def _local_copy(self) -> _SubstitutedCopy:
         assert self._local
-        return _SubstitutedCopy(self._local, _substituted(self._local, self._runs[0].local))
+        return _SubstitutedCopy(
+            self._local, _substitute_in_document(self._local, self._runs[0].local)
+        )
 
-    def _copy(self, document: Document, kind: _Mode) -> _SubstitutedCopy:
+    def _substituted_copy(self, document: Document, kind: _Mode) -> _SubstitutedCopy:
         key = id(document), kind
         if key not in self._copies:
             if kind == "incoming":
                 new = substitute_incoming(document, self._runs[0])
             elif kind == "merged":
-                new = _substituted(document, self._runs[0].merged)
+                new = _substitute_in_document(document, self._runs[0].merged)
             else:
-                new = _substituted(document, dict.fromkeys(names_in(document.text), "${}"))
+                new = _substitute_in_document(
+                    document, dict.fromkeys(names_in(document.text), "${}")
+                )
             self._copies[key] = _SubstitutedCopy(document, new)
         return self._copies[key]
 
@@ -380,13 +386,13 @@ def _is_marked(document: Document, start: int, end: int) -> bool:
     return document.text.find(MARK, start, document.geometry.line_end(end)) >= 0
 
 
-def _data_in(content: FromEntry | FromRoot) -> Value:
+def _entry_data(content: FromEntry | FromRoot) -> Value:
     if isinstance(content, FromRoot):
         return content.document.data
     return content.collection.entries[content.index].value.data
 
 
-def _replaced(result: MaybeValue, old: Value, new: Value) -> MaybeValue:
+def _replace_in_result(result: MaybeValue, old: Value, new: Value) -> MaybeValue:
     """Replace `old` with `new`, as the entire result or as a field of a union."""
     if result == old:
         return new

@@ -48,11 +48,11 @@ def _sealed_secret(node: Node) -> Shape | None:
     return _ATOMIC if is_resealed(node.values, node.path) else None
 
 
-def _selector(node: Node) -> Shape | None:
+def _atomic_selector_shape(node: Node) -> Shape | None:
     return _ATOMIC if maps.is_unsafe_to_mix(node.sides, node.path) else None
 
 
-def _map(node: Node) -> Shape | None:
+def _map_shape(node: Node) -> Shape | None:
     """Merge two maps by field. A duplicate key is an error only if both sides changed the map."""
     sides, documents = node.sides, node.record.present
     if not (is_map(sides.upstream) and is_map(sides.local)):
@@ -65,17 +65,17 @@ def _map(node: Node) -> Shape | None:
     return None
 
 
-def _list(node: Node) -> Shape | None:
+def _list_shape(node: Node) -> Shape | None:
     """Merge two lists by item, unless a setter supplies the whole list."""
     if not (is_list(node.sides.upstream) and is_list(node.sides.local)):
         return None
-    return _ATOMIC if is_setter_list(node.sides, node.setters) else _by_entries(node)
+    return _ATOMIC if is_setter_list(node.sides, node.setters) else _entrywise_shape(node)
 
 
-def _emptied(node: Node) -> Shape | None:
+def _emptied_collection_shape(node: Node) -> Shape | None:
     """Keep only the locally edited entries of a deleted collection, where the caller asks to."""
     applies = node.path in node.context.options.emptied and maps.is_deleted_and_edited(node.sides)
-    return (_by_entries(node) or _SKIP) if applies else None
+    return (_entrywise_shape(node) or _SKIP) if applies else None
 
 
 def _open_collection(node: Node) -> Shape | None:
@@ -87,7 +87,7 @@ def _open_collection(node: Node) -> Shape | None:
     if not (is_map(upstream) or is_list(local) or is_allowed):
         return None
     if is_map(local) or is_list(local):
-        return (_by_entries(node) or _SKIP)._replace(is_open=True)
+        return (_entrywise_shape(node) or _SKIP)._replace(is_open=True)
     return Shape("restore", node.match_items() if is_list(upstream) else None)
 
 
@@ -98,7 +98,7 @@ def _kpt_remnant(node: Node) -> Shape | None:
     return Shape("remnant") if like_kpt and maps.is_deleted_and_extended(node.sides) else None
 
 
-def _by_entries(node: Node) -> Shape | None:
+def _entrywise_shape(node: Node) -> Shape | None:
     if is_map(node.sides.local):
         return _FIELDS
     if node.path in node.context.options.custom_lists:
@@ -114,10 +114,10 @@ def _by_entries(node: Node) -> Shape | None:
 SHAPE_RULES: Final[tuple[tuple[Callable[[Node], Shape | None], str | None], ...]] = (
     (_shared_alias, None),
     (_sealed_secret, None),
-    (_selector, "frees_keys"),
-    (_map, None),
-    (_list, None),
-    (_emptied, None),
+    (_atomic_selector_shape, "frees_keys"),
+    (_map_shape, None),
+    (_list_shape, None),
+    (_emptied_collection_shape, None),
     (_open_collection, "frees_keys"),
     (_kpt_remnant, None),
 )

@@ -87,26 +87,28 @@ def merge_exclusive(
     decided: set[Value] = set()
     if not record.policy.refinements.joins_alternatives:
         return decided
-    for group in _groups(fields, schema):
+    for group in _field_groups(fields, schema):
         parts = Sides(*({k: v for k, v in data.items() if group.has(k)} for data in fields.data))
-        if (proposal := _propose(group, parts)) is None:
+        if (proposal := _propose_for_group(group, parts)) is None:
             continue
         outcome, note = proposal
         if any((*path, key_text(key)) in as_fetched for key in parts.local):
             outcome = Outcome(Kind.APPLIED, Rule.DERIVED, "upstream")
             note = "the local setter values move with it"
         values: Sides[MaybeValue] = parts.map(lambda part: part or MISSING)
-        restriction = _restriction_at(record, values, path, schema)
+        restriction = _group_restriction(record, values, path, schema)
         verdict = record.judge(outcome, record.case(path, values), restriction)
         result, is_custom = verdict.result, isinstance(verdict.winner, FreeValue)
         if group.result is not None and verdict.winner == "upstream":
             result, is_custom = dict(group.result), True
-        record.add(verdict, _edits(fields, group, result, is_custom), result=result, note=note)
+        record.add(
+            verdict, _group_edits(fields, group, result, is_custom), result=result, note=note
+        )
         decided.update(filter(group.has, fields.keys))
     return decided
 
 
-def _groups(fields: Fields, schema: Schema) -> tuple[FieldGroup, ...]:
+def _field_groups(fields: Fields, schema: Schema) -> tuple[FieldGroup, ...]:
     if widened := _widened_rbac_lists(fields.data):
         return (FieldGroup(widened, together=True, about="one rule"),)
     runs_scripts = {has_script([*_command_line(data)]) for data in fields.data[1:]}
@@ -114,7 +116,7 @@ def _groups(fields: Fields, schema: Schema) -> tuple[FieldGroup, ...]:
     # A shell script and the flags of a program cannot be mixed.
     program = (FieldGroup(command, together=True),) if len(runs_scripts) > 1 else ()
     if schema.type_name == FUNCTION:
-        return tuple(_with_tag(group, fields.data) for group in unions_of(FUNCTION))
+        return tuple(_join_tag_to_image(group, fields.data) for group in unions_of(FUNCTION))
     if schema.shape == "struct":
         return program + unions_of(schema.type_name)
     return program + tuple(
@@ -124,7 +126,7 @@ def _groups(fields: Fields, schema: Schema) -> tuple[FieldGroup, ...]:
     )
 
 
-def _with_tag(group: FieldGroup, functions: Sides[dict[Value, Value]]) -> FieldGroup:
+def _join_tag_to_image(group: FieldGroup, functions: Sides[dict[Value, Value]]) -> FieldGroup:
     """Join `tag` to `image` if a side changed the version in `image`, which `tag` overrides."""
     versions = {image.version for f in functions if (image := parse_image(f.get("image")))}
     if group.has("image") and len(versions) > 1 and any("tag" in f for f in functions):
@@ -165,7 +167,9 @@ def _allows_more(new: Value | None, *others: Value | None) -> bool:
     return "*" not in known and (not items or any(item not in known for item in items))
 
 
-def _propose(group: FieldGroup, parts: Sides[dict[Value, Value]]) -> tuple[Outcome, str] | None:
+def _propose_for_group(
+    group: FieldGroup, parts: Sides[dict[Value, Value]]
+) -> tuple[Outcome, str] | None:
     """Return the outcome and note for a group; None if its fields can be merged one by one."""
     is_typed = group.default_type is not None
     types = parts.map(lambda part: key_text(part.get("type", group.default_type or "")))
@@ -180,7 +184,7 @@ def _propose(group: FieldGroup, parts: Sides[dict[Value, Value]]) -> tuple[Outco
     if group.winner:
         kind = Kind.KEPT if group.winner == "local" else Kind.APPLIED
         outcome = Outcome(kind, Rule.IMAGE_PARTS, group.winner)
-    names = types.map(lambda name: [name] if name else []) if is_typed else parts.map(_names)
+    names = types.map(lambda name: [name] if name else []) if is_typed else parts.map(_field_names)
     listed = dict.fromkeys(chain(names.original, names.local, names.upstream))
     note = (" and " if group.together else " vs ").join(listed)
     return outcome, f"{note} of {group.about}" if group.about else note
@@ -202,7 +206,7 @@ def _one_side_subsumes(parts: Sides[dict[Value, Value]]) -> bool:
     )
 
 
-def _restriction_at(
+def _group_restriction(
     record: Record, values: Sides[MaybeValue], path: Path, schema: Schema
 ) -> Restriction:
     """Withhold the entire group if the policy withholds any part of it."""
@@ -213,7 +217,7 @@ def _restriction_at(
     return ASKED
 
 
-def _edits(
+def _group_edits(
     fields: Fields, group: FieldGroup, result: MaybeValue, is_custom: bool
 ) -> tuple[Edit, ...]:
     """Return the edits that set the group's local fields to `result`."""
@@ -240,5 +244,5 @@ def _edits(
     return tuple(edits)
 
 
-def _names(part: dict[Value, Value]) -> list[str]:
+def _field_names(part: dict[Value, Value]) -> list[str]:
     return [key_text(key) for key in part]

@@ -48,7 +48,7 @@ def _compare(node: Node) -> Outcome | None:
     return decide(*node.sides, same=same_value)
 
 
-def _emptied(node: Node, proposal: Proposal) -> Proposal | None:
+def _emptied_collection_rule(node: Node, proposal: Proposal) -> Proposal | None:
     """Treat emptying a collection like deleting it: local wins the collision."""
     values = node.values
     if proposal.rule is not Rule.EDIT_EDIT and proposal.rule is not Rule.LIST_REPLACED:
@@ -87,17 +87,17 @@ def _hardcoded_name(node: Node, proposal: Proposal) -> Proposal | None:
 
 def _contested_item(node: Node, proposal: Proposal) -> Proposal | None:
     """Collide if matching found that the other side changed a deleted item indirectly."""
-    return _collide(node, proposal, node.context.contested.get(node.path, ""))
+    return _propose_collision(node, proposal, node.context.contested.get(node.path, ""))
 
 
-def _in_use(node: Node, proposal: Proposal) -> Proposal | None:
+def _collide_if_in_use(node: Node, proposal: Proposal) -> Proposal | None:
     """Collide if one side removed a volume or port that the merged document still uses."""
     if node.is_volume:
-        return _collide(node, proposal, why_mounted(node.sides, node.retained_mounts()))
-    return _collide(node, proposal, why_port_used(node.sides, node.path))
+        return _propose_collision(node, proposal, why_mounted(node.sides, node.retained_mounts()))
+    return _propose_collision(node, proposal, why_port_used(node.sides, node.path))
 
 
-def _collide(node: Node, proposal: Proposal, reason: str) -> Proposal | None:
+def _propose_collision(node: Node, proposal: Proposal, reason: str) -> Proposal | None:
     if not reason or proposal.outcome is None:
         return None
     if MISSING not in node.values:
@@ -122,7 +122,7 @@ def _undone_by_setter(node: Node, proposal: Proposal) -> Proposal | None:
 
 
 VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str | None], ...]] = (
-    (_emptied, None),
+    (_emptied_collection_rule, None),
     (_renamed_item, None),
     (scalars.new_setter_pattern, None),
     (scalars.deleted_locally, None),
@@ -135,7 +135,7 @@ VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str 
     (_lost_setter, None),
     (_hardcoded_name, "fills_setters"),
     (_contested_item, None),
-    (_in_use, "follows_contents"),
+    (_collide_if_in_use, "follows_contents"),
     (_undone_by_setter, None),
 )
 """Each rule, with the field of `Refinements` that enables it. Each sees the previous proposal."""
@@ -167,7 +167,7 @@ def record_value(node: Node, proposal: Proposal, restriction: Restriction) -> bo
     verdict = record.judge(outcome, case, restriction)
     parts: tuple[Decision, ...] = ()
     duplicates: tuple[str, ...] = ()
-    if combined and _accepts(verdict, combined):
+    if combined and _accepts_combined_value(verdict, combined):
         rule = verdict.rule if verdict.rule is Rule.NEWER_VERSION else combined.rule
         verdict = verdict._replace(rule=rule, winner=FreeValue(combined.value))
         parts, duplicates = combined.parts, combined.duplicates
@@ -200,7 +200,7 @@ def _has_same_owner(node: Node) -> bool:
     )
 
 
-def _accepts(verdict: Verdict, combined: Combined) -> bool:
+def _accepts_combined_value(verdict: Verdict, combined: Combined) -> bool:
     """Return whether to use the combined value. Choosing a side settles only its collisions."""
     if verdict.rule is Rule.CHOICE:
         return combined.collides and not isinstance(verdict.winner, FreeValue)

@@ -144,8 +144,8 @@ def _merge(
 ) -> TextMerge:
     regions = _best_regions(original, upstream, local)
     if markers is None:
-        regions = _balanced(original, regions)
-    pieces = [*_pieces(original, _with_commas(regions), adds_beside)]
+        regions = _balance_brackets(original, regions)
+    pieces = [*_pieces(original, _merge_trailing_commas(regions), adds_beside)]
     if additions:
         pieces = additions.settle(pieces, Sides(original, upstream, local))
     out: list[str] = []
@@ -157,7 +157,7 @@ def _merge(
                 _, *before = collisions.pop()
                 parts = Sides(*(a + b for a, b in zip(before, parts, strict=True)))
             collisions.append(Hunk(line, *parts))
-            piece.lines = getattr(sides, _winner(sides, on_conflict)[0])
+            piece.lines = getattr(sides, _hunk_winner(sides, on_conflict)[0])
         if sides and markers is not None:
             out = markers.write(out, sides)
         else:
@@ -167,7 +167,7 @@ def _merge(
         sides = Sides(tuple(original), tuple(upstream), tuple(local))
         if not _keeps_json(sides, merge, on_conflict):
             text = "".join(
-                sides.upstream if _winner(sides, on_conflict)[0] == "upstream" else local
+                sides.upstream if _hunk_winner(sides, on_conflict)[0] == "upstream" else local
             )
             return TextMerge(text, (Hunk(1, *sides.map("".join)),))
     return merge
@@ -179,7 +179,7 @@ def _pieces(original: list[str], regions: list[_Region], adds_beside: bool) -> I
     for start, end, sides in regions:
         yield Piece(tuple(original[position:start]))
         position = end
-        winner, collides = _winner(sides, OnConflict.RULES)
+        winner, collides = _hunk_winner(sides, OnConflict.RULES)
         if collides and adds_beside and (both := with_additions(*sides)):
             yield Piece(both)
         elif collides:
@@ -221,7 +221,7 @@ class _Region(NamedTuple):
     @property
     def collides(self) -> bool:
         """Whether the sides changed the region differently."""
-        return _winner(self.sides, OnConflict.RULES)[1]
+        return _hunk_winner(self.sides, OnConflict.RULES)[1]
 
 
 def _best_regions(original: list[str], upstream: list[str], local: list[str]) -> list[_Region]:
@@ -239,28 +239,28 @@ def _best_regions(original: list[str], upstream: list[str], local: list[str]) ->
             for now, before, others in zip(edits, first, reversed(first), strict=True)
         ):
             continue
-        regions = list(_regions(original, *edits))
+        regions = list(_changed_regions(original, *edits))
         if not any(region.collides for region in regions):
             return regions
         found = found or regions
     return found
 
 
-def _regions(
+def _changed_regions(
     original: list[str], upstream: list[LineEdit], local: list[LineEdit]
 ) -> Iterator[_Region]:
     """Yield the changed regions in order, with collisions minimized and adjacent ones joined."""
-    for hunk in _hunks(upstream, local):
-        region = _region(original, *hunk)
+    for hunk in _group_overlapping_edits(upstream, local):
+        region = _make_region(original, *hunk)
         if not region.collides:
             yield region
             continue
         by_line = ([part for edit in side for part in split_edit(original, edit)] for side in hunk)
         before: _Region | None = None
-        for part in _hunks(*by_line):
-            region = _region(original, *part)
+        for part in _group_overlapping_edits(*by_line):
+            region = _make_region(original, *part)
             if before and before.end == region.start and before.collides and region.collides:
-                region = _joined(before, region)
+                region = _join_regions(before, region)
             elif before:
                 yield before
             before = region
@@ -268,14 +268,14 @@ def _regions(
             yield before
 
 
-def _region(original: list[str], upstream: list[LineEdit], local: list[LineEdit]) -> _Region:
+def _make_region(original: list[str], upstream: list[LineEdit], local: list[LineEdit]) -> _Region:
     start = min(edit.start for edit in upstream + local)
     end = max(edit.end for edit in upstream + local)
     sides = (rewritten(original, edits, start, end) for edits in (upstream, local))
     return _Region(start, end, Sides(tuple(original[start:end]), *sides))
 
 
-def _balanced(original: list[str], regions: list[_Region]) -> list[_Region]:
+def _balance_brackets(original: list[str], regions: list[_Region]) -> list[_Region]:
     """Join regions so that brackets stay balanced whichever side wins a collision."""
     found = regions.copy()
     while run := _unbalanced_run(found):
@@ -283,7 +283,7 @@ def _balanced(original: list[str], regions: list[_Region]) -> list[_Region]:
         for region in others:
             between = tuple(original[first.end : region.start])
             unchanged = _Region(first.end, region.start, Sides(between, between, between))
-            first = _joined(_joined(first, unchanged), region)
+            first = _join_regions(_join_regions(first, unchanged), region)
         found[run.start : run.stop] = [first]
     return found
 
@@ -315,7 +315,7 @@ def _bracket_balance(lines: Iterable[str]) -> Counter[str]:
     return Counter({pair: counts[pair[0]] - counts[pair[1]] for pair in ("{}", "[]", "()")})
 
 
-def _with_commas(regions: list[_Region]) -> list[_Region]:
+def _merge_trailing_commas(regions: list[_Region]) -> list[_Region]:
     """Merge a trailing comma separately, or with the next region if that collides."""
     found: list[_Region] = []
     for region in reversed(regions):
@@ -325,7 +325,7 @@ def _with_commas(regions: list[_Region]) -> list[_Region]:
         if theirs == ours:
             found.append(region)
         elif found and found[-1].start == region.end and found[-1].collides:
-            found.append(_joined(region, found.pop()))
+            found.append(_join_regions(region, found.pop()))
         else:
             comma = ours if theirs == before else theirs
             merged: list[tuple[str, ...]] = [(f"{body}{comma}{end}",) for body, _, end in lines]
@@ -333,29 +333,31 @@ def _with_commas(regions: list[_Region]) -> list[_Region]:
     return found[::-1]
 
 
-def _joined(one: _Region, other: _Region) -> _Region:
+def _join_regions(one: _Region, other: _Region) -> _Region:
     """Join two adjacent regions."""
     sides = zip(one.sides, other.sides, strict=True)
     return _Region(one.start, other.end, Sides(*(a + b for a, b in sides)))
 
 
-def _winner(sides: Sides[tuple[str, ...]], on_conflict: OnConflict) -> tuple[Winner, bool]:
+def _hunk_winner(sides: Sides[tuple[str, ...]], on_conflict: OnConflict) -> tuple[Winner, bool]:
     """Return a hunk's winner and whether it collides. An empty side is a deletion."""
     outcome = decide(*(side or MISSING for side in sides))
     if outcome is None:
         return "local", False
     if outcome.kind is Kind.COLLISION:
         original, upstream, local = sides
-        if _subsumes(original, upstream, local):
+        if _includes_change(original, upstream, local):
             return "local", False
-        if _subsumes(original, local, upstream):
+        if _includes_change(original, local, upstream):
             return "upstream", False
     if outcome.kind is not Kind.COLLISION or on_conflict is OnConflict.RULES:
         return outcome.winner, outcome.kind is Kind.COLLISION
     return "upstream" if on_conflict is OnConflict.UPSTREAM else "local", True
 
 
-def _subsumes(original: tuple[str, ...], one: tuple[str, ...], other: tuple[str, ...]) -> bool:
+def _includes_change(
+    original: tuple[str, ...], one: tuple[str, ...], other: tuple[str, ...]
+) -> bool:
     """Return whether `other` makes the same change as `one`, and possibly more."""
     if len(original) == len(one) == len(other):
         return includes(original, one, other)
@@ -379,12 +381,12 @@ def with_additions(
     return ()
 
 
-def _hunks(
+def _group_overlapping_edits(
     upstream: list[LineEdit], local: list[LineEdit]
 ) -> list[tuple[list[LineEdit], list[LineEdit]]]:
     """Group the edits of both sides that overlap or touch."""
 
-    def place(tagged: tuple[LineEdit, int]) -> tuple[int, bool, bool, int]:
+    def sort_key(tagged: tuple[LineEdit, int]) -> tuple[int, bool, bool, int]:
         edit, _ = tagged
         return edit.start, edit.end > edit.start, edit.is_known, edit.end
 
@@ -392,7 +394,7 @@ def _hunks(
     hunks: list[tuple[list[LineEdit], list[LineEdit]]] = []
     end = -1
     inserts_at_end = is_known = False
-    for edit, side in sorted(tagged, key=place):
+    for edit, side in sorted(tagged, key=sort_key):
         is_insert = edit.start == edit.end
         if is_insert:
             touches = inserts_at_end or not is_known
@@ -425,17 +427,23 @@ class _Markers(NamedTuple):
             while tail < shortest - head and local[-1 - tail] == upstream[-1 - tail]:
                 tail += 1
         middle = slice(head, len(local) - tail), slice(head, len(upstream) - tail)
-        block = [*self._line("<", self.labels.local), *self._whole(local[middle[0]])]
+        block = [
+            *self._marker_line("<", self.labels.local),
+            *self._with_final_newline(local[middle[0]]),
+        ]
         if self.style != "merge":
-            block += [*self._line("|", self.labels.original), *self._whole(sides.original)]
-        block += [*self._line("=", ""), *self._whole(upstream[middle[1]])]
-        block += self._line(">", self.labels.upstream)
-        return [*self._whole(out), *local[:head], *block, *local[len(local) - tail :]]
+            block += [
+                *self._marker_line("|", self.labels.original),
+                *self._with_final_newline(sides.original),
+            ]
+        block += [*self._marker_line("=", ""), *self._with_final_newline(upstream[middle[1]])]
+        block += self._marker_line(">", self.labels.upstream)
+        return [*self._with_final_newline(out), *local[:head], *block, *local[len(local) - tail :]]
 
-    def _line(self, mark: str, label: str) -> list[str]:
+    def _marker_line(self, mark: str, label: str) -> list[str]:
         return [mark * self.size + (f" {label}" if label else "") + self.newline]
 
-    def _whole(self, lines: Sequence[str]) -> list[str]:
+    def _with_final_newline(self, lines: Sequence[str]) -> list[str]:
         """Ensure that the last line ends with a newline."""
         if lines and not lines[-1].endswith("\n"):
             return [*lines[:-1], lines[-1] + self.newline]

@@ -22,9 +22,9 @@ def lay_out(files: Sides[ConfigFile], merged: Mapping[Name, Statement]) -> str:
         if name in merged and not sides.upstream:  # a retained section keeps all its comments
             sides = sides._replace(original=[])
         if name in files.local.sections:
-            parts += _section(sides, merged)
+            parts += _section_lines(sides, merged)
         elif name in merged:
-            parts += _section(sides._replace(original=[]), merged)
+            parts += _section_lines(sides._replace(original=[]), merged)
     return "".join(parts)
 
 
@@ -47,13 +47,15 @@ def _section_order(files: Sides[ConfigFile]) -> Iterator[Name]:
     yield from pending
 
 
-def _section(sides: Sides[list[Statement]], merged: Mapping[Name, Statement]) -> Iterator[str]:
+def _section_lines(
+    sides: Sides[list[Statement]], merged: Mapping[Name, Statement]
+) -> Iterator[str]:
     original, upstream, local = sides
     in_upstream, in_local = _match(original, upstream), _match(original, local)
     retained = {s.path for s in local if s.path in merged} - {s.path for s in upstream}
-    owners = _owners(original)
+    owners = _statement_owners(original)
     removed = {k for i, k in in_local.items() if i not in in_upstream and owners[i] not in retained}
-    insertions = _insertions(sides, in_upstream, in_local, merged)
+    insertions = _upstream_insertions(sides, in_upstream, in_local, merged)
     for k in range(len(local) + 1):
         own = [s for s in local[k : k + 1] if s.path or k not in removed]
         for statement in (*insertions.get(k, ()), *own):
@@ -61,7 +63,7 @@ def _section(sides: Sides[list[Statement]], merged: Mapping[Name, Statement]) ->
                 yield merged.get(statement.path, statement).text
 
 
-def _insertions(
+def _upstream_insertions(
     sides: Sides[list[Statement]],
     in_upstream: dict[int, int],
     in_local: dict[int, int],
@@ -76,7 +78,7 @@ def _insertions(
     shared = _unique_pairs(upstream, local) | {
         j: in_local[i] for j, i in was.items() if i in in_local
     }
-    known, owners = {*shared.values(), *in_local.values()}, _owners(upstream)
+    known, owners = {*shared.values(), *in_local.values()}, _statement_owners(upstream)
     twins = _commented_out(upstream, local, shared)
     keys: dict[int, list[Statement]] = defaultdict(list)
     comments: dict[int, list[Statement]] = defaultdict(list)
@@ -128,7 +130,7 @@ def _after_additions(local: list[Statement], start: int, known: set[int]) -> int
     return start
 
 
-def _owners(statements: list[Statement]) -> list[Name]:
+def _statement_owners(statements: list[Statement]) -> list[Name]:
     """Return, for each statement, the key or header that it is or is directly above."""
     found, owner = [], Name()
     for statement in reversed(statements):
@@ -137,16 +139,16 @@ def _owners(statements: list[Statement]) -> list[Name]:
     return found[::-1]
 
 
-def _tokens(statements: list[Statement]) -> list[Hashable]:
+def _statement_tokens(statements: list[Statement]) -> list[Hashable]:
     return [statement.path or statement.text.strip() for statement in statements]
 
 
 def _match(old: list[Statement], new: list[Statement]) -> dict[int, int]:
-    return dict(align(_tokens(old), _tokens(new))) | _unique_pairs(old, new)
+    return dict(align(_statement_tokens(old), _statement_tokens(new))) | _unique_pairs(old, new)
 
 
 def _unique_pairs(old: list[Statement], new: list[Statement]) -> dict[int, int]:
     """Match keys and unrepeated comments, wherever they moved."""
-    before, after = _tokens(old), _tokens(new)
+    before, after = _statement_tokens(old), _statement_tokens(new)
     counts, places = Counter(before + after), {token: j for j, token in enumerate(after) if token}
     return {i: places[t] for i, t in enumerate(before) if t in places and counts[t] == 2}

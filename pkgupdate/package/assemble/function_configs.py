@@ -34,12 +34,14 @@ def keep_function_configs(kptfiles: Iterable[str], loaded: Loaded, draft: Draft)
     }
     for kptfile in kptfiles:
         before = local.state(kptfile)
-        for path in sorted(_configs(kptfile, draft.files.get(kptfile, before)) - decided):
+        for path in sorted(_config_paths(kptfile, draft.files.get(kptfile, before)) - decided):
             if draft.files.get(path, path in local.paths) or path in loaded.blocked:
                 continue
             if path in local.paths and path not in upstream.paths:
                 outcome = contested(Rule.DELETE_EDIT, "local")
-            elif path in upstream.paths and path not in local.paths | _configs(kptfile, before):
+            elif path in upstream.paths and path not in local.paths | _config_paths(
+                kptfile, before
+            ):
                 outcome = contested(Rule.EDIT_DELETE, "upstream")
             else:
                 continue
@@ -50,7 +52,7 @@ def keep_function_configs(kptfiles: Iterable[str], loaded: Loaded, draft: Draft)
             draft.decisions.extend(merge.decisions)
 
 
-def _configs(kptfile: str, state: FileState | None) -> set[str]:
+def _config_paths(kptfile: str, state: FileState | None) -> set[str]:
     try:
         data = Document(lenient_text(state.content), name=kptfile).data if state else None
     except DocumentError:

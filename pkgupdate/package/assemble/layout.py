@@ -69,10 +69,12 @@ def follow_files(
         if old not in sources.upstream.paths and new not in sources.local.paths
         if route_of(new) is Route.RESOURCES
     }
-    return [_following(item, renamed, policy) for item in merged] if renamed else list(merged)
+    return (
+        [_follow_file_rename(item, renamed, policy) for item in merged] if renamed else list(merged)
+    )
 
 
-def _following(item: Merged, renamed: Mapping[str, str], policy: Policy) -> Merged:
+def _follow_file_rename(item: Merged, renamed: Mapping[str, str], policy: Policy) -> Merged:
     original, upstream, local = item.unit
     if original or upstream or not local or item.text is None or local.path not in renamed:
         return item
@@ -119,7 +121,7 @@ def lay_out(
         elif upstream := sources.upstream.body(path):
             joined = _new_file(path, _with_own_line_ends(path, upstream, items), items)
         if joined:
-            joined = _with_header(path, joined, items, sources, policy)
+            joined = _prepend_header(path, joined, items, sources, policy)
             joined = _with_upstream_layout(path, joined, items, sources)
             joined = _with_comments(path, joined, items, sources, policy)
         files[path] = joined
@@ -152,7 +154,7 @@ def _with_upstream_layout(
     if any(o and n and has_own_margins(o.part.text, n.part.text) for o, _, n in in_file):
         return joined
     documents = (header.removeprefix(BOM), *(part.text for part in upstream.parts))
-    if sorted(map(_bare, documents)) != sorted(map(_bare, joined.documents)):
+    if sorted(map(_content_lines, documents)) != sorted(map(_content_lines, joined.documents)):
         return joined
     local = sources.local.body(path)
     fetched = [*upstream.parts, *(local.parts if local else ())]
@@ -205,7 +207,7 @@ def _has_new_comments(unit: Unit) -> bool:
     return before != after
 
 
-def _bare(document: str) -> list[str]:
+def _content_lines(document: str) -> list[str]:
     """Return a document's lines without separators, merge comment and trailing whitespace."""
     text = without_mark(without_marker(document.removeprefix(BOM)))
     return [line.rstrip() for line in lines_of(text.strip())]
@@ -219,7 +221,7 @@ def with_confirmed_comments(
     When a file is deleted, its first document's decision names the local header comments.
     """
 
-    def named(item: Merged) -> Merged:
+    def with_comment_notes(item: Merged) -> Merged:
         original, _, local = item.unit
         file = files.get(item.path)
         if file and local and local.path == item.path:
@@ -234,21 +236,21 @@ def with_confirmed_comments(
         notes = "; ".join(filter(None, (last.note, removed_comments_note(own))))
         return replace(item, decisions=[*item.decisions[:-1], last._replace(note=notes)])
 
-    return [named(item) for item in merged]
+    return [with_comment_notes(item) for item in merged]
 
 
-def _with_header(
+def _prepend_header(
     path: str, joined: Joined, items: list[Merged], sources: PackageVersions, policy: Policy
 ) -> Joined:
     """Prepend the merged header to a file."""
     first, places = _header_paths(path, items, sources)
     headers = Sides(*(source.header(at) for source, at in zip(sources, places, strict=True)))
     if _has_lost_subject(path, items, sources):
-        headers = headers.map(_without_caption)
+        headers = headers.map(_without_first_document_comments)
     before, upstream_text = sources.original.text(places[0]), sources.upstream.text(places[1])
     is_json = path not in sources.local.paths and route_of(path) is Route.JSON
     if is_json and reads_as_json((upstream_text or "").removeprefix(BOM)):  # which has no comments
-        return _below(headers.upstream, joined, [])
+        return _join_below_header(headers.upstream, joined, [])
     own = headers.local if places[2] in sources.local.paths else headers.upstream
     if path not in sources.local.paths:
         own = with_line_ends_of(joined.text, own)
@@ -257,7 +259,7 @@ def _with_header(
         or places[2] not in sources.local.paths
         or became_json(before or "", upstream_text)
     ):
-        return _below(own, joined, [])
+        return _join_below_header(own, joined, [])
     lines = headers.map(comment_lines)
     known = first.local or first.upstream
     record = Record(
@@ -265,10 +267,10 @@ def _with_header(
     )
     result = merge_comment(record, lines, (), Subject.COMMENT_HEAD)
     if result == lines.local:
-        return _below(own, joined, record.decisions)
+        return _join_below_header(own, joined, record.decisions)
     text = _render_header(result, headers, joined.text)
     start = own.removesuffix(without_marker(own.removeprefix(BOM)))
-    return _below(start + text, joined, record.decisions)
+    return _join_below_header(start + text, joined, record.decisions)
 
 
 def _header_paths(
@@ -289,7 +291,7 @@ def _render_header(result: Sequence[str], headers: Sides[str], body: str) -> str
         return ""
     lines = headers.map(comment_lines)
     texts = headers.map(lambda header: without_marker(header.removeprefix(BOM)))
-    text, gaps = texts.upstream, texts.map(_gap_below)
+    text, gaps = texts.upstream, texts.map(_trailing_blank_lines)
     if result != lines.upstream:
         written = {line.strip(): line for text in texts for line in lines_of(text)}
         text = "".join(written.get(line, f"{line}\n") for line in result) + gaps.upstream
@@ -310,26 +312,28 @@ def _has_lost_subject(path: str, items: list[Merged], sources: PackageVersions) 
     subjects = [i for i in items if i.unit.original and i.unit.original.path == path]
     if not subjects or any(i.text is not None and i.path == path for i in subjects):
         return False
-    captions = {_caption(source.header(path)) for source in sources if path in source.paths}
+    captions = {
+        _first_document_comments(source.header(path)) for source in sources if path in source.paths
+    }
     caption = captions.pop()
     return (
         not captions
         and caption != ""
         and not _LICENCE.search(caption)
         and not any(
-            _caption(original.header(other)) == caption
+            _first_document_comments(original.header(other)) == caption
             for other in original.paths
             if other != path and route_of(other) is Route.RESOURCES
         )
     )
 
 
-def _caption(header: str) -> str:
+def _first_document_comments(header: str) -> str:
     """Return the comments directly above the first document."""
-    return header[len(_without_caption(header)) :]
+    return header[len(_without_first_document_comments(header)) :]
 
 
-def _without_caption(header: str) -> str:
+def _without_first_document_comments(header: str) -> str:
     lines = lines_of(header)
     while lines and lines[-1].lstrip().startswith("#"):
         lines.pop()
@@ -340,13 +344,13 @@ def _is_first(unit: Unit, path: str) -> bool:
     return any(r is not None and r.path == path and r.index == 0 for r in unit[1:])
 
 
-def _below(header: str, joined: Joined, decisions: list[Decision]) -> Joined:
+def _join_below_header(header: str, joined: Joined, decisions: list[Decision]) -> Joined:
     top, *documents = joined.documents or ("",)
     text = below_header(header, joined.text.removeprefix(BOM))
     return Joined(text, (header.removeprefix(BOM) + top, *documents), decisions)
 
 
-def _gap_below(header: str) -> str:
+def _trailing_blank_lines(header: str) -> str:
     """Return the blank lines at the end of a header."""
     lines = lines_of(header.replace("\r\n", "\n"))
     return "".join(lines[len([*dropwhile(str.isspace, reversed(lines))]) :])
@@ -365,13 +369,13 @@ def _changed_file(
                 replacements[local.index] = text
             if item.decisions:  # without any, the local document has to stay
                 decided[local.index] = text
-    additions = _additions(path, items)
+    additions = _documents_to_insert(path, items)
     if not additions and _is_left_empty(path, stream, replacements, items, sources):
         return None
-    return _joined(stream, replacements, additions, decided)
+    return _render_documents(stream, replacements, additions, decided)
 
 
-def _joined(
+def _render_documents(
     stream: Stream,
     replacements: Mapping[int, str | None],
     additions: Sequence[tuple[int, str]],
@@ -402,7 +406,7 @@ def _is_left_empty(
     )
 
 
-def _additions(path: str, items: list[Merged]) -> list[tuple[int, str]]:
+def _documents_to_insert(path: str, items: list[Merged]) -> list[tuple[int, str]]:
     """List the documents to insert, each with the index of its local predecessor."""
     new = [item for item in items if item.path == path and item.text and not item.is_in_place]
     if not new:
@@ -459,10 +463,10 @@ def _new_file(path: str, stream: Stream, items: list[Merged]) -> Joined | None:
             replacements[upstream.index] = text
     if replacements and not kept_content:
         return None
-    return _joined(stream, replacements, _followers(path, items), decided)
+    return _render_documents(stream, replacements, _moved_local_documents(path, items), decided)
 
 
-def _followers(path: str, items: list[Merged]) -> list[tuple[int, str]]:
+def _moved_local_documents(path: str, items: list[Merged]) -> list[tuple[int, str]]:
     """List local-only documents that move to a new file, each with its predecessor's index."""
     in_file = [item for item in items if item.path == path and item.text and item.unit.local]
     followers = []

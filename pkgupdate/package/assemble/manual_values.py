@@ -37,10 +37,10 @@ _WIDTH: Final = 2
 def written_at(text: str, decision: Decision, value: MaybeValue) -> str:
     """Return the source text of a decision's value in a file, or an empty string."""
     try:
-        slot = _slot_in(text, decision)
+        slot = _locate_in_file(text, decision)
         if slot is None:
             return ""
-        written = _text_after_key(slot) if slot.node.data == value else _fields(slot, value)
+        written = _text_after_key(slot) if slot.node.data == value else _fields_text(slot, value)
         return written if Document(written).data == value else ""
     except (DocumentError, SpliceError):
         return ""
@@ -69,8 +69,8 @@ def write_manual_values(
             check_write(path, state)
             text = new = lenient_text(state.content)
             with suppress(DocumentError, SpliceError):
-                before = _slot_in(local.text(place.file) or "", place)
-                new = _with_text(text, place, choice, before)
+                before = _locate_in_file(local.text(place.file) or "", place)
+                new = _insert_typed_text(text, place, choice, before)
             if new != text:
                 results[path] = FileState.whole(state.kind, new.encode())
             lost = [c for _, c in Document(choice.text).all_comments if c not in new]
@@ -81,7 +81,7 @@ def write_manual_values(
     return found
 
 
-def _documents(stream: Stream, decision: Decision) -> Iterator[tuple[int, Document]]:
+def _candidate_documents(stream: Stream, decision: Decision) -> Iterator[tuple[int, Document]]:
     """Yield the documents that a decision may concern, with their indexes."""
     for number, part in enumerate(stream.parts):
         if not part.is_empty:
@@ -90,13 +90,13 @@ def _documents(stream: Stream, decision: Decision) -> Iterator[tuple[int, Docume
                 yield number, part.document
 
 
-def _slot_in(text: str, decision: Decision) -> Slot | None:
+def _locate_in_file(text: str, decision: Decision) -> Slot | None:
     """Locate a decision's value in a file."""
-    documents = _documents(Stream(text, name=decision.file), decision)
-    return next(filter(None, (_slot_of(each, decision) for _, each in documents)), None)
+    documents = _candidate_documents(Stream(text, name=decision.file), decision)
+    return next(filter(None, (_locate_in_document(each, decision) for _, each in documents)), None)
 
 
-def _slot_of(document: Document, decision: Decision) -> Slot | None:
+def _locate_in_document(document: Document, decision: Decision) -> Slot | None:
     """Locate a decision's value in a document, or in data embedded in one of its strings."""
     if decision.text is None:
         return slot_at(document, decision.path)
@@ -106,22 +106,28 @@ def _slot_of(document: Document, decision: Decision) -> Slot | None:
     return slot_at(Document(around.node.data), decision.path[len(decision.text) :])
 
 
-def _with_text(text: str, decision: Decision, answer: FreeValue, before: Slot | None) -> str:
+def _insert_typed_text(
+    text: str, decision: Decision, answer: FreeValue, before: Slot | None
+) -> str:
     """Insert the typed text where possible, indented like the local value `before`."""
     stream = Stream(text, name=decision.file)
     new: dict[int, str | None] = {}
-    for number, document in _documents(stream, decision):
-        slot = _slot_of(document, decision)
+    for number, document in _candidate_documents(stream, decision):
+        slot = _locate_in_document(document, decision)
         if slot is None:
             continue
         is_whole = slot.node.data == answer.value
-        edits = _edits(answer, slot, before or slot) if is_whole else _field_edits(answer, slot)
+        edits = (
+            _answer_edits(answer, slot, before or slot) if is_whole else _field_edits(answer, slot)
+        )
         with suppress(DocumentError, SpliceError):
-            new[number] = _edited(document, slot, decision, edits)
+            new[number] = _apply_slot_edits(document, slot, decision, edits)
     return stream.render(new) if new else text
 
 
-def _edited(document: Document, slot: Slot, decision: Decision, edits: Iterable[Edit]) -> str:
+def _apply_slot_edits(
+    document: Document, slot: Slot, decision: Decision, edits: Iterable[Edit]
+) -> str:
     """Apply edits to a document, or to the embedded document that holds the slot."""
     text = apply_edits(slot.document, edits)
     around = slot_at(document, decision.text) if decision.text is not None else None
@@ -156,7 +162,7 @@ def _text_after_key(slot: Slot) -> str:
     return "\n".join([first, *dedented(rest, column)]) + "\n"
 
 
-def _fields(slot: Slot, value: MaybeValue) -> str:
+def _fields_text(slot: Slot, value: MaybeValue) -> str:
     """Return the text of those fields of a block map that `value` has, with their comments."""
     node, geometry = slot.node, slot.document.geometry
     if not (isinstance(node, nodes.Mapping) and is_block(node) and isinstance(value, dict)):
@@ -188,20 +194,20 @@ def _field_edits(answer: FreeValue, slot: Slot) -> Iterator[Edit]:
             continue
         written = _text_after_key(Slot(document, root, index, entry.value))
         target = Slot(slot.document, into, place, into.entries[place].value)
-        yield from _edits(FreeValue(entry.value.data, written), target, target)
+        yield from _answer_edits(FreeValue(entry.value.data, written), target, target)
         comments = document.comments(root, index)
         yield SetComment(into, place, "head", comments.head)
         if is_block(entry.value):
             yield SetComment(into, place, "line", (comments.line,) if comments.line else ())
 
 
-def _edits(answer: FreeValue, slot: Slot, before: Slot) -> Iterator[Edit]:
+def _answer_edits(answer: FreeValue, slot: Slot, before: Slot) -> Iterator[Edit]:
     """Yield the edits that insert an answer. Comments above a scalar move above its key."""
     collection, index = slot.collection, slot.position
     assert collection is not None
     root = Document(answer.text).root
     assert root is not None
-    content = _as_entry(answer, root, before)
+    content = _parse_as_entry(answer, root, before)
     if content is None:
         return
     yield SetValue(collection, index, content)
@@ -220,13 +226,13 @@ def _edits(answer: FreeValue, slot: Slot, before: Slot) -> Iterator[Edit]:
             yield SetComment(collection, index, place, lines)
 
 
-def _as_entry(answer: FreeValue, root: nodes.Node, before: Slot) -> FromEntry | None:
+def _parse_as_entry(answer: FreeValue, root: nodes.Node, before: Slot) -> FromEntry | None:
     """Parse the answer as a single entry, indented like the local value."""
     text = answer.text.rstrip() + "\n"
     is_item = isinstance(before.collection, nodes.Sequence)
     lead = "-" if is_item else "key:"
     if is_block(root) and not is_item:
-        entries = [f"{lead}\n{indent(text, ' ' * _width(root, before))}"]
+        entries = [f"{lead}\n{indent(text, ' ' * _block_indent(root, before))}"]
     else:
         start = text.rfind("\n", 0, root.start) + 1
         end = text.find("\n", root.end) + 1
@@ -249,7 +255,7 @@ def _as_entry(answer: FreeValue, root: nodes.Node, before: Slot) -> FromEntry | 
     return None
 
 
-def _width(value: Collection, before: Slot) -> int:
+def _block_indent(value: Collection, before: Slot) -> int:
     """Return a block value's indentation: the local value's, else the document's."""
     if is_block(before.node) and isinstance(before.node, type(value)) and before.collection:
         geometry = before.document.geometry

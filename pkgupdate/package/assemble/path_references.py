@@ -162,7 +162,7 @@ class _Targets:
         if text := self._renamed.get((path, entry.home, entry.text)):
             return text, ""
         target = entry.target(path)
-        if self._has(target, entry):
+        if self._is_valid_target(target, entry):
             note = self._why_unread(entry.name, target)
             is_known = note and any(side.target_of(entry, path) for side in self._sides)
             return entry.text, "" if is_known else note
@@ -177,7 +177,7 @@ class _Targets:
         name = relative(found[0], posixpath.dirname(path))
         return entry.renamed(name), self._why_unread(name, found[0])
 
-    def _has(self, path: str, entry: NamedFile) -> bool:
+    def _is_valid_target(self, path: str, entry: NamedFile) -> bool:
         """Return whether a path exists and is a valid target for the entry."""
         folders = self._folders if entry.field == _ANY_FOLDER else self._built
         return path in self._files or path in folders
@@ -189,7 +189,7 @@ class _Targets:
         own = (self._local, entry.target(path))
         side, target = next((s, t) for s, t in chain(named, [own]) if t is not None)
         places = [*side.places(target)]
-        found = (p for p in places if any(self._has(each, entry) for each in p))
+        found = (p for p in places if any(self._is_valid_target(each, entry) for each in p))
         return next(found, ()) if places else None
 
     def _why_unread(self, name: str, path: str) -> str:

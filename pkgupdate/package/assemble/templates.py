@@ -31,31 +31,31 @@ def restore_templates(loaded: Loaded, draft: Draft) -> Draft:
     for path, template in [*loaded.local.templates.items()]:
         if path not in files:
             continue
-        target = _destination(path, loaded, draft)
+        target = _template_destination(path, loaded, draft)
         state = files[target]
         if state == loaded.local.state(path):
             continue
         check_write(target, state)
         try:
-            result = _restored(path, target, loaded, draft) if state else Restored("")
+            result = _restore_template(path, target, loaded, draft) if state else Restored("")
         except (UnsafeTemplate, DocumentError) as error:
-            raise _unsafe(path, draft) from error
+            raise _line_merge_fallback(path, draft) from error
         before, after, policy = tags_in(template.source), tags_in(result.text), loaded.policy
         may_overwrite = policy.choices or policy.rules or policy.on_conflict is OnConflict.UPSTREAM
         if before - after and not (may_overwrite and (state or not template.hidden)):
-            raise _unsafe(path, draft)
+            raise _line_merge_fallback(path, draft)
         files[target] = state and FileState.whole(state.kind, result.text.encode())
-        decisions += _warnings(target, result, [*(after - before)])
+        decisions += _template_warnings(target, result, [*(after - before)])
     return draft._replace(files=files, decisions=decisions)
 
 
-def _unsafe(path: str, draft: Draft) -> NotMergeable:
+def _line_merge_fallback(path: str, draft: Draft) -> NotMergeable:
     """Request a line merge of a template and of the upstream files that its resources are in."""
     units = (m.unit for m in draft.resources if m.unit.local and m.unit.local.path == path)
     return NotMergeable(dict.fromkeys([path, *(r.path for u in units for r in u if r)], _UNSAFE))
 
 
-def _destination(path: str, loaded: Loaded, draft: Draft) -> str:
+def _template_destination(path: str, loaded: Loaded, draft: Draft) -> str:
     """Return the template's path after a rename. Its resources must all stay in one file."""
     own = (m for m in draft.resources if m.unit.local and m.unit.local.path == path)
     if not (targets := {m.path for m in own if m.text is not None} - {path}):
@@ -63,11 +63,11 @@ def _destination(path: str, loaded: Loaded, draft: Draft) -> str:
     target = min(targets)
     sources = {m.unit.local.path for m in draft.resources if m.unit.local and m.path == target}
     if len(targets | sources) > 2 or draft.files[path] or target in loaded.local.paths:
-        raise _unsafe(path, draft)
+        raise _line_merge_fallback(path, draft)
     return target
 
 
-def _restored(path: str, target: str, loaded: Loaded, draft: Draft) -> Restored:
+def _restore_template(path: str, target: str, loaded: Loaded, draft: Draft) -> Restored:
     """Match the merged file's documents with the template's, then restore the template."""
     template, state = loaded.local.templates[path], draft.files[target]
     merged = lenient_text(state.content if state else b"")
@@ -80,7 +80,10 @@ def _restored(path: str, target: str, loaded: Loaded, draft: Draft) -> Restored:
     survivors = {i: Part(text, path, 1) for i, text in enumerate(texts) if text is not None}
     header, body = cut_header(merged)
     parts, indexes = Stream(body, has_header=False).parts, [*survivors]
-    pairs = {j: indexes[i] for i, j in align([*map(_key, survivors.values())], [*map(_key, parts)])}
+    pairs = {
+        j: indexes[i]
+        for i, j in align([*map(_document_key, survivors.values())], [*map(_document_key, parts)])
+    }
     if not all(survivors[i].is_empty for i in survivors.keys() - pairs.values()):
         raise UnsafeTemplate
     kept: list[str | None] = [None] * len(texts)
@@ -93,11 +96,11 @@ def _restored(path: str, target: str, loaded: Loaded, draft: Draft) -> Restored:
     return restore(template, header, kept, added)
 
 
-def _key(part: Part) -> Hashable:
+def _document_key(part: Part) -> Hashable:
     return identity_of_part(part) or repr(part.document.data)
 
 
-def _warnings(path: str, result: Restored, tags: list[str]) -> Iterator[Decision]:
+def _template_warnings(path: str, result: Restored, tags: list[str]) -> Iterator[Decision]:
     """Report lines by number only, because they may hold secrets."""
     text, enclosed, uneven = result
     evaluated = sorted({text.count("\n", 0, text.index(tag)) + 1 for tag in tags})

@@ -24,33 +24,37 @@ def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
     custom = ({**row, "unions": [row["fields"]]} for row in ctx.rows("unions"))
     rows = [*profiles.rows("validation", "rules"), *custom]
 
-    def violations(index: int) -> list[tuple[Path, str]]:
-        return list(dict.fromkeys(_violations(ctx.blended[index][0], rows)))
+    def violations_of_side(index: int) -> list[tuple[Path, str]]:
+        return list(dict.fromkeys(_find_violations(ctx.blended[index][0], rows)))
 
     done = {}
     if sum(len(new.text) for new, _ in ctx.blended) >= MIN_PARALLEL_CHARACTERS:
         from pkgupdate.package.workers import processes, shared_out
 
-        done = shared_out(violations, range(len(ctx.blended)), processes())
+        done = shared_out(violations_of_side, range(len(ctx.blended)), processes())
     for index, (new, sides) in enumerate(ctx.blended):
-        found = done[index] if index in done else violations(index)
+        found = done[index] if index in done else violations_of_side(index)
         if not found or is_patch(new, ctx.result):
             continue
         known: Counter[str] = Counter()
         for side in sides:
-            known |= Counter(_rule_of(message) for _, message in set(_violations(side, rows)))
-        introduced = Counter(_rule_of(message) for _, message in found) - known
+            known |= Counter(
+                _without_quantities(message) for _, message in set(_find_violations(side, rows))
+            )
+        introduced = Counter(_without_quantities(message) for _, message in found) - known
         yield from (
-            Finding(place_of(new), text, at) for at, text in found if _rule_of(text) in introduced
+            Finding(place_of(new), text, at)
+            for at, text in found
+            if _without_quantities(text) in introduced
         )
 
 
-def _rule_of(message: str) -> str:
+def _without_quantities(message: str) -> str:
     """Drop the quantities from a message: a violation with different amounts is not new."""
     return re.sub(r" \([^()]*\)", "", message)
 
 
-def _violations(manifest: Manifest, rows: Sequence[Row]) -> Iterator[tuple[Path, str]]:
+def _find_violations(manifest: Manifest, rows: Sequence[Row]) -> Iterator[tuple[Path, str]]:
     types: dict[str, list[tuple[Path, Any]]] = {}
     for row in rows:
         if "within" in row:
@@ -70,34 +74,40 @@ def _apply(row: Row, data: Any) -> Iterator[str]:
     for group in (*row.get("unions", ()), *row.get("choices", ())):
         present = [field for field in group if holds(data, field)]
         if len(present) > 1:
-            yield f"{' and '.join(map(_quoted, present))} exclude each other"
+            yield f"{' and '.join(map(_quote_path, present))} exclude each other"
         elif not present and group in row.get("choices", ()):
-            yield f"one of {', '.join(map(_quoted, group))} is required"
+            yield f"one of {', '.join(map(_quote_path, group))} is required"
     for group in row.get("forbidden", ()):
         if all(holds(data, condition) for condition in group):
             context = () if "type" in row else row.get("when", ())
-            facts = dict.fromkeys(_fact(data, condition) for condition in (*group, *context))
+            facts = dict.fromkeys(
+                _describe_condition(data, condition) for condition in (*group, *context)
+            )
             yield f"not allowed: {' while '.join(facts)}"
-    for column, rule in (("ordered", _ordered), ("unique", _unique), ("members", _members)):
+    for column, rule in (
+        ("ordered", _check_order),
+        ("unique", _check_unique),
+        ("members", _check_membership),
+    ):
         for entry in row.get(column, ()):
             yield from rule(data, entry)
     for name in row.get("code", ()):
         yield from _CODE[name](data)
 
 
-def _quoted(path: str) -> str:
+def _quote_path(path: str) -> str:
     return f"`{path.strip('*.').replace('.*', '[]')}`"
 
 
-def _fact(data: Any, condition: str) -> str:
+def _describe_condition(data: Any, condition: str) -> str:
     """Describe the field that a condition is about."""
     path, _, wanted = condition.lstrip("!").partition("=")
     found = [str(v).lower() if isinstance(v, bool) else v for v in values(data, path)]
     value = next((v for v in found if v in wanted.split("|")), found[0] if found else "unset")
-    return f"{_quoted(path)} is {'set' if isinstance(value, dict | list) else value}"
+    return f"{_quote_path(path)} is {'set' if isinstance(value, dict | list) else value}"
 
 
-def _exceeds(low: Any, high: Any) -> bool:
+def _quantity_exceeds(low: Any, high: Any) -> bool:
     one, other = quantity(low), quantity(high)
     return one is not None and other is not None and one > other
 
@@ -107,30 +117,31 @@ def _or_default(data: Any, field: str) -> Any:
     return default if (value := get(data, path)) is None and has_default else value
 
 
-def _ordered(data: Any, fields: Any) -> Iterator[str]:
+def _check_order(data: Any, fields: Any) -> Iterator[str]:
     high, name = _or_default(data, fields[1]), fields[1].partition("=")[0]
     for low in values(data, fields[0]):
-        if _exceeds(low, high):
-            yield f"{_quoted(fields[0])} ({low}) exceeds `{name}` ({high})"
+        if _quantity_exceeds(low, high):
+            yield f"{_quote_path(fields[0])} ({low}) exceeds `{name}` ({high})"
 
 
-def _unique(data: Any, rule: Any) -> Iterator[str]:
+def _check_unique(data: Any, rule: Any) -> Iterator[str]:
     items = (item for item in values(data, *rule["items"]) if get(item, rule["keys"][0]))
     counts = Counter(tuple(str(_or_default(item, key)) for key in rule["keys"]) for item in items)
     for key, count in counts.items():
         if count > 1:
-            yield f"{count} {_quoted(rule['items'][0])} have the {rule['keys'][0]} {key[0]}"
+            yield f"{count} {_quote_path(rule['items'][0])} have the {rule['keys'][0]} {key[0]}"
 
 
-def _members(data: Any, rule: Any) -> Iterator[str]:
+def _check_membership(data: Any, rule: Any) -> Iterator[str]:
     used = values(data, rule["use"])
     defined = values(data, *rule["of"]) if used else []
     for name in used:
         if name not in defined:
-            yield f"{_quoted(rule['use'])} is {name}, which is not in {_quoted(rule['of'][0])}"
+            field, allowed = _quote_path(rule["use"]), _quote_path(rule["of"][0])
+            yield f"{field} is {name}, which is not in {allowed}"
 
 
-def _requests(container: Any) -> Iterator[str]:
+def _check_requests(container: Any) -> Iterator[str]:
     limits = dict(labels_at(container, "resources.limits"))
     requests = dict(labels_at(container, "resources.requests"))
     names = {name.partition("-")[0] for name in limits | requests}
@@ -138,19 +149,19 @@ def _requests(container: Any) -> Iterator[str]:
         yield "huge pages need a request or limit for cpu or memory"
     for name, request in sorted(requests.items()):
         limit = limits.get(name)
-        if _exceeds(request, limit):
+        if _quantity_exceeds(request, limit):
             yield f"the {name} request ({request}) exceeds its limit ({limit})"
         elif ("/" in name or name.startswith("hugepages-")) and (
-            not limit or _exceeds(limit, request)
+            not limit or _quantity_exceeds(limit, request)
         ):
             yield f"the {name} request ({request}) needs an equal limit"
 
 
 def _pod_resources(pod: Any) -> Iterator[str]:
-    yield from _requests(pod)
+    yield from _check_requests(pod)
     for name in ("cpu", "memory") if "resources" in pod else ():
         limit, request = f"resources.limits.{name}", f"resources.requests.{name}"
-        yield from _ordered(pod, (f"containers.*.{limit}", limit))
+        yield from _check_order(pod, (f"containers.*.{limit}", limit))
         total = sum(quantity(amount) or 0 for amount in values(pod, f"containers.*.{request}"))
         if total > (quantity(get(pod, request)) or total):
             yield f"the containers request more {name} than the pod"
@@ -164,14 +175,14 @@ def _host_network(pod: Any) -> Iterator[str]:
             yield f"with `hostNetwork`, hostPort {host} must equal its containerPort"
 
 
-def _sysctls(pod: Any) -> Iterator[str]:
+def _check_sysctls(pod: Any) -> Iterator[str]:
     for name in values(pod, "securityContext.sysctls.*.name"):
         for row in profiles.rows("validation", "sysctls"):
             if str(name).startswith(tuple(row["prefixes"])) and holds(pod, row["not_with"]):
                 yield f"the sysctl {name} is not allowed with `{row['not_with']}`"
 
 
-def _devices(container: Any) -> Iterator[str]:
+def _check_devices(container: Any) -> Iterator[str]:
     mounted = values(container, "volumeMounts.*.name", "volumeMounts.*.mountPath")
     for used in values(container, "volumeDevices.*.name", "volumeDevices.*.devicePath"):
         if used in mounted:
@@ -187,7 +198,7 @@ def _block_volumes(pod: Any) -> Iterator[str]:
             yield f"`volumeDevices` uses the volume {volume['name']}, which is not a claim"
 
 
-def _selector(spec: Any) -> Iterator[str]:
+def _check_selector(spec: Any) -> Iterator[str]:
     labels = dict(labels_at(spec, "template.metadata.labels"))
     unmet = [
         key for key, value in labels_at(spec, "selector.matchLabels") if labels.get(key) != value
@@ -205,7 +216,7 @@ def _selector(spec: Any) -> Iterator[str]:
 
 def _progress_deadline(spec: Any) -> Iterator[str]:
     ready, deadline = get(spec, "minReadySeconds"), _or_default(spec, "progressDeadlineSeconds=600")
-    if _exceeds(ready, deadline) or str(ready) == str(deadline):
+    if _quantity_exceeds(ready, deadline) or str(ready) == str(deadline):
         yield f"`progressDeadlineSeconds` ({deadline}) must exceed `minReadySeconds` ({ready})"
 
 
@@ -219,7 +230,7 @@ def _limit_range(limit: Any) -> Iterator[str]:
     for low, high in combinations(("min", "defaultRequest", "default", "max"), 2):
         bounds = dict(labels_at(limit, high))
         for name, amount in sorted(labels_at(limit, low)):
-            if _exceeds(amount, bounds.get(name)):
+            if _quantity_exceeds(amount, bounds.get(name)):
                 yield f"`{low}.{name}` ({amount}) exceeds `{high}.{name}` ({bounds[name]})"
 
 
@@ -230,13 +241,13 @@ def _data_keys(config_map: Any) -> Iterator[str]:
 
 
 _CODE: Final[Mapping[str, Callable[[Any], Iterator[str]]]] = {
-    "requests": _requests,
+    "requests": _check_requests,
     "pod_resources": _pod_resources,
     "host_network": _host_network,
-    "sysctls": _sysctls,
-    "devices": _devices,
+    "sysctls": _check_sysctls,
+    "devices": _check_devices,
     "block_volumes": _block_volumes,
-    "selector": _selector,
+    "selector": _check_selector,
     "progress_deadline": _progress_deadline,
     "port_names": _port_names,
     "limit_range": _limit_range,

@@ -76,15 +76,17 @@ class CheckContext:
     def __post_init__(self) -> None:
         abridge, documents = cache(abridged), cache(split)  # versions share most of their files
 
-        def index(paths: Set[str], read: Callable[[str], str | None]) -> ReferenceIndex:
+        def make_index(paths: Set[str], read: Callable[[str], str | None]) -> ReferenceIndex:
             return ReferenceIndex(paths, cache(lambda path: abridge(read(path) or "")), documents)
 
-        self.original, self.upstream, self.local = (index(s.paths, s.text) for s in self.sources)
+        self.original, self.upstream, self.local = (
+            make_index(s.paths, s.text) for s in self.sources
+        )
         paths = {p for p in self.local.paths | self.results.keys() if self.results.get(p, True)}
-        self.result = index(paths, self.full_text)
+        self.result = make_index(paths, self.full_text)
         # The changed files as they were. Unlike `local`, this includes deleted subpackages.
         old = {c.path: c.before for c in self.changes if c.before and not self.is_ignored(c.path)}
-        self.before = index(
+        self.before = make_index(
             old.keys(), lambda p: self.sources.local.text(p) or decode(old[p].content)
         )
 
@@ -161,14 +163,16 @@ Detector = Callable[[CheckContext], Iterable[Finding]]
 def _version_finder(index: ReferenceIndex) -> Callable[[Manifest], list[Manifest]]:
     """Index a version's resources by file and name, then by name, then by file and kind."""
 
-    def keys(m: Manifest) -> list[tuple[str, str, str]]:
+    def lookup_keys(m: Manifest) -> list[tuple[str, str, str]]:
         return [(m.kind, m.file, m.name), (m.kind, "", m.name), (m.kind, m.file, "")]
 
     groups = defaultdict(list)
     for manifest in index.manifests:
-        for key in keys(manifest):
+        for key in lookup_keys(manifest):
             groups[key].append(manifest)
-    return lambda m: next((groups[key][:MAX_VERSIONS] for key in keys(m) if key in groups), [])
+    return lambda m: next(
+        (groups[key][:MAX_VERSIONS] for key in lookup_keys(m) if key in groups), []
+    )
 
 
 def split(path: str, text: str) -> Sequence[Manifest]:

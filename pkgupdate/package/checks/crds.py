@@ -34,10 +34,10 @@ def schema_violations(ctx: CheckContext) -> Iterator[Finding]:
     """Report violations and pruned fields that are new after the update."""
     paths = {change.path for change in ctx.changes}
     written = {new for _, new in ctx.resources.written if not new.is_built_in}
-    old = _definitions(paths, lambda path: ctx.sources.local.text(path) or "")
-    new = _definitions(paths, ctx.full_text)
+    old = _crds_by_name(paths, lambda path: ctx.sources.local.text(path) or "")
+    new = _crds_by_name(paths, ctx.full_text)
     if written:  # a CRD that was edited or protected locally may refuse upstream's new fields
-        own = _definitions({*ctx.customized} - paths, ctx.full_text)
+        own = _crds_by_name({*ctx.customized} - paths, ctx.full_text)
         old, new = own | old, own | new
     changed = {name for name, crd in new.items() if name not in old or old[name].text != crd.text}
     groups = {name.partition(".")[2] for name in changed}
@@ -46,31 +46,31 @@ def schema_violations(ctx: CheckContext) -> Iterator[Finding]:
     for resource in sorted(
         {*(m for m in candidates if m.group in groups), *written}, key=lambda m: (m.file, m.id)
     ):
-        name = next((name for name, crd in new.items() if _defines(crd, resource)), None)
+        name = next((name for name, crd in new.items() if _defines_resource(crd, resource)), None)
         if name is None or not (name in changed or resource in written):
             continue
         if not is_deployed(resource) or ctx.is_ignored(resource.file):
             continue
-        if (found := _violations(resource, new[name])) and not is_patch(resource, ctx.result):
+        if (found := _find_violations(resource, new[name])) and not is_patch(resource, ctx.result):
             before = earlier.get(resource, None if resource in written else resource)
-            known = _violations(before, old[name]) if before and name in old else {}
+            known = _find_violations(before, old[name]) if before and name in old else {}
             for key in (key for key in found if key not in known):
                 yield Finding(place_of(resource), found[key], key[0])
 
 
-def _definitions(paths: set[str], text_of: Callable[[str], str]) -> dict[str, Manifest]:
+def _crds_by_name(paths: set[str], text_of: Callable[[str], str]) -> dict[str, Manifest]:
     texts = ((path, text_of(path)) for path in sorted(paths) if path.endswith(_ENDINGS))
-    return {crd.name: crd for path, text in texts if CRD in text for crd in _crds_in(path, text)}
+    return {crd.name: crd for path, text in texts if CRD in text for crd in _parse_crds(path, text)}
 
 
 @lru_cache(maxsize=64)  # several builds have the same CRDs
-def _crds_in(path: str, text: str) -> list[Manifest]:
+def _parse_crds(path: str, text: str) -> list[Manifest]:
     """Return a file's CRDs without descriptions, which are most of the text to parse."""
     found = split(path, _DESCRIPTION.sub(r"\n\1description: ''", text))
     return [m for m in found if m.kind == CRD and "openAPIV3Schema" in m.text]
 
 
-def _defines(crd: Manifest, resource: Manifest) -> bool:
+def _defines_resource(crd: Manifest, resource: Manifest) -> bool:
     return (
         crd.name.partition(".")[2] == resource.group
         and bool(re.search(rf"kind\W+{re.escape(resource.kind)}\b", crd.text))
@@ -78,7 +78,7 @@ def _defines(crd: Manifest, resource: Manifest) -> bool:
     )
 
 
-def _violations(resource: Manifest, crd: Manifest) -> Violations:
+def _find_violations(resource: Manifest, crd: Manifest) -> Violations:
     data, version = kubernetes_data(resource.value), str(get(resource.data, "apiVersion"))
     served = [v for v in values(crd.data, "spec.versions.*") if get(v, "served")]
     entry = next((v for v in served if version.endswith(f"/{get(v, 'name')}")), None)
@@ -90,24 +90,28 @@ def _violations(resource: Manifest, crd: Manifest) -> Violations:
     if get(entry, "subresources.status") is not None:
         data.pop("status", None)
     found: Violations = {}
-    stored = _stored(data, schema, (), found) if isinstance(schema, dict) else None
+    stored = _prune_and_default(data, schema, (), found) if isinstance(schema, dict) else None
     # The server refuses a malformed schema, which jsonschema reports with arbitrary errors.
     with suppress(Exception):
-        for error in _validator()(schema).iter_errors(stored) if stored else ():
-            if error.instance is not None:  # `_stored` leaves only the nulls that are allowed
-                at = _path_of(stored, list(error.absolute_path))
+        for error in _validator_class()(schema).iter_errors(stored) if stored else ():
+            if (
+                error.instance is not None
+            ):  # `_prune_and_default` leaves only the nulls that are allowed
+                at = _named_path(stored, list(error.absolute_path))
                 is_missing = error.validator == "required"
-                found[at, error.message if is_missing else error.validator] = _message(error)
+                found[at, error.message if is_missing else error.validator] = _describe_violation(
+                    error
+                )
     return found
 
 
-def _stored(value: Any, schema: Any, at: Path, found: Violations) -> Any:
+def _prune_and_default(value: Any, schema: Any, at: Path, found: Violations) -> Any:
     """Prune and default a value as the server does before it validates. Record unknown fields."""
     if not isinstance(schema, dict):
         return value
     if isinstance(value, list):
         items = select(value, "*", at)
-        return [_stored(item, schema.get("items"), path, found) for path, item in items]
+        return [_prune_and_default(item, schema.get("items"), path, found) for path, item in items]
     if not isinstance(value, dict) or schema.get("type") not in (None, "object"):
         return value
     fields = {str(path[-1]): field for path, field in select(schema, "properties.*")}
@@ -120,11 +124,11 @@ def _stored(value: Any, schema: Any, at: Path, found: Violations) -> Any:
         elif field is None and not schema.get("x-kubernetes-preserve-unknown-fields"):
             found[(*at, key), "unknown"] = _UNKNOWN
         elif child is not None or get(field, "nullable"):
-            result[key] = _stored(child, field, (*at, key), found)
+            result[key] = _prune_and_default(child, field, (*at, key), found)
     return result
 
 
-def _path_of(data: Any, steps: list[str | int]) -> Path:
+def _named_path(data: Any, steps: list[str | int]) -> Path:
     """Address list items by name, so that a violation is the same after its item moves."""
     path: Path = ()
     for step in steps:
@@ -133,7 +137,7 @@ def _path_of(data: Any, steps: list[str | int]) -> Path:
     return path
 
 
-def _message(error: Any) -> str:
+def _describe_violation(error: Any) -> str:
     """Describe a violation without the value, which may be secret."""
     if error.validator == "required":
         return f"the CRD refuses it: {error.message}"
@@ -143,15 +147,15 @@ def _message(error: Any) -> str:
 
 
 @lru_cache(maxsize=1)
-def _validator() -> Any:
+def _validator_class() -> Any:
     """Return the validator class. OpenAPI 3.0 schemas follow JSON Schema draft 4."""
     from jsonschema import Draft4Validator, validators
 
-    def pattern(validator: Any, expression: str, *rest: Any) -> Iterator[Any]:
+    def validate_pattern(validator: Any, expression: str, *rest: Any) -> Iterator[Any]:
         with suppress(re.error):
             if not _NOT_PYTHON.search(expression):
                 yield from Draft4Validator.VALIDATORS["pattern"](validator, expression, *rest)
 
     # CRDs may not use `$ref`, and following one could start a download.
-    keywords = {"pattern": pattern, "$ref": lambda *_: ()}
+    keywords = {"pattern": validate_pattern, "$ref": lambda *_: ()}
     return validators.extend(Draft4Validator, keywords)  # type: ignore[no-untyped-call]

@@ -80,13 +80,17 @@ def _removes_ports(ctx: CheckContext, paths: list[str]) -> bool:
 
 
 def _removes_selected_labels(ctx: CheckContext, paths: list[str]) -> bool:
-    before, after = (_labels(_LABELS, map(side.text, paths)) for side in (ctx.local, ctx.result))
+    before, after = (
+        _count_labels(_LABELS, map(side.text, paths)) for side in (ctx.local, ctx.result)
+    )
     removed = (before - after).keys()
     texts = (ctx.result.text(path) or ctx.local.text(path) for path in ctx.local.paths if removed)
-    return any(removed & _labels(_SELECTORS, [text]).keys() for text in filter(_is_relevant, texts))
+    return any(
+        removed & _count_labels(_SELECTORS, [text]).keys() for text in filter(_is_relevant, texts)
+    )
 
 
-def _labels(blocks: Pattern[str], texts: Iterable[str]) -> Counter[tuple[str, str]]:
+def _count_labels(blocks: Pattern[str], texts: Iterable[str]) -> Counter[tuple[str, str]]:
     found = (block[0] for text in texts for block in blocks.finditer(text))
     return Counter(label for block in found for label in _LABEL.findall(block))
 

@@ -30,7 +30,7 @@ _Items: TypeAlias = dict[Place, tuple[list[tuple[Path, ReferencedItem]], set[Ref
 def items(ctx: CheckContext) -> Iterator[Finding]:
     """Report a dangling reference within a document if it resolves on every side that has it."""
 
-    def resolutions(side: _Items, place: Place, item: ReferencedItem) -> set[bool]:
+    def resolution_results(side: _Items, place: Place, item: ReferencedItem) -> set[bool]:
         return {
             item in defined
             for other, (references, defined) in side.items()
@@ -41,21 +41,21 @@ def items(ctx: CheckContext) -> Iterator[Finding]:
 
     dangling = [
         (place, path, item)
-        for place, (references, defined) in _items(ctx.result.only(ctx.combined)).items()
+        for place, (references, defined) in _index_items(ctx.result.only(ctx.combined)).items()
         for path, item in references
         if item not in defined
     ]
-    local = _items(ctx.local.only(ctx.results)) if dangling else {}
-    upstream = cache(lambda: _items(ctx.upstream))
+    local = _index_items(ctx.local.only(ctx.results)) if dangling else {}
+    upstream = cache(lambda: _index_items(ctx.upstream))
     for place, path, item in dangling:
-        locally = resolutions(local, place, item)
-        if all(locally) and locally | resolutions(upstream(), place, item) == {True}:
+        locally = resolution_results(local, place, item)
+        if all(locally) and locally | resolution_results(upstream(), place, item) == {True}:
             yield Finding(
                 place, f"references {item.kind} `{item.name}`, which no longer exists", path
             )
 
 
-def _items(index: ReferenceIndex) -> _Items:
+def _index_items(index: ReferenceIndex) -> _Items:
     found: _Items = {}
     for manifest in index.manifests:
         kinds, text_filter = _checked_items()
@@ -83,7 +83,8 @@ def containers(ctx: CheckContext) -> Iterator[Finding]:
     if not ctx.removes(_NAME, (p for p in ctx.changed if _MENTIONS_CONTAINER in ctx.local.text(p))):
         return
     before, after = (
-        _containers(side.only(ctx.results).manifests) for side in (ctx.local, ctx.result)
+        _containers_by_workload(side.only(ctx.results).manifests)
+        for side in (ctx.local, ctx.result)
     )
     removed = {(w, name) for w in before.keys() & after.keys() for name in before[w] - after[w]}
     if not removed:
@@ -99,7 +100,7 @@ def _mentions_containers(manifest: Manifest) -> bool:
     return _MENTIONS_CONTAINER in manifest.text and not manifest.is_opaque
 
 
-def _containers(manifests: Iterable[Manifest]) -> Mapping[_Workload, Set[str]]:
+def _containers_by_workload(manifests: Iterable[Manifest]) -> Mapping[_Workload, Set[str]]:
     found: dict[_Workload, set[str]] = defaultdict(set)
     for manifest in filter(_mentions_containers, manifests):
         if manifest.data:
@@ -110,7 +111,7 @@ def _containers(manifests: Iterable[Manifest]) -> Mapping[_Workload, Set[str]]:
 
 def _container_references(index: ReferenceIndex) -> Iterator[tuple[Place, Path, _Workload, str]]:
     for patch, target in patches_in(index):
-        for (kind, name), names in _containers([patch]).items():
+        for (kind, name), names in _containers_by_workload([patch]).items():
             workload = str(get(target, "kind") or kind), str(get(target, "name") or name)
             yield from ((Place(patch.file), (), workload, name) for name in sorted(names))
     for manifest in filter(_mentions_containers, index.manifests):

@@ -20,22 +20,22 @@ _NAME: Final = regex(r"(?:[nN]ame|secret|configmap|serviceAccount)\W*:.*")
 _VARIABLE: Final = regex(r"\$\$|\$\(([\w.-]+)\)")
 
 
-def _references(ctx: CheckContext, owner: Manifest) -> Iterator[Reference]:
+def _references_from(ctx: CheckContext, owner: Manifest) -> Iterator[Reference]:
     for row in (*profiles.rows("references", "reference"), *ctx.rows("references")):
         if "selector" not in row:
             yield from references_in(owner, row)
 
 
-def _referrers(ctx: CheckContext, names: Set[str]) -> Iterator[tuple[Manifest, Reference]]:
+def _references_to(ctx: CheckContext, names: Set[str]) -> Iterator[tuple[Manifest, Reference]]:
     """Yield the result's references to any of the names. Parses only documents that mention one."""
     for owner in ctx.result.mentioning(names).manifests:
         if not (
             owner.is_opaque or ctx.is_ignored(owner.file) or names.isdisjoint(tokens(owner.text))
         ):
-            yield from ((owner, ref) for ref in _references(ctx, owner) if ref.name in names)
+            yield from ((owner, ref) for ref in _references_from(ctx, owner) if ref.name in names)
 
 
-def _exists(ref: Reference, index: ReferenceIndex) -> bool:
+def _target_exists(ref: Reference, index: ReferenceIndex) -> bool:
     return (
         not all(is_patch(found, index) for found in index.named(ref.kind, ref.name, ref.namespace))
         or (ref.kind, ref.name) in index.generated
@@ -48,10 +48,10 @@ def removed_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report references to resources that the update removes or renames."""
     generated = ctx.before.generated - ctx.result.only(ctx.changed).generated
     names = {old.name for old in ctx.resources.removed} | {name for _, name in generated}
-    for owner, ref in _referrers(ctx, names):
+    for owner, ref in _references_to(ctx, names):
         if ref.key or (ref.port and (ports_and_selectors, owner.file) in ctx.reported):
             continue
-        if _exists(ref, ctx.before) and not _exists(ref, ctx.result):
+        if _target_exists(ref, ctx.before) and not _target_exists(ref, ctx.result):
             yield Finding(
                 place_of(owner),
                 f"references {ref.kind} `{ref.name}`, which this update removes",
@@ -65,9 +65,10 @@ def removed_keys(ctx: CheckContext) -> Iterator[Finding]:
         new.name
         for old, new in ctx.resources.edited
         if new.kind in ("ConfigMap", "Secret")
-        if set(_KEY.findall(old.text)) - set(_KEY.findall(new.text)) and _keys([old]) - _keys([new])
+        if set(_KEY.findall(old.text)) - set(_KEY.findall(new.text))
+        and _data_keys([old]) - _data_keys([new])
     }
-    for owner, ref in _referrers(ctx, names):
+    for owner, ref in _references_to(ctx, names):
         if ref.key and _has_key(ref, ctx.before) and not _has_key(ref, ctx.result):
             yield Finding(
                 place_of(owner),
@@ -76,19 +77,22 @@ def removed_keys(ctx: CheckContext) -> Iterator[Finding]:
             )
 
 
-def _keys(manifests: Iterable[Manifest]) -> set[object]:
+def _data_keys(manifests: Iterable[Manifest]) -> set[object]:
     fields = ("data.*", "stringData.*", "binaryData.*")
     return {path[-1] for m in manifests for field in fields for path, _ in select(m.data, field)}
 
 
 def _has_key(ref: Reference, index: ReferenceIndex) -> bool:
-    return ref.key in _keys(index.named(ref.kind, ref.name, ref.namespace))
+    return ref.key in _data_keys(index.named(ref.kind, ref.name, ref.namespace))
 
 
 def new_references(ctx: CheckContext) -> Iterator[Finding]:
     """Report references that upstream adds to a resource that was removed or renamed locally."""
     added = [
-        found for pair in ctx.restructured if ctx.original.paths for found in _added(ctx, *pair)
+        found
+        for pair in ctx.restructured
+        if ctx.original.paths
+        for found in _added_references(ctx, *pair)
     ]
     if not added:
         return
@@ -99,20 +103,20 @@ def new_references(ctx: CheckContext) -> Iterator[Finding]:
         if (
             len(before.named(ref.kind, ref.name)) > len(after.named(ref.kind, ref.name))
             and not ctx.before.named(ref.kind, ref.name)
-            and not _exists(ref._replace(namespace=""), ctx.result)
+            and not _target_exists(ref._replace(namespace=""), ctx.result)
         ):
             message = f"references {ref.kind} `{ref.name}`, which was removed or renamed locally"
             yield Finding(place_of(owner), message, ref.path)
 
 
-def _added(
+def _added_references(
     ctx: CheckContext, old: Manifest | None, new: Manifest
 ) -> Iterator[tuple[Manifest, Reference]]:
     if old and not ctx.rows("references") and _NAME.findall(old.text) == _NAME.findall(new.text):
         return
-    known = {(ref.kind, ref.name) for ref in _references(ctx, old)} if old else set()
+    known = {(ref.kind, ref.name) for ref in _references_from(ctx, old)} if old else set()
     yield from (
-        (new, r) for r in _references(ctx, new) if not r.key and (r.kind, r.name) not in known
+        (new, r) for r in _references_from(ctx, new) if not r.key and (r.kind, r.name) not in known
     )
 
 
@@ -120,15 +124,17 @@ def variables(ctx: CheckContext) -> Iterator[Finding]:
     """Report a `$(VAR)` that expands on every side that has it, but not in the result."""
     for new, sides in ctx.blended:
         if sides and "$(" in new.text and not new.is_opaque:
-            for path, name, problem in _unexpanded(new):
-                if all(name != other for side in sides for _, other, _ in _unexpanded(side)):
+            for path, name, problem in _unexpanded_references(new):
+                if all(
+                    name != other for side in sides for _, other, _ in _unexpanded_references(side)
+                ):
                     hint = "Define the variable in `env`, above the entries that use it."
                     yield Finding(
                         place_of(new), f"uses $({name}), which {problem}", path, hint=hint
                     )
 
 
-def _unexpanded(manifest: Manifest) -> Iterator[tuple[Path, str, str]]:
+def _unexpanded_references(manifest: Manifest) -> Iterator[tuple[Path, str, str]]:
     for field in ("**.containers.*", "**.initContainers.*"):
         for at, container in select(manifest.data, field):
             env = list(select(container, "env.*", at))

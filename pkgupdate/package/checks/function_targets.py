@@ -28,13 +28,13 @@ def unmatched_functions(ctx: CheckContext) -> Iterator[Finding]:
     for kptfile in sorted(filter(is_kptfile, ctx.result.paths)):
         folder = posixpath.dirname(kptfile)
         for file, data in _pipeline_documents(ctx, kptfile):
-            for at, selector in _matches(data, "selector"):
-                if _selects(ctx.before, folder, selector) and not _selects(
-                    ctx.result, folder, selector
-                ):
+            for at, selector in _target_fields(data, "selector"):
+                if _selects_any_resource(
+                    ctx.before, folder, selector
+                ) and not _selects_any_resource(ctx.result, folder, selector):
                     what = " ".join(map(str, values(selector, "kind", "name"))) or "resource"
                     yield Finding(Place(file), f"matches no {what} after this update", at)
-            for at, text in _matches(data, "searched"):
+            for at, text in _target_fields(data, "searched"):
                 for name in _ITEM_NAME.findall(str(text)) or [str(text)]:
                     if _is_dropped(ctx, folder, name):
                         message = f"looks for `{name}`, which upstream renamed or removed"
@@ -50,14 +50,14 @@ def _pipeline_documents(ctx: CheckContext, kptfile: str) -> Iterator[tuple[str, 
             yield from ((path, config.data) for config in ctx.result.documents(path))
 
 
-def _matches(data: Any, field: str) -> Iterator[tuple[Path, Any]]:
+def _target_fields(data: Any, field: str) -> Iterator[tuple[Path, Any]]:
     for row in profiles.rows("functions", "target"):
         for at, owner in select(data, row.get("at", "")):
             if row.get("image", "") in str(get(owner, "image")):
                 yield from (found for p in row.get(field, ()) for found in select(owner, p, at))
 
 
-def _selects(index: ReferenceIndex, folder: str, selector: Any) -> bool:
+def _selects_any_resource(index: ReferenceIndex, folder: str, selector: Any) -> bool:
     return any(below(m.file, folder) and _is_selected(m, selector) for m in index.manifests)
 
 

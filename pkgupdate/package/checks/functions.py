@@ -79,8 +79,10 @@ def pending_namespace(ctx: CheckContext) -> Iterator[Finding]:
 def invalid_pipelines(ctx: CheckContext) -> Iterator[Finding]:
     """Report a pipeline that the merge broke, as by removing a local function's config file."""
     for folder in sorted(folders_of(ctx.results)):
-        if ctx.local.text(path_in(folder, KPTFILE)) and (found := _problems(ctx.result, folder)):
-            known = _problems(ctx.local, folder) | _problems(ctx.upstream, folder)
+        if ctx.local.text(path_in(folder, KPTFILE)) and (
+            found := _pipeline_problems(ctx.result, folder)
+        ):
+            known = _pipeline_problems(ctx.local, folder) | _pipeline_problems(ctx.upstream, folder)
             for message in sorted(found - known):
                 yield Finding(Place(path_in(folder, KPTFILE)), message)
 
@@ -98,7 +100,7 @@ def removed_configs(ctx: CheckContext) -> Iterator[Finding]:
                     )
 
 
-def _problems(index: ReferenceIndex, folder: str) -> set[str]:
+def _pipeline_problems(index: ReferenceIndex, folder: str) -> set[str]:
     try:
         data = Document(index.text(path_in(folder, KPTFILE))).data
     except DocumentError:

@@ -18,17 +18,17 @@ _USE: Final = regex(r"\.Values((?:\.\w+)+)")
 _DEFAULTS: Final = "values.yaml"
 
 
-def _leaves(data: Any, path: _Keys = ()) -> Iterator[tuple[_Keys, Any]]:
+def _leaf_values(data: Any, path: _Keys = ()) -> Iterator[tuple[_Keys, Any]]:
     if isinstance(data, dict) and data:
         for key, value in data.items():
-            yield from _leaves(value, (*path, key))
+            yield from _leaf_values(value, (*path, key))
     elif path:
         yield path, data
 
 
-def _values(index: ReferenceIndex, file: str) -> Mapping[_Keys, Any]:
+def _file_values(index: ReferenceIndex, file: str) -> Mapping[_Keys, Any]:
     documents = (m.data for m in index.only([file]).manifests if not m.kind)
-    return dict(leaf for data in documents for leaf in _leaves(data))
+    return dict(leaf for data in documents for leaf in _leaf_values(data))
 
 
 def moved_values(ctx: CheckContext) -> Iterator[Finding]:
@@ -37,12 +37,12 @@ def moved_values(ctx: CheckContext) -> Iterator[Finding]:
     Heuristic: exactly one new key has the old default, and one key name contains the other.
     """
     for file in ctx.combined:
-        if not (original := _values(ctx.original, file)):
+        if not (original := _file_values(ctx.original, file)):
             continue
-        upstream = _values(ctx.upstream, file)
+        upstream = _file_values(ctx.upstream, file)
         if not (removed := original.keys() - upstream.keys()):
             continue
-        local, result = _values(ctx.local, file), _values(ctx.result, file)
+        local, result = _file_values(ctx.local, file), _file_values(ctx.result, file)
         added = upstream.keys() - original.keys()
         for old in sorted(key for key in removed & local.keys() if local[key] != original[key]):
             new = [key for key in added if upstream[key] == original[old] and _is_related(key, old)]
@@ -65,18 +65,19 @@ def unused_values(ctx: CheckContext) -> Iterator[Finding]:
         if (defaults := path_in(chart, _DEFAULTS)) not in ctx.upstream.paths:
             continue
         used, still_used = (
-            _used(side.only(ctx.changed), chart) for side in (ctx.local, ctx.result)
+            _keys_used_by_templates(side.only(ctx.changed), chart)
+            for side in (ctx.local, ctx.result)
         )
         if defaults not in ctx.results and used <= still_used:
             continue
-        before, after = _values(ctx.original, defaults), _values(ctx.upstream, defaults)
+        before, after = _file_values(ctx.original, defaults), _file_values(ctx.upstream, defaults)
         if not after or not (removed := (before.keys() | used - still_used) - after.keys()):
             continue
         # A key below an empty default, or below a map that a template uses whole, is still read.
-        read = after.keys() | _used(ctx.result, chart)
+        read = after.keys() | _keys_used_by_templates(ctx.result, chart)
         for file, prefix in _override_files(ctx, chart):
-            original = _values(ctx.original, file)
-            for path, value in _values(ctx.result, file).items():
+            original = _file_values(ctx.original, file)
+            for path, value in _file_values(ctx.result, file).items():
                 key = path[len(prefix) :] if path[: len(prefix)] == prefix else ()
                 parents = {key[:n] for n in range(1, len(key) + 1)}
                 if (
@@ -91,7 +92,7 @@ def unused_values(ctx: CheckContext) -> Iterator[Finding]:
                     )
 
 
-def _used(index: ReferenceIndex, chart: str) -> set[_Keys]:
+def _keys_used_by_templates(index: ReferenceIndex, chart: str) -> set[_Keys]:
     templates = (index.text(p) for p in index.paths if below(p, path_in(chart, "templates")))
     return {tuple(use.split(".")[1:]) for text in templates for use in _USE.findall(text)}
 

@@ -31,29 +31,33 @@ def stale_overrides(ctx: CheckContext) -> Iterator[Finding]:
     paths = kustomizations(ctx.result).paths
     if not paths:
         return
-    removed = _running(ctx.local.only(ctx.changed)) - _running(ctx.result.only(ctx.changed))
+    removed = _workload_images(ctx.local.only(ctx.changed)) - _workload_images(
+        ctx.result.only(ctx.changed)
+    )
     paths = paths if removed else paths & ctx.results.keys()
     local, upstream, result = (
-        _overrides(side.only(paths)) for side in (ctx.local, ctx.upstream, ctx.result)
+        _image_overrides(side.only(paths)) for side in (ctx.local, ctx.upstream, ctx.result)
     )
     new = [key for key, entry in result.items() if local.get(key) != entry]
     own = [k for k, v in result.items() if local.get(k) == v != upstream.get(k) and k[1] in removed]
-    yield from _unmatched(new, ctx.upstream, ctx.result, "the local image is")
-    yield from _unmatched(own, ctx.local, ctx.result, "the image is now")
+    yield from _newly_unmatched_overrides(new, ctx.upstream, ctx.result, "the local image is")
+    yield from _newly_unmatched_overrides(own, ctx.local, ctx.result, "the image is now")
 
 
 def unused_overrides(ctx: CheckContext) -> Iterator[Finding]:
     """Report local `images` entries whose image is removed without an obvious successor."""
-    removed = _running(ctx.local.only(ctx.changed)) - _running(ctx.result.only(ctx.changed))
+    removed = _workload_images(ctx.local.only(ctx.changed)) - _workload_images(
+        ctx.result.only(ctx.changed)
+    )
     if not removed:
         return
-    upstream, after = _overrides(ctx.upstream), _running(ctx.result)
-    added = after - _running(ctx.local)
-    for (place, name), entry in _overrides(ctx.result).items():
+    upstream, after = _image_overrides(ctx.upstream), _workload_images(ctx.result)
+    added = after - _workload_images(ctx.local)
+    for (place, name), entry in _image_overrides(ctx.result).items():
         if (
             name in removed - after
             and upstream.get((place, name)) != entry
-            and not _closest(name, added)
+            and not _closest_image(name, added)
         ):
             yield Finding(
                 place,
@@ -62,24 +66,24 @@ def unused_overrides(ctx: CheckContext) -> Iterator[Finding]:
             )
 
 
-def _unmatched(
+def _newly_unmatched_overrides(
     entries: list[tuple[Place, str]], side: ReferenceIndex, result: ReferenceIndex, words: str
 ) -> Iterator[Finding]:
     if not entries:
         return
-    before, after = _running(side), _running(result)
+    before, after = _workload_images(side), _workload_images(result)
     for place, name in entries:
-        if name in before - after and (new := _closest(name, after - before)):
+        if name in before - after and (new := _closest_image(name, after - before)):
             yield Finding(
                 place, f"has no effect: {words} {new}", ("images", Keyed((("name", name),)))
             )
 
 
-def _running(index: ReferenceIndex) -> Set[str]:
-    return container_images(index.text(p) for p in index.paths if _route(p) is Route.RESOURCES)
+def _workload_images(index: ReferenceIndex) -> Set[str]:
+    return container_images(index.text(p) for p in index.paths if _file_route(p) is Route.RESOURCES)
 
 
-def _overrides(index: ReferenceIndex) -> Mapping[tuple[Place, str], Any]:
+def _image_overrides(index: ReferenceIndex) -> Mapping[tuple[Place, str], Any]:
     """Return the `images` entries of all kustomizations, by location and image name."""
     return {
         (place_of(manifest), name): entry
@@ -90,7 +94,7 @@ def _overrides(index: ReferenceIndex) -> Mapping[tuple[Place, str], Any]:
     }
 
 
-def _closest(image: str, candidates: Iterable[str]) -> str:
+def _closest_image(image: str, candidates: Iterable[str]) -> str:
     """Return the candidate that shares the most final path components; empty if none shares any."""
     parts = image.split("/")
     return max(
@@ -105,7 +109,7 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
 
     The merge cannot know whether the mirror has the image, so it leaves upstream's name in place.
     """
-    referenced = cache(_referenced)  # most files are the same in several versions
+    referenced = cache(_file_images)  # most files are the same in several versions
     paths = {path for path in ctx.changed if (stale_overrides, path) not in ctx.reported}
     files = defaultdict(list)
     for path in sorted(paths):
@@ -116,9 +120,11 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
     if not files or not any(_may_mirror(ctx, path, referenced) for path in ctx.customized):
         return
     sides = ctx.original, ctx.local, ctx.result
-    pods, functions = ([_images(side, route, referenced) for side in sides] for route in _ROUTES)
-    collided = {*_collided(ctx.decisions)}
-    for image, reason in _unmirrored(pods, functions):
+    pods, functions = (
+        [_effective_images(side, route, referenced) for side in sides] for route in _ROUTES
+    )
+    collided = {*_images_in_collisions(ctx.decisions)}
+    for image, reason in _find_unmirrored(pods, functions):
         if users := [path for path in files[image] if (path, _base_name(image)) not in collided]:
             count = f" (in {len(users)} files)" if len(users) > 1 else ""
             yield Finding(Place(users[0]), f"{image}{count} is {reason}")
@@ -128,12 +134,12 @@ def _may_mirror(ctx: CheckContext, path: str, referenced: Callable[[str, str], S
     """Return whether the local edits to a file may change the name of an image."""
     if is_kustomization(path):
         return "newName" in ctx.original.text(path) + ctx.local.text(path)
-    return _route(path) in _ROUTES and (
+    return _file_route(path) in _ROUTES and (
         referenced(path, ctx.original.text(path)) != referenced(path, ctx.local.text(path))
     )
 
 
-def _unmirrored(pods: list[Set[str]], functions: list[Set[str]]) -> Iterator[tuple[str, str]]:
+def _find_unmirrored(pods: list[Set[str]], functions: list[Set[str]]) -> Iterator[tuple[str, str]]:
     """Yield images with reasons, given the images of the original, local and result."""
     original, local, result = (a | b for a, b in zip(pods, functions, strict=True))
     of_pods, of_functions = (
@@ -142,9 +148,9 @@ def _unmirrored(pods: list[Set[str]], functions: list[Set[str]]) -> Iterator[tup
     moved = {*map(_base_name, (original & local) - result)}
     for image in sorted(result - local):
         mirror = of_pods if image in pods[-1] else of_functions
-        if image in original and (replacement := _closest(image, local - original)):
+        if image in original and (replacement := _closest_image(image, local - original)):
             yield image, f"upstream's image; the local package used {replacement}"
-        elif _base_name(image) not in moved and mirror.replaces(_registry(image)):
+        elif _base_name(image) not in moved and mirror.replaces(_registry_host(image)):
             yield image, f"new; other images come from {', '.join(sorted(mirror.registries))}"
 
 
@@ -163,14 +169,16 @@ class _Mirror(NamedTuple):
     @classmethod
     def between(cls, original: Set[str], local: Set[str]) -> Self:
         """Match original and local images by their final path component."""
-        upstreams, own = {*map(_registry, original)}, local - original
-        mirrors = {name for name in own if _registry(name) not in upstreams}
+        upstreams, own = {*map(_registry_host, original)}, local - original
+        mirrors = {name for name in own if _registry_host(name) not in upstreams}
         common = {*map(_base_name, mirrors)} & {*map(_base_name, original - local)}
         return cls(
-            {_registry(name) for name in mirrors if _base_name(name) in common},
-            {*map(_registry, own)},
-            Counter(_registry(name) for name in original - local if _base_name(name) in common),
-            Counter(map(_registry, original & local)),
+            {_registry_host(name) for name in mirrors if _base_name(name) in common},
+            {*map(_registry_host, own)},
+            Counter(
+                _registry_host(name) for name in original - local if _base_name(name) in common
+            ),
+            Counter(map(_registry_host, original & local)),
         )
 
     def replaces(self, registry: str) -> bool:
@@ -181,21 +189,21 @@ class _Mirror(NamedTuple):
         return registry not in self.own and replaced > left
 
 
-def _referenced(path: str, text: str) -> Set[str]:
+def _file_images(path: str, text: str) -> Set[str]:
     """Return a file's images, except short function names, which kpt resolves itself."""
-    images = referenced_images(text) if _route(path) in _ROUTES else set()
-    return {i for i in images if _route(path) is not Route.KPTFILE or not is_official(i)}
+    images = referenced_images(text) if _file_route(path) in _ROUTES else set()
+    return {i for i in images if _file_route(path) is not Route.KPTFILE or not is_official(i)}
 
 
-def _images(
+def _effective_images(
     index: ReferenceIndex, route: Route, referenced: Callable[[str, str], Set[str]]
 ) -> Set[str]:
     """Return the images of one type of file, after kustomize's `newName` overrides."""
-    paths = [path for path in index.paths if _route(path) is route]
+    paths = [path for path in index.paths if _file_route(path) is route]
     images = {i for p in paths if not is_kustomization(p) for i in referenced(p, index.text(p))}
     renamed: dict[str, str] = {}
     renaming = index.only(path for path in paths if "newName" in index.text(path))
-    for (_, name), entry in _overrides(renaming).items():
+    for (_, name), entry in _image_overrides(renaming).items():
         new = full_name(str(entry.get("newName", name)))
         if new != full_name(name) or new not in renamed:
             renamed[full_name(name)] = new
@@ -204,7 +212,7 @@ def _images(
     return of_remote_bases.union(renamed.get(name, name) for name in images)
 
 
-def _collided(decisions: Iterable[Decision]) -> Iterator[tuple[str, str]]:
+def _images_in_collisions(decisions: Iterable[Decision]) -> Iterator[tuple[str, str]]:
     """Yield the file and base name of each upstream image that a collision already shows."""
     for decision in decisions:
         value, key = decision.upstream, decision.path[-1] if decision.path else ""
@@ -213,7 +221,7 @@ def _collided(decisions: Iterable[Decision]) -> Iterator[tuple[str, str]]:
             yield from ((decision.file, image) for image in count_images([value], key))
 
 
-def _registry(image: str) -> str:
+def _registry_host(image: str) -> str:
     return image.partition("/")[0]
 
 
@@ -221,5 +229,5 @@ def _base_name(image: str) -> str:
     return image.rpartition("/")[2]
 
 
-def _route(path: str) -> Route:
+def _file_route(path: str) -> Route:
     return route_of(without_template_suffix(path))

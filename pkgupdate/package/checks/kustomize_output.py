@@ -29,7 +29,7 @@ def selector_labels(ctx: CheckContext) -> Iterator[Finding]:
             {
                 f"{m.kind} `{m.name}`": dict(labels_at(m.data, "spec.selector.matchLabels"))
                 | labels
-                for m, labels in _built(side, [path])
+                for m, labels in _included_resources(side, [path])
                 if m.kind in kinds
             }
             for side in (ctx.local, ctx.result)
@@ -45,12 +45,12 @@ def selector_labels(ctx: CheckContext) -> Iterator[Finding]:
 def unlisted_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report resources that hold data, and whose file remains but is no longer built."""
     effects = profiles.rows("lifecycle", "destructive")[0]["effects"]
-    for old, _ in _built(ctx.local, sorted(newly_unlisted(ctx))):
+    for old, _ in _included_resources(ctx.local, sorted(newly_unlisted(ctx))):
         if old.kind in effects and old.is_built_in and not is_patch(old, ctx.local):
             files = {m.file for m in ctx.result.named(old.kind, old.name, old.namespace)}
             edited = kustomizations(ctx.result.only(ctx.changed)).paths
             if files == {old.file} and all(
-                m.file != old.file for m, _ in _built(ctx.result, edited)
+                m.file != old.file for m, _ in _included_resources(ctx.result, edited)
             ):
                 yield Finding(
                     place_of(old),
@@ -68,7 +68,7 @@ def _common_labels(index: ReferenceIndex, path: str) -> Labels:
     return found
 
 
-def _built(
+def _included_resources(
     index: ReferenceIndex, roots: Iterable[str]
 ) -> Iterator[tuple[Manifest, dict[str, str]]]:
     """Yield the resources that files or folders include, with the selector labels that they get."""

@@ -27,7 +27,7 @@ def immutable_fields(ctx: CheckContext) -> Iterator[Finding]:
     for old, new in ctx.resources.edited:
         for row in (*(built_in if new.is_built_in else ()), *custom):
             if new.kind in row["kinds"] and old.may_satisfy(row):
-                for path, message in _violations(old, new, row):
+                for path, message in _immutable_field_changes(old, new, row):
                     if not _is_recreated(ctx, old, new):
                         yield Finding(place_of(new), message, path, hint=row.get("hint", ""))
 
@@ -35,39 +35,46 @@ def immutable_fields(ctx: CheckContext) -> Iterator[Finding]:
 def _is_recreated(ctx: CheckContext, old: Manifest, new: Manifest) -> bool:
     """Return whether the next rollout creates a new object instead of changing the old one."""
 
-    def has(table: str) -> bool:
+    def has_listed_condition(table: str) -> bool:
         return any(holds(new.data, condition) for condition in profiles.names("lifecycle", table))
 
     ttl = get(old.data, "spec.ttlSecondsAfterFinished") if old.kind == "Job" else None
-    if has("recreated") or (isinstance(ttl, int) and ttl <= MAX_EXPIRED_TTL):
+    if has_listed_condition("recreated") or (isinstance(ttl, int) and ttl <= MAX_EXPIRED_TTL):
         return True
-    if has("helm_hook"):  # Helm runs the hooks of a chart, but not those of rendered manifests
+    if has_listed_condition(
+        "helm_hook"
+    ):  # Helm runs the hooks of a chart, but not those of rendered manifests
         folders = ("", *ancestors(new.file))
         return any(path_in(folder, "Chart.yaml") in ctx.result.paths for folder in folders)
-    return has("argo_hook")
+    return has_listed_condition("argo_hook")
 
 
-def _violations(old: Manifest, new: Manifest, row: Row) -> Iterator[tuple[Path, str]]:
+def _immutable_field_changes(old: Manifest, new: Manifest, row: Row) -> Iterator[tuple[Path, str]]:
     for mode in ("fields", "settable", "removable", "grow_only"):
         for field in row.get(mode, ()):
             if "stringData" not in old.text + new.text and excerpt(old.text, field) == excerpt(
                 new.text, field
             ):
                 continue
-            if not _applies(old, new, row):
+            if not _row_applies(old, new, row):
                 return
             before, after = (
-                {at: _normalized(value, at, row) for at, value in select(_stored(side), field)}
+                {
+                    at: _remove_defaults(value, at, row)
+                    for at, value in select(_fold_string_data(side), field)
+                }
                 for side in (old, new)
             )
             for path in before | after:
                 # Adding or removing a list item does not change a field of that item.
                 is_comparable = "*" not in field or (path in before and path in after)
-                if is_comparable and (problem := _problem(mode, before.get(path), after.get(path))):
+                if is_comparable and (
+                    problem := _describe_field_change(mode, before.get(path), after.get(path))
+                ):
                     yield path, row.get("message", problem)
 
 
-def _applies(old: Manifest, new: Manifest, row: Row) -> bool:
+def _row_applies(old: Manifest, new: Manifest, row: Row) -> bool:
     return (
         bool(old.data and new.data)
         and all(holds(old.data, condition) for condition in row.get("when", ()))
@@ -76,7 +83,7 @@ def _applies(old: Manifest, new: Manifest, row: Row) -> bool:
     )
 
 
-def _problem(mode: str, before: Any, after: Any) -> str:
+def _describe_field_change(mode: str, before: Any, after: Any) -> str:
     if mode == "grow_only":
         old, new = quantity(before), quantity(after)
         return (
@@ -86,7 +93,7 @@ def _problem(mode: str, before: Any, after: Any) -> str:
     return "" if before == after or is_allowed else "the update changes this immutable field"
 
 
-def _stored(manifest: Manifest) -> Any:
+def _fold_string_data(manifest: Manifest) -> Any:
     """Return the data with a Secret's `stringData` folded into `data`, as the server does."""
     if manifest.kind != "Secret":
         return manifest.data
@@ -96,7 +103,7 @@ def _stored(manifest: Manifest) -> Any:
     return manifest.data | {"data": data}
 
 
-def _normalized(value: Any, path: Path, row: Row) -> Any:
+def _remove_defaults(value: Any, path: Path, row: Row) -> Any:
     """Remove defaults, empty values and the row's exceptions; None if nothing remains."""
     key = path[-1] if path else ""
     if "table" in row or key in profiles.names("lifecycle", "user_keys"):
@@ -108,14 +115,14 @@ def _normalized(value: Any, path: Path, row: Row) -> Any:
     ):
         return None
     if isinstance(value, list):
-        return [_normalized(item, (*path, i), row) for i, item in enumerate(value)] or None
+        return [_remove_defaults(item, (*path, i), row) for i, item in enumerate(value)] or None
     return _normalized_map(value, path, row) or None if isinstance(value, dict) else value
 
 
 def _normalized_map(value: dict[str, Any], path: Path, row: Row) -> dict[str, Any]:
     if path[-1] in profiles.names("lifecycle", "quantities"):
         return {name: quantity(amount) or amount for name, amount in value.items()}
-    fields = {key: _normalized(child, (*path, key), row) for key, child in value.items()}
+    fields = {key: _remove_defaults(child, (*path, key), row) for key, child in value.items()}
     tag = str(value.get("image")).rpartition("/")[2].partition(":")[2]
     if fields.get("imagePullPolicy") == ("Always" if tag in ("", "latest") else "IfNotPresent"):
         del fields["imagePullPolicy"]
@@ -145,7 +152,7 @@ def dropped_versions(ctx: CheckContext) -> Iterator[Finding]:
             and excerpt(old.text, "spec") != excerpt(new.text, "spec")
             and new.data
         ):
-            for version in sorted(_served(old.data) - _served(new.data)):
+            for version in sorted(_served_versions(old.data) - _served_versions(new.data)):
                 hint = "Migrate stored objects, manifests and clients to a served version first."
                 yield Finding(
                     place_of(new),
@@ -155,7 +162,7 @@ def dropped_versions(ctx: CheckContext) -> Iterator[Finding]:
                 )
 
 
-def _served(crd: Any) -> set[str]:
+def _served_versions(crd: Any) -> set[str]:
     if versions := values(crd, "spec.versions.*"):
         return {str(get(version, "name")) for version in versions if get(version, "served")}
     return set(map(str, values(crd, "spec.version")))

@@ -41,9 +41,10 @@ def _stale_uses(ctx: CheckContext) -> Iterator[tuple[Finding, bool]]:
     uses = [
         (new, use)
         for old, new in ctx.resources.written
-        for use in _mentions(new.text) - _mentions(old.text if old else "")
+        for use in _count_namespace_mentions(new.text)
+        - _count_namespace_mentions(old.text if old else "")
     ]
-    moves = _moves(ctx) if uses and ctx.original.paths else {}
+    moves = _namespace_replacements(ctx) if uses and ctx.original.paths else {}
     for new, (namespace, is_field) in uses:
         if namespace in moves:
             verb = "is added to" if is_field and new.namespace == namespace else "references"
@@ -51,7 +52,7 @@ def _stale_uses(ctx: CheckContext) -> Iterator[tuple[Finding, bool]]:
             yield Finding(place_of(new), message), is_field
 
 
-def _mentions(text: str) -> Counter[tuple[str, bool]]:
+def _count_namespace_mentions(text: str) -> Counter[tuple[str, bool]]:
     return Counter(
         (name, bool(groups[0]))
         for groups in _NAMESPACE.findall(text)
@@ -59,7 +60,7 @@ def _mentions(text: str) -> Counter[tuple[str, bool]]:
     )
 
 
-def _moves(ctx: CheckContext) -> dict[str, str]:
+def _namespace_replacements(ctx: CheckContext) -> dict[str, str]:
     """Map each vacated namespace to its local replacement.
 
     Heuristic: more of its resources moved to one other namespace than stayed.

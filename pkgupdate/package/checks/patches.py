@@ -42,7 +42,7 @@ def is_patch(manifest: Manifest, index: ReferenceIndex) -> bool:
     return any(patch.file == manifest.file for patch, _ in patches_in(index, owners))
 
 
-def _selects(target: Any, manifest: Manifest) -> bool:
+def _target_selects(target: Any, manifest: Manifest) -> bool:
     """Match a patch target. Of regular expressions, only `.*` and `|` are understood."""
     return all(
         any(
@@ -65,8 +65,8 @@ def removed_targets(ctx: CheckContext) -> Iterator[Finding]:
     """Report local patches whose target the update removes or renames."""
     for patch, target in _own_patches(ctx):
         target = target or {"kind": patch.kind, "name": patch.name}
-        removed = [old for old in ctx.resources.removed if _selects(target, old)]
-        remaining = (m for m in ctx.result.manifests if m.name and _selects(target, m))
+        removed = [old for old in ctx.resources.removed if _target_selects(target, old)]
+        remaining = (m for m in ctx.result.manifests if m.name and _target_selects(target, m))
         if (
             removed
             and not is_patch(removed[0], ctx.local)
@@ -95,26 +95,28 @@ def shifted_indexes(ctx: CheckContext) -> Iterator[Finding]:
     if not edited or not any(_NEEDS_TARGET.search(ctx.local.text(path)) for path in ctx.customized):
         return
     for patch, target in _own_patches(ctx):
-        for old, new in (pair for pair in edited if _selects(target, pair[1])):
+        for old, new in (pair for pair in edited if _target_selects(target, pair[1])):
             for operation in values(patch.data, "*"):
                 for pointer in map(str, values(operation, "path", "from")):
                     steps = [
                         s.replace("~1", "/").replace("~0", "~") for s in pointer.split("/")[1:]
                     ]
-                    if problem := _shift(old.data, new.data, steps, get(operation, "op")):
+                    if problem := _describe_index_shift(
+                        old.data, new.data, steps, get(operation, "op")
+                    ):
                         yield Finding(
                             Place(patch.file),
                             f"the patch of {new.kind} `{new.name}` at {pointer}: {problem}",
                         )
 
 
-def _shift(old: Any, new: Any, steps: list[str], operation: Any) -> str:
+def _describe_index_shift(old: Any, new: Any, steps: list[str], operation: Any) -> str:
     for step in steps[:-1] if operation == "add" else steps:
         if isinstance(old, dict):
             old, new = old.get(step), new.get(step) if isinstance(new, dict) else None
         elif isinstance(old, list) and step in map(str, range(len(old))):
             index = int(step)
-            now = _position(old, index, new if isinstance(new, list) else [])
+            now = _new_item_index(old, index, new if isinstance(new, list) else [])
             if now != index:
                 return f"item {index} is " + ("removed" if now is None else f"now at index {now}")
             old, new = old[index], new[index]
@@ -124,14 +126,14 @@ def _shift(old: Any, new: Any, steps: list[str], operation: Any) -> str:
     return "the field is removed" if is_removed and operation in ("remove", "test") else ""
 
 
-def _position(old: list[Any], index: int, new: list[Any]) -> int | None:
+def _new_item_index(old: list[Any], index: int, new: list[Any]) -> int | None:
     """Locate an item in the new list. Heuristic: by equality, then name, then shared scalars."""
-    item, features = old[index], _features(old[index])
+    item, features = old[index], _item_scalars(old[index])
     scores = {
         n: (
             other == item,
             get(other, "name") == get(item, "name"),
-            len(features & _features(other)),
+            len(features & _item_scalars(other)),
             n == index,
         )
         for n, other in enumerate(new)
@@ -141,7 +143,7 @@ def _position(old: list[Any], index: int, new: list[Any]) -> int | None:
     return best if best is not None and (best == index or scores[best][2]) else None
 
 
-def _features(item: Any) -> set[str]:
+def _item_scalars(item: Any) -> set[str]:
     if isinstance(item, str):
         return {item.partition("=")[0]}
     return {str(value) for value in values(item, "**") if not isinstance(value, dict | list)}

@@ -50,31 +50,37 @@ def changed_permissions(ctx: CheckContext) -> Iterator[Finding]:
 def _compare(texts: Iterable[str], rules: profiles.Row, *, collided: bool) -> list[str]:
     """Describe unintended differences. A collision gets reviewed anyway, so only losses count."""
     documents = [Manifest(Part(text, "", 1), None).data for text in texts]
-    versions = [[*islice(_granted(data, rules), MAX_PERMISSIONS + 1)] for data in documents]
+    versions = [
+        [*islice(_granted_permissions(data, rules), MAX_PERMISSIONS + 1)] for data in documents
+    ]
     if None in documents or max(map(len, versions)) > MAX_PERMISSIONS:
         return []
     old, upstream, local, new = map(frozenset, versions)
     found = {}
     if not collided:
-        found["restores permissions that were removed locally"] = _only(
+        found["restores permissions that were removed locally"] = _exclusive_permissions(
             old | new, (old, new), (local,)
         )
     if not collided and len(new) > len(old):  # otherwise one permission merely replaced another
-        found["grants permissions that neither side did"] = _only(new, (), (upstream, local))
-    found["drops permissions that both sides grant"] = _only(old, (upstream, local), (new,))
-    return [f"{what}: {_summary(granted)}" for what, granted in found.items() if granted]
+        found["grants permissions that neither side did"] = _exclusive_permissions(
+            new, (), (upstream, local)
+        )
+    found["drops permissions that both sides grant"] = _exclusive_permissions(
+        old, (upstream, local), (new,)
+    )
+    return [f"{what}: {_format_permissions(granted)}" for what, granted in found.items() if granted]
 
 
-def _only(
+def _exclusive_permissions(
     granted: Set[_Permission],
     allowed_by: Sequence[Set[_Permission]],
     denied_by: Sequence[Set[_Permission]],
 ) -> list[_Permission]:
-    allowed = (p for p in granted if all(_allows(side, p) for side in allowed_by))
-    return [p for p in allowed if not any(_allows(side, p) for side in denied_by)]
+    allowed = (p for p in granted if all(_allows_permission(side, p) for side in allowed_by))
+    return [p for p in allowed if not any(_allows_permission(side, p) for side in denied_by)]
 
 
-def _granted(data: Any, locations: profiles.Row) -> Iterator[_Permission]:
+def _granted_permissions(data: Any, locations: profiles.Row) -> Iterator[_Permission]:
     if get(data, "spec.action") not in (None, "ALLOW"):
         return
     for path, fields in locations.items():
@@ -82,34 +88,40 @@ def _granted(data: Any, locations: profiles.Row) -> Iterator[_Permission]:
         direction = path.rpartition(".")[2] if len(locations) > 1 else ""
         for rule in rules if isinstance(rules, list) else [rules]:
             if isinstance(rule, dict):
-                items = ([*_items(rule.get(field), field)] or [_ALL] for field in fields)
+                items = (
+                    [*_expand_alternatives(rule.get(field), field)] or [_ALL] for field in fields
+                )
                 yield from ((*permission, direction) for permission in product(*items))
 
 
-def _items(value: Any, field: str, name: str = "") -> Iterator[str]:
+def _expand_alternatives(value: Any, field: str, name: str = "") -> Iterator[str]:
     """Expand a value into alternatives. Map fields and `when` conditions must all hold."""
     if isinstance(value, dict) or (isinstance(value, list) and field == "when"):
         entries = sorted(value.items()) if isinstance(value, dict) else enumerate(value)
-        parts = ([*_items(each, str(key), str(key))] for key, each in entries if key != "apiGroup")
+        parts = (
+            [*_expand_alternatives(each, str(key), str(key))]
+            for key, each in entries
+            if key != "apiGroup"
+        )
         start = [[name]] if name.endswith("Selector") else []
         yield from (" ".join(part) or _ALL for part in product(*start, *filter(None, parts)))
     elif isinstance(value, list):
-        yield from chain.from_iterable(_items(item, "", name) for item in value)
+        yield from chain.from_iterable(_expand_alternatives(item, "", name) for item in value)
     elif value is not None:
         yield f"{name}={value}" if name else str(value) or _CORE_GROUP
 
 
-def _allows(granted: Set[_Permission], permission: _Permission) -> bool:
+def _allows_permission(granted: Set[_Permission], permission: _Permission) -> bool:
     if any(r in granted for r in product(*((part, _ALL) for part in permission))):
         return True
     if not any("=" in part for part in permission):
         return False
     return len(granted) > MAX_CONDITIONAL or any(
-        all(map(_includes, o, permission)) for o in granted
+        all(map(_includes_permission, o, permission)) for o in granted
     )
 
 
-def _includes(other: str, part: str) -> bool:
+def _includes_permission(other: str, part: str) -> bool:
     """Return whether `other` includes `part`, which may have more conditions."""
     if other in (part, _ALL):
         return True
@@ -127,7 +139,7 @@ def _is_within(part: str, whole: str) -> bool:
     )
 
 
-def _summary(granted: Iterable[_Permission]) -> str:
+def _format_permissions(granted: Iterable[_Permission]) -> str:
     """Format permissions briefly: `get, list secrets; delete pods`."""
     verbs = defaultdict(set)
     for verb, *rest in granted:

@@ -27,21 +27,25 @@ _Groups = dict[tuple[str, ...] | str, list[Resource]]
 
 def possible_successors(ctx: CheckContext) -> Iterator[Finding]:
     """Name the likely replacement of a resource that one side deleted and the other edited."""
-    added = cache(partial(_added, ctx))
+    added = cache(partial(_group_new_resources, ctx))
     for merged in ctx.merged:
         for decision in merged.decisions:
             old, is_local = merged.unit.original, decision.rule is Rule.EDIT_DELETE
             if old and not decision.path and (is_local or decision.rule is Rule.DELETE_EDIT):
                 where = "locally, without upstream's" if is_local else "upstream, without local"
                 unrelated = partial(ctx.finder.configure_different_packages, is_local=is_local)
-                if message := _successor(old, added(is_local), f"{where} changes", unrelated):
+                if message := _describe_successors(
+                    old, added(is_local), f"{where} changes", unrelated
+                ):
                     yield Finding(Place(decision.file, decision.resource), message, (), decision)
 
 
 def returning_files(ctx: CheckContext) -> Iterator[Finding]:
     """Report non-KRM YAML that was deleted locally and that upstream may have renamed."""
-    deleted = [r for r in _only_in(ctx, "original") if not r.identity and not r.part.is_empty]
-    new = _added(ctx, False) if deleted else {}
+    deleted = [
+        r for r in _unmatched_resources(ctx, "original") if not r.identity and not r.part.is_empty
+    ]
+    new = _group_new_resources(ctx, False) if deleted else {}
     for old in deleted:
         if path := _similar_file(old, new):
             yield Finding(
@@ -54,39 +58,43 @@ def returning_resources(ctx: CheckContext) -> Iterator[Finding]:
 
     Heuristic: the same kind and similar content, and a related name or the same file.
     """
-    deleted = _by_kind(_only_in(ctx, "original"))
+    deleted = _group_by_kind(_unmatched_resources(ctx, "original"))
     added = {(new.file, new.id) for new in ctx.resources.added} if deleted else set()
-    upstream = [*_only_in(ctx, "upstream"), *ctx.finder.added_upstream()] if added else []
+    upstream = (
+        [*_unmatched_resources(ctx, "upstream"), *ctx.finder.added_upstream()] if added else []
+    )
     renamed = cache(lambda: {finding.place.file for finding in renamed_on_both_sides(ctx)})
-    for kind, new in _by_kind(r for r in upstream if (r.path, str(r.identity)) in added).items():
+    for kind, new in _group_by_kind(
+        r for r in upstream if (r.path, str(r.identity)) in added
+    ).items():
         for resource in new if len(new) * len(deleted[kind]) <= MAX_PAIRS else ():
             related = (
                 old
                 for old in deleted[kind]
-                if not ctx.local.may_hide(kind[1], _name(old))
-                if shares_words(_name(old), _name(resource))
+                if not ctx.local.may_hide(kind[1], _resource_name(old))
+                if shares_words(_resource_name(old), _resource_name(resource))
                 or (old.path == resource.path and len(new) <= MAX_NEW_IN_FILE)
-                if _resembles(old, resource)
+                if _has_similar_content(old, resource)
             )
             if (old := next(related, None)) and resource.path not in renamed():
                 yield Finding(
                     Place(resource.path, str(resource.identity)),
-                    f"is added, and resembles `{_name(old)}`, which was deleted locally",
+                    f"is added, and resembles `{_resource_name(old)}`, which was deleted locally",
                 )
 
 
-def _only_in(ctx: CheckContext, side: str) -> list[Resource]:
+def _unmatched_resources(ctx: CheckContext, side: str) -> list[Resource]:
     """Return the resources of one version that have no match in the other two."""
     return [r for m in ctx.merged if m.unit.count(None) == 2 and (r := getattr(m.unit, side))]
 
 
 def new_resources(ctx: CheckContext, is_local: bool) -> list[Resource]:
     """Return the resources that one side added."""
-    new = _only_in(ctx, "local" if is_local else "upstream")
+    new = _unmatched_resources(ctx, "local" if is_local else "upstream")
     return [*new, *(ctx.finder.added_locally() if is_local else ctx.finder.added_upstream())]
 
 
-def _added(ctx: CheckContext, is_local: bool) -> _Groups:
+def _group_new_resources(ctx: CheckContext, is_local: bool) -> _Groups:
     """Group one side's new resources by name and by file; non-KRM YAML goes under `()`."""
     found: _Groups = defaultdict(list)
     for resource in new_resources(ctx, is_local):
@@ -98,7 +106,7 @@ def _added(ctx: CheckContext, is_local: bool) -> _Groups:
     return found
 
 
-def _successor(
+def _describe_successors(
     old: Resource, new: _Groups, where: str, unrelated: Callable[[Resource, Resource], bool]
 ) -> str:
     """Describe the new resources that may replace `old`; empty if there are none.
@@ -135,13 +143,15 @@ def _similar_resources(old: Resource, same_name: list[Resource], new: _Groups) -
             *of_other_kind,
             *(in_same_file if len(in_same_file) <= MAX_NEW_IN_FILE else ()),
         ]
-        if _resembles(old, resource)
+        if _has_similar_content(old, resource)
     ]
     return " or ".join(dict.fromkeys(successors))
 
 
-def _resembles(old: Resource, new: Resource) -> bool:
-    score = similarity_after_rename(old.features, new.features, _name(old), _name(new))
+def _has_similar_content(old: Resource, new: Resource) -> bool:
+    score = similarity_after_rename(
+        old.features, new.features, _resource_name(old), _resource_name(new)
+    )
     return score >= SIMILAR_CONTENT
 
 
@@ -160,16 +170,18 @@ def _file_similarity(old: Resource, new: Resource) -> float:
 
 def renamed_on_both_sides(ctx: CheckContext) -> Iterator[Finding]:
     """Report a new upstream resource and a new local one that resemble the same removed one."""
-    gone, new = (_by_kind(_only_in(ctx, side)) for side in ("original", "upstream"))
+    gone, new = (
+        _group_by_kind(_unmatched_resources(ctx, side)) for side in ("original", "upstream")
+    )
     if gone.keys().isdisjoint(new):
         return
     known = {resource.identity for resource in ctx.finder.all_original()}
-    local = _by_kind(ctx.finder.all_local())
+    local = _group_by_kind(ctx.finder.all_local())
     for kind in gone.keys() & new.keys() & local.keys():
         own = [resource for resource in local[kind] if resource.identity not in known]
         others = [resource.features for resource in local[kind] if resource.identity in known]
         ours, theirs = (
-            dict(by_score(Matcher(gone[kind], side), gone[kind], side, _features, others))
+            dict(by_score(Matcher(gone[kind], side), gone[kind], side, _resource_features, others))
             for side in (own, new[kind])
         )
         for old in gone[kind]:
@@ -177,12 +189,13 @@ def renamed_on_both_sides(ctx: CheckContext) -> Iterator[Finding]:
                 mine, other = ours[old], theirs[old]
                 place = Place(other.path, str(other.identity))
                 note = (
-                    f"may be the same as {_name(mine)} in {mine.path}: both were named {_name(old)}"
+                    f"may be the same as {_resource_name(mine)} in {mine.path}: "
+                    f"both were named {_resource_name(old)}"
                 )
                 yield Finding(place, note)
 
 
-def _by_kind(resources: Iterable[Resource | None]) -> _Groups:
+def _group_by_kind(resources: Iterable[Resource | None]) -> _Groups:
     found: _Groups = defaultdict(list)
     for resource in resources:
         if resource and resource.identity and resource.identity.is_named:
@@ -191,9 +204,9 @@ def _by_kind(resources: Iterable[Resource | None]) -> _Groups:
     return found
 
 
-def _features(resource: Resource) -> Features:
+def _resource_features(resource: Resource) -> Features:
     return resource.features
 
 
-def _name(resource: Resource) -> str:
+def _resource_name(resource: Resource) -> str:
     return resource.identity.name if resource.identity else ""

@@ -48,43 +48,44 @@ def superseded(ctx: CheckContext) -> Iterator[Finding]:
             if not ctx.finder.configure_different_packages(old, new, is_local=is_local)
         ]
         if len(candidates) * len(conflicts) <= MAX_PAIRS:
-            for new in _successors(old, decision, candidates):
-                yield _finding(new, decision, is_local)
+            for new in _find_successors(old, decision, candidates):
+                yield _successor_finding(new, decision, is_local)
 
 
-def _successors(
+def _find_successors(
     old: Resource, decision: Decision, candidates: Sequence[Resource]
 ) -> list[Resource]:
     if not decision.path:
-        return [new for new in candidates if _succeeds(old, new)]
+        return [new for new in candidates if _is_successor(old, new)]
     # A part that moved keeps its field names, but not necessarily its position.
-    part = _by_field(string_features(value_features(decision.original)))
+    part = _by_last_field(string_features(value_features(decision.original)))
     return [
         new
         for new in candidates
-        if _kind(new) == _kind(old)
-        if len(part & _by_field(_body(new))) >= max(MIN_SHARED, MIN_SHARE * len(part))
+        if _resource_kind(new) == _resource_kind(old)
+        if len(part & _by_last_field(_content_features(new)))
+        >= max(MIN_SHARED, MIN_SHARE * len(part))
     ]
 
 
-def _succeeds(old: Resource, new: Resource) -> bool:
+def _is_successor(old: Resource, new: Resource) -> bool:
     """Heuristic: a workload of the same name, or a resource made mostly of the old one's strings.
 
     Another kind needs a name that contains the other name.
     """
     assert old.identity and new.identity
     names = old.identity.name, new.identity.name
-    before, after = _body(old), _body(new)
+    before, after = _content_features(old), _content_features(new)
     if names[0] == names[1] and all(any("containers" in p for p, _ in s) for s in (before, after)):
         return True
-    if _kind(old) != _kind(new) and not shares_words(*names):
+    if _resource_kind(old) != _resource_kind(new) and not shares_words(*names):
         return False
     is_related = not set(names[0].split("-")).isdisjoint(names[1].split("-"))
     share = MIN_SHARE_IF_RELATED if is_related else MIN_SHARE
     return len(before & after) >= max(MIN_SHARED, share * len(after))
 
 
-def _finding(new: Resource, decision: Decision, is_local: bool) -> Finding:
+def _successor_finding(new: Resource, decision: Decision, is_local: bool) -> Finding:
     old = decision.resource + (f" {format_path(decision.path)}" if decision.path else "")
     whose = "upstream's" if is_local else "local"
     message = f"may replace {old}, but lacks {whose} changes to it"
@@ -95,13 +96,13 @@ def _finding(new: Resource, decision: Decision, is_local: bool) -> Finding:
     return Finding(Place(new.path, str(new.identity)), message, hint=hint)
 
 
-def _body(resource: Resource) -> Set[Feature]:
+def _content_features(resource: Resource) -> Set[Feature]:
     return {feature for feature in resource.strings if feature[0][:1] not in _LOCATION}
 
 
-def _by_field(features: Set[Feature]) -> Set[Feature]:
+def _by_last_field(features: Set[Feature]) -> Set[Feature]:
     return {(path[-1:], text) for path, text in features}
 
 
-def _kind(resource: Resource) -> str:
+def _resource_kind(resource: Resource) -> str:
     return resource.identity.kind if resource.identity else ""

@@ -51,10 +51,10 @@ def _in_documents(ctx: CheckContext) -> Iterator[Finding]:
         if ctx.before.documents(p)
         for m in split(p, ctx.sources.local.text(p) or "")
     )
-    known = Counter((m.kind, key) for m in before for key, _ in _duplicates(m))
+    known = Counter((m.kind, key) for m in before for key, _ in _find_duplicate_keys(m))
     for manifest in (m for path in sorted(suspects) for m in split(path, ctx.full_text(path))):
         new = []
-        for key, line in _duplicates(manifest):
+        for key, line in _find_duplicate_keys(manifest):
             known[manifest.kind, key] -= 1
             if known[manifest.kind, key] < 0:
                 new.append((key, line))
@@ -65,7 +65,7 @@ def _in_documents(ctx: CheckContext) -> Iterator[Finding]:
             )
 
 
-def _duplicates(manifest: Manifest) -> list[tuple[str, int]]:
+def _find_duplicate_keys(manifest: Manifest) -> list[tuple[str, int]]:
     if not manifest.is_list_item and _may_repeat_key(manifest.text):
         with suppress(DocumentError):
             return list(manifest.part.document.duplicate_keys)
@@ -151,15 +151,15 @@ def unbalanced_templates(ctx: CheckContext) -> Iterator[Finding]:
         if (
             path.endswith(_TEMPLATES)
             and "{{" in ctx.result.text(path)
-            and (problem := _imbalance(ctx.full_text(path)))
+            and (problem := _describe_unbalanced_tag(ctx.full_text(path)))
         ):
             before = ctx.sources.local.text(path) or ""
             is_template = "templates" in path.split("/") or _ACTION.search(before)
-            if is_template and not _imbalance(before):
+            if is_template and not _describe_unbalanced_tag(before):
                 yield Finding(Place(path), problem)
 
 
-def _imbalance(text: str) -> str:
+def _describe_unbalanced_tag(text: str) -> str:
     unmatched: list[Match[str]] = []
     for action in _ACTION.finditer(text):
         if action[1] == "end" and unmatched:

@@ -36,25 +36,27 @@ def apply_decisions(
     assert local is not None
     bare = [decision._replace(edits=()) for decision in decisions]
     try:
-        text = apply_edits(local, _edits(decisions))
-        return _with_aliases(documents, text) or text, bare
+        text = apply_edits(local, _collect_edits(decisions))
+        return _line_merge_keeping_aliases(documents, text) or text, bare
     except DocumentError as error:
         texts = documents.map(lambda document: document.text if document else "")
         lines = merge_lines(*texts)
-        if not lines.collisions and reads_as_edited(local, _edits(decisions), lines.text):
+        if not lines.collisions and reads_as_edited(local, _collect_edits(decisions), lines.text):
             return BOM * local.bom + lines.text, bare
-        written = _writable(local, [decision for decision in decisions if decision.edits])
+        written = _applicable_decisions(
+            local, [decision for decision in decisions if decision.edits]
+        )
         if not written:
             raise error
-    text = apply_edits(local, _edits(written))
+    text = apply_edits(local, _collect_edits(written))
     places = {id(decision) for decision in written}
     return text, [
-        done if not decision.edits or id(decision) in places else _as_unwritten(done)
+        done if not decision.edits or id(decision) in places else _as_unwritable_collision(done)
         for decision, done in zip(decisions, bare, strict=True)
     ]
 
 
-def _with_aliases(documents: Sides[Document | None], text: str) -> str | None:
+def _line_merge_keeping_aliases(documents: Sides[Document | None], text: str) -> str | None:
     """Return the line merge if it has the same meaning as `text` but keeps more aliases.
 
     The structural merge expands an alias whose anchor is removed or ends up below it.
@@ -63,14 +65,18 @@ def _with_aliases(documents: Sides[Document | None], text: str) -> str | None:
     if upstream is None or local is None or not upstream.tree.aliases:
         return None
     lines = merge_lines(*documents.map(lambda document: document.text if document else ""))
-    if lines.collisions or lines.text == text or _meaning(lines.text) != _meaning(text):
+    if (
+        lines.collisions
+        or lines.text == text
+        or _data_and_comments(lines.text) != _data_and_comments(text)
+    ):
         return None
     if len(Document(lines.text).tree.aliases) <= len(Document(text).tree.aliases):
         return None
     return BOM * local.bom + lines.text
 
 
-def _meaning(text: str) -> tuple[Hashable, Counter[str]] | None:
+def _data_and_comments(text: str) -> tuple[Hashable, Counter[str]] | None:
     """Return the data, ignoring key order, and the comments; None for invalid YAML."""
     try:
         document = Document(text)
@@ -79,22 +85,22 @@ def _meaning(text: str) -> tuple[Hashable, Counter[str]] | None:
     return freeze(document.data), Counter(comment for _, comment in document.all_comments)
 
 
-def _edits(decisions: list[Decision]) -> list[Edit]:
+def _collect_edits(decisions: list[Decision]) -> list[Edit]:
     return [edit for decision in decisions for edit in decision.edits]
 
 
-def _writable(document: Document, decisions: list[Decision]) -> list[Decision]:
+def _applicable_decisions(document: Document, decisions: list[Decision]) -> list[Decision]:
     """Find by bisection the decisions whose edits can be applied."""
     try:
-        apply_edits(document, _edits(decisions))
+        apply_edits(document, _collect_edits(decisions))
     except DocumentError:
         half = len(decisions) // 2
         parts = (decisions[:half], decisions[half:]) if half else ()
-        return [decision for part in parts for decision in _writable(document, part)]
+        return [decision for part in parts for decision in _applicable_decisions(document, part)]
     return decisions
 
 
-def _as_unwritten(decision: Decision) -> Decision:
+def _as_unwritable_collision(decision: Decision) -> Decision:
     """Turn a decision that could not be applied into a collision that keeps the local value."""
     case = Case(
         Place(decision.file, decision.resource),

@@ -49,7 +49,7 @@ class FileMerger:
         path: the path of the result; by default the local one.
         note: why a YAML file is merged as text; reported if lines had to be merged.
         """
-        file = self._file(paths, path, note)
+        file = self._load_file(paths, path, note)
         before = self._sources.local.state(paths.local)
         original, upstream, local = (entry or MISSING for entry in file.entries)
         if self._is_as_fetched(file):
@@ -57,23 +57,23 @@ class FileMerger:
         outcome = decide(original, upstream, local)
         if outcome is None or outcome.kind is Kind.KEPT:
             return FileMerge(file.path, before)
-        if before and format_of(paths.local) and (merge := self._keys(file, outcome)):
+        if before and format_of(paths.local) and (merge := self._merge_by_key(file, outcome)):
             return merge
         if outcome.rule is Rule.EDIT_EDIT:
             assert before is not None
             return self._both_edited(file, before, outcome)
-        return self._take(file, judge(outcome, self._policy, file.case))
+        return self._take_winner(file, judge(outcome, self._policy, file.case))
 
     def withhold(self, paths: Sides[str], note: str) -> FileMerge:
         """Keep the local file, because a protection cannot be enforced within it."""
-        file = self._file(paths)
+        file = self._load_file(paths)
         outcome = decide(*(entry or MISSING for entry in file.entries))
         if outcome is None or outcome.kind in (Kind.KEPT, Kind.AGREED):
             return self.merge(paths)
         closed = Restriction(Allowed.NOTHING, Rule.PROTECTED)
-        return self._take(file, judge(outcome, self._policy, file.case, closed), note)
+        return self._take_winner(file, judge(outcome, self._policy, file.case, closed), note)
 
-    def _keys(self, file: _File, outcome: Outcome) -> FileMerge | None:
+    def _merge_by_key(self, file: _File, outcome: Outcome) -> FileMerge | None:
         """Merge a config file by key, if both sides edited it or a key may be protected."""
         policy, is_edited = self._policy, outcome.rule is Rule.EDIT_EDIT
         if not file.entries.upstream or not (is_edited or policy.protected):
@@ -86,7 +86,7 @@ class FileMerger:
             from pkgupdate.package.combine.config_files import merge_config_file
 
             if merged := merge_config_file(texts, file.case, policy):
-                kind, modes = self._mode(file)
+                kind, modes = self._merge_file_mode(file)
                 state = FileState.whole(kind, merged.text.encode())
                 return FileMerge(file.path, state, [*modes, *merged.decisions])
         if is_guarded and outcome.kind is not Kind.AGREED:
@@ -107,23 +107,23 @@ class FileMerger:
 
     def choose(self, path: str, outcome: Outcome, note: str = "") -> FileMerge:
         """Take one side's whole file, given the three-way outcome."""
-        file = self._file(Sides(path, path, path))
-        return self._take(file, judge(outcome, self._policy, file.case), note)
+        file = self._load_file(Sides(path, path, path))
+        return self._take_winner(file, judge(outcome, self._policy, file.case), note)
 
     def merge_mode(self, path: str) -> tuple[FileKind, list[Decision]]:
         """Merge only the mode of a file."""
-        file = self._file(Sides(path, path, path))
+        file = self._load_file(Sides(path, path, path))
         _, upstream, local = file.entries
         if upstream is None or local is None:
             present = local or upstream
             return present.kind if present else FileKind.FILE, []
-        return self._mode(file)
+        return self._merge_file_mode(file)
 
-    def _file(self, paths: Sides[str], path: str = "", note: str = "") -> _File:
+    def _load_file(self, paths: Sides[str], path: str = "", note: str = "") -> _File:
         entries = Sides(*(s.entry(p) for s, p in zip(self._sources, paths, strict=True)))
         return _File(entries, paths, path or paths.local, note)
 
-    def _take(self, file: _File, verdict: Verdict, note: str = "") -> FileMerge:
+    def _take_winner(self, file: _File, verdict: Verdict, note: str = "") -> FileMerge:
         """Return the winning side's file."""
         if verdict.winner != "upstream":
             state = self._sources.local.state(file.paths.local)
@@ -136,23 +136,23 @@ class FileMerger:
 
     def _both_edited(self, file: _File, local: FileState, outcome: Outcome) -> FileMerge:
         if any(entry and entry.kind is FileKind.LINK for entry in file.entries):
-            return self._links(file, outcome)
-        kind, decisions = self._mode(file)
-        state = replace(self._content(file, local, decisions), kind=kind)
+            return self._merge_symlinks(file, outcome)
+        kind, decisions = self._merge_file_mode(file)
+        state = replace(self._merge_content(file, local, decisions), kind=kind)
         return FileMerge(file.path, state, decisions)
 
-    def _links(self, file: _File, outcome: Outcome) -> FileMerge:
+    def _merge_symlinks(self, file: _File, outcome: Outcome) -> FileMerge:
         """Merge a path that is a link on some side. By default a link never replaces a file."""
         _, upstream, local = file.entries
         assert upstream and local
         outcome = outcome._replace(rule=Rule.LINK)
         if upstream.kind is local.kind:
-            return self._take(file, judge(outcome, self._policy, file.case))
+            return self._take_winner(file, judge(outcome, self._policy, file.case))
         verdict = judge(outcome._replace(winner="local"), self._policy, file.case)
         stays = "; the local one stays" if verdict.winner == "local" else ""
-        return self._take(file, verdict, f"one side has a symlink, the other a file{stays}")
+        return self._take_winner(file, verdict, f"one side has a symlink, the other a file{stays}")
 
-    def _mode(self, file: _File) -> tuple[FileKind, list[Decision]]:
+    def _merge_file_mode(self, file: _File) -> tuple[FileKind, list[Decision]]:
         kinds = file.entries.map(lambda entry: entry.kind if entry else MISSING)
         assert isinstance(kinds.local, FileKind) and isinstance(kinds.upstream, FileKind)
         outcome = decide(*kinds)
@@ -164,7 +164,7 @@ class FileMerger:
         verdict = judge(outcome, self._policy, case)
         return kinds.upstream if verdict.winner == "upstream" else kinds.local, [verdict.decision()]
 
-    def _content(self, file: _File, local: FileState, decisions: list[Decision]) -> FileState:
+    def _merge_content(self, file: _File, local: FileState, decisions: list[Decision]) -> FileState:
         oids = file.entries.map(lambda entry: entry.oid if entry else MISSING)
         outcome = decide(*oids)
         if outcome is None or outcome.kind in (Kind.KEPT, Kind.AGREED):
@@ -178,7 +178,7 @@ class FileMerger:
             kinds = {content_of(content) for content in contents}
             if kinds == {Content.TEXT}:
                 texts = Sides(*(decode(content) or "" for content in contents))
-                return self._lines(file, texts, upstream, local, outcome, decisions)
+                return self._merge_by_lines(file, texts, upstream, local, outcome, decisions)
             outcome = outcome._replace(rule=Rule.BINARY, winner="local")
             what = next(words for kind, words in _NO_LINES.items() if kind in kinds)
             if what == "binary" and (
@@ -195,7 +195,7 @@ class FileMerger:
         decisions.append(verdict.decision(note="" if is_taken else note))
         return upstream if is_taken else local
 
-    def _lines(
+    def _merge_by_lines(
         self,
         file: _File,
         texts: Sides[str],
@@ -296,12 +296,14 @@ _NO_LINES: Final = {
 def _judge_hunk(file: _File, hunk: Hunk, policy: Policy, hides_values: bool) -> Verdict:
     """Decide lines that both sides changed. Local wins by default."""
 
-    def value(text: str) -> MaybeValue:
+    def reported_value(text: str) -> MaybeValue:
         if not text:
             return MISSING
         return fingerprint(text) if hides_values else text
 
-    values = Sides(value(hunk.original), value(hunk.upstream), value(hunk.local))
+    values = Sides(
+        reported_value(hunk.original), reported_value(hunk.upstream), reported_value(hunk.local)
+    )
     outcome = decide(*values)
     assert outcome is not None
     case = Case(Place(file.paths.local), (hunk.line,), Subject.FILE, values)

@@ -66,7 +66,7 @@ def _merge_fields(
 ) -> FileMerge:
     is_root = is_fork and path == KPTFILE
     try:
-        documents = sources.map(lambda source: _document(source, path))
+        documents = sources.map(lambda source: _parse_document(source, path))
         moved = moved_setters(path, sources, policy)
         function = moved.function if moved else MISSING
         decisions = decide_kptfile(
@@ -99,14 +99,14 @@ def _merge_fields(
 def _with_own_fields(path: str, sources: PackageVersions) -> bytes | None:
     """Return upstream's Kptfile with the fork's own fields; None if either is invalid."""
     try:
-        upstream, local = (_document(source, path) for source in sources[1:])
+        upstream, local = (_parse_document(source, path) for source in sources[1:])
         assert upstream and local
         return with_fields_of(upstream, local, OWN_FIELDS).encode()
     except DocumentError:
         return None
 
 
-def _document(source: PackageVersion, path: str) -> Document | None:
+def _parse_document(source: PackageVersion, path: str) -> Document | None:
     if source.entry(path) is None:
         return None
     text = source.text(path)

@@ -107,7 +107,7 @@ def _final_paths(places: Mapping[str, Set[str | None]]) -> Mapping[str, str | No
     }
 
 
-def _untouched(unit: Unit, names: _Names) -> Mapping[_Entry, str]:
+def _unchanged_entries(unit: Unit, names: _Names) -> Mapping[_Entry, str]:
     """Return the locally unchanged entries of a kustomization that both sides edited."""
     original, upstream, local = unit
     if not original or not upstream or not local or original.core in (upstream.core, local.core):
@@ -123,7 +123,7 @@ def _untouched(unit: Unit, names: _Names) -> Mapping[_Entry, str]:
     }
 
 
-def _added(original: Resource | None, local: Resource) -> Mapping[_Entry, str]:
+def _locally_added_entries(original: Resource | None, local: Resource) -> Mapping[_Entry, str]:
     """Return the entries that local added; upstream may write the same path differently."""
     old, new = (
         {(e.home, e.target(r.path)): e.text for e in entries_in(r.part.document.root)} if r else {}
@@ -145,15 +145,17 @@ def _translate_unit(
     try:
         root = local.part.document.root
         known = {str(node.data) for node in nodes.walk(root)} if root else set()
-        untouched = _untouched(unit, names[0])
+        untouched = _unchanged_entries(unit, names[0])
         end = place(unit) or local.path
         if original:
-            original = _translated(original, names[0], known, local.path, untouched, {})
+            original = _rewrite_entry_paths(original, names[0], known, local.path, untouched, {})
         untouched = {
             (home, in_upstream.now(path)): text for (home, path), text in untouched.items()
         }
-        added = _added(original, local)
-        upstream = _translated(upstream, names[1], known, end, {**untouched, **added}, renamed)
+        added = _locally_added_entries(original, local)
+        upstream = _rewrite_entry_paths(
+            upstream, names[1], known, end, {**untouched, **added}, renamed
+        )
         for (home, _), text in added.items():  # local's text is already correct
             renamed.pop((end, home, text), None)
     except DocumentError:
@@ -161,7 +163,7 @@ def _translate_unit(
     return Sides(original, upstream, local)
 
 
-def _translated(
+def _rewrite_entry_paths(
     resource: Resource,
     names: _Names,
     known: Set[str],

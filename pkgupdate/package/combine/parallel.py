@@ -23,27 +23,27 @@ class _Outcome(NamedTuple):
 def merge_units(units: Sequence[Unit], merger: UnitMerger, schemas: PackageSchemas) -> list[Merged]:
     """Merge all units, in order. Raises one NotMergeable that names all affected files."""
 
-    def outcome(index: int) -> _Outcome:
-        return _outcome(merger, units[index])
+    def merge_at_index(index: int) -> _Outcome:
+        return _merge_unit(merger, units[index])
 
     costly = [index for index, unit in enumerate(units) if merger.has_to_parse(unit)]
     outcomes: dict[int, _Outcome] = {}
-    if sum(_size(units[index]) for index in costly) >= MIN_PARALLEL_CHARACTERS:
+    if sum(_text_size(units[index]) for index in costly) >= MIN_PARALLEL_CHARACTERS:
         from pkgupdate.package.workers import processes, shared_out
 
         if (number := processes()) > 1:
             first = _first_of_custom_kinds(units, costly, schemas)
-            outcomes = {index: outcome(index) for index in first}
+            outcomes = {index: merge_at_index(index) for index in first}
             rest = sorted(
                 (index for index in costly if index not in first),
-                key=lambda index: _size(units[index]),
+                key=lambda index: _text_size(units[index]),
                 reverse=True,
             )
-            outcomes |= shared_out(outcome, rest, number)
+            outcomes |= shared_out(merge_at_index, rest, number)
     merged: list[Merged] = []
     reasons: dict[str, Reason] = {}
     for index, unit in enumerate(units):
-        result, was_parsed = outcomes.pop(index) if index in outcomes else outcome(index)
+        result, was_parsed = outcomes.pop(index) if index in outcomes else merge_at_index(index)
         for resource, parsed in zip(unit, was_parsed, strict=True):
             if resource:
                 resource.part.was_parsed |= parsed
@@ -57,7 +57,7 @@ def merge_units(units: Sequence[Unit], merger: UnitMerger, schemas: PackageSchem
     return merged
 
 
-def _outcome(merger: UnitMerger, unit: Unit) -> _Outcome:
+def _merge_unit(merger: UnitMerger, unit: Unit) -> _Outcome:
     result: tuple[str | None, str, list[Decision]] | Mapping[str, Reason]
     try:
         merged = merger.merge(unit)
@@ -67,7 +67,7 @@ def _outcome(merger: UnitMerger, unit: Unit) -> _Outcome:
     return _Outcome(result, tuple(bool(r and r.part.was_parsed) for r in unit))
 
 
-def _size(unit: Unit) -> int:
+def _text_size(unit: Unit) -> int:
     return sum(len(resource.part.text) for resource in unit if resource)
 
 

@@ -60,13 +60,13 @@ def outcome_of(unit: Unit) -> Outcome:
     """Return the three-way outcome of a resource that at least one side changed."""
     _, upstream, _ = unit
 
-    def same(one: Resource, other: Resource) -> bool:
+    def is_same_content(one: Resource, other: Resource) -> bool:
         if upstream is None and is_renamed_file(one, other):
             return False
         # Against a deletion, layout, comments and the marks of fetching are no change.
         return one.core == other.core or (upstream is None and has_same_data(one.part, other.part))
 
-    outcome = decide(*(resource or MISSING for resource in unit), same=same)
+    outcome = decide(*(resource or MISSING for resource in unit), same=is_same_content)
     assert outcome is not None
     return outcome
 

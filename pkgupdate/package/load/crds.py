@@ -35,7 +35,7 @@ class PackageSchemas:
         self._ignore = ignore
         entries = tuple(entries)
         self._builtin = SchemaSet(entries)
-        self._all = _LazySchemaSet(lambda kind: SchemaSet(entries, self._definitions(kind)))
+        self._all = _LazySchemaSet(lambda kind: SchemaSet(entries, self._candidate_crds(kind)))
 
     def for_resource(self, api_version: str, kind: str) -> SchemaSet:
         """Return the schema set that covers a kind."""
@@ -47,10 +47,10 @@ class PackageSchemas:
         """Return whether a kind has a schema without a CRD."""
         return self.for_resource(f"{group}/v1".removeprefix("/"), kind) is self._builtin
 
-    def _definitions(self, kind: str) -> Iterator[object]:
+    def _candidate_crds(self, kind: str) -> Iterator[object]:
         """Yield the CRDs that may define a kind or its list, without parsing the others."""
         states_kind = re.compile(rf"""kind["']?:\s*["']?{re.escape(kind)}(?:List)?\b""").search
-        for part in self._parts:
+        for part in self._crd_documents:
             if states_kind(part.text):
                 try:
                     yield to_plain(part.document.data)
@@ -60,7 +60,7 @@ class PackageSchemas:
                     part.forget_document()
 
     @cached_property
-    def _parts(self) -> list[Part]:
+    def _crd_documents(self) -> list[Part]:
         """All distinct CRD documents."""
         from pkgupdate.package.workers import refuse_in_worker
 

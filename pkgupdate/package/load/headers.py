@@ -29,7 +29,7 @@ def align_headers(sources: PackageVersions, paths: Iterable[str]) -> None:
                 if is_first or not has_marker(rest):
                     source.end_header(path, len(header) - len(comments))
             continue
-        if len({_opening(b) for _, b in tops}) == 1:
+        if len({_first_entry_line(b) for _, b in tops}) == 1:
             continue
         from pkgupdate.merge.comments.headers import with_common_headers
 
@@ -62,18 +62,18 @@ def _is_below_marker(tops: Sequence[tuple[str, str]]) -> bool:
     above, below, others = set[str](), set[str](), set[str]()
     for header, rest in tops:
         if has_marker(rest):
-            above |= _comments(header)
-            below |= _comments(cut_header(rest)[0])
+            above |= _comment_set(header)
+            below |= _comment_set(cut_header(rest)[0])
         else:
-            others |= _comments(header)
+            others |= _comment_set(header)
     return not below.isdisjoint(others) and above.isdisjoint(others)
 
 
-def _comments(header: str) -> set[str]:
+def _comment_set(header: str) -> set[str]:
     return {line.strip() for line in lines_of(header) if line.lstrip().startswith("#")}
 
 
-def _opening(text: str) -> str:
+def _first_entry_line(text: str) -> str:
     """Return the first key or list item of a document."""
     line = text.partition("\n")[0]
     return line if line.startswith("-") else line.partition(":")[0]

@@ -38,8 +38,8 @@ def outside_links(changes: Iterable[FileChange]) -> list[Decision]:
 def keep_links_inside(sides: Sides[Tree]) -> tuple[Sides[Tree], list[Decision]]:
     """Hide upstream's outside links that do not exist locally, and report the new ones."""
     original, upstream, local = sides
-    incoming = {p for p in _outside(upstream) if local.entries.get(p) != upstream.entries[p]}
-    never_created = _outside(original) - local.entries.keys()
+    incoming = {p for p in _external_links(upstream) if local.entries.get(p) != upstream.entries[p]}
+    never_created = _external_links(original) - local.entries.keys()
     decisions = []
     for path in sorted(incoming):
         if original.entries.get(path) == upstream.entries[path]:
@@ -51,15 +51,15 @@ def keep_links_inside(sides: Sides[Tree]) -> tuple[Sides[Tree], list[Decision]]:
         note = f"this link to {target} leads out of the package; --allow-outside-links makes it"
         decisions.append(verdict.decision(note=note))
     hidden = Sides(incoming | never_created, incoming, incoming)
-    return Sides(*map(_without, sides, hidden)), decisions
+    return Sides(*map(_exclude_paths, sides, hidden)), decisions
 
 
 def as_made(fetched: Tree, local: Tree) -> Tree:
     """Return a fetched tree without the outside links that the fetch did not create."""
-    return _without(fetched, _outside(fetched) - local.entries.keys())
+    return _exclude_paths(fetched, _external_links(fetched) - local.entries.keys())
 
 
-def _outside(tree: Tree) -> set[str]:
+def _external_links(tree: Tree) -> set[str]:
     """Return the outside links. A Kptfile that is a link is rejected elsewhere."""
     return {
         path
@@ -70,7 +70,7 @@ def _outside(tree: Tree) -> set[str]:
     }
 
 
-def _without(tree: Tree, paths: Set[str]) -> Tree:
+def _exclude_paths(tree: Tree, paths: Set[str]) -> Tree:
     return FilteredTree(tree, lambda path: path not in paths) if paths else tree
 
 

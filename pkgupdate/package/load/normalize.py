@@ -68,7 +68,7 @@ class FetchMarks(NamedTuple):
 
 def fetch_marks(original: MaybeValue, local: MaybeValue) -> FetchMarks:
     """Find the fetch marks in which a local resource differs from the original."""
-    before, now = _annotations(original), _annotations(local)
+    before, now = _annotations_map(original), _annotations_map(local)
     marks = {key for key in FETCH_ANNOTATIONS if key in now and now[key] != before.get(key)}
     if not marks:
         return FetchMarks(lacks_nulls=IDENTIFIER in now)
@@ -112,7 +112,7 @@ def is_unchanged(original: Part, local: Part) -> bool:
         one, other = original.document, local.document
     except DocumentError:
         return False
-    return _is_same(one.data, other.data) and _comments(one) == _comments(other)
+    return _is_same(one.data, other.data) and _count_comments(one) == _count_comments(other)
 
 
 def has_same_data(
@@ -142,7 +142,7 @@ def has_same_data(
 def _is_same(original: MaybeValue, local: MaybeValue) -> bool:
     """Compare data, ignoring what kpt added or dropped."""
     before, now = without_fetch_marks(original), without_fetch_marks(local)
-    return before == (with_nulls_of(before, now) if IDENTIFIER in _annotations(local) else now)
+    return before == (with_nulls_of(before, now) if IDENTIFIER in _annotations_map(local) else now)
 
 
 def note_on_deleted_comments(documents: Iterable[tuple[Part, Part]]) -> str:
@@ -152,7 +152,7 @@ def note_on_deleted_comments(documents: Iterable[tuple[Part, Part]]) -> str:
     for original, local in documents:
         if "#" in local.text:
             with suppress(DocumentError):
-                comments += _comments(local.document) - _comments(original.document)
+                comments += _count_comments(local.document) - _count_comments(original.document)
             has_secret = has_secret or may_hold_secret(local.text)
     note = removed_comments_note(comments)
     return note.partition(":")[0] if has_secret else note
@@ -219,17 +219,17 @@ def unmarked(value: MaybeValue, path: Path) -> MaybeValue:
     if path[:2] != _ANNOTATIONS:
         return value
     if len(path) > len(_ANNOTATIONS):
-        return _unmarked(path[2], value)
+        return _annotation_before_fetch(path[2], value)
     if value is NULL:
         return MISSING
     if not isinstance(value, dict):
         return value
-    marked = ((key, _unmarked(key, item)) for key, item in value.items())
+    marked = ((key, _annotation_before_fetch(key, item)) for key, item in value.items())
     kept: dict[Value, Value] = {k: v for k, v in marked if not isinstance(v, Missing)}
     return kept or MISSING
 
 
-def _unmarked(key: object, value: MaybeValue) -> MaybeValue:
+def _annotation_before_fetch(key: object, value: MaybeValue) -> MaybeValue:
     """Return one annotation as it was before the fetch."""
     if key == IDENTIFIER:
         return MISSING
@@ -242,7 +242,7 @@ def _before_fetch(blueprint: MaybeValue | None) -> MaybeValue:
     return MISSING if blueprint is None else blueprint
 
 
-def _annotations(data: MaybeValue) -> dict[Value, Value]:
+def _annotations_map(data: MaybeValue) -> dict[Value, Value]:
     metadata = data.get("metadata") if isinstance(data, dict) else None
     found = metadata.get("annotations") if isinstance(metadata, dict) else None
     return found if isinstance(found, dict) else {}
@@ -262,6 +262,6 @@ def is_new_mark(decision: Decision) -> bool:
     return original == upstream and (original, upstream) != sides
 
 
-def _comments(document: Document) -> Counter[str]:
+def _count_comments(document: Document) -> Counter[str]:
     lines = (" ".join(text.lstrip("#").split()) for _, text in document.all_comments)
     return Counter(f"# {line}" for line in lines if line and not line.startswith(MERGE_MARK))

@@ -27,18 +27,20 @@ def pipeline_edits(local: PackageVersion, path: str) -> Edits:
     """Return the entries that the mutators of the packages around a file write."""
     edits: set[tuple[str, str, str]] = set()
     for directory in (*ancestors(path), ""):
-        mutators = get(_data(local, path_in(directory, KPTFILE)), "pipeline.mutators")
+        mutators = get(_read_config_data(local, path_in(directory, KPTFILE)), "pipeline.mutators")
         for function in mutators if isinstance(mutators, list) else ():
             config = {"data": get(function, "configMap")}
             if isinstance(file := get(function, "configPath"), str):
-                config = _data(local, posixpath.normpath(path_in(directory, file)))
+                config = _read_config_data(local, posixpath.normpath(path_in(directory, file)))
             edits.update(
-                _written(posixpath.basename(image_name(str(get(function, "image")))), config)
+                _values_set_by_function(
+                    posixpath.basename(image_name(str(get(function, "image")))), config
+                )
             )
     return edits
 
 
-def _written(function: str, config: Any) -> Iterator[tuple[str, str, str]]:
+def _values_set_by_function(function: str, config: Any) -> Iterator[tuple[str, str, str]]:
     if function == "set-namespace":
         name = get(config, "namespace") or get(config, "data.namespace") or get(config, "data.name")
         if name:
@@ -50,7 +52,7 @@ def _written(function: str, config: Any) -> Iterator[tuple[str, str, str]]:
                 yield from ((parent, key_text(key), key_text(value)) for parent in row["names"])
 
 
-def _data(source: PackageVersion, path: str) -> Any:
+def _read_config_data(source: PackageVersion, path: str) -> Any:
     with suppress(DocumentError):
         if (stream := source.stream(path)) and stream.parts:
             return stream.parts[0].document.data

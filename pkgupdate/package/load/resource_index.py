@@ -27,7 +27,7 @@ def unnamed_in(source: PackageVersion, path: str) -> set[Identity | None]:
     return {r.identity for r in documents if not r.identity or not r.identity.is_named}
 
 
-def _package_of(source: PackageVersion, path: str) -> str:
+def _enclosing_package(source: PackageVersion, path: str) -> str:
     """Return the directory of the innermost package around a file; '' for the root."""
     folders = (f for f in ancestors(path) if path_in(f, KPTFILE) in source.paths)
     return next(folders, "")
@@ -59,7 +59,7 @@ class LocalFinder:
         if question not in self._found:
             self._found[question] = [
                 resource
-                for resource in self._index_of(directory).get(identity, ())
+                for resource in self._directory_index(directory).get(identity, ())
                 if resource.path not in self._left_out
                 and identity not in self._original_identities(resource.path)
             ]
@@ -69,11 +69,11 @@ class LocalFinder:
         """Yield all resources of the original."""
         for path in sorted(self._sources.original.paths):
             if self._holds_resources(path):
-                yield from self._before(path)
+                yield from self._original_resources(path)
 
     def all_local(self) -> Iterator[Resource]:
         """Yield all local resources."""
-        for paths in self._directories.values():
+        for paths in self._files_by_directory.values():
             for path in paths:
                 yield from resources_of(self._sources.local, path)
 
@@ -87,11 +87,11 @@ class LocalFinder:
 
     def added_locally(self) -> list[Resource]:
         """Return the resources that local added, not merely moved, outside the excluded files."""
-        return self._added_to(self._sources.local)
+        return self._added_resources(self._sources.local)
 
     def added_upstream(self) -> list[Resource]:
         """Return the resources that upstream added, likewise."""
-        return self._added_to(self._sources.upstream)
+        return self._added_resources(self._sources.upstream)
 
     def configure_different_packages(
         self, old: Resource, new: Resource, *, is_local: bool = False
@@ -99,29 +99,31 @@ class LocalFinder:
         """Return whether both are function configs of different packages, upstream or locally."""
         side = self._sources.local if is_local else self._sources.upstream
         is_for_functions = old.identity is not None and not old.identity.is_of_cluster
-        return is_for_functions and _package_of(side, old.path) != _package_of(side, new.path)
+        return is_for_functions and _enclosing_package(side, old.path) != _enclosing_package(
+            side, new.path
+        )
 
-    def _added_to(self, source: PackageVersion) -> list[Resource]:
+    def _added_resources(self, source: PackageVersion) -> list[Resource]:
         original = self._sources.original
         gone: set[Identity | None] = set()
         new: list[Resource] = []
         for path in sorted(original.paths | source.paths):
             if original.entry(path) == source.entry(path) or not self._holds_resources(path):
                 continue
-            before = {resource.identity for resource in self._before(path)}
+            before = {resource.identity for resource in self._original_resources(path)}
             now = resources_of(source, path)
             gone |= before - {resource.identity for resource in now}
             if path not in self._left_out:
                 new += (resource for resource in now if resource.identity not in before)
         return [resource for resource in new if resource.identity not in gone]
 
-    def _before(self, path: str) -> list[Resource]:
+    def _original_resources(self, path: str) -> list[Resource]:
         original, _, local = self._sources
         is_as_fetched = original.entry(path) == local.entry(path)  # cheaper to read
         return resources_of(local if is_as_fetched else original, path)
 
     @cached_property
-    def _directories(self) -> dict[str, list[str]]:
+    def _files_by_directory(self) -> dict[str, list[str]]:
         """The local files that may hold resources, by directory."""
         directories: dict[str, list[str]] = defaultdict(list)
         for path in sorted(self._sources.local.paths):
@@ -133,22 +135,22 @@ class LocalFinder:
         route = self._sources.local.route(path)
         return route in (Route.RESOURCES, Route.JSON) and not self._ignore.covers(path)
 
-    def _index_of(self, directory: str | None) -> dict[Identity, list[Resource]]:
+    def _directory_index(self, directory: str | None) -> dict[Identity, list[Resource]]:
         if directory not in self._index:
             index: dict[Identity, list[Resource]] = defaultdict(list)
-            for each in self._directories if directory is None else [directory]:
-                for resource in self._resources_in(each):
+            for each in self._files_by_directory if directory is None else [directory]:
+                for resource in self._directory_resources(each):
                     for identity in {resource.fetched, resource.identity} - {None}:
                         assert identity is not None
                         index[identity].append(resource)
             self._index[directory] = index
         return self._index[directory]
 
-    def _resources_in(self, directory: str) -> list[Resource]:
+    def _directory_resources(self, directory: str) -> list[Resource]:
         if directory not in self._resources:
             self._resources[directory] = [
                 resource
-                for path in self._directories.get(directory, ())
+                for path in self._files_by_directory.get(directory, ())
                 if self._is_own(path)
                 for resource in resources_of(self._sources.local, path)
             ]

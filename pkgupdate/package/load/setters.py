@@ -98,7 +98,7 @@ def moved_setters(kptfile: str, sources: PackageVersions, policy: Policy) -> Mov
     if not any(key in (s.text(kptfile) or "") for s in sources[:2] for key in _REFERENCES):
         return None
     try:
-        original, upstream, local = (_locate(source, kptfile) for source in sources)
+        original, upstream, local = (_locate_setters(source, kptfile) for source in sources)
     except DocumentError:
         return None
     if original is None or upstream is None or local is None:
@@ -125,9 +125,9 @@ def _compare_locations(
     return Moved(upstream.place, upstream.path, local.place.file, original.function, values)
 
 
-def _locate(source: PackageVersion, kptfile: str) -> _Location | None:
+def _locate_setters(source: PackageVersion, kptfile: str) -> _Location | None:
     """Locate one version's setters, if they are unambiguous. Raises DocumentError."""
-    function = _function(_data_of(source, kptfile))
+    function = _find_mutator(_first_document_data(source, kptfile))
     if function is None:
         return None
     if not _has_reference(function):
@@ -137,11 +137,11 @@ def _locate(source: PackageVersion, kptfile: str) -> _Location | None:
         assert key
         path = ("pipeline", "mutators", key, "configMap")
         return _Location(function, Place(kptfile), path, function.get("configMap"))
-    resources = _configs(source, kptfile.rpartition("/")[0], function)
+    resources = _referenced_configs(source, kptfile.rpartition("/")[0], function)
     if len(resources) != 1 or len(resources_of(source, resources[0].path)) != 1:
         return None
     place = Place(resources[0].path, str(resources[0].identity or ""))
-    return _Location(function, place, ("data",), _data(resources[0].part.document.data))
+    return _Location(function, place, ("data",), _config_map_data(resources[0].part.document.data))
 
 
 def _has_reference(function: Mapping[Value, Value]) -> bool:
@@ -149,7 +149,7 @@ def _has_reference(function: Mapping[Value, Value]) -> bool:
     return any(key in function for key in _REFERENCES)
 
 
-def _configs(
+def _referenced_configs(
     source: PackageVersion, directory: str, function: Mapping[Value, Value] | None
 ) -> list[Resource]:
     """Return the resources that a function references as its config. Raises DocumentError."""
@@ -192,7 +192,7 @@ def carry_over(moved: Moved, document: Document, policy: Policy) -> list[Decisio
 def _map_of_setters(document: Document) -> nodes.Mapping | None:
     """Return the map of setters in a ConfigMap or Kptfile."""
     keys: tuple[str | int, ...] = ("data",)
-    if function := _function(document.data):
+    if function := _find_mutator(document.data):
         keys = (
             "pipeline",
             "mutators",
@@ -220,13 +220,13 @@ def setters_given(
     if function not in text:
         return {}
     try:
-        found = _function(Document(text).data, function)
+        found = _find_mutator(Document(text).data, function)
         if found is None or _has_selectors(found):
             return {}
         if "configPath" not in found:
             return texts_of(found.get("configMap"))
         config = decode(read(str(found["configPath"])) or b"") or ""
-        return texts_of(_data(Document(config).data))
+        return texts_of(_config_map_data(Document(config).data))
     except DocumentError:
         return {}
 
@@ -252,9 +252,11 @@ class PackageSetters:
 
     def files(self, paths: Iterable[str]) -> Sides[Mapping[str, str]]:
         """Map the original setter files of the packages around `paths` to each side's."""
-        return self._sources.map(lambda source: self._files_of(source, paths))
+        return self._sources.map(lambda source: self._config_file_owners(source, paths))
 
-    def _files_of(self, source: PackageVersion, paths: Iterable[str]) -> Mapping[str, str]:
+    def _config_file_owners(
+        self, source: PackageVersion, paths: Iterable[str]
+    ) -> Mapping[str, str]:
         original = self._sources.original
         if source is original or not self._policy.refinements.fills_setters:
             return {}
@@ -263,7 +265,9 @@ class PackageSetters:
             kptfile = path_in(directory, KPTFILE)
             if "configPath" in (original.text(kptfile) or ""):
                 with suppress(DocumentError):
-                    functions = (_function(_data_of(s, kptfile)) for s in (original, source))
+                    functions = (
+                        _find_mutator(_first_document_data(s, kptfile)) for s in (original, source)
+                    )
                     old, new = (f.get("configPath") if f else None for f in functions)
                     if old and new:
                         found[path_in(directory, str(old))] = path_in(directory, str(new))
@@ -296,7 +300,7 @@ class PackageSetters:
         runs: list[Setters] = []
         for directory in (*ancestors(path), ""):
             if directory not in self._found:
-                self._found[directory] = self._of(directory)
+                self._found[directory] = self._merge_package_setters(directory)
             outer = self._found[directory]
             if outer and path != self._files.get(directory):  # setters skip their own config
                 runs.append(runs[-1].within(outer) if runs else outer)
@@ -304,35 +308,35 @@ class PackageSetters:
             runs.append(runs[-1].within(self._around) if runs else self._around)
         return runs[::-1]
 
-    def _of(self, directory: str) -> Setters | None:
+    def _merge_package_setters(self, directory: str) -> Setters | None:
         """Merge one package's setters; None if it has none or they cannot be compared."""
         kptfile = path_in(directory, KPTFILE)
         if not any(FUNCTION in (source.text(kptfile) or "") for source in self._sources):
             return None
         try:
-            documents = self._sources.map(lambda source: _document(source, kptfile))
-            functions = documents.map(lambda d: _function(d.data if d else None))
+            documents = self._sources.map(lambda source: _first_document(source, kptfile))
+            functions = documents.map(lambda d: _find_mutator(d.data if d else None))
             if functions.local is None:
-                return self._introduced(directory, documents)
+                return self._setters_added_upstream(directory, documents)
             if documents.local is None or _has_selectors(functions.local):
                 return None
             moved = moved_setters(kptfile, self._sources, self._policy)
             is_inline = not _has_reference(functions.local)
             inline = functions.map(lambda f: f and f.get("configMap"))
             if is_inline and documents.upstream is None:
-                return _setters(inline, inline.local)
+                return _build_setters(inline, inline.local)
             if is_inline or moved:
                 merged = self._merged_function(directory, documents, moved) or {}
                 if moved and _has_reference(merged) is (moved.place.file != kptfile):
                     self._left.add(moved.origin)
-                    return self._moved(moved)
+                    return self._merge_moved_setters(moved)
                 if is_inline:
-                    return _setters(inline, merged.get("configMap"))
+                    return _build_setters(inline, merged.get("configMap"))
             pairs = zip(self._sources, functions, strict=True)
-            configs = Sides(*(_configs(source, directory, f) for source, f in pairs))
+            configs = Sides(*(_referenced_configs(source, directory, f) for source, f in pairs))
             if configs.local and "configPath" in functions.local:
                 self._files[directory] = configs.local[0].path
-            return self._in_files(configs)
+            return self._merge_file_setters(configs)
         except DocumentError:
             return None
 
@@ -341,7 +345,7 @@ class PackageSetters:
     ) -> dict[Value, Value] | None:
         """Return the `apply-setters` entry of the merged Kptfile."""
         if documents.local is None:
-            return _function(documents.upstream.data if documents.upstream else None)
+            return _find_mutator(documents.upstream.data if documents.upstream else None)
         from pkgupdate.kptfile.merge import decide_kptfile
 
         decisions = decide_kptfile(
@@ -351,23 +355,27 @@ class PackageSetters:
             is_root=self._is_root and not directory,
             moved=moved.function if moved else MISSING,
         )
-        return _function(_after(documents.local, decisions))
+        return _find_mutator(_data_after_decisions(documents.local, decisions))
 
-    def _introduced(self, directory: str, documents: Sides[Document | None]) -> Setters | None:
+    def _setters_added_upstream(
+        self, directory: str, documents: Sides[Document | None]
+    ) -> Setters | None:
         """Return the setters of a function that upstream adds, which has not run locally."""
-        is_new = documents.original is None or _function(documents.original.data) is None
+        is_new = documents.original is None or _find_mutator(documents.original.data) is None
         function = self._merged_function(directory, documents) if is_new else None
         if function is None or _has_selectors(function):
             return None
         if _has_reference(function):
-            found = self._in_files(self._sources.map(lambda s: _configs(s, directory, function)))
+            found = self._merge_file_setters(
+                self._sources.map(lambda s: _referenced_configs(s, directory, function))
+            )
         else:
-            upstream = _function(documents.upstream.data if documents.upstream else None) or {}
+            upstream = _find_mutator(documents.upstream.data if documents.upstream else None) or {}
             data = Sides(None, upstream.get("configMap"), None)
-            found = _setters(data, function.get("configMap"))
+            found = _build_setters(data, function.get("configMap"))
         return found._replace(local={}) if found else None
 
-    def _moved(self, moved: Moved) -> Setters:
+    def _merge_moved_setters(self, moved: Moved) -> Setters:
         """Merge setters that changed location."""
         results = {name: verdict.result for name, verdict in moved.verdicts(self._policy)}
         merged: dict[Value, Value] = {
@@ -378,41 +386,43 @@ class PackageSetters:
         values = moved.values
         return Setters(values.local, texts_of(merged), values.upstream, values.original)
 
-    def _in_files(self, found: Sides[list[Resource]]) -> Setters | None:
+    def _merge_file_setters(self, found: Sides[list[Resource]]) -> Setters | None:
         """Merge setters that are in a ConfigMap file."""
         if any(len(resources) > 1 for resources in found):
             return None
         documents = found.map(lambda resources: resources[0].part.document if resources else None)
-        data = documents.map(lambda document: _data(document.data) if document else None)
+        data = documents.map(lambda document: _config_map_data(document.data) if document else None)
         if documents.local is None:
             if documents.upstream is None or documents.original is not None:
                 return None
-            return _setters(data, data.upstream)
+            return _build_setters(data, data.upstream)
         if documents.upstream is None:
-            return _setters(data._replace(upstream=data.local), data.local)
+            return _build_setters(data._replace(upstream=data.local), data.local)
         place = Place(found.local[0].path, str(found.local[0].identity or ""))
         schema = SchemaSet().for_resource("v1", "ConfigMap")
         decisions = merge_documents(documents, place, schema, self._policy)
-        return _setters(data, _data(_after(documents.local, decisions)))
+        return _build_setters(
+            data, _config_map_data(_data_after_decisions(documents.local, decisions))
+        )
 
 
-def _after(document: Document, decisions: list[Decision]) -> Value:
+def _data_after_decisions(document: Document, decisions: list[Decision]) -> Value:
     """Return a document's data with the decisions applied."""
     return apply_to_data(document, [edit for decision in decisions for edit in decision.edits])
 
 
-def _document(source: PackageVersion, path: str) -> Document | None:
+def _first_document(source: PackageVersion, path: str) -> Document | None:
     resources = resources_of(source, path)
     return resources[0].part.document if resources else None
 
 
-def _data_of(source: PackageVersion, path: str) -> MaybeValue:
+def _first_document_data(source: PackageVersion, path: str) -> MaybeValue:
     """Return the data of a file's first document."""
-    document = _document(source, path)
+    document = _first_document(source, path)
     return document.data if document else MISSING
 
 
-def _function(kptfile: MaybeValue | None, name: str = FUNCTION) -> dict[Value, Value] | None:
+def _find_mutator(kptfile: MaybeValue | None, name: str = FUNCTION) -> dict[Value, Value] | None:
     """Return the mutator with this name, if there is exactly one."""
     found = [
         function
@@ -429,11 +439,11 @@ def _has_selectors(function: Mapping[Value, Value]) -> bool:
     return "selectors" in function or "exclude" in function
 
 
-def _data(config_map: MaybeValue) -> MaybeValue | None:
+def _config_map_data(config_map: MaybeValue) -> MaybeValue | None:
     return config_map.get("data") if isinstance(config_map, dict) else None
 
 
-def _setters(data: Iterable[MaybeValue | None], merged: MaybeValue | None) -> Setters:
+def _build_setters(data: Iterable[MaybeValue | None], merged: MaybeValue | None) -> Setters:
     """Build `Setters` from the three versions' data and the merged data."""
     original, upstream, local = map(texts_of, data)
     return Setters(local, texts_of(merged), upstream, original)

@@ -35,7 +35,7 @@ class LocalVersion(PackageVersion):
         text = super().text(path)
         if text and path not in self._seen:
             self._seen.add(path)
-            if template := self._template(path, text):
+            if template := self._parse_template(path, text):
                 self.templates[path] = template
                 self.replace_text(path, text := template.yaml)
         return text
@@ -60,7 +60,7 @@ class LocalVersion(PackageVersion):
         missing = (p for p in original.paths - self.paths if _is_yaml_name(p))
         return any(is_template(original.text(path) or "") for path in missing)
 
-    def _template(self, path: str, text: str) -> Template | None:
+    def _parse_template(self, path: str, text: str) -> Template | None:
         stem, entry = without_template_suffix(path), self.entry(path)
         is_yaml = _is_yaml_name(path)
         has_tags = "{{" in text or "{%" in text or "{#" in text
@@ -88,7 +88,7 @@ def suffixed_files(sources: PackageVersions, folders: Mapping[str, str]) -> dict
     """
     original, upstream, local = sources
     templates = {
-        _stem(without_template_suffix(path)): path
+        _without_yaml_suffix(without_template_suffix(path)): path
         for path in sorted(local.paths - original.paths - upstream.paths)
         if without_template_suffix(path) != path
     }
@@ -96,7 +96,7 @@ def suffixed_files(sources: PackageVersions, folders: Mapping[str, str]) -> dict
         path: template
         for path in sorted(original.paths - local.paths if templates else ())
         if route_of(path) is Route.RESOURCES and new_path(path, folders) not in local.paths
-        if (template := templates.pop(_stem(new_path(path, folders)), None))
+        if (template := templates.pop(_without_yaml_suffix(new_path(path, folders)), None))
     }
 
 
@@ -104,5 +104,5 @@ def _is_yaml_name(path: str) -> bool:
     return route_of(without_template_suffix(path)) is Route.RESOURCES
 
 
-def _stem(path: str) -> str:
+def _without_yaml_suffix(path: str) -> str:
     return path.removesuffix(".yaml").removesuffix(".yml")

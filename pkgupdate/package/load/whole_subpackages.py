@@ -64,7 +64,7 @@ def decide_subpackages(
                 for inside, source in zip(contents, sources, strict=True)
             )
         )
-        found = _decide(directory, files, sources, policy, edits_in)
+        found = _decide_subpackage(directory, files, sources, policy, edits_in)
         if found is None:
             continue
         if not found.is_merged:
@@ -79,7 +79,7 @@ def decide_subpackages(
     return sorted(deletions), decisions
 
 
-def _decide(
+def _decide_subpackage(
     directory: str,
     files: Sides[set[str]],
     sources: PackageVersions,
@@ -111,7 +111,7 @@ def _repinned_twice(
     place = Place(f"{directory}/{KPTFILE}")
     verdict = judge_upstream_ref(data, place, policy)
     if verdict and verdict.winner == "upstream":
-        restriction = _restriction_at(policy, files.local, sources.local)
+        restriction = _first_restriction(policy, files.local, sources.local)
         if restriction and restriction.rule:
             verdict = judge_upstream_ref(
                 data, place, policy, restriction._replace(allowed=Allowed.NOTHING)
@@ -142,14 +142,14 @@ def _deleted_upstream(
         return None
     outcome = decide(True, MISSING, is_as_fetched)
     assert outcome is not None
-    case = _case(directory, Sides(_PACKAGE, MISSING, _PACKAGE))
-    verdict = judge(outcome, policy, case, _restriction_at(policy, files.local, sources.local))
+    case = _package_case(directory, Sides(_PACKAGE, MISSING, _PACKAGE))
+    verdict = judge(outcome, policy, case, _first_restriction(policy, files.local, sources.local))
     is_deleted = verdict.winner == "upstream"
-    note = note_on_deleted_comments(_documents(files.local, sources)) if is_deleted else ""
+    note = note_on_deleted_comments(_pair_documents(files.local, sources)) if is_deleted else ""
     return _Decided(verdict.decision(note=note), is_deleted=is_deleted)
 
 
-def _documents(paths: Set[str], sources: PackageVersions) -> Iterator[tuple[Part, Part]]:
+def _pair_documents(paths: Set[str], sources: PackageVersions) -> Iterator[tuple[Part, Part]]:
     """Pair the original and local documents of some files by position."""
     for path in sorted(paths):
         before, after = sources.original.stream(path), sources.local.stream(path)
@@ -195,7 +195,7 @@ def _deleted_locally(
         return _Decided()
     outcome = decide("as fetched", "changed", MISSING)
     assert outcome is not None
-    verdict = judge(outcome, policy, _case(directory, Sides(_PACKAGE, _PACKAGE, MISSING)))
+    verdict = judge(outcome, policy, _package_case(directory, Sides(_PACKAGE, _PACKAGE, MISSING)))
     comes_back = verdict.winner == "upstream"
     if comes_back:
         original.hide(lambda path: below(path, directory))  # what upstream has is new again
@@ -205,10 +205,10 @@ def _deleted_locally(
 def _added_twice(directory: str, sources: PackageVersions, policy: Policy) -> _Decided | None:
     """Collide if both sides added packages with different names or upstreams at one path."""
     kptfiles = [kptfile_in(source, directory) for source in (sources.upstream, sources.local)]
-    (upstream, theirs), (local, ours) = map(_identity, kptfiles)
+    (upstream, theirs), (local, ours) = map(_package_identity, kptfiles)
     if theirs == ours:
         return None
-    case = _case(directory, Sides(MISSING, upstream, local))
+    case = _package_case(directory, Sides(MISSING, upstream, local))
     verdict = judge(contested(Rule.EDIT_EDIT, "local"), policy, case)
     is_taken = verdict.winner == "upstream"
     if is_taken:
@@ -221,7 +221,7 @@ def _added_twice(directory: str, sources: PackageVersions, policy: Policy) -> _D
     return _Decided(verdict.decision(note=note), is_deleted=is_taken, is_merged=is_taken)
 
 
-def _identity(kptfile: Kptfile | None) -> tuple[str, Hashable]:
+def _package_identity(kptfile: Kptfile | None) -> tuple[str, Hashable]:
     """Return a description of a package and a key to compare it by."""
     if kptfile is None:
         return "a package without a readable Kptfile", None
@@ -238,11 +238,13 @@ def _identity(kptfile: Kptfile | None) -> tuple[str, Hashable]:
     return name, (kptfile.name, None)
 
 
-def _case(directory: str, values: Sides[MaybeValue]) -> Case:
+def _package_case(directory: str, values: Sides[MaybeValue]) -> Case:
     return Case(Place(directory), subject=Subject.PACKAGE, values=values)
 
 
-def _restriction_at(policy: Policy, files: Set[str], source: PackageVersion) -> Restriction | None:
+def _first_restriction(
+    policy: Policy, files: Set[str], source: PackageVersion
+) -> Restriction | None:
     """Return the first restriction on any part of a package; it blocks the deletion."""
     if not (policy.protected or policy.scope):
         return None

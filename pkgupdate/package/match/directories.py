@@ -37,7 +37,9 @@ def find_left_behind(loaded: Loaded) -> list[Move]:
     side = Successors(loaded, upstream)
     renamed = side.renamed_around(added) if added else {}
     if "" in renamed:
-        in_root = (local.text(path) for path in _in_root(original, loaded.is_plain) & local.paths)
+        in_root = (
+            local.text(path) for path in _root_yaml_files(original, loaded.is_plain) & local.paths
+        )
         named = {word.removeprefix("./") for text in in_root for word in _WORD.findall(text or "")}
         added = [path for path in added if not named.isdisjoint((path, *ancestors(path)))]
     moves = [(path, new) for path in added if (new := new_path(path, renamed)) != path]
@@ -79,7 +81,7 @@ class Successors:
     @cached_property
     def files(self) -> Mapping[str, Set[str]]:
         """The new files that hold the content of each removed file."""
-        return self._successors(self._sources.original.paths - self.other.paths)
+        return self._successor_candidates(self._sources.original.paths - self.other.paths)
 
     def renamed_around(self, paths: Iterable[str]) -> dict[str, str]:
         """Return the new names of the vacated directories that contain these paths.
@@ -90,11 +92,11 @@ class Successors:
         original, upstream, local = self._sources
         vacated: dict[str, Set[str]] = {}
         vacated |= files_of(folders_of(paths) - folders_of(self.other.paths), original.paths)
-        in_root = _in_root(original, self._is_plain)
+        in_root = _root_yaml_files(original, self._is_plain)
         opposite = local if self.other is upstream else upstream
         if in_root & opposite.paths and in_root.isdisjoint(self.other.paths):
             vacated[""] = in_root
-        successors = self._successors(set().union(*vacated.values()))
+        successors = self._successor_candidates(set().union(*vacated.values()))
         renamed: dict[str, str] = {}
         for directory, files in vacated.items():
             m = DirectoryMatcher(self, directory, files, successors).run(DIRECTORY_PASSES)
@@ -109,7 +111,7 @@ class Successors:
             renamed = {name: name for name in kept} | renamed
         return renamed
 
-    def _successors(self, removed: Set[str]) -> Mapping[str, Set[str]]:
+    def _successor_candidates(self, removed: Set[str]) -> Mapping[str, Set[str]]:
         original, other, is_plain = self._sources.original, self.other, self._is_plain
         old, new = sorted(removed), sorted(other.paths - original.paths if removed else ())
         plain = FileMatcher(original, [*filter(is_plain, old)], other, [*filter(is_plain, new)])
@@ -134,21 +136,21 @@ class Successors:
 
     def now(self, path: str) -> str:
         """Return the single new location of an original path, or else the path itself."""
-        if self.has(path) or path not in self._fetched:
+        if self.has(path) or path not in self._original_paths:
             return path
         places = (found[0] for found in self.places(path) if len(found) == 1)
         return next(filter(self.has, places), path)
 
     def has(self, path: str) -> bool:
         """Return whether the version has this file or directory."""
-        return path in self._present
+        return path in self._present_paths
 
     @cached_property
-    def _present(self) -> Set[str]:
+    def _present_paths(self) -> Set[str]:
         return self.other.paths | folders_of(self.other.paths)
 
     @cached_property
-    def _fetched(self) -> Set[str]:
+    def _original_paths(self) -> Set[str]:
         return self._sources.original.paths | folders_of(self._sources.original.paths)
 
     def origins(self, path: str) -> Iterator[str]:
@@ -169,7 +171,7 @@ class Successors:
         yield [new_path(path, self.folders)]
 
 
-def _in_root(original: PackageVersion, is_plain: Callable[[str], bool]) -> Set[str]:
+def _root_yaml_files(original: PackageVersion, is_plain: Callable[[str], bool]) -> Set[str]:
     """Return the YAML files in the package root."""
     return {p for p in original.paths if "/" not in p and p != KPTFILE and not is_plain(p)}
 

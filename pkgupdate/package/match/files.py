@@ -61,10 +61,10 @@ def find_moves(
     """Find the plain files that upstream moved, or that local moved and upstream changed."""
     original, upstream, local = sources
 
-    def edited(side: PackageVersion, paths: Set[str]) -> set[str]:
+    def edited_paths(side: PackageVersion, paths: Set[str]) -> set[str]:
         return {p for p in paths if is_plain(p) and side.entry(p) != original.entry(p)}
 
-    def matched(
+    def match_side(
         side: PackageVersion, old: Set[str], known: Set[str], edits: Set[str] | None = None
     ) -> FileMatcher:
         olds = sorted(filter(is_plain, old))
@@ -72,9 +72,9 @@ def find_moves(
         return FileMatcher(original, olds, side, news, edits)
 
     removed = (original.paths & local.paths) - upstream.paths
-    theirs = matched(upstream, removed, local.paths, edited(local, removed))
+    theirs = match_side(upstream, removed, local.paths, edited_paths(local, removed))
     removed = (original.paths & upstream.paths) - local.paths
-    ours = matched(local, edited(upstream, removed), upstream.paths)
+    ours = match_side(local, edited_paths(upstream, removed), upstream.paths)
     moves = [
         Move(Sides(old, new, old), new, theirs.guess(old, UPSTREAM))
         for old, new in theirs.pairs.items()
@@ -83,7 +83,7 @@ def find_moves(
         Move(Sides(old, old, new), new, ours.guess(old, LOCAL)) for old, new in ours.pairs.items()
     )
     removed = original.paths - upstream.paths - local.paths
-    a, b = (matched(side, removed, theirs.taken | ours.taken) for side in (upstream, local))
+    a, b = (match_side(side, removed, theirs.taken | ours.taken) for side in (upstream, local))
     for old in sorted(a.pairs.keys() & b.pairs.keys()):
         guess = a.guess(old, UPSTREAM) or b.guess(old, LOCAL)
         moves.append(Move(Sides(old, a.pairs[old], b.pairs[old]), b.pairs[old], guess))
@@ -174,14 +174,21 @@ def _same_content_and_words(m: FileMatcher) -> Pairs[str]:
     return (pair for group in m.copies() for pair in pairs_by_words(*group))
 
 
-def _similar(m: FileMatcher) -> Pairs[str]:
+def _similar_lines(m: FileMatcher) -> Pairs[str]:
     """Match by lines, ignoring those shared with files of the same type and directory."""
 
-    def kind(path: str) -> tuple[str, str]:
+    def directory_and_suffix(path: str) -> tuple[str, str]:
         return posixpath.dirname(path), posixpath.basename(path).rpartition(".")[2]
 
-    olds, kinds = [path for path in m.removed() if path in m.edited], set(map(kind, m.old))
-    kept = (p for p in sorted(m.sources[0].paths & m.sources[1].paths) if kind(p) in kinds)
+    olds, kinds = (
+        [path for path in m.removed() if path in m.edited],
+        set(map(directory_and_suffix, m.old)),
+    )
+    kept = (
+        p
+        for p in sorted(m.sources[0].paths & m.sources[1].paths)
+        if directory_and_suffix(p) in kinds
+    )
     siblings = islice(chain(sorted({*m.old} - {*olds}), kept), MAX_CANDIDATES)
     pairs = [*by_score(m, olds, m.added(), m.features, map(m.features, siblings))]
     m.variants = [pair for pair in pairs if are_variants(*pair, *m.sources)]
@@ -196,6 +203,6 @@ FILE_PASSES: Final[tuple[Pass[FileMatcher, str], ...]] = (
     Pass("file-content", "exact", _same_content_and_path),
     Pass("file-content", "exact", _same_content),
     Pass("file-path-words", "heuristic", _same_content_and_words),
-    Pass("file-similar", "heuristic", _similar),
+    Pass("file-similar", "heuristic", _similar_lines),
     Pass("file-similar", "heuristic", _tie_with_related_path),
 )

@@ -24,7 +24,7 @@ def review(matching: ResourceMatching, loaded: Loaded) -> Iterator[tuple[Unit, M
     for unit in matching.units:
         original, upstream, local = unit
         guessed = {
-            side: _describe(matching.guesses[new], side, original, new)
+            side: _describe_match(matching.guesses[new], side, original, new)
             for side in (UPSTREAM, LOCAL)
             if original and (new := unit[side]) and new in matching.guesses
             if not (side == LOCAL and _is_moved_by_pipeline(original, new, loaded))
@@ -48,13 +48,13 @@ def _can_coexist(upstream: Resource | None, local: Resource | None) -> bool:
 
 
 def _is_moved_by_pipeline(old: Resource, new: Resource, loaded: Loaded) -> bool:
-    namespaces = _namespaces(old, new)
+    namespaces = _differing_namespaces(old, new)
     return namespaces is not None and (ANY, "namespace", namespaces[1]) in loaded.pipeline_edits(
         new.path
     )
 
 
-def _namespaces(old: Resource, new: Resource) -> tuple[str, str] | None:
+def _differing_namespaces(old: Resource, new: Resource) -> tuple[str, str] | None:
     """Return both namespaces if nothing else distinguishes the identities."""
     a, b = old.identity, new.identity
     return (
@@ -62,10 +62,12 @@ def _namespaces(old: Resource, new: Resource) -> tuple[str, str] | None:
     )
 
 
-def _describe(evidence: Evidence, side: int, old: Resource, new: Resource) -> MatchedBy:
+def _describe_match(evidence: Evidence, side: int, old: Resource, new: Resource) -> MatchedBy:
     if evidence.score is None:
         evidence = evidence._replace(score=similarity(old.features, new.features))
-    if namespaces := _namespaces(old, new):  # one warning then covers the entire namespace
+    if namespaces := _differing_namespaces(
+        old, new
+    ):  # one warning then covers the entire namespace
         return matched_by(evidence, side, *(f"namespace {n or '(none)'}" for n in namespaces))
     names = (
         r.path if old.identity == new.identity else str(r.identity or r.path) for r in (old, new)

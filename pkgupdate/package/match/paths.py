@@ -55,8 +55,12 @@ def in_renamed_folders(before: Iterable[str], after: Iterable[str]) -> set[tuple
     for (_, rest), (olds, news) in places.items():
         if "/" in rest and len(olds) == len(news) == 1:
             pairs |= set(zip(olds.values(), news.values(), strict=True))
-        pairs |= {(path, news[at]) for name, path in olds.items() for at in _prefixes(name, news)}
-        pairs |= {(olds[at], path) for name, path in news.items() for at in _prefixes(name, olds)}
+        pairs |= {
+            (path, news[at]) for name, path in olds.items() for at in _abbreviations(name, news)
+        }
+        pairs |= {
+            (olds[at], path) for name, path in news.items() for at in _abbreviations(name, olds)
+        }
     return {(path, new_path) for path, new_path in pairs if path != new_path}
 
 
@@ -122,7 +126,7 @@ def _is_same_word(word: str, other: str) -> bool:
     )
 
 
-def _prefixes(name: str, others: Collection[str]) -> Iterator[str]:
+def _abbreviations(name: str, others: Collection[str]) -> Iterator[str]:
     """Yield the other names that abbreviate this one, such as `dev` for `development`."""
     lengths = range(MIN_ABBREVIATION, len(name))
     return (name[:i] for i in lengths if name[i:].isalpha() and name[:i] in others)

@@ -28,14 +28,14 @@ def match_by_position(upstream: ResourceMatcher, local: ResourceMatcher) -> None
     If both sides replaced a resource, it is enough that the replacements have the same name or
     are similar to each other. A local deletion never suppresses an upstream resource this way.
     """
-    candidates = {m: dict(_in_place(m)) for m in (upstream, local)}
+    candidates = {m: dict(_pair_by_position(m)) for m in (upstream, local)}
     for m, other in ((local, upstream), (upstream, local)):
         pairs = []
         for old, new in candidates[m].items():
             twin = other.pairs.get(old) or candidates[other].get(old)
-            score = m.scores[old, new] = _score(old, new, is_local=m is local)
+            score = m.scores[old, new] = _content_score(old, new, is_local=m is local)
             if twin and old in candidates[other]:
-                score = max(score, _score(twin, new))
+                score = max(score, _content_score(twin, new))
             is_similar = score >= SIMILAR_IN_PLACE and not _must_not_follow(old, new)
             agrees = twin is not None and twin.identity == new.identity
             if agrees or (is_similar and not _is_contradicted(m, other, old, new)):
@@ -43,7 +43,7 @@ def match_by_position(upstream: ResourceMatcher, local: ResourceMatcher) -> None
         m.accept(POSITION, (pair for pair in pairs if m is local or pair[0] in local.pairs))
 
 
-def _in_place(m: ResourceMatcher) -> Pairs[Resource]:
+def _pair_by_position(m: ResourceMatcher) -> Pairs[Resource]:
     """Pair equally many resources of one kind that follow the same matched one of that kind."""
     if m.edited.isdisjoint(m.removed()):
         return
@@ -61,12 +61,12 @@ def _in_place(m: ResourceMatcher) -> Pairs[Resource]:
     for olds, news in m.groups(slots.get):
         if len(olds) == len(news) and len(olds) ** 2 <= MAX_RENAME_PAIRS:
             for old, new in zip(olds, news, strict=True):
-                rivals = (_score(old, rival) for rival in news if rival is not new)
-                if old in m.edited and all(rival < _score(old, new) for rival in rivals):
+                rivals = (_content_score(old, rival) for rival in news if rival is not new)
+                if old in m.edited and all(rival < _content_score(old, new) for rival in rivals):
                     yield old, new
 
 
-def _content(resource: Resource) -> Features:
+def _content_features(resource: Resource) -> Features:
     """Return the features without the location and the name."""
     features = resource.features.items()
     return Counter(
@@ -74,18 +74,20 @@ def _content(resource: Resource) -> Features:
     )
 
 
-def _images(resource: Resource) -> set[str]:
+def _resource_images(resource: Resource) -> set[str]:
     return {text for path, text in resource.strings if path[-1:] == ("image",)}
 
 
-def _score(old: Resource, new: Resource, *, is_local: bool = False) -> float:
+def _content_score(old: Resource, new: Resource, *, is_local: bool = False) -> float:
     """Score the content. Labels may follow a local name if the workload keeps its images.
 
     A missed upstream rename collides, but a missed local one would only stop getting updates.
     """
-    if is_local and _images(old) and _images(old) == _images(new):
-        return similarity_after_rename(_content(old), _content(new), name_of(old), name_of(new))
-    return similarity(_content(old), _content(new))
+    if is_local and _resource_images(old) and _resource_images(old) == _resource_images(new):
+        return similarity_after_rename(
+            _content_features(old), _content_features(new), name_of(old), name_of(new)
+        )
+    return similarity(_content_features(old), _content_features(new))
 
 
 def _must_not_follow(old: Resource, new: Resource) -> bool:
@@ -113,7 +115,11 @@ def _is_contradicted(
     is_moved = bool(before and after) and before != after
     if is_moved and (m.is_upstream or m.around.renamed_namespaces.get(before) != after):
         return True
-    if m.is_upstream and _content(old) - _content(new) and contradicts_rename(m.around, old, new):
+    if (
+        m.is_upstream
+        and _content_features(old) - _content_features(new)
+        and contradicts_rename(m.around, old, new)
+    ):
         return True
     known = [*other.new, *m.around.namesakes(new, new)]
     known += m.finder.find(new.identity, new.directory) if m.is_upstream else ()

@@ -34,8 +34,8 @@ def confirms_rename(
     """
     names = name_of(old), name_of(new)
     before, after = around.by_token
-    had_old, had_new = (_users(before, name, old) for name in names)
-    has_old, has_new = (_users(after, name, new) for name in names)
+    had_old, had_new = (_resources_using_name(before, name, old) for name in names)
+    has_old, has_new = (_resources_using_name(after, name, new) for name in names)
     is_retired, stem = not has_old and not had_new, old.own_name or names[0]
     if is_retired and any(mentions(text, stem) for _, text in strings):
         return True
@@ -43,21 +43,26 @@ def confirms_rename(
         return False
     if not had_new and _selects_same_thing(old, new, strings):
         return True
-    switched = {*_switched(had_old, has_new, *names)} - had_new.keys()
+    switched = {*_users_switched_to_new_name(had_old, has_new, *names)} - had_new.keys()
     runs_image = any(path[-1:] == ("image",) for path, _ in strings)
     if is_retired:
-        namesakes_followed = _named(had_old, names[0]) <= switched
+        namesakes_followed = _users_with_name(had_old, names[0]) <= switched
         return not is_edited or (namesakes_followed and (runs_image or bool(switched)))
     is_own = runs_image or _differs_only_in_metadata(old, new)
     return (
-        bool(switched & has_new.keys()) and is_own and not _named({**had_new, **has_new}, names[1])
+        bool(switched & has_new.keys())
+        and is_own
+        and not _users_with_name({**had_new, **has_new}, names[1])
     )
 
 
 def contradicts_rename(around: Surroundings, old: Resource, new: Resource) -> bool:
     """Return whether other resources still use the old name, or already used the new one."""
     before, after = around.by_token
-    return bool(_users(after, name_of(old), new) or _users(before, name_of(new), old))
+    return bool(
+        _resources_using_name(after, name_of(old), new)
+        or _resources_using_name(before, name_of(new), old)
+    )
 
 
 def name_of(resource: Resource) -> str:
@@ -65,7 +70,7 @@ def name_of(resource: Resource) -> str:
     return resource.identity.name if resource.identity else ""
 
 
-def _named(users: _Users, name: str) -> set[tuple[str, Identity]]:
+def _users_with_name(users: _Users, name: str) -> set[tuple[str, Identity]]:
     return {key for key in users if key[1].name == name}
 
 
@@ -73,7 +78,9 @@ def _differs_only_in_metadata(old: Resource, new: Resource) -> bool:
     return all(path[0] in ("metadata", "") for path, _ in old.strings - new.strings)
 
 
-def _users(by_token: Mapping[str, list[Resource]], name: str, owner: Resource) -> _Users:
+def _resources_using_name(
+    by_token: Mapping[str, list[Resource]], name: str, owner: Resource
+) -> _Users:
     """Return the resources other than `owner` that have the name as an entire value."""
     return {
         (r.directory, r.identity): r
@@ -83,7 +90,9 @@ def _users(by_token: Mapping[str, list[Resource]], name: str, owner: Resource) -
     }
 
 
-def _switched(before: _Users, after: _Users, old: str, new: str) -> Iterator[tuple[str, Identity]]:
+def _users_switched_to_new_name(
+    before: _Users, after: _Users, old: str, new: str
+) -> Iterator[tuple[str, Identity]]:
     """Yield the users that replaced the old name by the new one and changed no other string."""
     for (directory, identity), user in before.items():
         renamed = identity._replace(name=new if identity.name == old else identity.name)

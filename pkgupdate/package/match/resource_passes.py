@@ -203,7 +203,7 @@ def _same_directory(m: ResourceMatcher) -> Pairs[Resource]:
     return m.by_key(lambda r: (r.directory, r.identity) if r.is_named else None)
 
 
-def _by_paths(
+def _match_in_related_paths(
     m: ResourceMatcher,
     related: Callable[[Collection[str], Collection[str]], Pairs[str]],
     identity: Key[Resource],
@@ -216,11 +216,15 @@ def _by_paths(
 
 
 def _moved_directory(identity: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
-    return (pair for pair in _by_paths(m, paths.in_moved_folders, identity) if are_similar(*pair))
+    return (
+        pair
+        for pair in _match_in_related_paths(m, paths.in_moved_folders, identity)
+        if are_similar(*pair)
+    )
 
 
 def _renamed_directory(m: ResourceMatcher) -> Pairs[Resource]:
-    pairs = _by_paths(m, paths.in_renamed_folders, _identity)
+    pairs = _match_in_related_paths(m, paths.in_renamed_folders, _identity)
     return (pair for pair in pairs if m.is_in_renamed_directory(*pair))
 
 
@@ -257,7 +261,7 @@ def _same_identity_elsewhere(identity: Key[Resource], m: ResourceMatcher) -> Pai
 
 
 def _renamed_namespace(m: ResourceMatcher) -> Pairs[Resource]:
-    def renamed(r: Resource) -> Hashable:
+    def renamed_identity(r: Resource) -> Hashable:
         if (
             r.identity
             and (name := m.around.renamed_namespaces.get(r.identity.namespace)) is not None
@@ -266,7 +270,7 @@ def _renamed_namespace(m: ResourceMatcher) -> Pairs[Resource]:
         return None
 
     if all(any(r.identity and r.identity.namespace for r in s) for s in (m.removed(), m.added())):
-        yield from m.by_key(renamed, lambda r: (r.path, r.identity))
+        yield from m.by_key(renamed_identity, lambda r: (r.path, r.identity))
 
 
 def _changed_group(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
@@ -290,11 +294,11 @@ def _identity_without(field: str, scope: Key[Resource], r: Resource) -> Hashable
     return (scope(r), *(getattr(r.identity, f) for f in fields)) if r.is_named else None
 
 
-def _renamed(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
+def _confirmed_renames(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
     """Match resources whose strings differ only by the name, if the package confirms a rename."""
     for olds, news in m.groups(partial(_identity_without, "name", lambda r: (scope(r), r.role))):
         size, similar = len(olds) * len(news), []
-        named = map(_with_names, (olds, news))
+        named = map(_pair_with_names, (olds, news))
         for (old, a), (new, b) in product(*named) if size <= thresholds.MAX_NAME_PAIRS else ():
             is_candidate = a != b and (size <= thresholds.MAX_RENAME_PAIRS or a in b or b in a)
             if (
@@ -313,7 +317,7 @@ def _renamed(scope: Key[Resource], m: ResourceMatcher) -> Pairs[Resource]:
                 yield old, new
 
 
-def _with_names(resources: list[Resource]) -> list[tuple[Resource, str]]:
+def _pair_with_names(resources: list[Resource]) -> list[tuple[Resource, str]]:
     return [(resource, name_of(resource)) for resource in resources]
 
 
@@ -329,7 +333,7 @@ def _same_listed_files(m: ResourceMatcher) -> Pairs[Resource]:
                 yield old, new
 
 
-def _unnamed(
+def _group_unnamed_by_kind(
     m: ResourceMatcher, scope: Key[Resource]
 ) -> Iterator[tuple[list[Resource], list[Resource]]]:
     """Group unnamed documents by kind. A large group is worth scoring only if it has edits."""
@@ -340,22 +344,22 @@ def _unnamed(
             yield olds, news
 
 
-def _similar(
+def _similar_unnamed(
     scope: Key[Resource], m: ResourceMatcher, *, by_lines: bool = False
 ) -> Pairs[Resource]:
     """Match unnamed documents by their values, or by their lines, which survive a new top key."""
 
-    def features(r: Resource) -> Features:
+    def features_of(r: Resource) -> Features:
         return line_features(r.part.text) if by_lines else r.features
 
-    for olds, news in _unnamed(m, scope):
+    for olds, news in _group_unnamed_by_kind(m, scope):
         is_krm = olds[0].identity is not None
         if by_lines and is_krm:
             continue
-        is_strict = by_lines or (is_krm and scope is _package)
+        is_strict = by_lines or (is_krm and scope is _package_scope)
         least = thresholds.SIMILAR_UNNAMED if is_strict else thresholds.SIMILAR_CONTENT
-        siblings = map(features, m.around.siblings(olds, news))
-        for old, new in by_score(m, olds, news, features, siblings, least):
+        siblings = map(features_of, m.around.siblings(olds, news))
+        for old, new in by_score(m, olds, news, features_of, siblings, least):
             if (is_krm or m.may_be_one_file(old, new)) and not m.around.left_its_neighbours(
                 old, new
             ):
@@ -366,7 +370,7 @@ def _similar(
 
 def _same_file_name(m: ResourceMatcher) -> Pairs[Resource]:
     """Distinguish similar non-KRM files that moved together by their unique file names."""
-    for olds, news in _unnamed(m, lambda r: r.file_name):
+    for olds, news in _group_unnamed_by_kind(m, lambda r: r.file_name):
         for old, new in product(filter(_is_non_krm, olds), news):
             score = m.scores[old, new] = similarity(old.features, new.features)
             is_similar = score >= thresholds.SIMILAR_CONTENT and m.may_be_one_file(old, new)
@@ -378,11 +382,11 @@ def _is_non_krm(r: Resource) -> bool:
     return r.identity is None and not r.part.is_empty
 
 
-def _without_namespace(r: Resource) -> Hashable:
+def _identity_without_namespace(r: Resource) -> Hashable:
     return r.identity and r.identity.renamed("", r.identity.name)
 
 
-def _package(_: Resource) -> Hashable:
+def _package_scope(_: Resource) -> Hashable:
     return ""
 
 
@@ -411,7 +415,7 @@ NAME_PASSES: Final[tuple[ResourcePass, ...]] = (
 MOVE_PASSES: Final[tuple[ResourcePass, ...]] = (
     _SAME_DIRECTORY,
     Pass("resource-directory", "heuristic", partial(_moved_directory, _identity)),
-    Pass("resource-directory", "heuristic", partial(_moved_directory, _without_namespace)),
+    Pass("resource-directory", "heuristic", partial(_moved_directory, _identity_without_namespace)),
     Pass("resource-directory", "heuristic", _renamed_directory),
     Pass("resource-text", "exact", _same_text_elsewhere),
     Pass("resource-path-words", "heuristic", _same_path_words),
@@ -421,15 +425,15 @@ MOVE_PASSES: Final[tuple[ResourcePass, ...]] = (
     Pass("resource-retired-group", "declared", _retired_group),
     Pass("resource-group", "heuristic", partial(_changed_group, _file)),
     Pass("resource-namespace", "heuristic", _changed_namespace),
-    Pass("resource-references", "heuristic", partial(_renamed, _file)),
+    Pass("resource-references", "heuristic", partial(_confirmed_renames, _file)),
     Pass("resource-listed-files", "heuristic", _same_listed_files),
-    Pass("resource-similar", "heuristic", partial(_similar, _file, by_lines=True)),
-    Pass("resource-similar", "heuristic", partial(_similar, _file)),
+    Pass("resource-similar", "heuristic", partial(_similar_unnamed, _file, by_lines=True)),
+    Pass("resource-similar", "heuristic", partial(_similar_unnamed, _file)),
     Pass("resource-merge-comment", "declared", partial(_same_identity_elsewhere, _fetched)),
-    Pass("resource-group", "heuristic", partial(_changed_group, _package)),
-    Pass("resource-references", "heuristic", partial(_renamed, _directory)),
-    Pass("resource-similar", "heuristic", partial(_similar, _package, by_lines=True)),
-    Pass("resource-similar", "heuristic", partial(_similar, _package)),
+    Pass("resource-group", "heuristic", partial(_changed_group, _package_scope)),
+    Pass("resource-references", "heuristic", partial(_confirmed_renames, _directory)),
+    Pass("resource-similar", "heuristic", partial(_similar_unnamed, _package_scope, by_lines=True)),
+    Pass("resource-similar", "heuristic", partial(_similar_unnamed, _package_scope)),
     Pass("resource-file-name", "heuristic", _same_file_name),
 )
 """These run after `NAME_PASSES` on both sides have determined `ResourceMatcher.edited`."""

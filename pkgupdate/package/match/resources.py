@@ -63,14 +63,14 @@ def match(
     setters: returns the setter values that apply to a local file.
     """
 
-    def start(side: int) -> ResourceMatcher:
+    def make_matcher(side: int) -> ResourceMatcher:
         files = (sources.original, sources[side]) if sources else ()
         versions = resources.original, resources[side]
         return ResourceMatcher(
             *versions, finder, files, config_paths[side], renames=renames, is_upstream=side == 1
         ).run(NAME_PASSES)
 
-    upstream, local = start(1), start(2)
+    upstream, local = make_matcher(1), make_matcher(2)
     upstream.edited = {old for old in upstream.removed() if _is_changed(old, local, setters)}
     upstream.run(MOVE_PASSES)
     local.edited = {old for old in local.removed() if _is_changed(old, upstream, _no_setters)}
@@ -89,7 +89,7 @@ def match(
         for old in m.guessed()
         if _is_changed(old, other, runs)
     }
-    return _result(upstream, local, added)._replace(guesses=guesses)
+    return _build_matching(upstream, local, added)._replace(guesses=guesses)
 
 
 def match_two(
@@ -135,7 +135,7 @@ def _search_package(local: ResourceMatcher, old: Resource) -> None:
         local.accept(step, ((old, r) for r in found if r not in local.taken))
 
 
-def _result(
+def _build_matching(
     upstream: ResourceMatcher, local: ResourceMatcher, added: ResourceMatcher
 ) -> ResourceMatching:
     units: list[Unit] = [Sides(r, upstream.pairs.get(r), local.pairs.get(r)) for r in local.old]
@@ -143,7 +143,7 @@ def _result(
     units += (Sides(None, None, r) for r in added.added())
     notes: dict[tuple[Place, Rule], Decision] = {}
     for m in (upstream, local, added):
-        for resource, rule, text in _doubts(m):
+        for resource, rule, text in _ambiguous_match_notes(m):
             place = Place(resource.path, str(resource.identity or ""))
             notes.setdefault(
                 (place, rule), note_decision(Case(place, subject=Subject.RESOURCE), rule, text)
@@ -151,7 +151,7 @@ def _result(
     return ResourceMatching(units, list(notes.values()), {})
 
 
-def _doubts(m: ResourceMatcher) -> Iterator[tuple[Resource, Rule, str]]:
+def _ambiguous_match_notes(m: ResourceMatcher) -> Iterator[tuple[Resource, Rule, str]]:
     for old, is_matched in m.repeated:
         outcome = "its copies are matched by their order"
         if not is_matched:

@@ -51,7 +51,7 @@ def match(loaded: Loaded) -> Matched:
     follows = loaded.policy.refinements.follows_files
     finder.leave_out(set())
     moves, notes, file_guesses = _moved_files(loaded) if follows else ([], [], {})
-    files, pool = _partition(loaded, {path for move in moves for path in move.paths})
+    files, pool = _partition_changed_paths(loaded, {path for move in moves for path in move.paths})
     units, unit_guesses = [], {}
     if pool:
         from pkgupdate.package.match.resources import match as match_resources
@@ -97,7 +97,7 @@ def _moved_files(loaded: Loaded) -> tuple[list[Move], list[Decision], dict[str, 
     return moves, notes, guesses
 
 
-def _partition(loaded: Loaded, moved: set[str]) -> tuple[list[str], list[str]]:
+def _partition_changed_paths(loaded: Loaded, moved: set[str]) -> tuple[list[str], list[str]]:
     """Split the changed paths into those merged as files and those merged by resource."""
     whole = WholeFiles(loaded)
     files, pool = [], []

@@ -55,12 +55,12 @@ def find_renamed(trees: Sides[Tree]) -> dict[Sides[str], MatchedBy | None]:
         )
         if exists and is_free:
             guess = guess_of(theirs, old, UPSTREAM) or guess_of(ours, old, LOCAL)
-            carries_edits = guess and len({*map(_contents, trees, places)}) == len(trees)
+            carries_edits = guess and len({*map(_directory_contents, trees, places)}) == len(trees)
             found[places] = guess if carries_edits else None
     return found
 
 
-def _contents(tree: Tree, directory: str) -> frozenset[tuple[str, FileEntry]]:
+def _directory_contents(tree: Tree, directory: str) -> frozenset[tuple[str, FileEntry]]:
     paths = files_of([directory], tree.entries)[directory]
     return frozenset((path.removeprefix(directory), tree.entries[path]) for path in paths)
 
@@ -143,7 +143,9 @@ class PackageMatcher(Matcher[str]):
 _Features: TypeAlias = Mapping[str, set[Hashable]]
 
 
-def _by_majority(features: Callable[[Tree, list[str]], _Features], m: PackageMatcher) -> Pairs[str]:
+def _match_by_shared_features(
+    features: Callable[[Tree, list[str]], _Features], m: PackageMatcher
+) -> Pairs[str]:
     """Propose the package with half of an old one's features, ignoring those that several have."""
     holders = defaultdict(list)
     for new, found in features(m.tree, m.added()).items():
@@ -155,7 +157,7 @@ def _by_majority(features: Callable[[Tree, list[str]], _Features], m: PackageMat
         yield from ((old, new) for new, count in votes.items() if count >= MAJORITY * len(own))
 
 
-def _names(tree: Tree, directories: list[str]) -> _Features:
+def _name_features(tree: Tree, directories: list[str]) -> _Features:
     names = {directory: package_name(directory, tree) for directory in directories}
     return {directory: {name} if name else set() for directory, name in names.items()}
 
@@ -164,11 +166,11 @@ def _path_suffixes(tree: Tree, directories: list[str]) -> _Features:
     """Distinguish packages with one name by the end of their path: `dev/db` in `envs/dev/db`."""
     return {
         directory: {(name, end) for name in names for end in suffixes(directory)}
-        for directory, names in _names(tree, directories).items()
+        for directory, names in _name_features(tree, directories).items()
     }
 
 
-def _objects(tree: Tree, directories: list[str]) -> _Features:
+def _object_features(tree: Tree, directories: list[str]) -> _Features:
     """Return the cluster objects. Other files are mostly boilerplate, and only a fallback."""
     found: dict[str, set[Hashable]] = {}
     for directory, paths in files_of(directories, tree.entries).items():
@@ -188,7 +190,7 @@ def _objects(tree: Tree, directories: list[str]) -> _Features:
 
 
 PACKAGE_PASSES: Final[tuple[Pass[PackageMatcher, str], ...]] = (
-    Pass("package-name", "exact", partial(_by_majority, _names)),
-    Pass("package-objects", "heuristic", partial(_by_majority, _objects)),
-    Pass("package-name", "exact", partial(_by_majority, _path_suffixes)),
+    Pass("package-name", "exact", partial(_match_by_shared_features, _name_features)),
+    Pass("package-objects", "heuristic", partial(_match_by_shared_features, _object_features)),
+    Pass("package-name", "exact", partial(_match_by_shared_features, _path_suffixes)),
 )

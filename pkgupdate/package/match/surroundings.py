@@ -78,17 +78,25 @@ class Surroundings:
 
     def namesakes(self, old: Resource, new: Resource) -> list[Resource]:
         """Return the resources in other files that have the old resource's identity."""
-        return [r for r in self._by_identity[old.identity] if r.path not in (old.path, new.path)]
+        return [
+            r
+            for r in self._resources_by_identity[old.identity]
+            if r.path not in (old.path, new.path)
+        ]
 
     def is_unique(self, old: Resource, new: Resource, *, by_text: bool = False) -> bool:
         """Return whether no other file has the old resource's identity, or its text."""
-        same = self._by_text[old.core] if by_text else self._by_identity[old.identity]
+        same = (
+            self._resources_by_text[old.core]
+            if by_text
+            else self._resources_by_identity[old.identity]
+        )
         return all(r.path in (old.path, new.path) for r in same)
 
     def siblings(self, olds: list[Resource], news: list[Resource]) -> Iterator[Resource]:
         """Yield the other resources of the candidates' kind, once each."""
         seen = {(r.path, r.patterns or r.identity) for r in (*olds, *news)}
-        for r in self._by_kind[kind_of(olds[0])]:
+        for r in self._resources_by_kind[kind_of(olds[0])]:
             if (key := (r.path, r.patterns or r.identity)) not in seen and len(
                 seen
             ) < MAX_CANDIDATES:
@@ -115,24 +123,26 @@ class Surroundings:
     def renamed_namespaces(self) -> Mapping[str, str]:
         """The new name of each namespace that the entire package left."""
         return renamed_namespaces(
-            self._objects, {r.identity.namespace for r in self._after if r.identity}
+            self._namespaced_objects, {r.identity.namespace for r in self._after if r.identity}
         )
 
     def is_per_tenant(self, old: Resource) -> bool:
         """Return whether the original has this kind and name in several namespaces."""
         return (
             old.identity is not None
-            and self._tenants[old.identity.renamed("", old.identity.name)] > 1
+            and self._namespace_counts[old.identity.renamed("", old.identity.name)] > 1
         )
 
     @cached_property
-    def _tenants(self) -> Counter[Identity]:
+    def _namespace_counts(self) -> Counter[Identity]:
         return Counter(
-            name for space, name in self._objects if space not in profile("system_namespace")
+            name
+            for space, name in self._namespaced_objects
+            if space not in profile("system_namespace")
         )
 
     @cached_property
-    def _objects(self) -> set[tuple[str, Identity]]:
+    def _namespaced_objects(self) -> set[tuple[str, Identity]]:
         return {(i.namespace, i.renamed("", i.name)) for r in self._before if (i := r.identity)}
 
     @cached_property
@@ -145,20 +155,20 @@ class Surroundings:
         return [index_by_token(side, lambda r: r.part.text) for side in sides]
 
     @cached_property
-    def _all(self) -> list[Resource]:
+    def _all_resources(self) -> list[Resource]:
         return [*self._before.changed, *self._after.changed, *self._before.load()]
 
     @cached_property
-    def _by_kind(self) -> _Index:
-        return index(self._all, kind_of)
+    def _resources_by_kind(self) -> _Index:
+        return index(self._all_resources, kind_of)
 
     @cached_property
-    def _by_identity(self) -> _Index:
-        return index(self._all, lambda r: r.identity)
+    def _resources_by_identity(self) -> _Index:
+        return index(self._all_resources, lambda r: r.identity)
 
     @cached_property
-    def _by_text(self) -> _Index:
-        return index(self._all, lambda r: r.core)
+    def _resources_by_text(self) -> _Index:
+        return index(self._all_resources, lambda r: r.core)
 
 
 def kind_of(resource: Resource) -> tuple[str, ...] | None:

@@ -35,7 +35,7 @@ class WholeFiles:
         if is_kustomization(path) and self._has_own_names:
             return False
         gone, new = self._removed_and_added(path)
-        if (gone or new) and not self._moved.isdisjoint(gone | new):
+        if (gone or new) and not self._moved_documents.isdisjoint(gone | new):
             return False
         return upstream is None or self._needs_no_changes(path, new)
 
@@ -65,7 +65,7 @@ class WholeFiles:
             self._differences[path] = self._compare(path)
         return self._differences[path]
 
-    def _changed(self) -> Iterable[str]:
+    def _changed_resource_files(self) -> Iterable[str]:
         return (p for p in self._loaded.changed if self._loaded.route(p) is Route.RESOURCES)
 
     def _compare(self, path: str) -> tuple[set[Identity | str], set[Identity | str]]:
@@ -81,11 +81,11 @@ class WholeFiles:
         return old - new, new - old
 
     @cached_property
-    def _moved(self) -> set[Identity | str]:
+    def _moved_documents(self) -> set[Identity | str]:
         """The documents that upstream moved between files."""
         gone: set[Identity | str] = set()
         new: set[Identity | str] = set()
-        for path in self._changed():
+        for path in self._changed_resource_files():
             removed, added = self._removed_and_added(path)
             gone |= removed
             new |= added
@@ -107,7 +107,7 @@ class WholeFiles:
         original, _, local = self._sources
         return {
             known.kind if isinstance(known, Identity) else None
-            for path in self._changed()
+            for path in self._changed_resource_files()
             if original.entry(path) != local.entry(path)
             for known in self._removed_and_added(path)[0]
         }

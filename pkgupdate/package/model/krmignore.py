@@ -27,9 +27,9 @@ class Ignore:
         for tree in trees:
             for path in tree.entries:
                 if path.rpartition("/")[2] == NAME and tree.entries[path].kind is not FileKind.LINK:
-                    self._add(path, tree.read(path))
+                    self._add_ignore_file(path, tree.read(path))
 
-    def _add(self, path: str, content: bytes) -> None:
+    def _add_ignore_file(self, path: str, content: bytes) -> None:
         lines = bare_lines(lenient_text(content))
         directory = path.rpartition("/")[0]
         self._rules.setdefault(directory, []).append(Rules(lines))
@@ -118,7 +118,7 @@ def parse_rule(line: str) -> IgnorePattern | None:
     if "/" not in text:
         parts.insert(0, "**")
     try:
-        segments = tuple(_ANY_DEPTH if part == "**" else _segment(part) for part in parts)
+        segments = tuple(_ANY_DEPTH if part == "**" else _compile_segment(part) for part in parts)
     except re.error:
         return None
     if not all(parts):
@@ -139,7 +139,7 @@ def _past_any_depth(
     return found
 
 
-def _segment(glob: str) -> re.Pattern[str]:
+def _compile_segment(glob: str) -> re.Pattern[str]:
     """Compile one path segment into a regular expression that does not backtrack over `*`."""
     chunks = [""]
     position = 0
@@ -152,7 +152,7 @@ def _segment(glob: str) -> re.Pattern[str]:
             chunks[-1] += "."
         elif char == "[":
             end = _class_end(glob, position)
-            chunks[-1] += _class(glob[position:end])
+            chunks[-1] += _character_class(glob[position:end])
             position = end + 1
         else:
             if char == "\\" and position < len(glob):
@@ -175,7 +175,7 @@ def _class_end(glob: str, start: int) -> int:
     return end
 
 
-def _class(inside: str) -> str:
+def _character_class(inside: str) -> str:
     negated = inside[:1] in ("!", "^")
     text = inside[1:] if negated else inside
     escaped = re.sub(r"([\\\[\]^&~|])", r"\\\1", text.replace("\\", ""))

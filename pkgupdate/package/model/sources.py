@@ -113,17 +113,17 @@ class PackageVersion:
 
     def header(self, path: str) -> str:
         """Return the comments at the top of a file, which belong to no document."""
-        return self._cut(path)[0]
+        return self._split_header(path)[0]
 
     def body(self, path: str) -> Stream | None:
         """Return a file's documents without its header."""
-        return self._cut(path)[1]
+        return self._split_header(path)[1]
 
     def end_header(self, path: str, end: int) -> None:
         """End a file's header at an offset; later comments belong to the first entry."""
         self._header_ends[path] = end
 
-    def _cut(self, path: str) -> tuple[str, Stream | None]:
+    def _split_header(self, path: str) -> tuple[str, Stream | None]:
         if path not in self._bodies:
             text = self.text(path)
             header, rest = cut_header(text or "")
