@@ -71,7 +71,7 @@ class FoundBase:
     """The result of a search. The first candidate is the base.
 
     files: see `Ranking`. parts: the copied files, if only those of a folder are to be tracked.
-    is_first: the path has no older version than the base.
+    is_first: the path has no older version than the base, although the project has releases.
     """
 
     candidates: list[Candidate]
@@ -128,7 +128,10 @@ class BaseFinder:
             releases = Releases(self._upstream, revisions, named)
         ranking = self._search.rank(revisions, releases, paths)
         candidates = [self._describe(each, releases) for each in ranking.best]
+        first = revisions[0].commit
         is_first = releases is not None and ranking.best[0].revision is revisions[0]
+        parents = self._upstream.parents([first]).get(first, ()) if is_first else ()
+        is_first = any(map(self._upstream.nearest_tag, parents))
         return FoundBase(candidates, ranking.files, ranking.has_same_names, is_first), ranking
 
     def _copied_part(self, revisions: Sequence[Revision], coverage: Coverage) -> FoundBase | None:

@@ -15,6 +15,7 @@ from pkgupdate.journal.journal import apply_changes
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import (
     GIT_FILES,
+    GIT_JOINED,
     GIT_TYPES,
     address_of,
     read_kptfile,
@@ -80,7 +81,9 @@ def _continue_package(
         if is_selection and replaces_base and copy.is_file:
             new = copy.contents
         if new and (copy.is_file or not replaces_base) and (address or is_selection):
-            copy.is_addition = same_repo(git_address(copy, address).repo, lock.repo)
+            repo, path, _ = git_address(copy, address)
+            is_repeated = path == lock.directory and not copy.is_file
+            copy.is_addition = same_repo(repo, lock.repo) and not is_repeated
     if copy.is_addition:
         copy.contents = new
     elif is_selection or not replaces_base:
@@ -94,6 +97,9 @@ def _continue_package(
             f"{copy.root} already follows {address_of(lock)}",
             hint=f"{how} base; a second upstream needs its own folder",
         )
+    elif kptfile.source_type == GIT_JOINED:  # a new base must not turn it into a whole folder
+        copy.is_file = True
+        copy.contents = {name: text for name, text in copy.contents.items() if name not in new}
 
 
 def _adopt_snapshot(

@@ -162,7 +162,7 @@ def _doubts(copy: LocalCopy, upstream: Upstream, source: str, found: FoundBase) 
             f"the base explains only {int(100 * base.explained)}% of the copy; it was accepted "
             "because kinds and names match. Check that the local changes are yours"
         )
-    if found.is_first and len(found.candidates) > 1 and base.explained < 1:
+    if found.is_first and base.explained < 1:
         yield (
             "this is the first version of the path. If the copy is older, "
             "upstream's earlier changes look like yours and will not be applied"

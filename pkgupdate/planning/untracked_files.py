@@ -77,9 +77,9 @@ def untracked_files(
 
 def _needed_resources(sides: Sides[Tree]) -> Iterator[_Need]:
     """Yield the local resources that left the tracked files, and the targets of new references."""
-    before, after, local = (
-        _defined_resources(tree, filter(is_manifest, tree.entries)) for tree in sides
-    )
+    before, after = (_defined_resources(tree, tree.entries) for tree in sides[:2])
+    own = (name for name in sides.local.entries if is_manifest(name) or name in sides[0].entries)
+    local = _defined_resources(sides.local, own)
     for file in sides.original.entries:
         for kind, name in sorted(resource_keys(sides.original, [file]) & local - after):
             yield _Need((kind, name), file, "", f"{kind} `{name}` moved out of this file")

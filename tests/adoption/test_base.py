@@ -66,6 +66,14 @@ def test_locally_bumped_image_does_not_change_the_base(fork, tags):
     assert pkgupdate.adopt("p", fork.address).base.commit == copied
 
 
+def test_a_copy_that_may_be_older_than_its_path_gets_a_notice(fork):
+    fork.release({"template.txt": "generated elsewhere\n"}, "v1")
+    fork.release({"a.yaml": resource("a", step="two")}, "v2")
+    fork.edit({"a.yaml": resource("a", step="one")})
+    (note,) = pkgupdate.adopt("p", f"{fork.address}/a.yaml").notes
+    assert "first version of the path" in note
+
+
 def test_candidates_say_how_they_differ(fork):
     for text in (app("1"), app("2"), f"# note\n{app('1')}", app("1", more="x")):
         fork.release({"a.yaml": text})

@@ -170,6 +170,9 @@ def test_joined_file_tracks_an_upstream_folder(fork):
     )
     assert "1 difference" in fork.ok("adopt", "p/all.yaml", fork.address)
     fork.edit({"other.yaml": POD})
+    assert "already-tracked" in fork.run("adopt", "p", fork.address).err
+    fork.ok("adopt", "p", "--original", "v1")
+    assert not git(fork.local, "status", "--short")
     fork.ok("update", "p/all.yaml@latest", "--on-conflict", "fail")
     merged = {d["metadata"]["name"]: d["data"] for d in yaml.safe_load_all(fork.read("all.yaml"))}
     assert {name: data["step"] for name, data in merged.items()} == dict.fromkeys("abc", "two")
