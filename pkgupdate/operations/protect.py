@@ -89,8 +89,8 @@ def add_protection(
     if policy is None and _breaks_kubectl(package):
         command = join(["pkgupdate", "protect", "--package", str(package), "--undeployed"])
         note(
-            f"note: `kubectl apply -f` fails on {POLICY_FILE}; if you deploy that way, "
-            f"move it to {UNDEPLOYED_POLICY}: {command}"
+            f"note: `kubectl apply -f` fails on {POLICY_FILE}. If you deploy that way, rename it:\n"
+            f"      {command}"
         )
     if is_wider:
         note("note: the entire string is protected; its lines cannot be protected separately")
