@@ -177,7 +177,8 @@ class _BuildCheck:
             built_resources(output.text) if output and not output.error else None
             for output in (old, new)
         ]
-        if new.error and old and not old.error:
+        before = self._version(target, 0) if old else self._plain_files(target)
+        if new.error and before and (old or not new.needs_plugins):
             message = f"the build of {target.name} now fails: {new.error}"
             self._add([MergeWarning("build-failed", "", "", (), message)], target)
             return Build(target.name, "failed", new.error)
@@ -185,7 +186,6 @@ class _BuildCheck:
             raise BuildSkipped("needs Helm or a plugin")
         if new.error:
             return Build(target.name, "broken", new.error)
-        before = self._version(target, 0) if old else self._plain_files(target)
         if before is None:
             return Build(target.name, "changed", "nothing to compare with")
         count = self._compare(target, before)
@@ -214,7 +214,7 @@ class _BuildCheck:
             target.name,
             before,
             after,
-            None if target.is_outside else lambda: self._unedited_build(target, before),
+            lambda: self._upstream_overrides(target, before),
             lambda path: _resources(update.original, path),
         )
         old, new = (
@@ -237,14 +237,27 @@ class _BuildCheck:
             original(path) != inputs.files[path] for path in inputs.configuration
         )
 
-    def _unedited_build(self, target: _Target, before: BuildVersion) -> Sequence[Manifest]:
+    def _upstream_overrides(self, target: _Target, before: BuildVersion) -> Sequence[Manifest]:
+        """Return a build that has the overrides which came from upstream, and are its to drop."""
         if not self._is_customized(target):
             return before.built
-        inputs = inputs_of(target.folder, self._update.original)
-        if inputs.obstacle or not inputs.folders:
+        read = self._with_old_components(target) if target.is_outside else self._update.original
+        inputs = inputs_of(target.folder, read) if read else None
+        if not inputs or inputs.obstacle or not inputs.folders:
             return []
         output = self._builder.build(inputs, is_unrestricted=inputs.is_unrestricted)
         return built_resources(output.text)
+
+    def _with_old_components(self, target: _Target) -> Reader | None:
+        """Undo the update only in the components that an overlay uses; None if none changed.
+
+        Unlike a base, a component has no build of its own that would show its overrides.
+        """
+        inputs, update = target.inputs[0], self._update
+        bases = (base.inputs[0] for base in self._bases(target, 0) if not base.is_outside)
+        paths = inputs.configuration.difference(*(base.files for base in bases))
+        old = {p for p in paths if self._is_inside(p) and update.after(p) != inputs.files[p]}
+        return (lambda p: inputs.files[p] if p in old else update.after(p)) if old else None
 
     def _without_local_overlays(self, target: _Target, before: BuildVersion) -> Iterable[Manifest]:
         """Return the resources as upstream's own kustomizations left them."""

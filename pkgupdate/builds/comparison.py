@@ -49,14 +49,14 @@ class BuildVersion:
 class BuildComparison:
     """Compares a build before and after. Findings have paths from the top of the repository.
 
-    upstreams: returns the build of the unedited package. None if all overrides are local.
+    upstreams: returns a build with upstream's earlier overrides; empty if all are local.
     unedited: returns the resources that upstream's previous version has in a file.
     """
 
     name: str
     before: BuildVersion
     after: BuildVersion
-    upstreams: Callable[[], Sequence[Manifest]] | None
+    upstreams: Callable[[], Sequence[Manifest]]
     unedited: Callable[[str], Sequence[Manifest]]
 
     @cached_property
@@ -90,7 +90,7 @@ class BuildComparison:
 
     @cached_property
     def _upstream_twins(self) -> Mapping[Manifest, Manifest]:
-        return predecessors(self.upstreams(), self.before.built) if self.upstreams else {}
+        return predecessors(self.upstreams(), self.before.built)
 
     def _hidden_edits(self, old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
         local = self.before.files.source_of(old)
@@ -120,7 +120,9 @@ class BuildComparison:
             old = earlier.get(source) if (source := self.after.bases.source_of(new)) else None
             if old is None or old in used:
                 continue
-            if self.upstreams is None or Layers([self.upstreams()]).source_of(old):
+            if not (unedited := self.upstreams()) or old in map(
+                self.before.bases.source_of, unedited
+            ):
                 message = f"the build of {self.name} no longer removes this resource"
                 yield self._make_warning("stale-override", new, (), message)
 

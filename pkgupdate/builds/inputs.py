@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import posixpath
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any, Final
@@ -17,6 +17,7 @@ from pkgupdate.package.model.file_types import KUSTOMIZATIONS
 from pkgupdate.package.model.sources import below, path_in
 from pkgupdate.references.fields import get
 from pkgupdate.references.files import joined
+from pkgupdate.references.index import Manifest
 from pkgupdate.regex import regex
 
 _REMOTE: Final = regex(r"(?i)\s*(?:[a-z][\w+.-]*:(?://|:)|[\w.-]+@[\w.-]+[:/]|github\.com[:/])")
@@ -76,7 +77,7 @@ class _Collector:
             if (text := self._add_file(self._resolve_symlinks(path))) is None:
                 continue
             self.inputs.folders.add(folder)
-            for data in _parse_documents(text):
+            for data in self._read_mappings(text):
                 if folder == self.inputs.folder:
                     self.inputs.is_component = get(data, "kind") == "Component"
                 if user is not None and data.keys() - _ONLY_LISTS:  # could compose an address
@@ -113,8 +114,14 @@ class _Collector:
     def _add_plugins(self, text: str, folder: str) -> None:
         if (text, folder) not in self._seen:
             self._seen.add((text, folder))
-            for data in _parse_documents(text):
+            for data in self._read_mappings(text):
                 self._add_references({str(get(data, "kind")): data}, folder, None)
+
+    def _read_mappings(self, text: str) -> list[dict[str, Any]]:
+        documents = _parse_documents(text)
+        if any(m.data is None and not m.part.is_empty and "://" in m.text for m in documents):
+            self.inputs.obstacle = "cannot be parsed, and may reference a remote address"
+        return [m.data for m in documents if isinstance(m.data, dict)]
 
     def _add_file(self, path: str | None) -> str | None:
         if not path or not (file := self._read(path)):
@@ -140,8 +147,8 @@ class _Collector:
 
 
 @lru_cache(maxsize=1024)  # overlays share their bases, and most are the same in all versions
-def _parse_documents(text: str) -> list[dict[str, Any]]:
-    return [m.data for m in split("", text) if isinstance(m.data, dict)]
+def _parse_documents(text: str) -> Sequence[Manifest]:
+    return split("", text)
 
 
 def _referenced_paths(data: Any, keys: tuple[str, ...]) -> Iterator[tuple[tuple[str, ...], str]]:

@@ -1,6 +1,6 @@
 """Find the kustomizations that may use a package, without parsing any of them.
 
-Every update runs this module, so it imports little and starts at most one process.
+Every update runs this module, so it imports little.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from pkgupdate.package.tree import DiskTree, FileKind, Tree
 from pkgupdate.references.files import joined
 from pkgupdate.regex import regex
 
-_LINK: Final = regex(r"\x00120000 \w+ \d\t([^\x00]+)")
+_LINK: Final = regex(r"\x00. 120000 \w+ \d\t([^\x00]+)")
 _KUSTOMIZATION: Final = regex(r"ustomization(?:\.ya?ml)?\x00")
 
 
@@ -64,12 +64,12 @@ def with_tree(outer: Reader, directory: str, tree: Tree) -> Reader:
     return read
 
 
-def listed_in(listing: bytes) -> list[str]:
-    """Return the kustomizations and symlinks in the output of `git ls-files -z --stage`."""
-    text = "\0" + os.fsdecode(listing)
-    ends = (found.end() - 1 for found in _KUSTOMIZATION.finditer(text))
-    paths = (text[text.rfind("\0", 0, end) + 1 : end].rpartition("\t")[2] for end in ends)
-    return [*filter(is_kustomization, paths), *_LINK.findall(text)]
+def listed_in(listing: str) -> list[str]:
+    """Return the kustomizations and symlinks in `Checkout.listing`."""
+    ends = (found.end() - 1 for found in _KUSTOMIZATION.finditer(listing))
+    records = (listing[listing.rfind("\0", 0, end) + 1 : end] for end in ends)
+    paths = (record[2:] if record[0] == "?" else record.partition("\t")[2] for record in records)
+    return [*filter(is_kustomization, paths), *_LINK.findall(listing)]
 
 
 def possible_users(package: str, paths: Iterable[str], versions: Sequence[Reader]) -> list[str]:
@@ -85,7 +85,7 @@ def possible_users(package: str, paths: Iterable[str], versions: Sequence[Reader
             if file.is_link:
                 links[path] = joined(folder, os.fsdecode(file.content))
             if is_kustomization(path):
-                texts[folder] = texts.get(folder, b"") + file.content
+                texts[folder] = texts.get(folder, b"") + file.content.replace(b"\0", b"")  # UTF-16
     found: set[str] = set()
     pending = [package]
     while pending:

@@ -160,7 +160,8 @@ class Walk:
         if not self.dry_run:
             return plan_update(self.root, options, self.repositories)
         tree = self.tree or DiskTree(self.root)
-        plan = plan_in_checkout(Checkout(self.root), tree, options, repositories=self.repositories)
+        checkout = Checkout(self.root, lists_all=True)
+        plan = plan_in_checkout(checkout, tree, options, repositories=self.repositories)
         plan.root = self.root
         return plan
 

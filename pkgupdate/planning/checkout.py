@@ -35,6 +35,7 @@ from pkgupdate.package.tree import (
     blob_id,
 )
 from pkgupdate.package.write_check import check_write
+from pkgupdate.regex import regex
 from pkgupdate.repository import find_repository
 
 if TYPE_CHECKING:
@@ -43,15 +44,20 @@ if TYPE_CHECKING:
 _KINDS: Final = {"100644": FileKind.FILE, "100755": FileKind.EXEC, "120000": FileKind.LINK}
 _FILTERS: Final = ("filter", "ident", "working-tree-encoding")
 """Attributes that make Git convert more than line endings."""
+_UNCHANGED: Final = regex(r"\x00[Sa-z] (\d+) (\w+) \d\t([^\x00]+)")
 _OFF: Final = (b"unspecified", b"unset")
 IGNORED: Final = "!!"
 """The `git status` code of an ignored file."""
 
 
 class Checkout:
-    """The package at `root` in its repository. Outside a repository, nothing is converted."""
+    """The package at `root` in its repository. Outside a repository, nothing is converted.
 
-    def __init__(self, root: Path) -> None:
+    lists_all: `listing` covers the entire repository with its untracked files.
+    """
+
+    def __init__(self, root: Path, *, lists_all: bool = False) -> None:
+        self._lists_all = lists_all
         self._root = root.resolve()
         self._repository = find_repository(root)
         self._as_stored: dict[str, FileState] = {}
@@ -99,10 +105,15 @@ class Checkout:
         """The files that Git ignores. Raises as `states`."""
         return {path for path, state in self.states.items() if state == IGNORED}
 
-    def repository_listing(self) -> bytes:
-        """Return `git ls-files -z --stage` of the entire repository, with untracked files."""
-        options = ("-z", "--stage", "--others", "--exclude-standard")
-        return self._run("ls-files", *options) if self._repository else b""
+    @cached_property
+    def listing(self) -> str:
+        """The output of `git ls-files -z -v --stage`, after a leading NUL. Raises as `states`."""
+        if self._repository is None:
+            return ""
+        scope = (
+            ("--others", "--exclude-standard") if self._lists_all else ("--", self._pathspec()[1])
+        )
+        return "\0" + os.fsdecode(self._run("ls-files", "-z", "--full-name", "-v", "-s", *scope))
 
     def committed_versions(self, name: str) -> Iterator[bytes]:
         """Yield the contents that a file has had on the current branch, newest first."""
@@ -310,16 +321,12 @@ class Checkout:
     @cached_property
     def _assumed_unchanged(self) -> Mapping[str, FileEntry]:
         """The files marked skip-worktree or assume-unchanged."""
-        prefix, place = self._pathspec()
-        found = {}
-        for record in self._run("ls-files", "-z", "--full-name", "-v", "-s", "--", place).split(
-            b"\0"
-        ):
-            about, _, path = os.fsdecode(record).partition("\t")
-            tag, mode, oid, *_ = (*about.split(), "", "", "")
-            if (tag == "S" or tag.islower()) and mode in _KINDS:
-                found[path.removeprefix(prefix)] = FileEntry(_KINDS[mode], oid)
-        return found
+        prefix, _ = self._pathspec()
+        return {
+            path.removeprefix(prefix): FileEntry(_KINDS[mode], oid)
+            for mode, oid, path in _UNCHANGED.findall(self.listing)
+            if mode in _KINDS and path.startswith(prefix)
+        }
 
     def _pathspec(self) -> tuple[str, str]:
         """Return the package's path prefix in the repository, and its pathspec."""

@@ -11,7 +11,7 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.warnings import MergeWarning, under_policy
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import path_in
-from pkgupdate.planning.trees import changed_tree
+from pkgupdate.planning.trees import Workspace, changed_tree
 from pkgupdate.repository import find_repository, place_in_repository
 
 if TYPE_CHECKING:
@@ -41,7 +41,7 @@ def check_deployment(
     package, repository = place_in_repository(root), find_repository(root)
     changed = [change.path for change in planned.changes]
     own = filter(is_kustomization, (*planned.before.entries, *changed))
-    paths = {*listed_in(checkout.repository_listing()), *(path_in(package, p) for p in own)}
+    paths = {*listed_in(checkout.listing), *(path_in(package, p) for p in own)}
     if not paths:
         return None
     disk = disk_reader(repository[0] if repository else root)
@@ -61,18 +61,17 @@ def check_deployment(
 
 
 def render_warnings(
-    tree: Tree, changes: list[FileChange], warnings: list[MergeWarning], options: UpdateOptions
+    workspace: Workspace, tree: Tree, warnings: list[MergeWarning], options: UpdateOptions
 ) -> list[MergeWarning]:
     """Report additions to a rendered package that its built-in functions would change."""
-    if options.render or not any(
-        b"mutators" in tree.read(path) for path in filter(is_kptfile, tree.entries)
-    ):
+    kptfiles = (workspace.on_disk(path) or b"" for path in filter(is_kptfile, tree.entries))
+    if options.render or not any(b"mutators" in text for text in kptfiles):
         return []
     from pkgupdate.functions.trial import unrendered_additions
 
     known = {warning.file for warning in warnings if warning.check == "render-pending"}
-    after = changed_tree(tree, changes)
-    paths = unrendered_additions(tree, after, [c for c in changes if c.path not in known])
+    changes = [change for change in workspace.changes() if change.path not in known]
+    paths = unrendered_additions(tree, workspace.tree(""), changes)
     message = "the package's functions have not yet run on upstream's additions; use --render"
     found = (MergeWarning("render-pending", path, "", (), message) for path in paths)
     return under_policy(found, options.policy)

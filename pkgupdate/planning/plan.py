@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.errors import Location, PackageError
 from pkgupdate.journal.state import check_not_pending, locked, pending
-from pkgupdate.kptfile import KPTFILE
+from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.merge.warnings import MergeWarning, warning_refusal
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
@@ -97,7 +97,7 @@ def plan_update(
     check_package(root)
     check_not_pending(root)
     preload("ask upstream")
-    checkout = Checkout(root)
+    checkout = Checkout(root, lists_all=options.build is not None)
     check_clean(checkout, allow_dirty=options.allow_dirty)
     from pkgupdate.planning.repositories import Repositories
 
@@ -189,7 +189,6 @@ def plan_tree(
     tree: has a Kptfile at its root. narrow: see `Planner`.
     Raises the package and upstream errors of `plan_update`, and OSError for unreadable files.
     """
-    from pkgupdate.planning.deployment import render_warnings
     from pkgupdate.planning.package_walk import NestedPackages
     from pkgupdate.planning.planner import Planner
     from pkgupdate.planning.policies import with_inner_protections
@@ -212,7 +211,10 @@ def plan_tree(
             plan.skipped_functions = rendering.left_out
         plan.changes = workspace.changes()
         _guard_policies(plan, tree, has_policy=options.has_policy)
-        plan.packages[0].warnings += render_warnings(tree, plan.changes, plan.warnings, options)
+        if _changes_content(plan):
+            from pkgupdate.planning.deployment import render_warnings
+
+            plan.packages[0].warnings += render_warnings(workspace, tree, plan.warnings, options)
         if any(positions_in(target.path) for target in options.policy.protected):
             from pkgupdate.planning.protected_positions import displaced
 
@@ -228,7 +230,6 @@ def plan_in_checkout(
     repositories: Repositories | None = None,
 ) -> Plan:
     """Plan a tree as `plan_tree` does, and check the builds that use it at `options.root`."""
-    from pkgupdate.planning.deployment import PlannedFiles, check_deployment
     from pkgupdate.planning.repositories import Repositories
 
     originals: dict[str, Tree] = {}
@@ -243,8 +244,10 @@ def plan_in_checkout(
 
     with Repositories.shared(repositories, options) as opened:
         plan = plan_tree(tree, options, recorded, opened)
-        if options.build is None or options.root is None or partial or not plan.changes:
+        if options.build is None or options.root is None or partial or not _changes_content(plan):
             return plan
+        from pkgupdate.planning.deployment import PlannedFiles, check_deployment
+
         planned = PlannedFiles(tree, plan.changes, originals, plan.warnings)
         if report := check_deployment(options.root, checkout, planned, options):
             for package in plan.packages:
@@ -305,6 +308,10 @@ def exclusive(root: Path) -> Iterator[list[str]]:
 
             recovered = recover(root)
         yield [f"an earlier update was interrupted; it was {recovered} first"] if recovered else []
+
+
+def _changes_content(plan: Plan) -> bool:
+    return not all(is_kptfile(change.path) for change in plan.changes)
 
 
 def _relative_to_root(decision: Decision, directory: str) -> Decision:

@@ -155,6 +155,16 @@ def test_upstream_may_drop_its_own_override(site, edit):
     assert site.warnings() == []
 
 
+def test_upstream_may_drop_an_override_of_its_component(site):
+    component = f"kind: Component\n{LISTING}"
+    site.prepare(
+        FILES | {"kustomization.yaml": component + SCALED},
+        {"kustomization.yaml": component, "web.yaml": WEB.replace("example.com", "example.org")},
+        {"prod/kustomization.yaml": f"components: [../base]\n{MIRROR}"},
+    )
+    assert [w[2] for w in site.warnings() if w[0] == "stale-override"] == [IMAGE]
+
+
 def test_build_replaces_the_prediction_from_the_files(site):
     site.prepare(BASE, NEW_RULE, {"base/kustomization.yaml": LISTING + WITHOUT_SECRETS})
     assert [w[:2] for w in site.warnings("--no-build")] == [
@@ -169,6 +179,20 @@ def test_kustomization_that_hides_a_local_edit_is_reported(site, original):
     site.prepare(original, {"kustomization.yaml": f"namespace: shop\n{LISTING}"}, local)
     found = {w[1:3] for w in site.warnings() if w[0] == "stale-override"}
     assert found == {(file, "metadata.namespace") for file in ("web.yaml", "account.yaml")}
+
+
+def test_new_kustomization_that_lists_a_locally_deleted_file_fails(site):
+    site.prepare(FILES, BASE, {"base/account.yaml": None})
+    assert statuses(site.report()) == {"base": "failed"}
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+def test_untracked_overlay_with_crlf_in_any_encoding(site, encoding):
+    site.prepare(BASE, RENAMED, {})
+    site.use.write(
+        {p: t.replace("\n", "\r\n").encode(encoding) for p, t in overlay(SCALED).items()}
+    )
+    assert statuses(site.report())["prod"] == "failed"
 
 
 def test_hidden_upstream_change_is_a_note(site):
@@ -237,11 +261,13 @@ REMOTE = "https://example.invalid/a.yaml"
         (f"configMapGenerator: [{{name: a, files: ['key={REMOTE}?a=b']}}]", "remote"),
         (f"transformers: [{json.dumps(PLUGIN % REMOTE)}]", "remote"),
         ("transformers: [plugin.yaml]", "remote"),
+        ("transformers: [broken.yaml]", "cannot be parsed"),
         ("components: [../../outside]", "outside the repository"),
     ],
 )
 def test_build_that_leaves_the_repository_never_starts(site, monkeypatch, text, reason):
-    site.prepare(BASE, NEW_TAG, overlay(f"{text}\n") | {"prod/plugin.yaml": PLUGIN % REMOTE})
+    plugins = {"prod/plugin.yaml": PLUGIN % REMOTE, "prod/broken.yaml": PLUGIN[:-1] % REMOTE}
+    site.prepare(BASE, NEW_TAG, overlay(f"{text}\n") | plugins)
     started = []
     monkeypatch.setattr(
         kustomize,
