@@ -50,6 +50,7 @@ def render(
     external: Renderer | None = None,
     best_effort: bool = False,
     mirrors: Sequence[str] = (),
+    steps: Sequence[PipelineStep] | None = None,
 ) -> Rendering:
     """Run the pipelines of a package and its subpackages.
 
@@ -57,13 +58,14 @@ def render(
     external: runs the functions that are not built in.
     best_effort: skip functions that cannot be started.
     mirrors: image prefixes that serve the catalog's functions unchanged.
+    steps: run only these mutators.
 
     Raises PackageError `function-config` or `function-unknown`, and the errors of `external`.
     """
     result = Rendering()
     resources = Resources(tree)
     configs = Resources(pipelines) if pipelines else None
-    for step in steps_of(pipelines or tree):
+    for step in steps_of(pipelines or tree) if steps is None else steps:
         try:
             after = _run(step, resources, configs or resources, external, mirrors)
         except InvalidConfig as error:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Set
+from collections.abc import Iterable, Sequence, Set
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.functions.rendering import render
-from pkgupdate.functions.steps import steps_of
+from pkgupdate.functions.steps import PipelineStep, steps_of
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import Route, route_of
@@ -19,6 +19,7 @@ def unrendered_additions(before: Tree, after: Tree, changes: Iterable[FileChange
     """Return the new or longer files that rendering would change, if the package was rendered.
 
     A package counts as rendered if the functions change none of its files before the update.
+    Functions that the update adds do not count, nor do setters, which the merge substitutes.
     """
     grown = {
         path
@@ -27,21 +28,21 @@ def unrendered_additions(before: Tree, after: Tree, changes: Iterable[FileChange
         if old is None or new.content.count(b"\n") > old.content.count(b"\n")
     }
     try:
-        pending = grown & _changed_by_functions(after, grown) if grown else set()
-        is_rendered = bool(pending) and not _changed_by_functions(before, before.entries.keys())
+        old = [step for step in steps_of(before) if step.name != "apply-setters"] if grown else []
+        known = {(step.kptfile, step.name) for step in old}
+        new = [s for s in steps_of(after) if (s.kptfile, s.name) in known] if old else []
+        pending = grown & _changed_by(new, after, grown) if new else set()
+        is_rendered = bool(pending) and not _changed_by(old, before, before.entries.keys())
     except PkgUpdateError:  # other checks report a broken pipeline or file
         return []
     return sorted(pending) if is_rendered else []
 
 
-def _changed_by_functions(tree: Tree, paths: Set[str]) -> set[str]:
+def _changed_by(steps: Sequence[PipelineStep], tree: Tree, paths: Set[str]) -> set[str]:
     """Render some files, or all if a function reads other resources than its config file."""
-    steps = steps_of(tree)
-    if all(step.name == "apply-setters" for step in steps):  # the merge substitutes setters
-        return set()
     if not any(s.name == "apply-replacements" or {"when", "configRef"} & {*s.entry} for s in steps):
         configs = {joined(s.directory, str(s.entry.get("configPath"))) for s in steps}
         tree = FilteredTree(
             tree, lambda p: p in paths or p in configs or is_kptfile(p) or p.endswith(".krmignore")
         )
-    return {change.path for change in render(tree, best_effort=True).changes}
+    return {change.path for change in render(tree, best_effort=True, steps=steps).changes}

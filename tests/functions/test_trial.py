@@ -21,3 +21,11 @@ def test_additions_to_a_rendered_package_need_a_render(tmp_path, run, monkeypatc
         site.use.commit({})
     assert [w[:2] for w in site.warnings()] == [("render-pending", "b.yaml")] * is_rendered
     assert site.warnings("--render") == []
+
+
+def test_function_that_upstream_adds_asks_for_no_render(tmp_path, run, monkeypatch):
+    site = Site(tmp_path, run, monkeypatch)
+    unused = "pipeline:\n  mutators:\n  - {image: apply-setters:v0.2.0, configMap: {a: b}}\n"
+    upstream = {"Kptfile": kptfile("base", more=PIPELINE), "b.yaml": config_map("b", k="v")}
+    site.prepare({"Kptfile": kptfile("base", more=unused)}, upstream, {})
+    assert site.warnings() == []
