@@ -167,13 +167,33 @@ def test_option_with_two_values_collides(name: str, winner: str, embedded: bool)
         ("a.cfg", APART, "# why\ndeps =\n  a\n", "deps =\n  b\n"),
         ("redis.conf", "<L>port 1\nsave 1 1\nsave 2 2\n<U>", "maxmemory 1g\n", "maxmemory 2g\n"),
         ("a.conf", "server {\n<L>  listen 80;\n<U>}\n", "  gzip on;\n", "  gzip off;\n"),
-        ("a.cfg", "<L>[a]\nb=1\n<U>", "[new]\nc=1\n", "[new]\nc=2\n"),
+        ("a.conf", "<L>a 1;\n<U>", "map $a {\n  b 1;\n}\n", "map $a {\n  b 2;\n}\n"),
+        ("settings", "\ufeff" + APART, "x=1\n", "x=2\n"),
+        ("a.properties", "<L>a=1\na=2\n<U>", "x=a #1\n", "x=a #2\n"),
+        ("a.properties", "<L>a=1\na=2\n<U>", "x:1\n", "x 2\n"),
     ],
 )
 def test_collision_holds_the_entire_statement(name, form, upstream, local) -> None:
     merged = added(name, form, upstream, local, on_conflict="upstream")
     assert [(c.upstream, c.local) for c in merged.collisions] == [(upstream, local)]
     assert merged.text == form.replace("<L>", upstream).replace("<U>", "")
+
+
+@pytest.mark.parametrize("form", ["[a]\nb=1\n<L><U>", "<L>[a]\nb=1\n<U>", "<U>[a]\nb=1\n<L>"])
+def test_section_that_both_sides_add_has_the_options_of_both(form: str) -> None:
+    merged = added("a.cfg", form, "[n]\nup=1\nx=1\ny=1\n", "[n]\nx=1\ny=2\nown=1\n")
+    assert read_ini(merged.text)["n"] == {"x": "1", "y": "2", "own": "1", "up": "1"}
+    assert [(c.upstream, c.local) for c in merged.collisions] == [("y=1\n", "y=2\n")]
+
+
+def test_files_that_both_sides_create_collide() -> None:
+    merged = Result("a.conf", None, "server {\n  listen 1;\n}\n", "server {\n  listen 2;\n}\n")
+    assert len(merged.collisions) == 1
+
+
+def test_toml_array_keeps_the_comments_of_both_sides() -> None:
+    form, items = "l = [\n  'a',\n<L><U>]\n", ("  # why\n  'up',\n", "  'own', # ours\n")
+    assert added("a.toml", form, *items).text == form.replace("<L><U>", items[1] + items[0])
 
 
 def test_option_with_two_values_gets_conflict_markers() -> None:
@@ -260,6 +280,8 @@ def test_new_option_stays_above_the_other_sides_new_section() -> None:
     [
         ("run.sh", "A=1\n<L><U>B=2\n", "C=1\n", "D=1\n"),
         ("start", "#!/bin/sh\nA=1\n<L><U>", "C=1\n", "D=1\n"),
+        ("start", "set -e;\necho a;\n<L><U>", "rm x;\n", "cd y;\n"),
+        ("news", "[Unreleased]\nSome words.\n<L><U>", "One line.\n", "Other words.\n"),
         ("message", "Hello,\n<L><U>and goodbye.\n", "One line.\n", "Another.\n"),
         ("a.conf", NGINX, LOCATION % "x", LOCATION.replace("/a", "/b") % "x"),
         ("a.conf", NGINX, "  allow 10.0.0.1;\n", "  deny all;\n"),

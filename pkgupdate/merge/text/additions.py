@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
+from functools import cached_property
 from itertools import accumulate, chain, islice, product
 from typing import Final
 
@@ -20,6 +21,7 @@ from pkgupdate.merge.three_way import Winner
 from pkgupdate.regex import regex
 
 _TEMPLATE_STATEMENT: Final = regex(r"\{\{-?\s*(?:if|else|range|with|end)\b|\{%|<%")
+_SEPARATOR: Final = regex(r"\s*[=:]\s*|\s+")
 _SUBJECT: Final = regex(r"[\"']?([^\s=]+)[\s=]+\S")
 """What a repeated option is about, as in `Environment=LANG=C` or `add_header Vary Origin`."""
 
@@ -34,47 +36,63 @@ class TextAdditions:
         self._winner = winner
         self._name = name.rpartition("/")[2]
         self._is_flat = is_listed("flat_name", self._name)
+        self._texts: Sides[list[str]] = Sides([], [], [])
         self._pieces: list[Piece] = []
         self._unordered: list[list[Piece]] = []
         self._duplicates: list[tuple[str, Piece, Piece]] = []
 
     def settle(self, pieces: list[Piece], texts: Sides[list[str]]) -> list[Piece]:
         """Return the pieces with the rule for additions applied, if the text is a config text."""
-        if not all(is_config(self._name, lines) for lines in texts[1:]):
+        is_edited = bool(texts.original)  # two texts that were written independently do not combine
+        if not is_edited or not all(is_config(self._name, lines) for lines in texts[1:]):
             return pieces
-        ends_statements = any(code_of(line).endswith(";") for line in texts.local)
-        self._pieces = pieces = [*self._with_both_insertions(pieces, ends_statements)]
-        owners = [piece for piece in pieces for _ in piece.lines]
-        lines = [line for piece in pieces for line in piece.lines]
+        self._texts = texts
+        self._pieces = [*self._with_both_insertions(pieces)]
+        if self._settle_namesakes():
+            self._duplicates.clear()
+            self._settle_namesakes()
+        return self._pieces
+
+    def _settle_namesakes(self) -> bool:
+        """Settle the additions with one key. Return whether two new sections were joined."""
+        owners = [piece for piece in self._pieces for _ in piece.lines]
+        lines = [line for piece in self._pieces for line in piece.lines]
         has_branches = any(map(_TEMPLATE_STATEMENT.search, lines))
-        repeated: set[str] | None = None
+        is_joined = False
         for ours, theirs in self._namesakes(outline(lines), owners):
-            repeated = self._repeated_keys(texts) if repeated is None else repeated
             own, other = (_pieces_of(entry, owners) for entry in (ours, theirs))
-            is_same = _words(lines, ours) == _words(lines, theirs)
-            may_repeat = self._key(ours) in repeated or self._is_meant_to_repeat(ours)
+            is_same = self._words(lines, ours) == self._words(lines, theirs)
+            may_repeat = self._may_repeat(ours)
             if may_repeat and not is_same and not _are_similar(ours, theirs):
                 continue
             if has_branches or not (own and other) or (may_repeat and not is_same):
                 self._duplicates.append((ours.key, owners[ours.start], owners[theirs.start]))
+            elif not is_same and ours.key.startswith("["):
+                body = owners[theirs.start + 1 : theirs.end]
+                _unite(own, other[: len(other) - len(body)], None)
+                self._pieces = [piece for piece in self._pieces if piece not in body]
+                end = self._pieces.index(own[-1]) + 1
+                self._pieces[end:end], is_joined = body, True
             else:
                 _unite(own, other, None if is_same else self._winner)
-        return pieces
+        return is_joined
 
     def report(self) -> tuple[str, tuple[str, ...]]:
         """Return a note about guessed orders, and a warning for each near duplicate."""
         starts = accumulate((len(piece.lines) for piece in self._pieces), initial=1)
         line = dict(zip(self._pieces, starts, strict=False))
         kept = ([p for p in run if p.added_by and code_of(p.lines[0])] for run in self._unordered)
-        places = ", ".join(str(line[run[0]]) for run in kept if run)
+        starts_of_runs = [str(line[run[0]]) for run in kept if run]
+        places = ", ".join(starts_of_runs[:5]) + ", …" * (len(starts_of_runs) > 5)
         note = f"both sides added lines at one point; check the order at line {places}"
         return note * bool(places), tuple(
             f"both sides added `{key}`: local at line {line[ours]}, upstream at line {line[theirs]}"
             for key, ours, theirs in self._duplicates
         )
 
-    def _with_both_insertions(self, pieces: list[Piece], ends_statements: bool) -> Iterator[Piece]:
+    def _with_both_insertions(self, pieces: list[Piece]) -> Iterator[Piece]:
         """Replace each collision of two self-contained insertions with both, local first."""
+        ends_statements = any(code_of(line).endswith(";") for line in self._texts.local)
         above = ""
         for number, piece in enumerate(pieces):
             order: Sequence[str] = ()
@@ -105,19 +123,29 @@ class TextAdditions:
 
     def _key(self, entry: Entry) -> str:
         """Normalize a key. MySQL, for one, reads `max-connections` as `max_connections`."""
-        is_word = not self._is_flat and " " not in entry.key
-        return entry.key.lower().replace("-", "_") if is_word else entry.key
+        if self._is_flat:
+            return _SEPARATOR.split(entry.key)[0]
+        return entry.key if " " in entry.key else entry.key.lower().replace("-", "_")
 
-    def _repeated_keys(self, texts: Sides[list[str]]) -> set[str]:
-        """Return the keys that some version already repeats within a section or block."""
-        roots = () if self._is_flat else map(outline, texts)
-        counts = (Counter(map(self._key, p.children)) for root in roots for p in root.walk())
+    def _words(self, lines: list[str], entry: Entry) -> list[str]:
+        """Return what a statement says, without comments, spacing and the spelling of its key."""
+        if self._is_flat:  # a `#` may be part of the value
+            return _SEPARATOR.split("".join(lines[entry.start : entry.end]).strip(), maxsplit=1)
+        rest = " ".join(map(code_of, lines[entry.start + 1 : entry.end]))
+        return f"{entry.value} {rest}".split()
+
+    @cached_property
+    def _repeated_keys(self) -> set[str]:
+        """The keys that some version already repeats within a section or block."""
+        parents = (parent for text in self._texts for parent in outline(text).walk())
+        counts = (Counter(map(self._key, parent.children)) for parent in parents)
         return {key for count in counts for key in count if count[key] > 1}
 
-    def _is_meant_to_repeat(self, entry: Entry) -> bool:
-        directives = "repeated_directive", "ordered_directive"
+    def _may_repeat(self, entry: Entry) -> bool:
+        key, directives = self._key(entry), ("repeated_directive", "ordered_directive")
         tables = ("repeated_option",) if entry.is_assignment else directives
-        return not self._is_flat and any(is_listed(table, self._key(entry)) for table in tables)
+        is_known = any(is_listed(table, key) for table in tables)
+        return not self._is_flat and (is_known or key in self._repeated_keys)
 
 
 def _is_self_contained(lines: Sequence[str], below: str, ends_statements: bool) -> bool:
@@ -170,12 +198,6 @@ def _unite(local: list[Piece], upstream: list[Piece], collides_at: Winner | None
     if collides_at:
         piece = (local if collides_at == "local" else upstream)[0]
         piece.lines, piece.collision = ours, Sides((), theirs, ours)
-
-
-def _words(lines: list[str], entry: Entry) -> list[str]:
-    """Return what a statement says, without comments, spacing and the spelling of its key."""
-    rest = " ".join(map(code_of, lines[entry.start + 1 : entry.end]))
-    return f"{entry.value} {rest}".split()
 
 
 def _are_similar(one: Entry, other: Entry) -> bool:

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
-from itertools import chain, dropwhile, pairwise
+from itertools import chain, dropwhile, pairwise, takewhile
 from string import punctuation, whitespace
 from typing import Final, Literal, NamedTuple, TypeAlias
 
@@ -17,7 +17,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.regex import regex
 
 WORD: Final = regex(r"[^\s,;&?|]+")
-SECTION: Final = regex(r"\s*\[\[?[A-Za-z][^\[\],]*\]\]?(?:\s+[#;].*)?\s*")
+SECTION: Final = regex(r"\ufeff?\s*\[\[?[A-Za-z][^\[\],]*\]\]?(?:\s+[#;].*)?\s*")
 _KEY: Final = regex(r"[^=:]*[=:]")
 _PUNCTUATION: Final = punctuation + whitespace
 _FIRST_WORD: Final = regex(r"\W*[\w.-]+")
@@ -184,7 +184,27 @@ def align_insertions(original: list[str], sides: list[list[LineEdit]]) -> list[l
         start = max(edits[i].start for edits, i in pair)
         for edits, i in pair:
             edits[i] = _moved(edits[i], start - edits[i].start)
-    return [upstream, local]
+    return [[p for edit in side for p in _split_head(original, edit)] for side in (upstream, local)]
+
+
+def _split_head(original: list[str], edit: LineEdit) -> list[LineEdit]:
+    """Split off the lines that an edit appends to the block above the block that it replaces."""
+    size = _nested_lines(edit.lines, original[edit.start : edit.end])
+    if not size:
+        return [edit]
+    head = LineEdit(edit.start, edit.start, edit.lines[:size])
+    return [head, edit._replace(lines=edit.lines[size:])]
+
+
+def _nested_lines(lines: Sequence[str], block: list[str]) -> int:
+    """Count the first `lines` that are nested deeper than the header of `block`, if it has one."""
+    header = min(_parents(block).values(), default=None) if lines else None
+    if header is None or any(_level_in_block(line) is not None for line in block[:header]):
+        return 0
+    nested = takewhile(lambda x: x.isspace() or level_of(x) > level_of(block[header]), lines)
+    return max(
+        (n for n, line in enumerate(nested, 1) if _level_in_block(line) is not None), default=0
+    )
 
 
 def _slide_penalty(original: list[str], edit: LineEdit) -> tuple[bool, int, bool]:
@@ -345,13 +365,24 @@ def _adds(edit: LineEdit) -> bool:
 
 
 def slides_over(original: list[str], moved: Iterable[LineEdit], others: list[LineEdit]) -> bool:
-    """Return whether an insertion or deletion can slide over a line the other side changed."""
-    spans = [_slide_range(original, edit) for edit in moved]
+    """Return whether an insertion or deletion can slide over a line the other side changed.
+
+    So can an entire block, over lines that the other side appended to a block.
+    """
+    spans = [(*_slide_range(original, e), e.lines or original[e.start : e.end]) for e in moved]
     return any(
-        start < edit.end and edit.start < end and edit.start < edit.end
-        for start, end in spans
+        start < edit.end and edit.start < end
+        if edit.start < edit.end
+        else start <= edit.start <= end and _starts_deeper(edit.lines, lines)
+        for start, end, lines in spans
         for edit in others
     )
+
+
+def _starts_deeper(lines: Sequence[str], block: Sequence[str]) -> bool:
+    """Return whether `lines` start deeper than some line of `block`."""
+    new, old = ([n for n in map(_level_in_block, x) if n is not None] for x in (lines, block))
+    return bool(new and old) and new[0] > min(old)
 
 
 def _slide_range(original: list[str], edit: LineEdit) -> tuple[int, int]:
@@ -381,7 +412,8 @@ def split_edit(original: list[str], edit: LineEdit) -> Iterator[LineEdit]:
     before, after = original[start : edit.end], [*edit.lines]
     pairs = same_lines(before, after)
     strays = _in_other_blocks(before, after, pairs)
-    for i, j in (pair for pair in pairs if pair[0] not in strays):
+    old, new = _parents(before), _parents(after)
+    for i, j in ((i, j) for i, j in pairs if i not in strays and (i in old) == (j in new)):
         line = edit.start + i
         if (start, first) != (line, j):
             yield LineEdit(start, line, edit.lines[first:j])

@@ -18,7 +18,7 @@ from pkgupdate.lines import newline_of
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule
 from pkgupdate.merge.duplicates import duplicate_warning, duplicates_in
 from pkgupdate.merge.judge import Verdict
-from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.additions import TextAdditions
 from pkgupdate.merge.text.diff3 import merge_lines
@@ -210,16 +210,22 @@ def _combined(
     original, upstream, local = sides
     if not (upstream and local):
         return None
+    is_array = all(isinstance(s.value, list) and not s.opens_section for s in sides if s)
     by_lines = None
     if original and "\n" in local.raw:
         has_statements = format == "ini" or local.opens_section
         additions = TextAdditions(f".{format}")
         merge = merge_lines(
-            original.raw, upstream.raw, local.raw, additions=additions if has_statements else None
+            original.raw,
+            upstream.raw,
+            local.raw,
+            on_conflict=OnConflict.LOCAL,
+            additions=additions if has_statements else None,
         )
-        if not merge.collisions and (statement := _with_raw(local, merge.text, format)):
+        text = merge.with_answers(FreeValue(h.local + h.upstream) for h in merge.collisions)
+        if (is_array or not merge.collisions) and (statement := _with_raw(local, text, format)):
             by_lines = _Combination(statement, *additions.report())
-    if not all(isinstance(s.value, list) and not s.opens_section for s in sides if s):
+    if not is_array:
         return by_lines
     by_items = _combined_arrays(sides, local, merge_data)
     if by_items and by_lines and by_items.statement.value == by_lines.statement.value:

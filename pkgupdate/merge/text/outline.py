@@ -23,6 +23,7 @@ _BLOCK: Final = regex(r"(<[^/].*>$)|([^{\"']*\S)\s+\{(?:\s|$)|(.*)\{$")
 _NGINX: Final = regex(r"\}|[a-z_]+(?: [^=(].*| = .*\{| \(.*\{| ?\{|;)(?<=[;{}])")
 _ZONE: Final = regex(r"[\w.]+:\d+ \{")
 _OPTION: Final = regex(r"[\w.-]+ *=.*")
+_SENTENCE: Final = regex(r"[^\[=:][^=:]*? [^=:]*+")
 _COMMENT: Final = regex(r"^\s*(?:[#;!]|//).*|\s#.*")
 _BRACED: Final = -2
 """The level of a block that only its closing line ends; lower than any `level_of`."""
@@ -58,7 +59,7 @@ def is_listed(table: str, name: str) -> bool:
 
 def code_of(line: str) -> str:
     """Return a line without its comment and surrounding whitespace."""
-    return _COMMENT.sub("", line).strip()
+    return _COMMENT.sub("", line.removeprefix("\ufeff")).strip()
 
 
 def is_config(name: str, lines: Sequence[str]) -> bool:
@@ -66,9 +67,13 @@ def is_config(name: str, lines: Sequence[str]) -> bool:
     code = [*filter(None, map(code_of, lines))]
     if not code or lines[0].startswith("#!") or code[0] in "[{" or is_listed("script_name", name):
         return False
-    if is_listed("config_name", name) or SECTION.fullmatch(code[0]) or _ZONE.fullmatch(code[0]):
+    if is_listed("config_name", name) or _ZONE.fullmatch(code[0]):
         return True
-    return all(map(_NGINX.fullmatch, code)) or all(map(_OPTION.fullmatch, code))
+    if SECTION.fullmatch(code[0]):  # a sentence is neither indented nor an option
+        return not any(_SENTENCE.fullmatch(code_of(x)) for x in lines if not x[:1].isspace())
+    if all(map(_NGINX.fullmatch, code)):  # shell and SQL may end each line with `;` too
+        return any(line.endswith("{") or "_" in line.split()[0] for line in code)
+    return all(map(_OPTION.fullmatch, code))
 
 
 def nesting(code: str) -> tuple[bool, bool]:

@@ -43,7 +43,7 @@ def new_block(rng: random.Random) -> dict:
 
 
 def edited(rng: random.Random, original: dict, side: str) -> dict:
-    """Change, add and delete options, and insert copies of blocks. No block is renamed."""
+    """Change, add and delete options, and copy or delete blocks. No block is renamed."""
     blocks = [(name, dict(options)) for name, options in original.items()]
     for step in range(rng.randint(1, 3)):
         at = rng.randrange(len(blocks))
@@ -57,14 +57,20 @@ def edited(rng: random.Random, original: dict, side: str) -> dict:
             case "copy":
                 copy = dict(original.get(name) or new_block(rng))
                 blocks.insert(at + rng.randint(0, 1), (f"{side}{step}", copy))
+    if len(blocks) == len(original) > 1 and rng.random() < 0.6:
+        del blocks[rng.randrange(len(blocks))]  # beside a new block, this would be a rename
     return dict(blocks)
 
 
 def expected(original: dict, upstream: dict, local: dict) -> dict | None:
-    """Merge by block and key; None if both sides changed one option."""
+    """Merge by block and key; None if the sides' changes collide."""
     merged = {}
     for block in upstream | local:
         sides = [side.get(block, {}) for side in (original, upstream, local)]
+        if block in original and not (block in upstream and block in local):
+            if any(side.items() - original[block].items() for side in sides):
+                return None
+            continue
         merged[block] = []
         for key in sorted(KEYS):
             old, theirs, ours = values = [side.get(key) for side in sides]
