@@ -66,7 +66,10 @@ def overridden_fields(field: FieldVersions, at: Path = ()) -> Iterator[tuple[Pat
 def _track_list_items(lists: Sequence[list[Any]]) -> Iterator[tuple[Segment, FieldVersions]]:
     """Follow each item through the four lists by content, since positions are what shifts."""
     old_source, new_source, old_built, new_built, unedited = lists
-    updated, old_use = _align_items(old_source, new_source), _align_items(old_source, old_built)
+    updated, old_use = (
+        _align_items(old_source, new_source, renames=True),
+        _align_items(old_source, old_built),
+    )
     new_use = _align_items(new_source, new_built)
     rows: list[tuple[int | None, ...]] = [
         (n, updated.get(n), old_use.get(n), new_use.get(updated.get(n, -1)))
@@ -96,8 +99,11 @@ def _item_identifier(item: Any) -> object:
     return name if isinstance(name := get(item, "name"), str) else None
 
 
-def _align_items(left: list[Any], right: list[Any]) -> dict[int, int]:
-    """Match positions: equal items, then equal names, then the most similar unnamed maps."""
+def _align_items(left: list[Any], right: list[Any], *, renames: bool = False) -> dict[int, int]:
+    """Match positions: equal items, then equal names, then the most similar maps.
+
+    renames: items with different names may match. Upstream renames items; a patch replaces them.
+    """
     found: dict[int, int] = {}
     free = dict(enumerate(right))
     keys: tuple[Callable[[Any], object], ...] = (_canonical_form, _item_identifier)
@@ -109,7 +115,11 @@ def _align_items(left: list[Any], right: list[Any]) -> dict[int, int]:
             if position not in found and (name := key(item)) and candidates.get(name):
                 found[position] = candidates[name].pop()
                 del free[found[position]]
-    rest = {n: item for n, item in enumerate(left) if n not in found}
+    rest = {
+        n: item
+        for n, item in enumerate(left)
+        if n not in found and (renames or not _item_identifier(item))
+    }
     return found | _match_similar_items(rest, free)
 
 

@@ -195,6 +195,18 @@ def test_untracked_overlay_with_crlf_in_any_encoding(site, encoding):
     assert statuses(site.report())["prod"] == "failed"
 
 
+def test_overlay_that_replaces_a_named_item_by_a_similar_one(site):
+    env = "        env: [{name: A, valueFrom: {secretKeyRef: {name: s, key: k}}}%s]\n"
+    own = {"name": "B", "valueFrom": {"secretKeyRef": {"name": "s", "key": "k", "optional": True}}}
+    replace = {"op": "replace", "path": "/spec/template/spec/containers/0/env", "value": [own]}
+    site.prepare(
+        BASE | {"web.yaml": WEB + env % ""},
+        {"web.yaml": WEB + env % f", {json.dumps(own | {'name': 'C'})}"},
+        overlay(patch("Deployment", "web", replace)),
+    )
+    assert site.warnings() == []
+
+
 def test_hidden_upstream_change_is_a_note(site):
     site.prepare(BASE, NEW_TAG, overlay("images: [{name: example.com/web, newTag: pinned}]\n"))
     report = site.report()
