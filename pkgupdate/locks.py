@@ -51,7 +51,7 @@ def locked_file(path: Path, seconds: float) -> Iterator[None]:
 
 
 @contextmanager
-def replacing(path: Path) -> Iterator[Path]:
+def atomic_replacement(path: Path) -> Iterator[Path]:
     """Yield a temporary path that atomically replaces `path` on exit.
 
     The temporary file is removed on failure. Raises OSError.

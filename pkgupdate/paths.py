@@ -165,7 +165,9 @@ def covers(pattern: Pattern, path: Path) -> bool:
     return not pattern or any(len(pattern) in each for each in _reachable_positions(pattern, path))
 
 
-def naming(pattern: Pattern, path: Path, names: Iterable[Segment]) -> Iterator[Pattern]:
+def patterns_selecting_items(
+    pattern: Pattern, path: Path, names: Iterable[Segment]
+) -> Iterator[Pattern]:
     """Yield the pattern suffixes that select one of the named items of the list at `path`.
 
     Only merge keys select a specific item; wildcards do not count.

@@ -82,7 +82,7 @@ def clean(text: str, secrets: Iterable[str] = ()) -> str:
     return "\n".join(printable(line.expandtabs(2).rstrip()) for line in lines if line.strip())
 
 
-def said(text: str) -> str:
+def sanitize_program_output(text: str) -> str:
     """Sanitize the output of an external program that may print its own credentials."""
     text = clean(text, environment_secrets())
     return re.sub(_SECRET, lambda match: f"{match[1] or ''}***", text)
@@ -106,7 +106,7 @@ def without_commands(text: str, number: str = r"\u0023", colon: str = r"\u003a")
     )
 
 
-def harmless(text: str) -> str:
+def escape_controls(text: str) -> str:
     """Escape terminal controls and CI workflow commands in complete lines, keeping colours.
 
     Callers apply `printable` to each value; this catches sequences that only appear in whole lines.

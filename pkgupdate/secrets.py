@@ -87,7 +87,7 @@ _NOWHERE: Places = {}
 _NULLS = (NULL, None)
 
 
-def hidden(value: Any, path: Path = (), places: Places = _NOWHERE) -> Any:
+def hide_secrets(value: Any, path: Path = (), places: Places = _NOWHERE) -> Any:
     """Return the value with secrets redacted, or the same object if it has none.
 
     value: canonical or plain data, or MISSING.

@@ -1,6 +1,6 @@
-"""What all tests share: a measure of work, and figures.
+"""Shared fixtures: a count of function calls, and figures for the test summary.
 
-Figures that tests give out (`record_property("figure", TEXT)`) end up below the results.
+Figures that tests record with `record_property("figure", TEXT)` are printed below the results.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ Calls = Callable[[Callable[[], object]], int]
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Start the fork server (see there), one for all processes of the run."""
+    """Start one fork server for all processes of the run."""
     if hasattr(config, "workerinput") or not hasattr(os, "pidfd_open"):
         return
     folder = tempfile.TemporaryDirectory(prefix="pkgupdate-")
@@ -68,7 +68,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_collection_finish() -> None:
-    """What is there by now is no garbage later: to search it would take a tenth of the time."""
+    """Freeze existing objects, because scanning them for garbage takes a tenth of the run time."""
     gc.collect()
     gc.freeze()
     gc.set_threshold(50_000)
@@ -76,7 +76,7 @@ def pytest_collection_finish() -> None:
 
 @pytest.fixture
 def calls() -> Calls:
-    """How many functions a piece of work calls: its size, however busy the machine is."""
+    """Count the function calls of some work, a measure that does not depend on machine load."""
 
     def count(work: Callable[[], object]) -> int:
         profile = Profile()

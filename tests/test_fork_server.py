@@ -1,4 +1,4 @@
-"""A command ends the same in the fork server and in a process of its own."""
+"""A command gives the same result in the fork server and in its own process."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Imports point one way: a part of the program imports only from those before it."""
+"""Imports point one way: each layer imports only from lower layers."""
 
 import ast
 import re
@@ -72,7 +72,7 @@ def modules() -> dict[str, Path]:
 
 
 def imported_modules(file: Path, known: Mapping[str, Path]) -> set[str]:
-    """The modules that a file imports, in functions and for types alone, too."""
+    """Return the modules that a file imports, including local and type-only imports."""
     found = set()
     for node in ast.walk(ast.parse(file.read_text())):
         if isinstance(node, ast.Import):

@@ -1,4 +1,4 @@
-"""There is one notion of a line, and the program has no second one."""
+"""The whole program splits lines in one way."""
 
 import ast
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""The path grammar: what is written is read back, and patterns cover what they say."""
+"""The field path grammar: formatted paths parse back, and patterns match the right paths."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Modules are loaded while there is time, in the order of need, and never at a cost."""
+"""Modules are preloaded only during waits, in the order in which they are needed."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ Made = list[str]
 
 @pytest.fixture
 def made(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Made]:
-    """Modules `first`, `second` and `third` that can be imported; gives those that were."""
+    """Create importable modules `first`, `second` and `third`, and list those that get imported."""
     loaded: Made = []
     sys.modules["preload_log"] = type(sys)("preload_log")
     sys.modules["preload_log"].loaded = loaded  # type: ignore[attr-defined]

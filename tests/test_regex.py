@@ -1,4 +1,4 @@
-"""Regular expressions that wait until they are needed."""
+"""Regular expressions that are compiled on first use."""
 
 from __future__ import annotations
 

@@ -13,7 +13,7 @@ from typing import Any
 
 from pkgupdate import __version__
 from pkgupdate.cli.app import application
-from pkgupdate.cli.help_page import EXAMPLES, spelling, usage
+from pkgupdate.cli.help_page import EXAMPLES, format_parameter, usage
 from pkgupdate.settings.table import SETTINGS
 
 _ABOUT = """
@@ -62,7 +62,7 @@ def man_page() -> str:
     lines += _section("OPTIONS OF EVERY COMMAND")
     _, command, context = commands[0]
     for parameter in (p for p in command.get_params(context) if _COMMON & set(p.opts)):
-        lines += _entry(spelling(parameter, context), parameter.help)
+        lines += _entry(format_parameter(parameter, context), parameter.help)
     settings = {
         setting.variable: f"As --{setting.name.replace('_', '-')}."
         if setting.has_flag
@@ -111,7 +111,7 @@ def _command(path: tuple[str, ...], command: Any, context: Any) -> list[str]:
             and not parameter.hidden
             and not _COMMON & set(parameter.opts)
         ):
-            lines += _entry(spelling(parameter, context), parameter.help)
+            lines += _entry(format_parameter(parameter, context), parameter.help)
     for words, purpose in EXAMPLES[" ".join(path)]:
         lines += [
             ".PP",

@@ -145,7 +145,10 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("folders_of(paths) - folders_of(self.other.paths)", "folders_of(paths)"),
     ),
     ("package/combine/resources.py", "tests/package/load/test_normalize.py"): (
-        ("return is_unchanged(_head(original).part, _head(local).part)", "return True"),
+        (
+            "is_unchanged(_up_to_metadata_end(original).part, _up_to_metadata_end(local).part)",
+            "True",
+        ),
         ("cut_metadata(original.core)[1] != cut_metadata(local.core)[1]", "False"),
     ),
     ("document/write/splice.py", SPLICE): (
@@ -157,7 +160,7 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("if not self.intent.is_covered(changes.collection):", "if True:"),
     ),
     ("journal/journal.py", JOURNAL): (
-        ("if not _is_ours(found[e.path], e)]", "if False]"),
+        ("if not _is_in_recorded_state(found[e.path], e)]", "if False]"),
         ("if not is_same(found, entry.after)]", "if False]"),
         ("done.pop()", "pass"),
         ("folder, ChangePurpose.UNDO,", "folder, ChangePurpose.UPDATE,"),

@@ -9,11 +9,11 @@ from math import inf
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.features import is_manifest
-from pkgupdate.adoption.origins import CopiedFile, common_folder, is_small_part, total_fit
+from pkgupdate.adoption.origins import CopiedFile, common_folder, coverage_score, is_small_part
 from pkgupdate.adoption.releases import Releases, named_releases
 from pkgupdate.adoption.revisions import (
     Revision,
-    limited_to,
+    distinct_for_files,
     revision_at,
     revisions_of,
 )
@@ -145,10 +145,10 @@ class BaseFinder:
         if copied and not is_selection(copied, likely):
             return None
         samples = map(self._search.copied_from, revisions[:: -1 - len(revisions) // SAMPLES])
-        if not (copied := max((copied, *samples), key=total_fit)):
+        if not (copied := max((copied, *samples), key=coverage_score)):
             return None
         paths = {path: None for each in copied for path in each.local}
-        found, _ = self._found(limited_to(revisions, [each.name for each in copied]), paths)
+        found, _ = self._found(distinct_for_files(revisions, [each.name for each in copied]), paths)
         base = found.candidates[0]
         folder = revision_at(self._upstream, base.commit, base.path)
         # The base knows best which variant of a file was copied, but lacks files copied later.
@@ -165,7 +165,7 @@ class BaseFinder:
         self, copied: CopiedFile, revisions: Sequence[Revision], folder: Revision, base: Candidate
     ) -> FileBase:
         """Give a file its own base if it was copied at a different time than the others."""
-        own, common = (limited_to(each, [copied.name]) for each in (revisions, [folder]))
+        own, common = (distinct_for_files(each, [copied.name]) for each in (revisions, [folder]))
         distance = self._search.distance(common[0], copied.local) if common else (inf,)
         if own and any(distance):
             found, ranking = self._found(own, copied.local)

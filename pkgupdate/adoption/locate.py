@@ -14,7 +14,13 @@ from pkgupdate.adoption.features import (
     key_of,
     split_documents,
 )
-from pkgupdate.adoption.origins import CopiedFile, common_folder, copied_from, stem, total_fit
+from pkgupdate.adoption.origins import (
+    CopiedFile,
+    bare_file_name,
+    common_folder,
+    coverage_score,
+    find_copied_files,
+)
 from pkgupdate.adoption.releases import named_releases
 from pkgupdate.adoption.revisions import default_branch_at, revision_at
 from pkgupdate.adoption.scoring import Documents
@@ -51,7 +57,7 @@ class PathSearch:
         self._reader = FeatureReader()
         self._local = {path: self._reader.read(content) for path, content in local.items()}
         self._keys = {d.key for documents in self._local.values() for d in documents if all(d.key)}
-        self._stems = set(map(stem, local))
+        self._stems = set(map(bare_file_name, local))
         self._blobs: dict[str, list[Features]] = {}
 
     def samples(self, until: float, ref: str) -> list[str]:
@@ -71,10 +77,12 @@ class PathSearch:
         """Rank the paths of the commit that fits best. is_file: the copy is a single file."""
         versions = (self._related_manifests(commit, "/") for commit in commits)
         empty: dict[str, list[Features]] = {}
-        version = max(versions, key=lambda v: total_fit(copied_from(self._local, v)), default=empty)
+        version = max(
+            versions, key=lambda v: coverage_score(find_copied_files(self._local, v)), default=empty
+        )
         found: list[PathMatch] = []
         while len(found) < SHOWN and (copied := self._within_one_folder(version)):
-            found.append(PathMatch(_copied_path(copied, is_file=is_file), total_fit(copied)))
+            found.append(PathMatch(_copied_path(copied, is_file=is_file), coverage_score(copied)))
             for each in copied:
                 del version[each.name]
         return found
@@ -84,11 +92,11 @@ class PathSearch:
 
         Otherwise one own file that resembles a test fixture would widen the path to the root.
         """
-        copied = copied_from(self._local, version)
+        copied = find_copied_files(self._local, version)
         for folder in PurePosixPath(copied[0].name).parents[:-1] if len(copied) > 1 else ():
             inside = {name: each for name, each in version.items() if name.startswith(f"{folder}/")}
-            found = copied_from(self._local, inside)
-            if total_fit(found) >= NEARLY * total_fit(copied):
+            found = find_copied_files(self._local, inside)
+            if coverage_score(found) >= NEARLY * coverage_score(copied):
                 return found
         return copied
 
@@ -96,7 +104,7 @@ class PathSearch:
         """Return a file beside `path` that fits the copy better; empty if there is none."""
         folder, _, name = path.rpartition("/")
         version = self._related_manifests(commit, folder or "/", is_flat=True)
-        copied = [each.name for each in copied_from(self._local, version)]
+        copied = [each.name for each in find_copied_files(self._local, version)]
         return f"{folder}/{copied[0]}" if copied and name not in copied else ""
 
     def _related_manifests(
@@ -125,7 +133,7 @@ class PathSearch:
                 raise
             return
         keys = map(key_of, split_documents(content))
-        if stem(name) in self._stems or not self._keys.isdisjoint(keys):
+        if bare_file_name(name) in self._stems or not self._keys.isdisjoint(keys):
             yield from self._reader.read(content)
 
 

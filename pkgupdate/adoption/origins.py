@@ -38,7 +38,7 @@ class _Pair(NamedTuple):
     shared: int
 
 
-def copied_from(local: Documents, version: Documents) -> list[CopiedFile]:
+def find_copied_files(local: Documents, version: Documents) -> list[CopiedFile]:
     """Cover the local documents with upstream files, taking the best fit first.
 
     A resource is covered once, which excludes kustomize patches and upstream's variants of a file.
@@ -47,7 +47,7 @@ def copied_from(local: Documents, version: Documents) -> list[CopiedFile]:
     for file, documents in local.items():
         for document in () if is_kustomization(file) else documents:
             by_key[document.key].append((file, document))
-            by_stem[stem(file), document.key[0]].append((file, document))
+            by_stem[bare_file_name(file), document.key[0]].append((file, document))
     pairs = {
         name: list(_closest_document_pairs(name, documents, by_key, by_stem))
         for name, documents in version.items()
@@ -62,7 +62,7 @@ def copied_from(local: Documents, version: Documents) -> list[CopiedFile]:
             pair
             for pair in pairs[name]
             if pair[:2] not in taken
-            if pair.document.key not in keys or stem(pair.file) == stem(name)
+            if pair.document.key not in keys or bare_file_name(pair.file) == bare_file_name(name)
         ]
         if not (free and (best := _score_copied_file(name, version[name], free))):
             continue
@@ -87,10 +87,14 @@ def _closest_document_pairs(
         named = by_key.get(theirs.key, []) if all(theirs.key) else []
         pairs = [
             _Pair(file, ours, (ours.masked & theirs.masked).total())
-            for file, ours in named or by_stem.get((stem(name), theirs.key[0]), [])
+            for file, ours in named or by_stem.get((bare_file_name(name), theirs.key[0]), [])
             if (file, ours) not in used
         ]
-        best = max(pairs, key=lambda p: (p.shared, stem(p.file) == stem(name)), default=None)
+        best = max(
+            pairs,
+            key=lambda p: (p.shared, bare_file_name(p.file) == bare_file_name(name)),
+            default=None,
+        )
         if best and (named or best.shared >= MIN_SHARED_LINES * best.document.masked.total()):
             used.add(best[:2])
             yield best
@@ -103,14 +107,14 @@ def _score_copied_file(
     for pair in pairs:
         shares[pair.file] += pair.shared
     shared, total = sum(shares.values()), sum(each.masked.total() for each in documents)
-    is_same_name = stem(name) in map(stem, shares)
+    is_same_name = bare_file_name(name) in map(bare_file_name, shares)
     if shared < MIN_COPIED_SHARE * total and not is_same_name:
         return None
     fit = shared - OMITTED_LINE * (total - shared) + SAME_NAME * is_same_name
     return CopiedFile(name, tuple(sorted(shares, key=shares.__getitem__, reverse=True)), fit)
 
 
-def total_fit(copied: Iterable[CopiedFile]) -> float:
+def coverage_score(copied: Iterable[CopiedFile]) -> float:
     """Score a cover. Every file counts, even one that was mostly left out."""
     return sum(max(1, each.fit) for each in copied)
 
@@ -135,7 +139,7 @@ def common_folder(copied: Iterable[CopiedFile]) -> str:
     return "".join(f"{part}/" for part in shared)
 
 
-def stem(path: str) -> str:
+def bare_file_name(path: str) -> str:
     """Return a file's name without folders and suffixes, so that `a.yml.j2` equals `a.yaml`."""
     name = path.rpartition("/")[2]
     return name.partition(".yml")[0].partition(".yaml")[0]

@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.upstream.moves import MAX_MOVES, former_name, trail
+from pkgupdate.upstream.moves import MAX_MOVES, former_name, path_history
 from pkgupdate.upstream.repository import Upstream
 
 
@@ -37,7 +37,7 @@ def revisions_of(upstream: Upstream, path: str, until: float = float("inf")) -> 
         if not name or name in changes:
             break
         changes[name] = upstream.changes_to(name)
-    for name in _later_names(upstream, path, changes[path], until):
+    for name in _later_paths(upstream, path, changes[path], until):
         changes[name] = changes.get(name) or upstream.changes_to(name)
     commits = [(time, c, name) for name, times in changes.items() for c, time in times.items()]
     if len(changes) > 1:
@@ -49,12 +49,12 @@ def revisions_of(upstream: Upstream, path: str, until: float = float("inf")) -> 
     return list(found.values())
 
 
-def _later_names(upstream: Upstream, path: str, commits: Iterable[str], until: float) -> list[str]:
+def _later_paths(upstream: Upstream, path: str, commits: Iterable[str], until: float) -> list[str]:
     """List the names that the default branch gave a path up to a time, as far as they are clear."""
     with suppress(UpstreamError, StopIteration):
         known = next(commit for commit in commits if upstream.content_id(commit, path))
         if head := default_branch_at(upstream, until):
-            return trail(upstream, path, known, head)[1:]
+            return path_history(upstream, path, known, head)[1:]
     return []
 
 
@@ -72,7 +72,7 @@ def revision_at(upstream: Upstream, commit: str, path: str, time: int = 0) -> Re
     return Revision(commit, time, blobs, path)
 
 
-def limited_to(revisions: Iterable[Revision], names: Collection[str]) -> list[Revision]:
+def distinct_for_files(revisions: Iterable[Revision], names: Collection[str]) -> list[Revision]:
     """Reduce the revisions of a folder to the distinct contents of some of its files."""
     only, found = tuple(sorted(names)), dict[tuple[str | None, ...], Revision]()
     for each in revisions:

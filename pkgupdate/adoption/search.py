@@ -11,7 +11,7 @@ from functools import cache
 from typing import Final, NamedTuple
 
 from pkgupdate.adoption.features import FeatureReader, Features
-from pkgupdate.adoption.origins import CopiedFile, copied_from
+from pkgupdate.adoption.origins import CopiedFile, find_copied_files
 from pkgupdate.adoption.releases import Releases
 from pkgupdate.adoption.revisions import Revision
 from pkgupdate.adoption.scoring import Documents, Scorer, copied_files
@@ -75,33 +75,33 @@ class BaseSearch:
         paths: Collection[str] = (),
     ) -> Ranking:
         """Rank revisions, which are given oldest first. paths: the local files, if not all."""
-        local, files = self._documents(paths or self._local), []
+        local, files = self._local_documents(paths or self._local), []
         if self._upstream.is_file(revisions[-1].commit, revisions[-1].path):
-            files = copied_files(local, self._read(_spread(revisions)).values())
+            files = copied_files(local, self._read(_sample_evenly(revisions)).values())
             local = {path: local[path] for path in files}
         age = {revision: index for index, revision in enumerate(revisions)}
         scorer = Scorer(local)
         named = releases.named_among(revisions) if releases else []
-        versions = self._read([*self._first_round(revisions, local), *named])
+        versions = self._read([*self._initial_shortlist(revisions, local), *named])
         by_name = any(map(scorer.matches_by_name, versions.values()))
 
         @cache
-        def order(revision: Revision, scorer: Scorer = scorer) -> tuple[float, ...]:
+        def sort_key(revision: Revision, scorer: Scorer = scorer) -> tuple[float, ...]:
             distance = scorer.distance(versions[revision], by_name=by_name)
             return *distance, -self._equal_files(revision), age[revision]
 
         for _ in range(MAX_ROUNDS):
-            nearby = _neighbours(min(versions, key=order), revisions)
+            nearby = _nearby_revisions(min(versions, key=sort_key), revisions)
             if not (unread := [revision for revision in nearby if revision not in versions]):
                 break
             versions |= self._read(unread)
-        best = list(dict.fromkeys([*sorted(versions, key=order)[:SHORTLIST], *named]))
+        best = list(dict.fromkeys([*sorted(versions, key=sort_key)[:SHORTLIST], *named]))
         needed = scorer.explained(versions[best[0]]) + REFORMATTED_GAIN
         if needed <= 1:
-            parsed = Scorer(self._documents(local, parses=True))
+            parsed = Scorer(self._local_documents(local, parses=True))
             if parsed.explained(self._read(best[:1], parses=True)[best[0]]) >= needed:
                 scorer, versions = parsed, self._read(best, parses=True)
-        best.sort(key=lambda revision: order(revision, scorer))
+        best.sort(key=lambda revision: sort_key(revision, scorer))
         if releases:
             best.insert(0, best.pop(releases.preferred(best, scorer, versions)))
         base = versions[best[0]]
@@ -113,7 +113,9 @@ class BaseSearch:
 
     def copied_from(self, revision: Revision) -> list[CopiedFile]:
         """Determine which files of a folder's revision were copied."""
-        return copied_from(self._documents(self._local), self._read([revision])[revision])
+        return find_copied_files(
+            self._local_documents(self._local), self._read([revision])[revision]
+        )
 
     def likely(self, revisions: Sequence[Revision]) -> Revision:
         """Guess the base without reading any file: the newest with the most identical files."""
@@ -122,12 +124,12 @@ class BaseSearch:
     def distance(self, revision: Revision, paths: Collection[str]) -> tuple[float, ...]:
         """Return the distance of some local files from a revision, ignoring comments."""
         version = self._read([revision])[revision]
-        return Scorer(self._documents(paths)).distance(version, by_name=True)[:2]
+        return Scorer(self._local_documents(paths)).distance(version, by_name=True)[:2]
 
-    def _documents(self, paths: Iterable[str], *, parses: bool = False) -> Documents:
+    def _local_documents(self, paths: Iterable[str], *, parses: bool = False) -> Documents:
         return {path: self._readers[parses].read(self._local[path]) for path in paths}
 
-    def _first_round(
+    def _initial_shortlist(
         self, revisions: Sequence[Revision], paths: Collection[str]
     ) -> Sequence[Revision]:
         """Choose all revisions if that is affordable, else those with the most identical files."""
@@ -137,7 +139,7 @@ class BaseSearch:
             return revisions
         likely = sorted(revisions, key=self._equal_files, reverse=True)[:SHORTLIST]
         is_reliable = 2 * self._equal_files(likely[0]) >= len(paths)
-        return likely if is_reliable else [*likely, *_spread(revisions)]
+        return likely if is_reliable else [*likely, *_sample_evenly(revisions)]
 
     def _equal_files(self, revision: Revision) -> int:
         return len(self._ids.intersection(revision.blobs.values()))
@@ -160,11 +162,11 @@ class BaseSearch:
         return {r: {path: blobs[oid] for path, oid in r.blobs.items()} for r in revisions}
 
 
-def _spread(revisions: Sequence[Revision]) -> Sequence[Revision]:
+def _sample_evenly(revisions: Sequence[Revision]) -> Sequence[Revision]:
     return revisions[:: -1 - len(revisions) // SHORTLIST]
 
 
-def _neighbours(best: Revision, revisions: Sequence[Revision]) -> list[Revision]:
+def _nearby_revisions(best: Revision, revisions: Sequence[Revision]) -> list[Revision]:
     """Return the revisions most similar to `best`, and some at growing distances in history.
 
     A version bump changes every file, so similarity alone would never cross it.

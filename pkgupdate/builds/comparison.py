@@ -81,7 +81,7 @@ class BuildComparison:
         versions = self.before.bases.source_of(old), self.after.bases.source_of(new), old, new
         if not any(_describe_override(field, path) for path, field in _changed_fields(versions)):
             return  # without building the unedited package
-        twin = self._upstream_twins.get(old)
+        twin = self._upstream_counterparts.get(old)
         for path, field in _changed_fields(versions, twin):
             is_upstreams = twin is not None and field.unedited == field.old_built
             if (problem := _describe_override(field, path)) and not is_upstreams:
@@ -89,7 +89,7 @@ class BuildComparison:
                 yield self._make_warning(check, new, path, f"the build of {self.name} {problem}")
 
     @cached_property
-    def _upstream_twins(self) -> Mapping[Manifest, Manifest]:
+    def _upstream_counterparts(self) -> Mapping[Manifest, Manifest]:
         return predecessors(self.upstreams(), self.before.built)
 
     def _hidden_edits(self, old: Manifest, new: Manifest) -> Iterator[MergeWarning]:
@@ -103,7 +103,7 @@ class BuildComparison:
             (local, self.after.files.source_of(new), old, new), original
         ):
             is_edited = field.unedited != field.old_source
-            if is_edited and field.gains_override and not _only_decorates(field, path):
+            if is_edited and field.gains_override and not _only_adds_affix(field, path):
                 message = f"the build of {self.name} now overrides this local value"
                 yield self._make_warning("stale-override", new, path, message)._replace(
                     hint=_HIDES_EDIT
@@ -187,7 +187,7 @@ def _describe_override(field: FieldVersions, path: Path) -> str:
     return HIDDEN_CHANGE if field.hides_change else ""
 
 
-def _only_decorates(field: FieldVersions, path: Path) -> bool:
+def _only_adds_affix(field: FieldVersions, path: Path) -> bool:
     """Return whether a name only got a prefix or suffix, as all references to it did."""
     source, built = field.new_source, field.new_built
     is_name = str(path[-1]).lower().endswith("name")

@@ -38,7 +38,7 @@ def _run(words: list[str]) -> int:
         from pkgupdate.git.driver import main as merge_driver
 
         return merge_driver(words[1:])
-    from pkgupdate.cli.exit_codes import guarded
+    from pkgupdate.cli.exit_codes import run_guarded
 
     def run_command() -> int:
         from pkgupdate.cli.app import application
@@ -47,4 +47,4 @@ def _run(words: list[str]) -> int:
         code = application().main(args=words, **options, obj=tuple(words))
         return code if isinstance(code, int) else 0
 
-    return guarded(run_command)
+    return run_guarded(run_command)

@@ -122,7 +122,7 @@ class LazyGroup(_WithShared, TyperGroup):
         name = self.prefix + cmd_name
         if name not in GROUPS and name not in COMMANDS:
             return None
-        command = _build_group(name + " ", GROUPS[name]) if name in GROUPS else _command(name)
+        command = _build_group(name + " ", GROUPS[name]) if name in GROUPS else _build_command(name)
         command.hidden = not self.prefix and not any(name in names for names in SECTIONS.values())
         return command
 
@@ -194,7 +194,7 @@ def _require_command(context: typer.Context) -> None:
         raise typer.Exit(2)
 
 
-def _command(name: str) -> Any:
+def _build_command(name: str) -> Any:
     """Build a command from its function, with the options that it shares with others."""
     entry = COMMANDS[name]
     command = _build(_load(entry.target), name.split(" ")[-1])

@@ -35,23 +35,23 @@ from pkgupdate.merge.policy import Target
 from pkgupdate.package.assemble.manual_values import written_at
 from pkgupdate.printable import printable
 from pkgupdate.report.brief import Names, short_place
-from pkgupdate.report.collided import ALIKE, has_values, looks_alike
+from pkgupdate.report.collided import ALIKE, differs_only_in_hidden_values, has_values
 from pkgupdate.report.display import as_yaml, count
 from pkgupdate.report.fitting import Page
-from pkgupdate.report.message import place
+from pkgupdate.report.message import format_location
 from pkgupdate.report.report import Item, ItemCache
 from pkgupdate.report.styled import Text
 from pkgupdate.report.text import VALUES, collision_block, decision_lines
 from pkgupdate.review.answers import (
     NOTHING_TELLS,
-    answer_to,
-    are_alike,
+    answer_to_choice,
     can_be_written,
-    draft,
-    list_around,
+    can_share_answer,
+    decision_to_protect,
+    enclosing_list,
+    initial_draft,
     place_to_protect,
     read_value,
-    to_protect,
 )
 from pkgupdate.secrets import HIDDEN
 
@@ -139,9 +139,9 @@ class _Answer(NamedTuple):
         A key can repeat: a file may hold the same resource twice.
         """
         if self.protects:
-            return to_protect(self.decision).key == to_protect(decision).key
+            return decision_to_protect(self.decision).key == decision_to_protect(decision).key
         mine = self.decision
-        return mine.key == decision.key or (self.is_for_kind and are_alike(mine, decision))
+        return mine.key == decision.key or (self.is_for_kind and can_share_answer(mine, decision))
 
 
 def terminal_dialog() -> Dialog:
@@ -165,7 +165,7 @@ def ask(
     are_lines: bool = False,
     read: Callable[[str], str] = lambda file: "",
     versions: Callable[[Decision], Decision] | None = None,
-    begin_with: Callable[[Decision], MaybeValue] = draft,
+    begin_with: Callable[[Decision], MaybeValue] = initial_draft,
     is_done: bool = False,
 ) -> dict[DecisionKey, Choice]:
     """Prompt for decisions and return the answers by key, omitting skipped ones.
@@ -175,7 +175,7 @@ def ask(
     read: returns a local file's text, so that edits start from its formatting.
     versions: adds the file contents to a decision about an entire file.
     begin_with: returns the initial value for an edit.
-    is_done: the update was already applied; see `answer_to`.
+    is_done: the update was already applied; see `answer_to_choice`.
     Raises PkgUpdateError `stopped` if the user quits.
     """
     questions = _changeable_decisions(decisions, ItemCache())
@@ -216,7 +216,7 @@ def ask(
     for decision in decisions:
         answer = next(answer for answer in given if answer.covers(decision))
         if answer.choice is not None:
-            key, choice = answer_to(decision, answer.choice, is_done=is_done)
+            key, choice = answer_to_choice(decision, answer.choice, is_done=is_done)
             found[key] = choice
     return found
 
@@ -291,13 +291,13 @@ class _DecisionList:
             self._seen = []
 
 
-def flip(
+def revise_decisions(
     merge: Callable[[Choices], Outcome],
     dialog: Dialog,
     protected: dict[DecisionKey, Target] | None = None,
     *,
     read: Callable[[str], str] = lambda file: "",
-    begin_with: Callable[[Decision], MaybeValue] = draft,
+    begin_with: Callable[[Decision], MaybeValue] = initial_draft,
     is_done: bool = False,
 ) -> tuple[Outcome, dict[DecisionKey, Choice]]:
     """Let the user revise decisions repeatedly; return the last outcome and the answers.
@@ -378,7 +378,7 @@ def _prompt_for_decision(
         if word in ("b", "back"):
             return None
         if word in ("p", "protect") and can_protect:
-            if whole := list_around(place_to_protect(decision)):
+            if whole := enclosing_list(place_to_protect(decision)):
                 dialog.write(f"  {NOTHING_TELLS}: pkgupdate protect {whole}")
                 continue
             if what := _protection_extent(shown):
@@ -401,7 +401,7 @@ def _protection_extent(decision: Decision) -> str:
     """Describe a protection that covers an entire string, resource or file."""
     if decision.text is None and not decision.is_whole:
         return ""
-    whole = to_protect(decision)
+    whole = decision_to_protect(decision)
     place = short_place(whole) if whole.path else Names([Item.of(decision)]).of(decision)
     return f"{place}, {'all of it' if decision.is_whole else 'the whole text'}"
 
@@ -414,7 +414,7 @@ def _side_diffs(shown: Decision) -> Iterator[str]:
     if not has_values(shown):
         yield "Secret values are hidden"
         return
-    if looks_alike(shown):
+    if differs_only_in_hidden_values(shown):
         yield ALIKE
         return
     before = _value_lines(shown.original)
@@ -482,7 +482,7 @@ def _edit_value(
 
 def _context_comments(shown: Decision) -> Iterator[str]:
     """Format the location and its three versions as comments."""
-    yield f"# {place(shown)}"
+    yield f"# {format_location(shown)}"
     for name in ("original", "upstream", "local"):
         value = getattr(shown, name)
         yield f"# {name}:" + (" (absent)" if isinstance(value, Missing) else "")

@@ -128,7 +128,7 @@ def width(stream: TextIO) -> int:
     return int(wanted) if wanted.isdecimal() and int(wanted) else _DEFAULT_WIDTH
 
 
-def fitted(text: str, stream: TextIO | None = None) -> str:
+def wrap_for_terminal(text: str, stream: TextIO | None = None) -> str:
     """Wrap long lines if the stream (default: stdout) is a terminal."""
     stream = stream or sys.stdout
     if not stream.isatty() or max(map(len, text.split("\n"))) <= width(stream):
@@ -146,7 +146,7 @@ def answer(prompt: str) -> str:
     global _has_pager
     _has_pager = False
     clear_progress()
-    sys.stderr.write(f"{fitted(prompt.rstrip(), sys.stderr)} ")
+    sys.stderr.write(f"{wrap_for_terminal(prompt.rstrip(), sys.stderr)} ")
     sys.stderr.flush()
     if line := sys.stdin.readline():
         return line
@@ -172,9 +172,9 @@ def result(text: str, *, paged: bool = False) -> None:
     """
     if _quiet > 1:
         return
-    from pkgupdate.printable import harmless
+    from pkgupdate.printable import escape_controls
 
-    text = harmless(text)
+    text = escape_controls(text)
     clear_progress()
     if paged and _has_pager and _can_draw(sys.stdout) and is_interactive():
         from pkgupdate.cli.pager import page
@@ -190,10 +190,10 @@ def say(text: str, *, is_needed: bool = False) -> None:
     """Write a message to stderr. `-qq` suppresses it unless `is_needed`."""
     if _quiet > 1 and not is_needed:
         return
-    from pkgupdate.printable import harmless
+    from pkgupdate.printable import escape_controls
 
     clear_progress()
-    print(fitted(harmless(text), sys.stderr), file=sys.stderr)
+    print(wrap_for_terminal(escape_controls(text), sys.stderr), file=sys.stderr)
 
 
 def note(text: str) -> None:

@@ -46,7 +46,7 @@ class Interrupted(BaseException):
     """Carries a KeyboardInterrupt past Typer, which would exit silently."""
 
 
-def guarded(run: Callable[[], int]) -> int:  # noqa: C901
+def run_guarded(run: Callable[[], int]) -> int:  # noqa: C901
     """Run a command; every failure ends here, with a message on stderr."""
     _open_closed_streams()
     for stream in (sys.stdout, sys.stderr):

@@ -221,7 +221,7 @@ def usage(command: Any) -> list[str]:
     return ["[OPTIONS]", *(f"{n}{more}" if needed else f"[{n}]{more}" for n, more, needed in names)]
 
 
-def spelling(parameter: Any, context: Any) -> str:
+def format_parameter(parameter: Any, context: Any) -> str:
     """Format a parameter's name, such as ``-o, --output FILE``.
 
     Typer marks types in its own way, which differs from version to version: ``<text|json>``.
@@ -254,7 +254,7 @@ def write_options(command: Any, context: Any, formatter: Any) -> None:
             is_setting = not parameter.expose_value  # a plain option may share the name
             names = _VARIABLES.get(parameter.name, ()) if is_setting else ()
             variables = (f"  [${name}]" for name in names)
-            row = spelling(parameter, context), record[1] + "".join(variables)
+            row = format_parameter(parameter, context), record[1] + "".join(variables)
             sections.setdefault(title or "Options", []).append(row)
     widest = formatter.width * 2 // 5
     column = max((len(n) for rows in sections.values() for n, _ in rows if len(n) <= widest))

@@ -40,7 +40,7 @@ class Format(StrEnum):
     SARIF = "sarif"
 
 
-def check_form(value: Any) -> Any:
+def check_format_available(value: Any) -> Any:
     """Reject `html` early if its dependencies are missing.
 
     Raises UsageError `review-unavailable`.
@@ -394,7 +394,7 @@ MovedOption = Annotated[
     ),
 ]
 FormatOption = Annotated[
-    Format, typer.Option("--format", help="The output format.", callback=check_form)
+    Format, typer.Option("--format", help="The output format.", callback=check_format_available)
 ]
 ExitCodeOption = Annotated[
     bool, typer.Option("--exit-code", help="Exit 1 on collisions; in a dry run, on any change.")
@@ -472,7 +472,7 @@ def _unwrap_enum(value: Any) -> Any:
 
 def note_interruption(root: Path) -> None:
     """Warn if an interrupted update left the package partly written."""
-    from pkgupdate.journal.state import pending, recovery_of
+    from pkgupdate.journal.state import pending, recovery_command
 
     if root.is_dir() and pending(root):
-        console.note(f"warning: an update of {root} was interrupted; run: {recovery_of(root)}")
+        console.note(f"warning: an update of {root} was interrupted; run: {recovery_command(root)}")

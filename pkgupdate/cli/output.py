@@ -17,7 +17,7 @@ from pkgupdate.planning.plan import Plan
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
-from pkgupdate.report.display import some
+from pkgupdate.report.display import abbreviate_names
 from pkgupdate.report.report import (
     Changelog,
     PackageLine,
@@ -52,12 +52,12 @@ def rendered(report: Report, form: Format, policy: Policy | None = None, **extra
 
         return render_markdown(report)
     if form == "diff":
-        from pkgupdate.report.unified import REFUSED, is_refused, painted, render_diff
+        from pkgupdate.report.unified import REFUSED, color_diff, is_refused, render_diff
 
         diff = render_diff(report.changes, report.directory, is_update=True)
         if is_refused(diff):
             console.note(f"{REFUSED}; to share the update, store a plan: pkgupdate plan -o FILE")
-        return painted(diff, console.style)
+        return color_diff(diff, console.style)
     if form == "mutations":
         from pkgupdate.report.mutations import render_mutations
 
@@ -68,7 +68,7 @@ def rendered(report: Report, form: Format, policy: Policy | None = None, **extra
     if not (report.items or report.warnings or report.changes or report.notes or report.next_steps):
         lines = [package_line(package, report.dry_run) for package in report.packages]
         head = "".join(f"{console.style(line, 'title')}\n" for line in lines)
-        return console.fitted(f"{head}\n{end}")
+        return console.wrap_for_terminal(f"{head}\n{end}")
     from pkgupdate.report.text import render_text
 
     return render_text(
@@ -80,9 +80,11 @@ def rendered(report: Report, form: Format, policy: Policy | None = None, **extra
 
 
 def _render_sarif(reports: Iterable[Report]) -> str:
-    from pkgupdate.git.findings import as_sarif
+    from pkgupdate.git.findings import render_sarif
 
-    return as_sarif([], [w.below(report.directory) for report in reports for w in report.warnings])
+    return render_sarif(
+        [], [w.below(report.directory) for report in reports for w in report.warnings]
+    )
 
 
 def print_page(done: Sequence[PackageReport]) -> None:
@@ -106,7 +108,7 @@ def upstream_texts(
         return upstream_versions(plan, repositories)
 
 
-def changelog(
+def fetch_changelog(
     form: Format, packages: Iterable[PackagePlan | PackageLine], settings: UpdateOptions
 ) -> Changelog:
     """Fetch upstream's commits if the format is Markdown, which lists them."""
@@ -127,7 +129,7 @@ _MAX_LISTED = 10
 """Maximum number of packages listed under one error."""
 
 
-def conclude(
+def print_outcome(
     done: Sequence[PackageReport],
     form: Format,
     *,
@@ -192,7 +194,7 @@ def print_reports(
             width=console.width(sys.stdout),
             table_width=console.table_width(),
         )
-        text = console.fitted(text)
+        text = console.wrap_for_terminal(text)
     console.result(text, paged=form not in ("json", "sarif"))
 
 
@@ -203,5 +205,5 @@ def print_errors(failed: Iterable[tuple[str, PkgUpdateError | None]]) -> None:
         if error:
             folders.setdefault(render_error(error), []).append(printable(folder))
     for text, names in folders.items():
-        listed = some(names, everybody=console.is_verbose(), most=_MAX_LISTED)
+        listed = abbreviate_names(names, everybody=console.is_verbose(), most=_MAX_LISTED)
         console.say(f"{text}\n  in: {listed}")

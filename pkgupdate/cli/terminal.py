@@ -45,7 +45,7 @@ class Terminal:
     def enrich(self, report: Report, plan: Plan, options: UpdateOptions) -> Report:
         """Add the upstream data that the output format shows."""
         return report._replace(
-            changelog=output.changelog(self._form, plan.packages, options),
+            changelog=output.fetch_changelog(self._form, plan.packages, options),
             versions=output.upstream_texts(self._form, plan, options),
         )
 
@@ -97,6 +97,6 @@ def edit_decisions(
     root: Path, merge: Callable[[Choices], Outcome], protected: dict[DecisionKey, Target]
 ) -> Choices:
     """Let the user revise any decision of a plan, and return the answers."""
-    from pkgupdate.cli.ask import flip, terminal_dialog
+    from pkgupdate.cli.ask import revise_decisions, terminal_dialog
 
-    return flip(merge, terminal_dialog(), protected, read=partial(read_local, root))[1]
+    return revise_decisions(merge, terminal_dialog(), protected, read=partial(read_local, root))[1]

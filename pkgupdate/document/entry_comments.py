@@ -48,13 +48,15 @@ NO_COMMENTS = Comments()
 def entry_comments(geometry: Geometry, collection: Collection, index: int) -> Comments:
     """Return the comments of an entry."""
     value = collection.entries[index].value
-    opening = _text(geometry, opening_span(geometry, value))
-    closing = _lines(geometry, closing_span(geometry, value))
+    opening = _span_text(geometry, opening_span(geometry, value))
+    closing = _span_lines(geometry, closing_span(geometry, value))
     if collection.flow:
         if "#" not in geometry.text[collection.start : collection.end]:
             return NO_COMMENTS
         above, beside = (flow_span(geometry, collection, index, p) for p in ("head", "line"))
-        return Comments(_lines(geometry, above), _text(geometry, beside), (), opening, closing)
+        return Comments(
+            _span_lines(geometry, above), _span_text(geometry, beside), (), opening, closing
+        )
     try:
         head: list[str] = []
         start = geometry.start(collection, index)
@@ -69,18 +71,18 @@ def entry_comments(geometry: Geometry, collection: Collection, index: int) -> Co
         return NO_COMMENTS
     return Comments(
         tuple(line for i, line in enumerate(head) if line or head[i - 1]),
-        _text(geometry, span),
+        _span_text(geometry, span),
         tuple(line.strip() for line in foot if line.strip()),
         opening,
         closing,
     )
 
 
-def _text(geometry: Geometry, span: tuple[int, int] | None) -> str:
+def _span_text(geometry: Geometry, span: tuple[int, int] | None) -> str:
     return geometry.text[slice(*span)].rstrip() if span else ""
 
 
-def _lines(geometry: Geometry, span: tuple[int, int] | None) -> tuple[str, ...]:
+def _span_lines(geometry: Geometry, span: tuple[int, int] | None) -> tuple[str, ...]:
     return tuple(line.strip() for line in geometry.lines(*span)) if span else ()
 
 
@@ -106,7 +108,7 @@ def opening_span(geometry: Geometry, value: Node) -> tuple[int, int] | None:
     while geometry.text[bracket].isspace():
         bracket += 1
     rest = _REST_OF_LINE.match(geometry.text, bracket + 1)
-    return _comment_in(rest) if rest and geometry.text[bracket] in "[{" else None
+    return _comment_range(rest) if rest and geometry.text[bracket] in "[{" else None
 
 
 def closing_span(geometry: Geometry, value: Node) -> tuple[int, int] | None:
@@ -146,10 +148,10 @@ def flow_span(
             start = above
         return start, end
     rest = _REST_OF_LINE.match(geometry.text, geometry.flow_end(collection, index))
-    return _comment_in(rest) if rest and place == "line" else None
+    return _comment_range(rest) if rest and place == "line" else None
 
 
-def _comment_in(rest: re.Match[str]) -> tuple[int, int]:
+def _comment_range(rest: re.Match[str]) -> tuple[int, int]:
     return rest.span(2) if rest[2] else (rest.end(), rest.end())
 
 
@@ -161,7 +163,7 @@ def all_comments(text: str, hashes: Sequence[tuple[int, int]]) -> list[tuple[int
     while i >= 0:
         k = bisect_right(starts, i) - 1
         inside = k >= 0 and i < hashes[k][1]
-        if inside and not _in_header(text, hashes[k][0], i):
+        if inside and not _is_in_block_header(text, hashes[k][0], i):
             i = text.find("#", hashes[k][1])
         elif i == 0 or text[i - 1] in _BEFORE_COMMENT:
             end = text.find("\n", i)
@@ -173,7 +175,7 @@ def all_comments(text: str, hashes: Sequence[tuple[int, int]]) -> list[tuple[int
     return found
 
 
-def _in_header(text: str, start: int, position: int) -> bool:
+def _is_in_block_header(text: str, start: int, position: int) -> bool:
     """Return whether `position` is in the header of the block scalar at `start`."""
     line = text[start:position]
     return (

@@ -56,6 +56,6 @@ def drop_merge_comment(text: str) -> str:
     return text[: line.start()] + "metadata:" + text[line.end() :]
 
 
-def without_mark(text: str) -> str:
+def strip_merge_comment(text: str) -> str:
     """Remove the merge comment, even if it is malformed."""
     return _ANY.sub(r"\1", text, count=1) if MERGE_MARK in text else text

@@ -102,10 +102,10 @@ def key_data(entry: Entry) -> Value:
     """Return the canonical key of a map entry, as it is used in `Mapping.data`."""
     assert entry.key is not None
     data = entry.key.data
-    return data if type(data) is str else as_key(data)  # a string is by far the most common
+    return data if type(data) is str else canonical_key(data)  # a string is by far the most common
 
 
-def as_key(data: Value) -> Value:
+def canonical_key(data: Value) -> Value:
     """Convert a value to a canonical map key."""
     value = data.value if isinstance(data, Typed) else data
     return _complex_key(data) if isinstance(value, dict | list) else data
@@ -129,7 +129,7 @@ _LONGEST_TEXT = 1_000
 _PLAIN_TAGS = frozenset({"", "!", "tag:yaml.org,2002:map", "tag:yaml.org,2002:seq"})
 
 
-def tagged(tag: str, data: Value) -> Value:
+def tagged_value(tag: str, data: Value) -> Value:
     """Return the canonical value of a collection with this tag and content."""
     return data if tag in _PLAIN_TAGS else Typed(tag, data)
 

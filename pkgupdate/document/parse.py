@@ -17,7 +17,7 @@ from pkgupdate.document.nodes import (
     Sequence,
     key_data,
     map_data,
-    tagged,
+    tagged_value,
 )
 from pkgupdate.document.values import Typed, Value, resolve_plain
 from pkgupdate.errors import DocumentError, Location
@@ -49,7 +49,7 @@ class ParseTree:
     repeated: list[Entry] = field(default_factory=list)
 
 
-def too_long(length: int, file: str = "") -> DocumentError:
+def too_large_error(length: int, file: str = "") -> DocumentError:
     """Return the error for a text over the limit of `maxYamlSize`."""
     return DocumentError(
         "too-large",
@@ -66,7 +66,7 @@ def parse_tree(text: str) -> ParseTree:
     `too-large`.
     """
     if len(text) > LIMITS.max_yaml_size:
-        raise too_long(len(text))
+        raise too_large_error(len(text))
     enabled = gc.isenabled()
     gc.disable()  # the trees have no cycles; collections cost up to 4 times the parse on 1 MB
     try:
@@ -167,7 +167,7 @@ class _Builder:
                     node.end = entries[-1].value.end
                 if len(data) < len(entries):
                     data = self._data_with_repeats(entries)
-                node.data = tagged(node.tag, data) if node.tag else data
+                node.data = tagged_value(node.tag, data) if node.tag else data
                 if node.anchor:
                     anchors[node.anchor] = node
                     expanded = self.expanded - self.opened.pop()
@@ -198,7 +198,7 @@ class _Builder:
             end = start
         elif style in ("|", ">"):
             end = _block_scalar_end(text, start, end, value)
-        data = _marked_data(value, tag) if style or tag else resolve_plain(value)
+        data = _styled_scalar_value(value, tag) if style or tag else resolve_plain(value)
         node = Scalar(start, end, value, style, tag, event.anchor or "", data)
         if "#" in value or style in ("|", ">"):
             self.tree.hashes.append((start, end))
@@ -244,7 +244,7 @@ class _Builder:
         return map_data((key_data(entry), entry.value.data) for entry in entries)
 
 
-def _marked_data(text: str, tag: str) -> str | Typed:
+def _styled_scalar_value(text: str, tag: str) -> str | Typed:
     """Return the value of a scalar that is in quotes, in a block or tagged."""
     return text if not tag or tag in _STR_TAGS else Typed(tag, text)
 
@@ -278,7 +278,7 @@ _FALSE_SPACE = r"[ -]*(?:[\w./-]+:(?=\xa0))?([\t\xa0])"
 _CHARACTER_NAMES = {"\t": "a tab", "\xa0": "a no-break space (U+00A0)"}
 
 
-def false_space(text: str, line: int) -> tuple[int, str] | None:
+def find_invalid_whitespace(text: str, line: int) -> tuple[int, str] | None:
     """Find a tab or no-break space where YAML needs a space, on a line or the two before it.
 
     Parsers often fail a line later, with a message that does not mention the character.
@@ -296,7 +296,11 @@ def _syntax_error(error: Exception, text: str) -> DocumentError:
     problem = str(problem).replace(repr("\0"), "the end")  # where the pure parser sees a NUL
     context = getattr(error, "context", None)
     too_deep = "maximum nesting depth" in problem  # libyaml's own limit comes first at times
-    if mark is not None and not too_deep and (found := false_space(text, mark.line + 1)):
+    if (
+        mark is not None
+        and not too_deep
+        and (found := find_invalid_whitespace(text, mark.line + 1))
+    ):
         return DocumentError(
             "yaml-syntax",
             "this is not valid YAML",

@@ -130,7 +130,7 @@ class Stream:
         self.newline = "\r\n" if "\r\n" in text[: text.find("\n") + 1] else "\n"
         self.parts: list[Part] = []
         line = first_line
-        for piece in _split(text):
+        for piece in _split_documents(text):
             self.parts.append(Part(piece, name, line))
             line += piece.count("\n")
 
@@ -163,41 +163,50 @@ class Stream:
         """
         texts: list[str | None] = [part.text for part in self.parts]
         for i, new in replacements.items():
-            texts[i] = None if new is None else self._fitted(i, new)
-        added = [(after, self._marked(self._own_line_ends(text))) for after, text in additions]
+            texts[i] = None if new is None else self._fit_replacement(i, new)
+        added = [
+            (after, self._with_start_marker(self._with_file_line_endings(text)))
+            for after, text in additions
+        ]
         everything = list(range(len(texts)))
         sequence = [i for i in (everything if order is None else order) if texts[i] is not None]
         if not added and sequence == everything:
             for i in replacements:  # after a ``...`` line, the next document may have no marker
                 before, after = texts[i], texts[i + 1] if i + 1 < len(texts) else None
-                if before and after and _is_ended(self.parts[i].text) > _is_ended(before):
+                if (
+                    before
+                    and after
+                    and _has_end_marker(self.parts[i].text) > _has_end_marker(before)
+                ):
                     mark = "..." if has_directives(after) else "" if has_marker(after) else "---"
                     texts[i + 1] = (mark + self.newline if mark else "") + after
             return "".join(text for text in texts if text is not None)
         header, texts[0] = self._cut_header(texts[0])
         pieces: list[str] = []
-        following = self._by_anchor(added, sequence)
+        following = self._additions_by_predecessor(added, sequence)
         for i, position in enumerate([-1, *sequence]):
             text = texts[position] if i else None
             if text is not None and (text.strip() or not added):
-                pieces.append(text if position or not pieces else self._marked(text))
+                pieces.append(text if position or not pieces else self._with_start_marker(text))
             pieces += following[position]
-        return self._join(header, pieces) if pieces else ""
+        return self._join_documents(header, pieces) if pieces else ""
 
-    def _fitted(self, index: int, new: str) -> str:
+    def _fit_replacement(self, index: int, new: str) -> str:
         """New text for a part, with the same byte order mark and ``---`` line as the old."""
         old = self.parts[index].text
         text = new.removeprefix(BOM)
         if has_marker(old.removeprefix(BOM)):
-            text = self._marked(text)
+            text = self._with_start_marker(text)
         elif not index:
             text = without_marker(text)
         if index + 1 < len(self.parts):
-            text = _closed(text, text, self.newline)
+            text = _with_final_newline(text, text, self.newline)
         return (BOM if old.startswith(BOM) else "") + text
 
     @staticmethod
-    def _by_anchor(added: list[tuple[int, str]], surviving: list[int]) -> Mapping[int, list[str]]:
+    def _additions_by_predecessor(
+        added: list[tuple[int, str]], surviving: list[int]
+    ) -> Mapping[int, list[str]]:
         """Return the added documents by the surviving part that they follow, -1: none."""
         parts = sorted(surviving)
         following = defaultdict(list)
@@ -218,32 +227,32 @@ class Stream:
             header = BOM + header
         return header, None if text is None else body
 
-    def _join(self, header: str, pieces: list[str]) -> str:
+    def _join_documents(self, header: str, pieces: list[str]) -> str:
         """Concatenate documents, separated by ``---`` or ``...`` lines."""
         marked = has_marker(self.text.removeprefix(BOM))
         last = pieces[0]
         if not marked or has_marker(header.removeprefix(BOM)):
             last = without_marker(last)
         else:
-            last = self._marked(last)
+            last = self._with_start_marker(last)
         out = below_header(header, last)
         for piece in pieces[1:]:
-            out = _closed(out, last, self.newline)
-            if not _is_ended(out):
+            out = _with_final_newline(out, last, self.newline)
+            if not _has_end_marker(out):
                 out += "..." + self.newline if has_directives(piece) else ""
-                piece = self._marked(piece)
+                piece = self._with_start_marker(piece)
             out += piece
             last = piece
         if self.text.endswith("\n") or not self.text.strip():
-            return _closed(out, last, self.newline)
+            return _with_final_newline(out, last, self.newline)
         open_end = out.removesuffix("\n").removesuffix("\r")
         return out if open_end.endswith("\n") or _ends_in_block_scalar(last) else open_end
 
-    def _marked(self, text: str) -> str:
+    def _with_start_marker(self, text: str) -> str:
         """Return a document with a ``---`` line."""
         return text if has_marker(text) else "---" + self.newline + text
 
-    def _own_line_ends(self, text: str) -> str:
+    def _with_file_line_endings(self, text: str) -> str:
         lines = text.removeprefix(BOM).replace("\r\n", "\n")
         return lines if self.newline == "\n" else lines.replace("\n", self.newline)
 
@@ -262,10 +271,10 @@ def _may_be_too_large(text: str) -> bool:
         return True
     if text.count("[") + text.count("{") < half:
         return False
-    return _nesting(text, "[", "]") + _nesting(text, "{", "}") >= half
+    return _bracket_depth(text, "[", "]") + _bracket_depth(text, "{", "}") >= half
 
 
-def _nesting(text: str, opening: str, closing: str) -> int:
+def _bracket_depth(text: str, opening: str, closing: str) -> int:
     """Return the maximum bracket depth, counting brackets in strings and comments too."""
     depth = deepest = 0
     for piece in text.split(closing):
@@ -281,7 +290,7 @@ def _prelude_end(text: str, start: int = 0) -> int:
     return match.end() if match else start
 
 
-def _closed(text: str, last_part: str, newline: str) -> str:
+def _with_final_newline(text: str, last_part: str, newline: str) -> str:
     """`text`, which ends with `last_part`, with a newline at the end and no value changed."""
     if not text or text.endswith("\n") or text == BOM:
         return text
@@ -291,7 +300,7 @@ def _closed(text: str, last_part: str, newline: str) -> str:
     return text + newline
 
 
-def _is_ended(text: str) -> bool:
+def _has_end_marker(text: str) -> bool:
     """Return whether the text ends with ``...``, ignoring comments and blank lines."""
     end = len(text)
     while end:
@@ -309,7 +318,7 @@ def _ends_in_block_scalar(text: str) -> bool:
         return False
 
 
-def _split(text: str) -> list[str]:
+def _split_documents(text: str) -> list[str]:
     """Cut before each ``---`` that starts a further document, and after ``...`` before more."""
     cuts: list[int] = []
     start = 1 if text.startswith(BOM) else 0
@@ -328,7 +337,7 @@ def _split(text: str) -> list[str]:
         if match[1] == "...":
             line_end = text.find("\n", position)
             ended = len(text) if line_end < 0 else line_end + 1
-        elif position > start and not _only_prelude(text, start, position):
+        elif position > start and not _is_only_prelude(text, start, position):
             cuts.append(position)
             start = position
     if ended >= 0 and _has_content(text, ended, len(text)):
@@ -337,7 +346,7 @@ def _split(text: str) -> list[str]:
     return [text[a:b] for a, b in pairwise(edges)]
 
 
-def _only_prelude(text: str, start: int, end: int) -> bool:
+def _is_only_prelude(text: str, start: int, end: int) -> bool:
     return _PRELUDE.fullmatch(text, start, end) is not None
 
 

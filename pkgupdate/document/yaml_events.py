@@ -32,7 +32,7 @@ class EventParser(NamedTuple):
     error: type[Exception]
 
 
-def libyaml() -> EventParser:
+def libyaml_parser() -> EventParser:
     """Return PyYAML's C parser. Raises ImportError if it is not available."""
     from yaml import YAMLError, events
     from yaml._yaml import CParser
@@ -40,7 +40,7 @@ def libyaml() -> EventParser:
     return EventParser(lambda text: CParser(text).get_event, _event_codes(events), YAMLError)
 
 
-def pure() -> EventParser:
+def pure_python_parser() -> EventParser:
     """Return the parser of ruamel.yaml."""
     from ruamel.yaml import YAML, events
     from ruamel.yaml.error import YAMLError
@@ -57,6 +57,6 @@ def _event_codes(events: Any) -> dict[type, int]:
 
 
 try:
-    SOURCE = libyaml()
+    SOURCE = libyaml_parser()
 except ImportError:
-    SOURCE = pure()
+    SOURCE = pure_python_parser()

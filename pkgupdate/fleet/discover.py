@@ -22,7 +22,7 @@ repositories: []
 """
 
 
-def with_repositories(text: str, surveys: Iterable[Survey]) -> str:
+def add_to_inventory(text: str, surveys: Iterable[Survey]) -> str:
     """Add the discovered packages to an inventory's `text`, which is empty for a new one.
 
     A known repository gains only packages that its globs miss. Credentials are dropped from new

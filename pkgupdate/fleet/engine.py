@@ -146,7 +146,7 @@ def reportable_error(error: Exception) -> PkgUpdateError:
     if type(error).__name__ == "KilledWorker":
         return _worker_lost_error()
     if isinstance(error, CancelledError):  # only a lost scheduler cancels running work
-        return _no_scheduler()
+        return _scheduler_lost_error()
     frame = traceback.extract_tb(error.__traceback__)[-1:]
     places = ", ".join(f"{Path(place.filename).name}:{place.lineno}" for place in frame)
     return PkgUpdateError(
@@ -166,7 +166,7 @@ def _worker_lost_error() -> PkgUpdateError:
     )
 
 
-def _no_scheduler() -> PkgUpdateError:
+def _scheduler_lost_error() -> PkgUpdateError:
     return PkgUpdateError(
         "dask-unreachable",
         "the Dask scheduler stopped responding",
@@ -180,7 +180,9 @@ def open_engine(name: str, workers: int | None, listener: Listener | None = None
     `workers` defaults to the number of CPUs. Raises UsageError `usage` or `dask-unavailable`.
     """
     if name == "local":
-        return Engine(lambda stack: _start_local_pool(stack, workers or cpus(), listener), listener)
+        return Engine(
+            lambda stack: _start_local_pool(stack, workers or available_cpus(), listener), listener
+        )
     scheme, _, address = name.partition("://")
     if scheme != _DASK:
         raise UsageError(
@@ -196,11 +198,12 @@ def open_engine(name: str, workers: int | None, listener: Listener | None = None
             hint="pip install 'pkgupdate[fleet]', on this machine and on the workers",
         ) from error
     return Engine(
-        lambda stack: _connect_to_dask(stack, address, workers or cpus(), listener), listener
+        lambda stack: _connect_to_dask(stack, address, workers or available_cpus(), listener),
+        listener,
     )
 
 
-def cpus() -> int:
+def available_cpus() -> int:
     """Return the number of CPUs that this process may use."""
     if hasattr(os, "sched_getaffinity"):
         return len(os.sched_getaffinity(0))
@@ -262,7 +265,7 @@ def _connect_to_dask(
         try:
             return max(1, sum(client.nthreads().values()))
         except Exception as error:  # the type depends on the client's state
-            raise _no_scheduler() from error
+            raise _scheduler_lost_error() from error
 
     return executor, count_workers
 
@@ -310,7 +313,7 @@ def _exit_with_parent() -> None:
 
 
 @contextmanager
-def working_on(name: str) -> Iterator[None]:
+def report_task(name: str) -> Iterator[None]:
     """Report the start and end of a worker's task."""
     _report_progress(name, True)
     _tasks.append(name)

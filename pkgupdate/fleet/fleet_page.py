@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.fleet.overview import package_label, rows_of, summary
-from pkgupdate.fleet.status import standing_rows
-from pkgupdate.report.display import some
+from pkgupdate.fleet.status import status_rows
+from pkgupdate.report.display import abbreviate_names
 from pkgupdate.report.markdown import escape, escape_html, table
 
 if TYPE_CHECKING:
@@ -53,7 +53,7 @@ def fleet_page(
             errors[str(error)].append(name)
     return FleetPage(
         summary(outcomes),
-        standing_rows(standing),
+        status_rows(standing),
         rows_of(outcomes, short, verbose=True),
         [SharedBlock(_format_names(names), text) for text, names in errors.items()],
         [
@@ -65,7 +65,7 @@ def fleet_page(
 
 
 def _format_names(names: Iterable[str]) -> str:
-    return some(sorted(names), everybody=False)
+    return abbreviate_names(sorted(names), everybody=False)
 
 
 def fleet_markdown(page: FleetPage) -> str:
@@ -90,7 +90,7 @@ def _markdown_lines(page: FleetPage) -> Iterator[str]:
 
 def fleet_html(page: FleetPage) -> str:
     """Render a self-contained HTML file. Raises UsageError `review-unavailable` without Jinja."""
-    from pkgupdate.review.page import check_available, render_pages, templates
+    from pkgupdate.review.page import check_available, render_pages, template_environment
 
     check_available()
     pages = [
@@ -98,5 +98,5 @@ def fleet_html(page: FleetPage) -> str:
         for block in page.details
         if block.page
     ]
-    tables = templates().get_template("fleet.html").render(fleet=page)
+    tables = template_environment().get_template("fleet.html").render(fleet=page)
     return render_pages(pages, page.summary, title="Fleet", before=tables)

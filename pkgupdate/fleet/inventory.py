@@ -26,7 +26,7 @@ _MAX_WAIT: Final = 900
 _UNITS: Final = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 
 
-def matches(glob: str, directory: str) -> bool:
+def matches_directory(glob: str, directory: str) -> bool:
     """Match a directory against a glob, ignoring a leading `/` or `./` and a trailing `/`.
 
     A literal match also counts, because `discover` writes `apps/[old]` without escaping.
@@ -60,7 +60,9 @@ class Member(NamedTuple):
 
     def has(self, directory: str) -> bool:
         """Return whether the package in a directory belongs to the fleet."""
-        return not self.packages or any(matches(glob, directory) for glob in self.packages)
+        return not self.packages or any(
+            matches_directory(glob, directory) for glob in self.packages
+        )
 
 
 class Selector(NamedTuple):
@@ -74,7 +76,7 @@ class Selector(NamedTuple):
         """Return whether a package with this upstream and these labels is selected."""
         return (
             (not self.repo or _repository_key(self.repo) == _repository_key(follows.repo))
-            and (not self.directory or matches(self.directory, follows.directory))
+            and (not self.directory or matches_directory(self.directory, follows.directory))
             and all(labels.get(name) == value for name, value in self.labels)
         )
 

@@ -105,7 +105,7 @@ def exit_code(outcomes: Iterable[PackageOutcome]) -> int:
     )
 
 
-def total(outcomes: Iterable[PackageOutcome]) -> Counter[UpdateState]:
+def count_states(outcomes: Iterable[PackageOutcome]) -> Counter[UpdateState]:
     """Count the packages in each state, the most urgent first."""
     numbers = Counter(outcome.state for outcome in outcomes)
     return Counter({state: numbers[state] for state in UpdateState if numbers[state]})

@@ -7,11 +7,11 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Final, TypeAlias
 
-from pkgupdate.fleet.outcome import PackageOutcome, UpdateState, total
+from pkgupdate.fleet.outcome import PackageOutcome, UpdateState, count_states
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
-from pkgupdate.report.display import columns, count, some, table_in
+from pkgupdate.report.display import abbreviate_names, align_columns, count, table_in
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.report import NAMES, short_ref
 from pkgupdate.report.text import details
@@ -43,7 +43,9 @@ def short_names(addresses: Iterable[str]) -> dict[str, str]:
     return {name: "/".join(name.split("/")[shared:]).removesuffix(".git") for name in names}
 
 
-def place(repository: str, directory: str, short: Mapping[str, str], branch: str = "") -> str:
+def format_location(
+    repository: str, directory: str, short: Mapping[str, str], branch: str = ""
+) -> str:
     """Format `team-a/config:apps/shop`, or `team-a/config@v1:apps/shop` with a branch."""
     suffix = f"@{branch}" if branch else ""
     return printable(f"{short.get(repository, repository)}{suffix}:{directory or '.'}")
@@ -52,7 +54,7 @@ def place(repository: str, directory: str, short: Mapping[str, str], branch: str
 def package_label(outcome: PackageOutcome, short: Mapping[str, str]) -> str:
     """Format the location of an outcome's package."""
     branch = "" if outcome.is_default else outcome.base
-    return place(outcome.repository, outcome.directory, short, branch)
+    return format_location(outcome.repository, outcome.directory, short, branch)
 
 
 def text_details(report: Report, width: int) -> str:
@@ -66,7 +68,7 @@ def names_table(width: int | None, rows: Sequence[Sequence[str]]) -> str:
     """Render a table whose last column holds names. They wrap below the rows if it is too wide."""
     from textwrap import wrap
 
-    lines = columns(rows)
+    lines = align_columns(rows)
     if width is None or max(map(len, lines)) <= width:
         return "\n".join(lines)
     head, *others = rows
@@ -107,7 +109,7 @@ def rows_of(
                 version_text(first.from_ref),
                 version_text(first.to_ref),
                 *(str(number or "-") for number in numbers),
-                some(names, everybody=verbose),
+                abbreviate_names(names, everybody=verbose),
             )
         )
     return rows
@@ -129,7 +131,9 @@ def render_outcomes(
     known: _Known = {}
     for rendered, names in groups.items():
         rendered = rendered if verbose else _omit_repeated_changes(rendered, min(names), known)
-        text.write(f"==> {some(sorted(names), everybody=verbose)} <==\n\n{rendered}\n\n")
+        text.write(
+            f"==> {abbreviate_names(sorted(names), everybody=verbose)} <==\n\n{rendered}\n\n"
+        )
     if outcomes:
         text.write(f"{names_table(width, rows_of(outcomes, short, verbose=verbose))}\n\n")
     for outcome in outcomes:
@@ -161,5 +165,5 @@ def _omit_repeated_changes(rendered: str, name: str, known: _Known) -> str:
 
 def summary(outcomes: Sequence[PackageOutcome]) -> str:
     """Return a line such as `20 packages: 3 failed, 17 in review.`"""
-    parts = ", ".join(f"{number} {state}" for state, number in total(outcomes).items())
+    parts = ", ".join(f"{number} {state}" for state, number in count_states(outcomes).items())
     return f"{count(len(outcomes), 'package')}{': ' if parts else ''}{parts}."

@@ -18,7 +18,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.fleet.inventory import HandIn
 from pkgupdate.lines import bare_lines
 from pkgupdate.locks import locked_file
-from pkgupdate.printable import clean, environment_secrets, said
+from pkgupdate.printable import clean, environment_secrets, sanitize_program_output
 from pkgupdate.regex import regex
 from pkgupdate.user_folders import user_folder
 
@@ -136,7 +136,7 @@ def _execute(command: Sequence[str]) -> tuple[bool, str]:
 
 
 def _last_lines(output: str) -> str:
-    return "\n".join(bare_lines(said(output))[-_ERROR_LINES:])
+    return "\n".join(bare_lines(sanitize_program_output(output))[-_ERROR_LINES:])
 
 
 def _find_url(output: str) -> str:

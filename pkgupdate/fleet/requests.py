@@ -98,7 +98,7 @@ def with_trailers(message: str, purpose: RequestPurpose, plan: str) -> str:
     return f"{text}{about}Pkgupdate-Plan: {plan}\n"
 
 
-def sealed(repository: Downstream, commit: str) -> str:
+def sealed_message(repository: Downstream, commit: str) -> str:
     """Return a commit's message with the seal, for recreating that commit."""
     head, text = repository.message(commit)
     return f"{text}Pkgupdate-Seal: {_compute_seal(head, text)}\n"
@@ -175,7 +175,7 @@ def _compute_seal(head: str, text: str) -> str:
     return digest.hexdigest()[:_SEAL_LENGTH]
 
 
-def by_package(
+def group_by_package(
     requests: Iterable[Request],
     base: str,
     places: Mapping[str, str],

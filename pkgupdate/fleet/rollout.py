@@ -38,7 +38,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
-from pkgupdate.report.display import count, some
+from pkgupdate.report.display import abbreviate_names, count
 from pkgupdate.report.fitting import WIDTH
 from pkgupdate.settings.config import load_config
 from pkgupdate.upstream.address import normal_directory
@@ -133,7 +133,7 @@ class Rollout:
         for wave in sorted({self.packages[number].wave for number in self._orders}):
             numbers = [n for n in self._orders if self.packages[n].wave == wave]
             groups = {self.packages[n].group for n in numbers}
-            empty = {group: self._empty_wave(group, wave) for group in groups}
+            empty = {group: self._empty_wave_error(group, wave) for group in groups}
             blocked = {group: self._why_blocked(group, wave) for group in groups}
             for group, why in blocked.items():
                 if why and group:
@@ -242,7 +242,9 @@ class Rollout:
                     yield order.number, failed
                 else:
                     outcome = result[position]
-                    taken = dict.fromkeys((*_taken_over(package), *outcome.taken_over))
+                    taken = dict.fromkeys(
+                        (*_requests_with_manual_commits(package), *outcome.taken_over)
+                    )
                     yield order.number, _with_branch_details(outcome, package, tuple(taken))
 
     def _make_order(self, number: int) -> Order:
@@ -326,7 +328,7 @@ class Rollout:
                 return f"wave {number} was merged too recently"
         return ""
 
-    def _empty_wave(self, group: PackageGroup | None, wave: int) -> PkgUpdateError | None:
+    def _empty_wave_error(self, group: PackageGroup | None, wave: int) -> PkgUpdateError | None:
         """Return an error if an earlier wave selects nothing, leaving the update untested."""
         assert group
         forks = [package.fork for package in self.packages if package.group == group]
@@ -373,7 +375,7 @@ def _order_state(order: Order) -> UpdateState:
     return UpdateState.WAITING if order.is_busy else UpdateState.IN_REVIEW
 
 
-def _taken_over(package: Package) -> tuple[str, ...]:
+def _requests_with_manual_commits(package: Package) -> tuple[str, ...]:
     """Return a package's requests that have manual commits, for any version.
 
     Refs do not show whether a review is open, so it counts until the package is up to date.
@@ -387,7 +389,7 @@ def _taken_over(package: Package) -> tuple[str, ...]:
 
 def _package_outcome(package: Package) -> PackageOutcome:
     outcome = new_outcome(package.survey.member, package.fork, package.target)
-    return _with_branch_details(outcome, package, _taken_over(package))
+    return _with_branch_details(outcome, package, _requests_with_manual_commits(package))
 
 
 def _with_branch_details(
@@ -415,7 +417,7 @@ def delete_branches(deletion: Deletion) -> tuple[int, PkgUpdateError | None]:
     kept = {name: why for name, why in refused.items() if why != STALE}
     if not kept:
         return number, None
-    names = some([name.removeprefix("refs/heads/") for name in kept])
+    names = abbreviate_names([name.removeprefix("refs/heads/") for name in kept])
     return number, PkgUpdateError(
         "push-refused",
         f"{deletion.member.name} refused to delete {names}",

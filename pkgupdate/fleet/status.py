@@ -6,11 +6,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.fleet.overview import names_table, place, short_names, version_text
+from pkgupdate.fleet.overview import format_location, names_table, short_names, version_text
 from pkgupdate.fleet.targets import fetch_histories
 from pkgupdate.kptfile.kptfile import address_of, source_of
 from pkgupdate.report.as_json import API_VERSION, error_data
-from pkgupdate.report.display import count, some
+from pkgupdate.report.display import abbreviate_names, count
 from pkgupdate.upstream.address import normal_directory
 
 if TYPE_CHECKING:
@@ -51,7 +51,7 @@ class Standing(NamedTuple):
         return sum(len(version.forks) for version in self.versions)
 
 
-def standing_of(
+def fleet_status(
     surveys: Sequence[Survey], packages: Iterable[Package], repositories: Repositories
 ) -> Standing:
     """Group forks by upstream and locked version, the most outdated last."""
@@ -76,7 +76,7 @@ def standing_of(
 
 def _package_label(package: Package, short: Mapping[str, str]) -> str:
     survey = package.survey
-    return place(survey.member.name, package.fork.directory, short, survey.other_branch)
+    return format_location(survey.member.name, package.fork.directory, short, survey.other_branch)
 
 
 def _fork_version(
@@ -107,7 +107,7 @@ def _count_commits_behind(package: Package, repositories: Repositories) -> int |
         return None
 
 
-def standing_rows(standing: Standing, *, all_names: bool = False) -> list[tuple[str, ...]]:
+def status_rows(standing: Standing, *, all_names: bool = False) -> list[tuple[str, ...]]:
     """Return the status table with its header row. Packages without an upstream come last."""
     rows: list[tuple[str, ...]] = [_HEAD]
     for number, version in enumerate(standing.versions):
@@ -117,40 +117,40 @@ def standing_rows(standing: Standing, *, all_names: bool = False) -> list[tuple[
                 version.upstream if is_first else "",
                 version_text(version.ref),
                 str(len(version.forks)),
-                "?" if version.behind is None else behind_text(version.behind),
-                some(version.forks, everybody=all_names) if version.behind != 0 else "",
+                "?" if version.behind is None else format_commits_behind(version.behind),
+                abbreviate_names(version.forks, everybody=all_names) if version.behind != 0 else "",
             )
         )
     if untracked := standing.without_upstream:
-        names = some(untracked, everybody=all_names, most=_MAX_UNTRACKED)
+        names = abbreviate_names(untracked, everybody=all_names, most=_MAX_UNTRACKED)
         rows.append(("no upstream", "-", str(len(untracked)), "-", names))
     return rows
 
 
-def behind_text(commits: int) -> str:
+def format_commits_behind(commits: int) -> str:
     """Return `3 commits`, or a dash for none."""
     return count(commits, "commit") if commits else "-"
 
 
-def render_standing(standing: Standing, width: int | None, *, verbose: bool) -> str:
+def render_fleet_status(standing: Standing, width: int | None, *, verbose: bool) -> str:
     """Render the status as text. `verbose` lists every package."""
     return "\n\n".join(_text_blocks(standing, width, verbose=verbose)) + "\n"
 
 
 def _text_blocks(standing: Standing, width: int | None, *, verbose: bool) -> Iterator[str]:
     if standing.versions or standing.without_upstream:
-        yield names_table(width, standing_rows(standing, all_names=verbose))
-    yield standing_summary(standing)
+        yield names_table(width, status_rows(standing, all_names=verbose))
+    yield status_summary(standing)
 
 
-def standing_summary(standing: Standing) -> str:
+def status_summary(standing: Standing) -> str:
     """Return a line such as `3 forks, 1 behind.`"""
     behind = sum(len(v.forks) for v in standing.versions if v.newest and v.behind != 0)
     failed = f", {count(len(standing.errors), 'error')}" if standing.errors else ""
     return f"{count(standing.number, 'fork')}, {behind} behind{failed}."
 
 
-def standing_data(standing: Standing) -> dict[str, Any]:
+def status_data(standing: Standing) -> dict[str, Any]:
     """Return the status as JSON data."""
     return {
         "apiVersion": API_VERSION,

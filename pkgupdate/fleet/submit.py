@@ -17,7 +17,7 @@ from pkgupdate.fleet.request_command import (
     fill_placeholders,
     request_failed,
 )
-from pkgupdate.fleet.requests import BRANCHES, PENDING, read_requests, sealed
+from pkgupdate.fleet.requests import BRANCHES, PENDING, read_requests, sealed_message
 from pkgupdate.git.commit import commit_title
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Report
@@ -201,7 +201,7 @@ def _make_commits(
         return {}
     plain = repository.make_commits(drafts)
     for end in ends.values():
-        drafts[end] = drafts[end]._replace(message=sealed(repository, plain[end]))
+        drafts[end] = drafts[end]._replace(message=sealed_message(repository, plain[end]))
     commits = repository.make_commits(drafts)
     return {number: commits[end] for number, end in ends.items()}
 
@@ -232,7 +232,7 @@ def _group_by_push_options(
         )
         if order.hand_in.for_review:
             options += (f"topic={values['branch']}",)
-            options += ("force-push=true",) if _is_pull(order) else ()
+            options += ("force-push=true",) if _replaces_pull_request(order) else ()
         found.setdefault(options, []).append(number)
     for options, numbers in found.items():
         size = _MAX_BRANCHES if options else len(numbers)
@@ -246,7 +246,9 @@ def _ref_changes(
     order = prepared.order
     present = order.present
     if order.hand_in.for_review:
-        beside = (present.ref, present.commit) if present and _is_pull(order) else None
+        beside = (
+            (present.ref, present.commit) if present and _replaces_pull_request(order) else None
+        )
         yield RefChange(f"refs/for/{batch.base}", tip, None, beside)
         return
     yield RefChange(order.branch, tip, present.commit if present else "")
@@ -254,7 +256,7 @@ def _ref_changes(
         yield RefChange(_pending_ref(order), marker, order.pending)
 
 
-def _is_pull(order: Order) -> bool:
+def _replaces_pull_request(order: Order) -> bool:
     """Return whether the push replaces a pull request's commits. Gerrit needs no force."""
     return order.is_open and order.present is not None and "/pull/" in order.present.ref
 
@@ -280,7 +282,7 @@ def _push_outcome(
     if why.endswith(_CLOSED):
         return replace(prepared.outcome, state=UpdateState.IN_REVIEW)
     if why == STALE:
-        return _changed_meanwhile(batch, repository, prepared)
+        return _concurrent_push_outcome(batch, repository, prepared)
     error = PkgUpdateError(
         "push-refused",
         f"{batch.member.name} refused {prepared.outcome.branch}",
@@ -292,7 +294,9 @@ def _push_outcome(
     return replace(prepared.outcome, state=UpdateState.FAILED, error=error)
 
 
-def _changed_meanwhile(batch: Batch, repository: Downstream, prepared: Prepared) -> PackageOutcome:
+def _concurrent_push_outcome(
+    batch: Batch, repository: Downstream, prepared: Prepared
+) -> PackageOutcome:
     """Return the outcome for a branch that a person or another run pushed first."""
     order = prepared.order
     ref = order.present.ref if order.present else order.branch

@@ -10,7 +10,7 @@ from typing import Any, Final, NamedTuple
 
 from pkgupdate.document.nodes import Mapping as MappingNode
 from pkgupdate.errors import PkgUpdateError, UpstreamError
-from pkgupdate.fleet.engine import working_on
+from pkgupdate.fleet.engine import report_task
 from pkgupdate.fleet.inventory import Member, labels_in
 from pkgupdate.fleet.requests import (
     BRANCHES,
@@ -19,7 +19,7 @@ from pkgupdate.fleet.requests import (
     REVIEWS,
     Request,
     branch_prefix,
-    by_package,
+    group_by_package,
     read_requests,
 )
 from pkgupdate.kptfile import KPTFILE, is_kptfile
@@ -110,7 +110,7 @@ def survey(member: Member, flags: Mapping[str, Any], *, reviews: bool = False) -
     """
     try:
         options = UpdateOptions.of(load_config(None, flags))
-        with working_on(member.name), open_member(member, options) as repository:
+        with report_task(member.name), open_member(member, options) as repository:
             return _survey_repository(member, repository, reviews)
     except PkgUpdateError as error:
         return Survey(member, member.branch, error=error, is_default=not member.branch)
@@ -138,7 +138,7 @@ def _survey_repository(member: Member, repository: Downstream, reviews: bool) ->
     starts = {branch_prefix(fork.directory, fork.name): fork.place for fork in forks}
     branches = {ref.removeprefix("refs/heads/") for ref in refs if ref.startswith("refs/heads/")}
     found = read_requests(repository, ours, tip)
-    requests = by_package(found, branch, starts, branches, is_default=is_default)
+    requests = group_by_package(found, branch, starts, branches, is_default=is_default)
     names = [request.ref for request in found if request.is_branch]
     gone = requests.keys() - {fork.place for fork in forks}
     files = repository.tree(tip, "/") if gone else {}

@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple, TypeVar
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.fleet.inventory import Fleet, PackageGroup, matches
+from pkgupdate.fleet.inventory import Fleet, PackageGroup, matches_directory
 from pkgupdate.fleet.survey import Fork, Survey, parent_directories
 from pkgupdate.kptfile.kptfile import source_of
 from pkgupdate.planning.package_walk import retargets_subpackage
@@ -110,7 +110,7 @@ def missing_packages(
     """Yield a note for each package glob or group that matches nothing."""
     for survey in surveys:
         for glob in survey.member.packages if not survey.error else ():
-            if not any(matches(glob, fork.directory) for fork in survey.forks):
+            if not any(matches_directory(glob, fork.directory) for fork in survey.forks):
                 yield f"{survey.member.name} has no package '{glob}'"
     chosen = {package.group for package in packages if package.fork.follows}
     if chosen:
@@ -285,7 +285,8 @@ def updated_with_parent(packages: Sequence[Package], repositories: Repositories)
     return {
         n
         for n, outer in pairs
-        if _follows_branch(packages[n]) or _brings_along(outer, packages[n].fork, repositories)
+        if _follows_branch(packages[n])
+        or _updates_subpackage(outer, packages[n].fork, repositories)
     }
 
 
@@ -303,7 +304,7 @@ def _lock_and_target(package: Package) -> tuple[UpstreamSection, list[tuple[str,
     return follows, [(lock.commit, normal_directory(lock.directory)), (target.commit, directory)]
 
 
-def _brings_along(outer: Package, inner: Fork, repositories: Repositories) -> bool:
+def _updates_subpackage(outer: Package, inner: Fork, repositories: Repositories) -> bool:
     follows, versions = _lock_and_target(outer)
     assert outer.target
     place = inner.directory.removeprefix(outer.fork.directory).lstrip("/")

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.fleet.engine import reportable_error, working_on
+from pkgupdate.fleet.engine import report_task, reportable_error
 from pkgupdate.fleet.orders import Batch, Detail, Order, Prepared
 from pkgupdate.fleet.outcome import PackageOutcome, UpdateState, new_outcome
 from pkgupdate.fleet.overview import text_details
@@ -24,7 +24,7 @@ from pkgupdate.fleet.submit import submit
 from pkgupdate.fleet.survey import open_member
 from pkgupdate.git.commit import commit_message, step_message
 from pkgupdate.history.stepwise import Walk
-from pkgupdate.history.upstream_steps import Pace, route
+from pkgupdate.history.upstream_steps import Pace, find_route
 from pkgupdate.journal.stopped_walk import StoppedWalk
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
@@ -109,7 +109,7 @@ def update_repository(batch: Batch) -> list[PackageOutcome]:
             policies = {path: e.oid for path, e in files.items() if is_policy_file(path)}
             prepared = []
             for order in batch.orders:
-                with working_on(f"{batch.member.name} {order.fork.directory}"):
+                with report_task(f"{batch.member.name} {order.fork.directory}"):
                     try:
                         prepared.append(_update(batch, order, repository, upstreams, policies))
                     except Exception as error:  # one package must not stop the others
@@ -217,7 +217,7 @@ def _prepare_walk(
         return UpdateResult(plan, _why_refused(plan, config))
 
     kptfile = read_kptfile(tree.read(KPTFILE))
-    way = route(kptfile, None, order.target.ref, Pace(config["walk"]), upstreams, options)
+    way = find_route(kptfile, None, order.target.ref, Pace(config["walk"]), upstreams, options)
     state = StoppedWalk(order.target.ref, {}, "", "")
     walk = Walk(Path(), way, options, upstreams, decide_step, state, dry_run=True, tree=tree)
     is_complete = walk.run()

@@ -19,7 +19,7 @@ from pkgupdate.functions.failures import InvalidConfig, Unsupported, known_field
 from pkgupdate.functions.replacements import apply_replacements
 from pkgupdate.functions.resources import FileResource
 from pkgupdate.functions.selection import map_at
-from pkgupdate.merge.rules.setter_patterns import MARK, fillable, pattern_of
+from pkgupdate.merge.rules.setter_patterns import MARK, pattern_of, substitutable_slots
 from pkgupdate.patch.json_values import Map
 from pkgupdate.references.image_ref import parse_image
 
@@ -77,7 +77,7 @@ def run_built_in(version: profiles.Row, items: Sequence[FileResource], config: M
 
 def _apply_setters(document: Document, values: Mapping[str, str]) -> str:
     edits = []
-    for slot, value, undefined in fillable(document, values):
+    for slot, value, undefined in substitutable_slots(document, values):
         assert slot.collection is not None
         if undefined:
             raise InvalidConfig(f"a pattern needs values for {', '.join(undefined)}")

@@ -14,7 +14,7 @@ from pkgupdate.errors import PackageError
 from pkgupdate.functions.external import Renderer
 from pkgupdate.functions.rendering import Rendering, render
 from pkgupdate.package.tree import DiskTree, Tree, write_tree
-from pkgupdate.printable import said
+from pkgupdate.printable import sanitize_program_output
 from pkgupdate.regex import regex
 from pkgupdate.settings.config import Config
 
@@ -77,7 +77,7 @@ def _kpt_renderer(*, allow_exec: bool) -> Renderer | None:
                     check=False,
                     timeout=_SECONDS,
                 )
-                failure = said(done.stderr) if done.returncode else ""
+                failure = sanitize_program_output(done.stderr) if done.returncode else ""
                 has_run = bool(_RAN.search(failure))
             except subprocess.TimeoutExpired:
                 failure, has_run = f"timed out after {_SECONDS} seconds", True

@@ -13,7 +13,7 @@ from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import Typed, key_text
 from pkgupdate.functions.selection import map_at
 from pkgupdate.kptfile import is_kptfile
-from pkgupdate.package.assemble.layout import with_documents
+from pkgupdate.package.assemble.layout import replace_documents
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.identity import identity_of
 from pkgupdate.package.model.krmignore import Ignore
@@ -94,7 +94,7 @@ class Resources:
         for item in self.items:
             if item.is_changed:
                 texts.setdefault(item.path, {})[item.index] = item.document.text
-        files = {path: with_documents(self._streams[path], new) for path, new in texts.items()}
+        files = {path: replace_documents(self._streams[path], new) for path, new in texts.items()}
         return with_files(self._tree, files)
 
 
@@ -131,4 +131,4 @@ def in_original_layout(tree: Tree, path: str, new: bytes) -> bytes:
     for item, result in zip(items, results, strict=True):
         if isinstance(result.document.data, dict):
             item.write(result.read())
-    return with_documents(stream, {i.index: i.document.text for i in items if i.is_changed})
+    return replace_documents(stream, {i.index: i.document.text for i in items if i.is_changed})

@@ -147,7 +147,7 @@ def merge_twice(
     colliding value. Protection applies only when local wins, so it shows up as a difference.
     surely_differ: run both merges even without collisions.
     """
-    local, decisions = merge(_policy_for("local", policy))
+    local, decisions = merge(_policy_with_winner("local", policy))
     collided = {d.key[:3]: d.is_unsettled for d in decisions if d.kind is Kind.COLLISION}
     disputed = [
         d.key
@@ -161,12 +161,16 @@ def merge_twice(
     if not (disputed or collided or surely_differ or any(map(_drops_edit, decisions))):
         return local, local, decisions
     if disputed:
-        local, _ = merge(_policy_for("local", policy, disputed))
-    upstream, _ = merge(_policy_for("upstream", replace(policy, protected=(), rules=()), disputed))
+        local, _ = merge(_policy_with_winner("local", policy, disputed))
+    upstream, _ = merge(
+        _policy_with_winner("upstream", replace(policy, protected=(), rules=()), disputed)
+    )
     return upstream, local, decisions
 
 
-def _policy_for(winner: Winner, policy: Policy, disputed: Sequence[DecisionKey] = ()) -> Policy:
+def _policy_with_winner(
+    winner: Winner, policy: Policy, disputed: Sequence[DecisionKey] = ()
+) -> Policy:
     choices: dict[DecisionKey, Choice] = dict.fromkeys(disputed, winner)
     return replace(
         policy, on_conflict=OnConflict(winner), pipeline_fallback="align", choices=choices
@@ -249,12 +253,14 @@ def _merge_kptfile(
 
     documents = lock.with_changed_status(texts.map(lambda text: Document(text, name=path)))
     winner = lock.later_side(documents, is_ancestor)
-    pins = documents.map(lock.unit_of)
+    pins = documents.map(lock.pin_of)
     are_both_new = pins.original != pins.upstream != pins.local != pins.original
     mixes = _leaves_leftovers(texts, winner) if winner and are_both_new else False
     if winner and not mixes:
-        return replace(_merge_around(documents, winner, winner, policy), may_mix=mixes is None)
-    merged = _merge_around(documents, "upstream", "local", policy)
+        return replace(
+            _merge_with_fixed_lock(documents, winner, winner, policy), may_mix=mixes is None
+        )
+    merged = _merge_with_fixed_lock(documents, "upstream", "local", policy)
     return TwoWays(
         merged.upstream,
         merged.local,
@@ -278,7 +284,7 @@ def _leaves_leftovers(kptfiles: Sides[str], winner: Winner) -> bool | None:
     return drops_changes(versions, winner) if versions else None
 
 
-def _merge_around(
+def _merge_with_fixed_lock(
     documents: Sides[Document], if_upstream: Winner, if_local: Winner, base: Policy
 ) -> TwoWays:
     """Merge both ways, taking the lock from the given side in each."""
@@ -290,7 +296,7 @@ def _merge_around(
     def merge(policy: Policy) -> tuple[str, list[Decision]]:
         winner = if_upstream if policy.on_conflict is OnConflict.UPSTREAM else if_local
         source = documents.upstream if winner == "upstream" else documents.local
-        sides = documents.map(lambda d: Document(lock.with_unit_of(d, source), name=d.name))
+        sides = documents.map(lambda d: Document(lock.with_pin_of(d, source), name=d.name))
         original = sides.original if documents.original.root is not None else None
         decisions = decide_kptfile(
             Sides(original, sides.upstream, sides.local),

@@ -23,7 +23,7 @@ from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.function_identity import short_name
 from pkgupdate.kptfile.functions import SECTIONS
 from pkgupdate.kptfile.kptfile import Kptfile, full_directory, git_fields
-from pkgupdate.kptfile.lock import unit_of
+from pkgupdate.kptfile.lock import pin_of
 from pkgupdate.kptfile.validation import problems_of
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
@@ -34,7 +34,7 @@ from pkgupdate.package.model.sources import FilteredTree, below
 from pkgupdate.package.model.subpackages import kptfile_in
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.packages import readable
+from pkgupdate.planning.packages import convert_read_errors
 from pkgupdate.settings.config import Config, load_config
 from pkgupdate.settings.policy_file import folders_with
 
@@ -50,7 +50,7 @@ def check_package(tree: Tree) -> list[PackageProblem]:
     ignore = Ignore(tree)
     resources: list[tuple[str, Part]] = []
     for path in sorted(tree.entries):
-        text = _text(tree, path)
+        text = _read_text(tree, path)
         if text is None:
             continue
         marked = [c.start + 1 for c in read_conflicts(text)] if MARK in text else []
@@ -88,13 +88,13 @@ def check_merge(tree: Tree, base: Tree, parents: Sequence[Tree]) -> list[Package
     return findings
 
 
-def placed(findings: Iterable[PackageProblem], directory: str) -> list[PackageProblem]:
+def prefix_paths(findings: Iterable[PackageProblem], directory: str) -> list[PackageProblem]:
     """Prefix the findings' paths with the package directory."""
     start = f"{directory}/" if directory else ""
     return [replace(finding, file=start + finding.file) for finding in findings]
 
 
-def _text(tree: Tree, path: str) -> str | None:
+def _read_text(tree: Tree, path: str) -> str | None:
     if not tree.entries[path].kind.is_file:
         return None
     return decode(tree.read(path))
@@ -190,13 +190,13 @@ def _check_lock(kptfile: Kptfile) -> Iterator[PackageProblem]:
     if not follows or not fetched:
         return
     for key in _UPSTREAM_FIELDS:
-        if key in follows and key in fetched and not _agree(key, follows, fetched):
+        if key in follows and key in fetched and not _lock_field_agrees(key, follows, fetched):
             text = f"upstream.git.{key} is not what upstreamLock.git.{key} says was fetched"
             hint = "run `pkgupdate update`, or restore both sections from one side"
             yield PackageProblem(Code.LOCK, KPTFILE, kptfile.line_of("upstreamLock"), text, hint)
 
 
-def _agree(key: str, follows: dict[Value, Value], fetched: dict[Value, Value]) -> bool:
+def _lock_field_agrees(key: str, follows: dict[Value, Value], fetched: dict[Value, Value]) -> bool:
     """Return whether a field of `upstreamLock` is consistent with `upstream`."""
     from pkgupdate.upstream.address import normal_directory
     from pkgupdate.upstream.refs import may_be_locked_as
@@ -222,13 +222,13 @@ def _check_mixed_lock(
     lock = git_fields(merged.document.data, "upstreamLock") if merged is not None else {}
     if not lock or merged is None or any(f.code is Code.LOCK for f in known):
         return
-    units = [unit_of(side.document) for side in sides if side is not None]
+    units = [pin_of(side.document) for side in sides if side is not None]
     pair = (lock.get("ref"), lock.get("commit"))
     pairs = [(other.get("ref"), other.get("commit")) for other in locks]
     is_mixed = pair not in pairs and all(
         part in [p[i] for p in pairs] for i, part in enumerate(pair)
     )
-    if is_mixed and unit_of(merged.document) not in units:
+    if is_mixed and pin_of(merged.document) not in units:
         text = "the ref of upstreamLock comes from one side, the commit from the other"
         hint = "take both sections from one side, then run `pkgupdate update`"
         yield PackageProblem(Code.LOCK, KPTFILE, merged.line_of("upstreamLock"), text, hint)
@@ -239,8 +239,8 @@ def _check_lost(
 ) -> Iterator[PackageProblem]:
     """Report pipeline functions that are missing although neither side removed them."""
     for section in SECTIONS:
-        after, before = _names(merged, section), _names(origin, section)
-        present = [_names(side, section) for side in sides]
+        after, before = _function_names(merged, section), _function_names(origin, section)
+        present = [_function_names(side, section) for side in sides]
         for name in dict.fromkeys(name for names in present for name in names):
             was_removed = name in before and any(name not in names for names in present)
             if name not in after and not was_removed:
@@ -249,7 +249,7 @@ def _check_lost(
                 yield PackageProblem(Code.LOST_FUNCTION, KPTFILE, 0, text, hint)
 
 
-def _names(kptfile: Kptfile | None, section: str) -> list[str]:
+def _function_names(kptfile: Kptfile | None, section: str) -> list[str]:
     return [short_name(n.data) for n in kptfile.functions(section)] if kptfile else []
 
 
@@ -262,7 +262,7 @@ def find_packages(paths: Iterable[Path]) -> list[Path]:
     for path in paths:
         if not path.exists():
             raise PackageError("path-missing", f"there is no file or folder {path}")
-        roots |= dict.fromkeys(_packages_of(path))
+        roots |= dict.fromkeys(_packages_at(path))
     return list(roots)
 
 
@@ -270,16 +270,16 @@ def check_packages(roots: Iterable[Path], start: Path) -> list[PackageProblem]:
     """Check packages, with paths relative to `start`. Raises PackageError `unreadable`."""
     found: list[PackageProblem] = []
     for root in roots:
-        with readable(root):
+        with convert_read_errors(root):
             tree, directory = _own_files(root, start)
-            problems = placed(check_package(tree), directory)
+            problems = prefix_paths(check_package(tree), directory)
             found += problems or leftover_problems(root, directory)
     return found
 
 
 def package_warnings(root: Path, start: Path, fail: bool | None) -> list[MergeWarning]:
     """Return the warnings that need no earlier version. `fail` is `--fail-on-warning`."""
-    with readable(root):
+    with convert_read_errors(root):
         tree, directory = _own_files(root, start)
         found = merge_warnings(root, Sides(EMPTY_TREE, EMPTY_TREE, EMPTY_TREE), tree, fail)
     return [
@@ -305,7 +305,7 @@ def merged_config(root: Path, fail: bool | None = None) -> Config:
         return load_config(None, flags)
 
 
-def _packages_of(path: Path) -> Iterator[Path]:
+def _packages_at(path: Path) -> Iterator[Path]:
     full = path.resolve()
     for folder in (full, *full.parents):
         if (folder / KPTFILE).is_file():

@@ -73,12 +73,12 @@ def check_commit(root: Path) -> None:
             )
     check_index(git)
     for hook in _commit_hooks(git):
-        if why := _start_problem(hook, top):
+        if why := _why_hook_cannot_start(hook, top):
             raise _cannot_commit_error(
                 f"the hook {hook} cannot be started: {why}",
                 "fix it, or check `git config core.hooksPath`",
             )
-    identity(top)
+    author_and_committer(top)
     if git.run("config", "--type=bool", "commit.gpgSign").text == "true":
         empty = git.need("hash-object", "-t", "tree", "-w", "--stdin").text
         trial = ("commit-tree", "-S", "-m", "can this be signed?", empty)
@@ -99,7 +99,7 @@ def check_index(git: Git) -> None:
         )
 
 
-def identity(place: Path | None = None) -> tuple[str, str]:
+def author_and_committer(place: Path | None = None) -> tuple[str, str]:
     """Return the author and committer lines, with dates, for a new commit.
 
     place: the repository whose settings apply. Raises PackageError `commit-impossible`.
@@ -220,7 +220,7 @@ def _partly_staged(
     paths = contents.keys() & differing
     blobs = git.read_blobs([f"{rev}:./{path}" for path in paths for rev in ("HEAD", "")])
 
-    def is_of_update(path: str) -> bool:
+    def is_staged_from_update(path: str) -> bool:
         staged, before = blobs.get(f":./{path}"), blobs.get(f"HEAD:./{path}")
         if staged is None or staged == before:
             return False
@@ -229,7 +229,7 @@ def _partly_staged(
         was_clean = before is not None and _distinct_lines(before) == had
         return lines <= set().union(*held) and (was_clean or not lines <= had)
 
-    return set(filter(is_of_update, paths))
+    return set(filter(is_staged_from_update, paths))
 
 
 def _distinct_lines(content: bytes) -> set[bytes]:
@@ -243,7 +243,7 @@ def _commit_hooks(git: Git) -> list[Path]:
     return [hook for hook in places if os.access(hook, os.X_OK)]
 
 
-def _start_problem(hook: Path, top: Path) -> str:
+def _why_hook_cannot_start(hook: Path, top: Path) -> str:
     """Return why a hook cannot start, judging by its shebang; empty if it can."""
     if not hook.is_file():
         return "it is not a file"
@@ -323,7 +323,7 @@ def _report_blocks(reports: Sequence[Report]) -> Iterator[str]:
     from pkgupdate.report.fitting import Page
     from pkgupdate.report.report import PackageReport
     from pkgupdate.report.several import render_text
-    from pkgupdate.report.text import body
+    from pkgupdate.report.text import render_body
 
     if len(reports) > 1:
         places = [PackageReport(report.directory or ".", report) for report in reports]
@@ -331,7 +331,7 @@ def _report_blocks(reports: Sequence[Report]) -> Iterator[str]:
         text, _, end = rendered.removesuffix("\n").rpartition("\n")
     else:
         page, end = Page(_WIDTH), summary(reports[0])
-        text = page.render(body(reports[0], page, elsewhere=_DIFF))
+        text = page.render(render_body(reports[0], page, elsewhere=_DIFF))
     yield without_active_values(text.strip("\n"))
     yield without_active_values(end)
 

@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING, cast
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.git.process import Git
 from pkgupdate.limits import LIMITS
-from pkgupdate.locks import replacing
+from pkgupdate.locks import atomic_replacement
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -65,17 +65,17 @@ def main(words: Sequence[str]) -> int:
     """Merge one file; the status is 0 if nothing collided, else 1."""
     arguments = parse_arguments(words)
     if arguments is None:
-        _say("usage: pkgupdate merge-driver %O %A %B [%L] [%P]  (Git calls this)")
+        _print_message("usage: pkgupdate merge-driver %O %A %B [%L] [%P]  (Git calls this)")
         return _FAILED
     try:
         size = sum(file.stat().st_size for file in arguments.files)
         is_large = size > LIMITS.max_file_size
         contents = arguments.files.map(lambda file: b"" if is_large else file.read_bytes())
     except OSError as error:
-        _say(f"{error.filename}: {error.strerror}")
+        _print_message(f"{error.filename}: {error.strerror}")
         return _FAILED
     if not arguments.files.local.is_file():  # a device, say, which the result would replace
-        _say(f"{arguments.files.local}: not a file")
+        _print_message(f"{arguments.files.local}: not a file")
         return _FAILED
     git = Git()
     settings = read_settings(git)
@@ -83,7 +83,7 @@ def main(words: Sequence[str]) -> int:
         policy = _read_policy(Path(arguments.path).parent, settings)
     except PkgUpdateError as error:
         cause = ": ".join(filter(None, map(str, (error.where, error.what, error.why))))
-        return _hold(git, arguments, settings, f"cannot read the policy: {cause}")
+        return _mark_all_as_conflicts(git, arguments, settings, f"cannot read the policy: {cause}")
     by_lines, status = _merge_as_git(git, arguments)
     is_guarded = bool(policy.protected or policy.rules) and (
         is_large or _may_be_protected(arguments.path, contents.local, policy)
@@ -99,10 +99,12 @@ def main(words: Sequence[str]) -> int:
     except _OutOfTime:
         reason = f"timed out after {settings.seconds:g} seconds"
     except Exception as error:  # any failure falls back to Git's merge
-        reason = _reason(error)
+        reason = _describe_failure(error)
     if is_guarded:
-        return _hold(git, arguments, settings, f"cannot enforce protection: {reason}")
-    _say(f"{arguments.path}: merged by lines: {reason}")
+        return _mark_all_as_conflicts(
+            git, arguments, settings, f"cannot enforce protection: {reason}"
+        )
+    _print_message(f"{arguments.path}: merged by lines: {reason}")
     return status
 
 
@@ -132,11 +134,11 @@ def _may_be_protected(path: str, content: bytes, policy: Policy) -> bool:
     return policy.is_protected("", path, ()) or any(protections_in(path, content, policy))
 
 
-def _hold(git: Git, arguments: Arguments, settings: Settings, reason: str) -> int:
+def _mark_all_as_conflicts(git: Git, arguments: Arguments, settings: Settings, reason: str) -> int:
     """Mark every incoming change as a conflict, so that none is applied or dropped unseen."""
     from pkgupdate.git.markers import MarkerForm, write_markers
 
-    _say(f"{arguments.path}: left for you to merge: {reason}")
+    _print_message(f"{arguments.path}: left for you to merge: {reason}")
     theirs, _ = _merge_as_git(git, arguments, "--theirs")
     if theirs is not None:
         base, _, ours = arguments.files
@@ -207,7 +209,7 @@ def merge_contents(
     """
     from pkgupdate.document.encoding import decode, decoding_problem, encode, encoding_of
     from pkgupdate.git.branch_merge import NotStructural, TwoWays, is_disputed, merge_file
-    from pkgupdate.git.line_merge import is_sound, resolved_by_lines
+    from pkgupdate.git.line_merge import is_safe_line_merge, resolved_by_lines
     from pkgupdate.git.markers import has_markers, take_side, write_markers
 
     texts: list[str] = []
@@ -222,7 +224,7 @@ def merge_contents(
     is_strict = policy is not None and not policy.guesses and not merged.is_clean
     if by_lines and not is_strict and (text := decode(by_lines)):
         is_same = text == merged.local == merged.upstream
-        if not is_same and is_sound(text, Sides(*texts), merged, path):
+        if not is_same and is_safe_line_merge(text, Sides(*texts), merged, path):
             guesses = resolved_by_lines(merged.decisions)
             settled = [d for d in merged.decisions if d.kind in (Kind.APPLIED, Kind.KEPT)]
             reported = [d for d in settled if (d.matched_by or d.check) and not is_disputed(d)]
@@ -252,60 +254,62 @@ def _merge_structurally(
     )
     _write(arguments.files.local, result)
     winner = "" if merged.protected else settings.winner
-    _warn(arguments.path, merged, winner)
+    _print_warnings(arguments.path, merged, winner)
     for decision in merged.collisions:
         if decision.kind is Kind.COLLISION and not decision.is_unsettled:
-            _report(arguments.path, decision, "the higher version was taken")
+            _print_decision(arguments.path, decision, "the higher version was taken")
         elif not merged.is_clean:
-            _report(
+            _print_decision(
                 arguments.path, decision, f"{winner} taken" if winner else "both sides changed it"
             )
     if merged.spans or merged.may_mix:
         from pkgupdate.git.repair import repair_command
 
         command = repair_command(arguments.path.rpartition("/")[0])
-        _say(f"{arguments.path}: both branches changed the locked version; the files may mix both")
-        _say(f"once the Kptfile and the manifests are merged, run: {command}")
+        _print_message(
+            f"{arguments.path}: both branches changed the locked version; the files may mix both"
+        )
+        _print_message(f"once the Kptfile and the manifests are merged, run: {command}")
     if merged.is_clean or winner:
         return CLEAN
     for decision in merged.protected:
         guard = f"guarded by {decision.ruling.name}" if decision.ruling else "protected"
-        _report(arguments.path, decision, f"{guard}, but the other branch changed it")
-    _say("to resolve interactively: pkgupdate resolve")
+        _print_decision(arguments.path, decision, f"{guard}, but the other branch changed it")
+    _print_message("to resolve interactively: pkgupdate resolve")
     return CONFLICT
 
 
-def _warn(path: str, merged: TwoWays, winner: str) -> None:
+def _print_warnings(path: str, merged: TwoWays, winner: str) -> None:
     """Print the warnings that one file can show. The hooks check the entire package."""
     from pkgupdate.git.branch_merge import FILE_CHECKS
 
     places = [place for decision in merged.decisions for place in decision.places]
     for assumption in dict.fromkeys(p.matched_by.assumption for p in places if p.matched_by):
-        _say(f"{path}: heuristic-match: {assumption}")
+        _print_message(f"{path}: heuristic-match: {assumption}")
     for decision in merged.guesses:
-        _report(
+        _print_decision(
             path,
             decision,
             "heuristic-match: one branch replaced it; Git applied the other's edit by line",
         )
     for decision in places:
         if decision.check in FILE_CHECKS:
-            _report(path, decision, f"{decision.check}: {decision.note}")
+            _print_decision(path, decision, f"{decision.check}: {decision.note}")
     if winner == "theirs":
         from pkgupdate.merge.versions import downgrades_in
 
         for decision in downgrades_in(
             p._replace(result=p.upstream) if p.is_unsettled else p for p in places
         ):
-            _report(path, decision, "version-downgrade: their version is lower than ours")
+            _print_decision(path, decision, "version-downgrade: their version is lower than ours")
 
 
-def _report(path: str, decision: Decision, text: str) -> None:
+def _print_decision(path: str, decision: Decision, text: str) -> None:
     from pkgupdate.report.brief import short_name, short_place
 
     resource = short_name(decision.resource) if decision.resource else ""
     place = "" if decision.is_whole else short_place(decision)
-    _say(" ".join(filter(None, (path, resource, place))) + f": {text}")
+    _print_message(" ".join(filter(None, (path, resource, place))) + f": {text}")
 
 
 def _merge_as_git(git: Git, arguments: Arguments, *options: str) -> tuple[bytes | None, int]:
@@ -328,7 +332,7 @@ def _merge_as_git(git: Git, arguments: Arguments, *options: str) -> tuple[bytes 
 
 def _write(path: Path, content: bytes) -> None:
     """Replace the file atomically, keeping its mode."""
-    with replacing(path) as new:
+    with atomic_replacement(path) as new:
         new.write_bytes(content)
         new.chmod(path.stat().st_mode)
 
@@ -349,7 +353,7 @@ def _time_limit(seconds: float) -> Iterator[None]:
         signal.signal(signal.SIGALRM, before)
 
 
-def _reason(error: Exception) -> str:
+def _describe_failure(error: Exception) -> str:
     from pkgupdate.git.branch_merge import NotStructural
 
     if isinstance(error, NotStructural):
@@ -357,7 +361,7 @@ def _reason(error: Exception) -> str:
     return f"a bug in pkgupdate ({type(error).__name__})"
 
 
-def _say(text: str) -> None:
-    from pkgupdate.printable import clean, harmless
+def _print_message(text: str) -> None:
+    from pkgupdate.printable import clean, escape_controls
 
-    print(harmless(f"pkgupdate: {clean(text)}"), file=sys.stderr)
+    print(escape_controls(f"pkgupdate: {clean(text)}"), file=sys.stderr)

@@ -80,7 +80,7 @@ def _entries(
         yield _OutputEntry("error" if w.is_fatal else "warning", w.check, w.file, 0, w.text, w.hint)
 
 
-def as_text(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
+def render_text(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
     """Format findings as compiler-style lines."""
     lines = []
     for finding in _entries(findings, warnings):
@@ -92,7 +92,7 @@ def as_text(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning]
     return "".join(line + "\n" for line in lines)
 
 
-def as_json(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
+def render_json(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
     """Format findings as a CheckReport (docs/json.md)."""
     from pkgupdate.report.as_json import API_VERSION
     from pkgupdate.report.warnings import warning_data
@@ -102,21 +102,20 @@ def as_json(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning]
     return json.dumps(report | lists, indent=2) + "\n"
 
 
-def as_github(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
+def render_github(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
     """Format findings as GitHub workflow commands, which annotate a diff."""
     lines = []
     for finding in _entries(findings, warnings):
-        location = f"file={_property(printable(finding.file))}"
+        location = f"file={_escape_command_property(printable(finding.file))}"
         if finding.line:
             location += f",line={finding.line}"
-        title = _property(f"pkgupdate {finding.code}")
-        lines.append(
-            f"::{finding.level} {location},title={title}::{_data(printable(finding.message))}\n"
-        )
+        title = _escape_command_property(f"pkgupdate {finding.code}")
+        message = _escape_command_data(printable(finding.message))
+        lines.append(f"::{finding.level} {location},title={title}::{message}\n")
     return "".join(lines)
 
 
-def as_sarif(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
+def render_sarif(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning] = ()) -> str:
     """Format findings as SARIF 2.1.0, for code scanning."""
     rules = [{"id": code.value, "shortDescription": {"text": _DESCRIPTIONS[code]}} for code in Code]
     checks = dict.fromkeys(warning.check for warning in warnings)
@@ -132,7 +131,7 @@ def as_sarif(findings: Sequence[PackageProblem], warnings: Sequence[MergeWarning
             "locations": [
                 {
                     "physicalLocation": {
-                        "artifactLocation": {"uri": _uri(finding.file)},
+                        "artifactLocation": {"uri": _path_to_uri(finding.file)},
                         "region": {"startLine": max(finding.line, 1)},
                     }
                 }
@@ -156,15 +155,15 @@ def _fingerprint(finding: _OutputEntry, seen: Counter[tuple[str, str, str]]) -> 
     return hashlib.sha256(text.encode("utf-8", "surrogateescape")).hexdigest()[:32]
 
 
-def _data(text: str) -> str:
+def _escape_command_data(text: str) -> str:
     return text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A")
 
 
-def _property(text: str) -> str:
-    return _data(text).replace(":", "%3A").replace(",", "%2C")
+def _escape_command_property(text: str) -> str:
+    return _escape_command_data(text).replace(":", "%3A").replace(",", "%2C")
 
 
-def _uri(path: str) -> str:
+def _path_to_uri(path: str) -> str:
     from urllib.parse import quote
 
     return quote(path)

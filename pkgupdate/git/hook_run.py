@@ -7,7 +7,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 from pkgupdate.errors import Location, PkgUpdateError
-from pkgupdate.git.checks import check_merge, merge_warnings, merged_config, placed
+from pkgupdate.git.checks import check_merge, merge_warnings, merged_config, prefix_paths
 from pkgupdate.git.findings import Code, PackageProblem
 from pkgupdate.git.merge_builds import check_merged_builds
 from pkgupdate.git.merge_state import MergeState, read_merge_state
@@ -57,7 +57,7 @@ def run_hook(
     for package, inner in state.packages().items():
         findings = _check(state, package, inner)
         if findings and fix:
-            _fix(git, root, state, package, inner)
+            _remerge_and_stage(git, root, state, package, inner)
             outcome.fixed.append(package)
         staged = state.index.below(package, without=inner)
         findings = findings or list(leftover_problems(root / package, package, staged))
@@ -91,10 +91,12 @@ def _check(state: MergeState, package: str, inner: set[str]) -> list[PackageProb
         tree.below(package, without=inner)
         for tree in (state.index, state.base, state.ours, *state.theirs)
     )
-    return placed(check_merge(merged, base, [ours, *theirs]), package)
+    return prefix_paths(check_merge(merged, base, [ours, *theirs]), package)
 
 
-def _fix(git: Git, root: Path, state: MergeState, package: str, inner: set[str]) -> None:
+def _remerge_and_stage(
+    git: Git, root: Path, state: MergeState, package: str, inner: set[str]
+) -> None:
     from pkgupdate.git.branch_merge import branch_rules
     from pkgupdate.git.driver import read_settings
     from pkgupdate.git.markers import MarkerForm
@@ -151,7 +153,7 @@ def _update(git: Git, root: Path, package: str, config: Config, outcome: HookOut
     from pkgupdate.planning.update import run_update
     from pkgupdate.planning.update_options import UpdateOptions
 
-    def refuse(collisions: list[Decision]) -> PkgUpdateError | None:
+    def collisions_error(collisions: list[Decision]) -> PkgUpdateError | None:
         if config["on_conflict"] not in ("rules", "fail", "ask"):
             return None
         return PkgUpdateError(
@@ -163,7 +165,9 @@ def _update(git: Git, root: Path, package: str, config: Config, outcome: HookOut
 
     folder = root / package
     options = UpdateOptions.of(config)._replace(allow_dirty=True)
-    done = run_update(folder, config, lambda _: plan_update(folder, options), on_collisions=refuse)
+    done = run_update(
+        folder, config, lambda _: plan_update(folder, options), on_collisions=collisions_error
+    )
     if done.error:
         raise done.error
     git.stage(path_in(package, change.path) for change in done.plan.changes)

@@ -18,7 +18,7 @@ from pathlib import Path
 
 from pkgupdate.errors import ApplyError, Location
 from pkgupdate.git.merge_state import NEW_MARKERS, TRACES
-from pkgupdate.locks import replacing
+from pkgupdate.locks import atomic_replacement
 from pkgupdate.regex import regex
 
 HOOKS = ("pre-merge-commit", "pre-commit", "prepare-commit-msg", "pre-applypatch")
@@ -77,7 +77,7 @@ class HookState:
     chained: bool
 
 
-def state(directory: Path) -> list[HookState]:
+def hook_states(directory: Path) -> list[HookState]:
     """Return the status of each of our hooks in a directory."""
     found = []
     for name in HOOKS:
@@ -228,7 +228,7 @@ def _exists_or_is_symlink(path: Path) -> bool:
 
 
 def _write(path: Path, text: str, mode: int) -> None:
-    with replacing(path) as new:
+    with atomic_replacement(path) as new:
         new.write_bytes(text.encode("utf-8", "surrogateescape"))
         new.chmod(mode)
 

@@ -31,7 +31,7 @@ from pkgupdate.schema import Schema, SchemaSet
 _EMBEDDED = (Rule.JSON, Rule.YAML, Rule.KEYS)
 
 
-def is_sound(text: str, texts: Sides[str], merged: TwoWays, path: str) -> bool:
+def is_safe_line_merge(text: str, texts: Sides[str], merged: TwoWays, path: str) -> bool:
     """Return whether `text`, Git's merge of `texts`, may replace the structural merge."""
     if merged.protected:
         return False

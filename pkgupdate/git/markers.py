@@ -37,7 +37,7 @@ class DiffBlock:
     theirs: tuple[int, int]
 
 
-def differences(ours: Sequence[str], theirs: Sequence[str]) -> list[DiffBlock]:
+def differing_blocks(ours: Sequence[str], theirs: Sequence[str]) -> list[DiffBlock]:
     """Return the ranges in which two lists of lines differ, in order."""
     blocks = []
     i = j = 0
@@ -68,7 +68,7 @@ def write_markers(
     spans: ranges of local lines whose differences form a single block.
     """
     base, theirs, ours = (lines_of(text) for text in texts)
-    blocks = differences(ours, theirs)
+    blocks = differing_blocks(ours, theirs)
     for span in spans:
         blocks = join(blocks, span)
     newline = "\r\n" if ours and ours[0].endswith("\r\n") else "\n"

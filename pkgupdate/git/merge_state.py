@@ -51,9 +51,9 @@ class MergeState:
 
     def touched(self) -> set[str]:
         """Return the paths that the merge changed, or should have changed, on our side."""
-        paths = _differing(self.ours, self.index)
+        paths = _differing_paths(self.ours, self.index)
         for side in self.theirs:
-            paths |= _differing(self.base, side)
+            paths |= _differing_paths(self.base, side)
         return paths
 
     def packages(self) -> dict[str, set[str]]:
@@ -71,7 +71,7 @@ def read_merge_state(git: Git) -> MergeState | None:
     """Return the merge that is about to be committed, if there is one."""
     if git.run("rev-parse", "-q", "--verify", "HEAD").status:
         return None
-    merged = _merged(git)
+    merged = _merge_base_and_heads(git)
     if merged is None:
         return None
     base, heads = merged
@@ -85,13 +85,13 @@ def read_merge_state(git: Git) -> MergeState | None:
 
 def merged_commits(git: Git) -> Sides[str] | None:
     """Return the base, theirs and ours of the two-sided merge, pick or revert in progress."""
-    base, heads = _merged(git) or ("", [])
-    if not heads and (reverted := _commit_of(git, "REVERT_HEAD")):
-        base, heads = reverted, [_commit_of(git, f"{reverted}^")]
+    base, heads = _merge_base_and_heads(git) or ("", [])
+    if not heads and (reverted := _resolve_ref(git, "REVERT_HEAD")):
+        base, heads = reverted, [_resolve_ref(git, f"{reverted}^")]
     return Sides(base, heads[0], "HEAD") if base and len(heads) == 1 and heads[0] else None
 
 
-def how_to_go_on(git: Git) -> str:
+def continue_command(git: Git) -> str:
     """Return the command to run after resolving; empty if none is needed, as after `stash pop`."""
     return next(
         (command for ref, command in _CONTINUE_COMMANDS.items() if is_present(git, ref)), ""
@@ -105,14 +105,14 @@ def names_of_sides(git: Git) -> Sides[str]:
     calls it `theirs` (see `--merge` in git-rebase(1)). A merge, cherry-pick or revert made during a
     paused rebase has the usual sides.
     """
-    picked = _commit_of(git, "REBASE_HEAD")
-    others = [_commit_of(git, ref) for ref in ("MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD")]
+    picked = _resolve_ref(git, "REBASE_HEAD")
+    others = [_resolve_ref(git, ref) for ref in ("MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD")]
     if picked and not {*others} - {"", picked}:
         return GIT_SIDES._replace(upstream=GIT_SIDES.local, local=GIT_SIDES.upstream)
     return GIT_SIDES
 
 
-def about_sides(names: Sides[str]) -> str:
+def describe_sides(names: Sides[str]) -> str:
     """Explain to the user which side is local and which is upstream."""
     if names == GIT_SIDES:
         return "local is your current branch, upstream is the incoming change"
@@ -126,7 +126,7 @@ def package_directories(paths: Iterable[str]) -> set[str]:
 
 def directory_of(path: str, packages: set[str]) -> str | None:
     """Return the innermost package that contains a file, if any."""
-    return next((parent for parent in _parents(path) if parent in packages), None)
+    return next((parent for parent in _parent_directories(path) if parent in packages), None)
 
 
 def is_below(directory: str, outer: str) -> bool:
@@ -134,13 +134,13 @@ def is_below(directory: str, outer: str) -> bool:
     return not outer or directory.startswith(outer + "/")
 
 
-def _parents(path: str) -> Iterator[str]:
+def _parent_directories(path: str) -> Iterator[str]:
     while path:
         path = path.rpartition("/")[0]
         yield path
 
 
-def _merged(git: Git) -> tuple[str, list[str]] | None:
+def _merge_base_and_heads(git: Git) -> tuple[str, list[str]] | None:
     """Return the merge base and the commits being merged, as far as Git records them.
 
     During `pre-merge-commit`, MERGE_HEAD does not exist yet; GITHEAD_* variables name the commits.
@@ -150,14 +150,14 @@ def _merged(git: Git) -> tuple[str, list[str]] | None:
     if heads:
         return git.run("merge-base", "HEAD", heads[0]).text.partition("\n")[0], heads
     for name in ("CHERRY_PICK_HEAD", "REBASE_HEAD"):
-        if picked := _commit_of(git, name):
+        if picked := _resolve_ref(git, name):
             return git.run("rev-parse", "-q", "--verify", f"{picked}^").text, [picked]
     if any(is_present(git, trace) for trace in TRACES) or git.run(*NEW_MARKERS).status:
         return "HEAD", []
     return None
 
 
-def _commit_of(git: Git, ref: str) -> str:
+def _resolve_ref(git: Git, ref: str) -> str:
     return git.run("rev-parse", "-q", "--verify", ref).text
 
 
@@ -172,7 +172,7 @@ def _read(git: Git, name: str) -> str:
     return path.read_text("utf-8", "replace") if path.is_file() else ""
 
 
-def _differing(before: GitTree, after: GitTree) -> set[str]:
+def _differing_paths(before: GitTree, after: GitTree) -> set[str]:
     paths = before.entries.keys() | after.entries.keys()
     return {path for path in paths if before.entries.get(path) != after.entries.get(path)}
 
@@ -192,7 +192,7 @@ class GitTree:
     """
 
     def __init__(self, git: Git, entries: Mapping[str, FileEntry]) -> None:
-        self._git = git
+        self._git_section = git
         self._entries = entries
         self._blobs: dict[str, bytes] | None = None
 
@@ -205,7 +205,7 @@ class GitTree:
         """The content of a file, or the target of a link."""
         if self._blobs is None:
             wanted = {e.oid for e in self._entries.values() if e.kind is not FileKind.SUBMODULE}
-            self._blobs = self._git.read_blobs(sorted(wanted))
+            self._blobs = self._git_section.read_blobs(sorted(wanted))
         return self._blobs[self._entries[path].oid]
 
     def below(self, directory: str, *, without: Iterable[str] = ()) -> GitTree:
@@ -213,7 +213,7 @@ class GitTree:
         start = f"{directory}/" if directory else ""
         left_out = tuple(f"{inner}/" for inner in without)
         return GitTree(
-            self._git,
+            self._git_section,
             {
                 path[len(start) :]: entry
                 for path, entry in self._entries.items()

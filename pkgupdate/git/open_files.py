@@ -30,7 +30,7 @@ from pkgupdate.git.markers import (
     side_lines,
     take_side,
 )
-from pkgupdate.git.merge_state import about_sides, names_of_sides, read_merge_state
+from pkgupdate.git.merge_state import describe_sides, names_of_sides, read_merge_state
 from pkgupdate.git.process import Git, top_level
 from pkgupdate.lines import bare_lines, lines_of
 from pkgupdate.locks import open_file
@@ -164,7 +164,7 @@ class OpenFile:
         resource, path = place
         case = Case(Place(f"{self.path}:{conflict.start + 1}", resource), path, values=values)
         lines = bare_lines(f"{conflict.ours}{conflict.theirs}{base or ''}")
-        decision = _unresolved_collision(rule, case, about_sides(self.names))
+        decision = _unresolved_collision(rule, case, describe_sides(self.names))
         return decision._replace(is_secret=not hidden.isdisjoint(lines))
 
     def _whole_file_decision(self) -> Decision:
@@ -175,7 +175,7 @@ class OpenFile:
         values = ids.map(short_id)
         case = Case(Place(self.path), subject=Subject.FILE, values=values)
         rule = Rule.BINARY if ids.upstream and ids.local else Rule.DELETE_EDIT
-        return _unresolved_collision(rule, case, f"the whole file: {about_sides(self.names)}")
+        return _unresolved_collision(rule, case, f"the whole file: {describe_sides(self.names)}")
 
 
 def _hidden_lines(texts: Iterable[str]) -> set[str]:
@@ -280,11 +280,11 @@ def resolve_files(
     for file in files:
         if file.text is None:
             if choice := answers.get(file.collisions()[0].key):
-                _take_whole(git, root, file, choice)
+                _check_out_side(git, root, file, choice)
             continue
         text = texts[file.path]
         (root / file.path).write_bytes(encode_for(root / file.path, text))
-        is_sound = not has_markers(text) and _is_sound(file.path, text)
+        is_sound = not has_markers(text) and _is_valid_resolution(file.path, text)
         (done if is_sound else broken).append(file.path)
     git.stage(done)
     return broken
@@ -308,7 +308,7 @@ def _dump_yaml(value: MaybeValue) -> str:
     return dumped.removesuffix("...\n")
 
 
-def _take_whole(git: Git, root: Path, file: OpenFile, choice: Choice) -> None:
+def _check_out_side(git: Git, root: Path, file: OpenFile, choice: Choice) -> None:
     side = file.names.upstream if choice == "upstream" else file.names.local
     if _STAGES[side] in file.stages:
         git.need("--literal-pathspecs", "checkout", "-q", f"--{side}", "--", file.path)
@@ -327,7 +327,7 @@ def _is_undecided(path: Path, stages: Mapping[int, str]) -> bool:
     return blob_id(path.read_bytes(), len(stages[2])) in (stages[2], stages[3])
 
 
-def _is_sound(path: str, text: str) -> bool:
+def _is_valid_resolution(path: str, text: str) -> bool:
     if route_of(path) not in (Route.KPTFILE, Route.RESOURCES):
         return True
     try:

@@ -173,9 +173,12 @@ def _calling_git_dir(top: Path) -> Path | None:
 
 def top_level(directory: Path | None = None) -> Path:
     """Return the root of the enclosing work tree. Raises PackageError `not-a-repository`."""
-    from pkgupdate.upstream.gateway import no_bare_repository
+    from pkgupdate.upstream.gateway import bare_discovery_off_variables
 
-    git, command = Git(directory, env=no_bare_repository()), ("rev-parse", "--show-toplevel")
+    git, command = (
+        Git(directory, env=bare_discovery_off_variables()),
+        ("rev-parse", "--show-toplevel"),
+    )
     result = git.run(*command)
     if result.status and find_repository(directory or Path.cwd()):
         git.need(*command)  # the repository exists, so raise Git's own error

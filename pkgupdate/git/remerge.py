@@ -13,7 +13,7 @@ from pkgupdate.git.driver import merge_contents
 from pkgupdate.git.markers import MarkerForm, write_markers
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.locks import replacing
+from pkgupdate.locks import atomic_replacement
 from pkgupdate.merge.decisions import Decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -96,7 +96,7 @@ def _write(path: Path, state: FileState | None) -> None:
         path.unlink(missing_ok=True)
         return
     path.parent.mkdir(parents=True, exist_ok=True)
-    with replacing(path) as new:
+    with atomic_replacement(path) as new:
         if state.kind is FileKind.LINK:
             new.symlink_to(os.fsdecode(state.content))
         else:

@@ -94,9 +94,9 @@ def _leftovers(root: Path, staged: Tree | None = None) -> list[FileChange]:
     merge = merge_keeping_local(sides if staged else checkout.as_stored("", sides), policy)
     changes = keep_local_policy(merge, local, has_policy=True).changes
     if kptfile.stores_base:
-        from pkgupdate.sources.masking import placeholders
+        from pkgupdate.sources.masking import find_placeholders
 
-        changes = [c for c in changes if not (c.after and placeholders({c.path: c.after}))]
+        changes = [c for c in changes if not (c.after and find_placeholders({c.path: c.after}))]
     return changes if staged else checkout.on_disk(changes)
 
 

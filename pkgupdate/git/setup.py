@@ -75,7 +75,7 @@ def enable(scope: Scope, directory: Path | None = None, *, with_hooks: bool = Tr
     Raises PackageError `not-a-repository`, `git-failed`, ApplyError `hooks-not-writable`,
     `hook-aside-exists`, `attributes-not-writable`.
     """
-    git = Git(top_of(scope, directory))
+    git = Git(repository_root(scope, directory))
     hooks_directory = _hooks_directory(git, scope) if with_hooks else None
     attributes, config = _attributes_file(git, scope), _config_file(git, scope)
     settings = _settings_file(git, scope)
@@ -117,7 +117,7 @@ def program_of(line: str) -> str:
 
 def disable(scope: Scope, directory: Path | None = None) -> Status:
     """Revert everything that `enable` changed. Raises as `enable` does."""
-    git = Git(top_of(scope, directory))
+    git = Git(repository_root(scope, directory))
     config, settings = _config_file(git, scope), _settings_file(git, scope)
     made = _created_paths(git, settings)
     if config.exists():
@@ -152,27 +152,27 @@ def _remove_inline_settings(git: Git, config: Path) -> None:
 
 def status(scope: Scope, directory: Path | None = None) -> Status:
     """Return the current setup."""
-    git = Git(top_of(scope, directory))
+    git = Git(repository_root(scope, directory))
     where, _, driver = git.run("config", "--show-scope", "merge.pkgupdate.driver").text.partition(
         "\t"
     )
     attributes_file = _attributes_file(git, scope)
     hooks_directory = _hooks_directory(git, scope)
-    found = tuple(hooks.state(hooks_directory)) if hooks_directory else ()
+    found = tuple(hooks.hook_states(hooks_directory)) if hooks_directory else ()
     return Status(
         scope,
         driver,
         where,
         attributes_file,
         has_block(_read(attributes_file)),
-        _merged_by_us(git, driver),
+        _patterns_using_driver(git, driver),
         hooks_directory,
         found,
         tuple(_setup_notes(git, driver, scope, hooks_directory)),
     )
 
 
-def top_of(scope: Scope, directory: Path | None) -> Path | None:
+def repository_root(scope: Scope, directory: Path | None) -> Path | None:
     """Return the work tree root or bare repository; for the global scope, `directory` itself."""
     if scope == "global":
         return directory
@@ -344,7 +344,7 @@ def _read(path: Path) -> str | None:
         return None
 
 
-def _merged_by_us(git: Git, driver: str) -> dict[str, bool]:
+def _patterns_using_driver(git: Git, driver: str) -> dict[str, bool]:
     """Return whether each pattern uses our driver, which must also be registered."""
     names = {pattern: pattern.replace("*", "name") for pattern in PATTERNS}
     fields = git.run("check-attr", "-z", "merge", "--", *names.values()).names
@@ -389,7 +389,7 @@ _BLOCK = regex(
 
 def add_block(text: str | None) -> str:
     """Add or refresh our block in an attributes file's text. None means no file."""
-    is_new = text is None or _made_by_us(text)
+    is_new = text is None or _was_created_by_enable(text)
     rest = _BLOCK.sub("", text or "")
     bom = _BOM if rest.startswith(_BOM) else ""
     newline = newline_of(rest)
@@ -403,7 +403,7 @@ def remove_block(text: str | None) -> str | None:
     if text is None:
         return None
     rest = _BLOCK.sub("", text)
-    return None if not rest and _made_by_us(text) else rest
+    return None if not rest and _was_created_by_enable(text) else rest
 
 
 def has_block(text: str | None) -> bool:
@@ -411,7 +411,7 @@ def has_block(text: str | None) -> bool:
     return text is not None and _BLOCK.search(text) is not None
 
 
-def _made_by_us(text: str) -> bool:
+def _was_created_by_enable(text: str) -> bool:
     block = _BLOCK.search(text)
     return block is not None and block["end"].strip() == _END_NEW
 

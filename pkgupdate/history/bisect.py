@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pkgupdate.errors import PackageError, PkgUpdateError, UsageError
-from pkgupdate.history.upstream_steps import Pace, UpstreamRoute, route
+from pkgupdate.history.upstream_steps import Pace, UpstreamRoute, find_route
 from pkgupdate.kptfile.kptfile import kptfile_of
 from pkgupdate.package.tree import DiskTree, write_tree
 from pkgupdate.planning.plan import plan_update
@@ -124,7 +124,7 @@ def bisect_package(
     """
     kptfile = kptfile_of(root)
     good = good or kptfile.require_lock().commit
-    history = route(kptfile, good, bad, Pace.CHANGES, repositories, options)
+    history = find_route(kptfile, good, bad, Pace.CHANGES, repositories, options)
     return _Search(root, history, options, repositories, command, on_trial).run(good, bad)
 
 

@@ -80,7 +80,7 @@ class UpstreamRoute(NamedTuple):
         return options._replace(ref=step.ref, resolved=earlier, in_place_of=then)
 
 
-def route(
+def find_route(
     kptfile: Kptfile,
     start: str | None,
     target: str | None,

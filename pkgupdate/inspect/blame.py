@@ -16,15 +16,15 @@ from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.policy import Target
 from pkgupdate.paths import covers, format_path
 from pkgupdate.planning.origins import PackageOrigins, open_origins
-from pkgupdate.planning.packages import LocalPackage, open_package, readable
+from pkgupdate.planning.packages import LocalPackage, convert_read_errors, open_package
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
 from pkgupdate.provenance.lookup import Line
 from pkgupdate.report.as_json import API_VERSION, commit_data
-from pkgupdate.report.display import Style, one_line, plain
-from pkgupdate.report.markdown import code, escape, table
-from pkgupdate.report.message import VALUE_WIDTH, path_text, source_text, where
-from pkgupdate.secrets import hidden, places_of_kind
+from pkgupdate.report.display import Style, one_line, unstyled
+from pkgupdate.report.markdown import escape, inline_code, table
+from pkgupdate.report.message import VALUE_WIDTH, join_location, path_text, source_text
+from pkgupdate.secrets import hide_secrets, places_of_kind
 from pkgupdate.settings.table import near_match
 
 KIND: Final = "PackageBlame"
@@ -74,7 +74,7 @@ def blame_package(
     `nothing-there`, …) and, with `deep`, UpstreamError.
     """
     package = open_package(root)
-    with open_origins(root, options) as origins, readable(root):
+    with open_origins(root, options) as origins, convert_read_errors(root):
         if target and target.path:  # the colon may be part of a name: ClusterRole/system:auth
             resource = Target(f"{target.resource}:{format_path(target.path)}")
             target = resource if any(origins.local.lines(resource.names)) else target
@@ -97,7 +97,7 @@ def _format_source(value: Blamed) -> str:
     return f"{source_text(value.origin)} {printable(value.function)}".rstrip()
 
 
-def render_blame(blame: Blame, *, style: Style = plain) -> str:
+def render_blame(blame: Blame, *, style: Style = unstyled) -> str:
     """Format the values by resource with their source and commit, then list the commits."""
     heads = [(_format_source(value), *_commit_ids(value)) for value in blame.values]
     widths = [max(map(len, column)) for column in zip(*heads, strict=True) if any(column)]
@@ -125,8 +125,8 @@ def render_blame_markdown(blame: Blame) -> str:
     head = ("where", "value", "source", "commit", "author", "since", "subject")
     rows = (
         (
-            code(where(*value.line[:3])),
-            code(_format_value(value)),
+            inline_code(join_location(*value.line[:3])),
+            inline_code(_format_value(value)),
             escape(_format_source(value)),
             f"`{_short_commit_id(who)}`" if who.commit else "",
             escape(who.author),
@@ -190,7 +190,7 @@ def _no_match(root: Path, target: Target, lines: Iterable[Line]) -> PackageError
 def _mask_secret(line: Line) -> Line:
     """Mask a secret value."""
     place = (("data",), places_of_kind("Secret")) if line.is_secret else (line.path[-2:],)
-    value = hidden(line.value, *place)
+    value = hide_secrets(line.value, *place)
     return line if value is line.value else line._replace(value=value)
 
 

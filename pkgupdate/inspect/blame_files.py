@@ -10,13 +10,13 @@ from typing import Final, NamedTuple
 
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.origins import locked_trees
-from pkgupdate.planning.packages import LocalPackage, open_package, readable
+from pkgupdate.planning.packages import LocalPackage, convert_read_errors, open_package
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import tracked_files
 from pkgupdate.printable import printable
 from pkgupdate.provenance.changed_files import ChangedFiles, find_changed_files
-from pkgupdate.report.display import Style, count, plain
+from pkgupdate.report.display import Style, count, unstyled
 
 ID_LENGTH: Final = 7
 """The length of an abbreviated commit ID."""
@@ -39,7 +39,7 @@ def blame_files(root: Path, options: UpdateOptions) -> FileBlame:
     Raises PackageError (`kptfile-missing`, `not-a-repository`, `history-unreadable`, …).
     """
     package = open_package(root)
-    with readable(root), Repositories(options) as repositories:
+    with convert_read_errors(root), Repositories(options) as repositories:
         uncommitted = Checkout(root).uncommitted
         changed = find_changed_files(root, partial(locked_trees, root, repositories), uncommitted)
     if tracked := tracked_files(package.kptfile):
@@ -50,7 +50,7 @@ def blame_files(root: Path, options: UpdateOptions) -> FileBlame:
     return FileBlame(package, changed, [f.path for f in changed.files if f.path in uncommitted])
 
 
-def render_file_blame(blame: FileBlame, *, style: Style = plain) -> str:
+def render_file_blame(blame: FileBlame, *, style: Style = unstyled) -> str:
     """List each locally changed file with its latest commits, then the commits' details."""
     changed, rows = blame.changed, {path: ("uncommitted", "", path) for path in blame.uncommitted}
     names = {name: short_id(name, is_oldest=name == changed.oldest) for name in changed.commits}

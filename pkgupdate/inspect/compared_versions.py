@@ -15,10 +15,10 @@ from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.next_version import next_version
 from pkgupdate.planning.packages import (
     LocalPackage,
+    convert_read_errors,
     fetched_files,
     open_package,
     own_files,
-    readable,
 )
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.selected_files import locked_tree
@@ -85,7 +85,7 @@ def open_versions(
     """
     package = open_package(root)
     lock = package.require_lock()
-    with readable(root):
+    with convert_read_errors(root):
         checkout = Checkout(root)
         local, left_out = own_files(checkout)
         options = options._replace(root=root, ref=ref)

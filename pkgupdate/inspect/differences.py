@@ -20,20 +20,27 @@ from pkgupdate.package.comparison import Difference
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, Tree
 from pkgupdate.paths import Foreign
-from pkgupdate.planning.origins import set_by, try_provenance
+from pkgupdate.planning.origins import attach_origin, try_provenance
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.as_json import API_VERSION
-from pkgupdate.report.brief import CHANGED, as_texts, text_changes
+from pkgupdate.report.brief import CHANGED, as_multiline_texts, text_changes
 from pkgupdate.report.collided import ComparedValues, value_lines
-from pkgupdate.report.display import WIDTH, Style, around, count, plain, without_common_lines
-from pkgupdate.report.markdown import code, escape, table
+from pkgupdate.report.display import (
+    WIDTH,
+    Style,
+    count,
+    cut_around_difference,
+    unstyled,
+    without_common_lines,
+)
+from pkgupdate.report.markdown import escape, inline_code, table
 from pkgupdate.report.message import (
     VALUE_WIDTH,
     change_text,
+    format_location,
+    format_value,
     origin_text,
     path_text,
-    place,
-    shown,
 )
 from pkgupdate.report.report import redact_decision
 
@@ -47,7 +54,7 @@ _SIGNS = {"added": "+", "deleted": "-", "changed": "~", "moved": ">"}
 _COLORS = {"added": "A", "deleted": "D", "changed": "M", "moved": "M"}
 
 
-def dropped(sides: Sides[Tree]) -> list[Difference]:
+def dropped_changes(sides: Sides[Tree]) -> list[Difference]:
     """Return the upstream changes that `--keep-local` would drop."""
     merge = merge_trees(sides, policy=Policy(rules=(KEEP_LOCAL,)))
     return [
@@ -72,7 +79,7 @@ def _with_origin(difference: Difference, provenance: Provenance) -> Difference:
     is_value = place.subject is Subject.VALUE
     value = after if is_value and not isinstance(after, Missing) else None
     origin = provenance.origin(place.file, place.resource, path, value)
-    return replace(difference, place=set_by(place, origin))
+    return replace(difference, place=attach_origin(place, origin))
 
 
 def file_changes(before: Tree, after: Tree) -> Iterator[FileChange]:
@@ -91,7 +98,7 @@ class Extent(NamedTuple):
     paths: int
 
 
-def extent(found: Iterable[Difference]) -> Extent:
+def count_differences(found: Iterable[Difference]) -> Extent:
     """Count the differences."""
     keys = {d.key for d in found}
     places = {(file, resource) for file, resource, _, _ in keys}
@@ -112,22 +119,22 @@ Found = Mapping["tuple[Side, Side]", Sequence[Difference]]
 
 
 def render_text(
-    versions: ComparedVersions, kind: DiffType, found: Found, *, style: Style = plain
+    versions: ComparedVersions, kind: DiffType, found: Found, *, style: Style = unstyled
 ) -> str:
     """Format one line per difference, grouped by file and resource."""
     lines = [style(title_of(versions, kind), "title"), ""]
     if len(found) == 1:
         (pair,) = found
-        lines += _two_way(found[pair], style)
+        lines += _render_two_way(found[pair], style)
     else:
-        lines += _three_way(found, style)
-    lines += (_left_out(directory, versions) for directory in versions.left_out)
+        lines += _render_three_way(found, style)
+    lines += (_not_compared_note(directory, versions) for directory in versions.left_out)
     lines.append(style(_summary_line(found), "title"))
     return "\n".join(lines) + "\n"
 
 
 def render_stat(
-    versions: ComparedVersions, kind: DiffType, found: Found, *, style: Style = plain
+    versions: ComparedVersions, kind: DiffType, found: Found, *, style: Style = unstyled
 ) -> str:
     """Count the differences in each file, like `git diff --stat`."""
     lines = [style(title_of(versions, kind), "title"), ""]
@@ -144,7 +151,7 @@ def render_stat(
             parts = (style(f"{counts[c]} {c}", color) for c, color in _COLORS.items() if counts[c])
             lines.append(f"  {file:{width}} | {', '.join(parts)}")
         lines.append("")
-    lines += (_left_out(directory, versions) for directory in versions.left_out)
+    lines += (_not_compared_note(directory, versions) for directory in versions.left_out)
     lines.append(style(_summary_line(found), "title"))
     return "\n".join(lines) + "\n"
 
@@ -158,12 +165,14 @@ def render_markdown(versions: ComparedVersions, kind: DiffType, found: Found) ->
         both = [d for d in local if d.key in theirs]
         if both:
             blocks.append([f"### ⚠ {count(len(both), 'change')} on both sides"])
-            blocks.append([f"- {code(place(d.place))}" for d in both])
+            blocks.append([f"- {inline_code(format_location(d.place))}" for d in both])
     for (_, changed), differences in found.items():
         if differences:
             blocks += [[f"### {changed.capitalize()}"]] if len(found) > 1 else []
             blocks.append(list(table(("", "where", "what"), map(_table_cells, differences))))
-    blocks += [[f"> **Note:** {escape(_left_out(d, versions))}"] for d in versions.left_out]
+    blocks += [
+        [f"> **Note:** {escape(_not_compared_note(d, versions))}"] for d in versions.left_out
+    ]
     return "\n\n".join("\n".join(block) for block in blocks) + "\n"
 
 
@@ -171,7 +180,11 @@ def _table_cells(difference: Difference) -> tuple[str, str, str]:
     description = "<br>".join(
         escape(what.removeprefix(":").strip()) for what in _describe_change(difference)
     )
-    return escape(_SIGNS[difference.change]), code(place(difference.place)), description
+    return (
+        escape(_SIGNS[difference.change]),
+        inline_code(format_location(difference.place)),
+        description,
+    )
 
 
 def render_json(versions: ComparedVersions, kind: DiffType, found: Found) -> str:
@@ -204,7 +217,7 @@ def difference_data(difference: Difference) -> dict[str, Any]:
     return {**_place_data(shown), "change": difference.change, **_values_data(sides)}
 
 
-def difference_lines(found: Sequence[Difference], style: Style = plain) -> Iterator[str]:
+def difference_lines(found: Sequence[Difference], style: Style = unstyled) -> Iterator[str]:
     """Yield the lines of all differences, grouped by resource."""
     for (file, resource), group in groupby(found, lambda d: (d.place.file, d.place.resource)):
         members = list(group)
@@ -218,7 +231,7 @@ def difference_lines(found: Sequence[Difference], style: Style = plain) -> Itera
             yield from ("  " + line for line in _two_way_lines(difference, inside, style))
 
 
-def _two_way(found: Sequence[Difference], style: Style) -> Iterator[str]:
+def _render_two_way(found: Sequence[Difference], style: Style) -> Iterator[str]:
     yield from difference_lines(found, style)
     if found:
         yield ""
@@ -240,19 +253,23 @@ def _describe_change(difference: Difference) -> Iterator[str]:
     elif redacted.subject in WHOLES or redacted.subject is Subject.ORDER:
         yield f" {change}"
     elif change in ("added", "deleted"):
-        yield f": {shown(redacted, after if change == 'added' else before, WIDTH)}"
+        yield f": {format_value(redacted, after if change == 'added' else before, WIDTH)}"
     elif before == after:
         yield ": changed (hidden)"
-    elif texts := as_texts(before, after):
+    elif texts := as_multiline_texts(before, after):
         for sign, _, old, new, *_ in text_changes("", *texts):
             is_both = old and new
-            values = " → ".join(around(old, new, 2 * VALUE_WIDTH)) if is_both else old or new
+            values = (
+                " → ".join(cut_around_difference(old, new, 2 * VALUE_WIDTH))
+                if is_both
+                else old or new
+            )
             yield f": {values}" if sign == CHANGED else f": {sign} {values}"
     else:
         yield f": {change_text(redacted, before, after)}"
 
 
-def _three_way(found: Found, style: Style) -> Iterator[str]:
+def _render_three_way(found: Found, style: Style) -> Iterator[str]:
     upstream, local = found.values()
     both = {d.key for d in upstream} & {d.key for d in local}
     yield style(f"upstream ({len(upstream)})", "title")
@@ -266,7 +283,7 @@ def _three_way(found: Found, style: Style) -> Iterator[str]:
     if common:
         yield style(f"changed on both sides ({len(common)})", "collision")
     for ours in common:
-        yield f"  {place(ours.place)}"
+        yield f"  {format_location(ours.place)}"
         if ours.place.is_whole:  # the values are only hashes
             continue
         shown, before, after = _redact_difference(ours)
@@ -295,7 +312,7 @@ def title_of(versions: ComparedVersions, kind: DiffType) -> str:
     )
 
 
-def _left_out(directory: str, versions: ComparedVersions) -> str:
+def _not_compared_note(directory: str, versions: ComparedVersions) -> str:
     root = versions.package.root
     return printable(
         f"not compared: {directory} follows its own upstream (pkgupdate diff {root / directory})"
@@ -316,7 +333,7 @@ def extent_text(size: Extent) -> str:
 
 
 def _total_extent(found: Found) -> Extent:
-    return extent(d for differences in found.values() for d in differences)
+    return count_differences(d for differences in found.values() for d in differences)
 
 
 def _two_way_data(found: Found) -> Iterator[dict[str, Any]]:
@@ -365,4 +382,4 @@ def _redact_difference(difference: Difference) -> tuple[Decision, MaybeValue, Ma
 
 def _location_in_resource(decision: Decision) -> str:
     """Describe a location within its resource."""
-    return place(decision._replace(file="", resource="")) or "(whole)"
+    return format_location(decision._replace(file="", resource="")) or "(whole)"

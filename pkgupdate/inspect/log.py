@@ -14,9 +14,9 @@ from pkgupdate.planning.selected_files import has_own_bases, pending_commits
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import clean, printable, redact
 from pkgupdate.report.as_json import API_VERSION
-from pkgupdate.report.display import Style, count, plain
+from pkgupdate.report.display import Style, count, unstyled
 from pkgupdate.report.markdown import escape
-from pkgupdate.secrets import hidden
+from pkgupdate.secrets import hide_secrets
 from pkgupdate.upstream.address import check_ref, normal_directory
 from pkgupdate.upstream.commits import Commit
 from pkgupdate.upstream.refs import ResolvedRef
@@ -61,7 +61,7 @@ def package_log(root: Path, ref: str | None, options: UpdateOptions) -> PackageL
         return PackageLog(package, target, commits, is_backward and bool(commits))
 
 
-def render_log(log: PackageLog, *, oneline: bool = False, style: Style = plain) -> str:
+def render_log(log: PackageLog, *, oneline: bool = False, style: Style = unstyled) -> str:
     """Format the commits like `git log`."""
     lines = [style(_format_title(log), "title")]
     for commit in log.commits:
@@ -106,7 +106,7 @@ def render_log_json(log: PackageLog) -> str:
                 "email": commit.email,
                 "date": commit.date,
                 "subject": commit.subject,
-                "body": hidden(commit.body),
+                "body": hide_secrets(commit.body),
             }
             for commit in log.commits
         ],
@@ -130,4 +130,4 @@ def _commit(commit: Commit, style: Style) -> Iterator[str]:
     yield f"    {printable(commit.subject)}"
     if commit.body:
         yield ""
-        yield from (f"    {line}" for line in clean(hidden(commit.body)).split("\n"))
+        yield from (f"    {line}" for line in clean(hide_secrets(commit.body)).split("\n"))

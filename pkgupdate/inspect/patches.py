@@ -14,7 +14,7 @@ from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import without_fields
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.load.normalize import without_fetch_marks
+from pkgupdate.package.load.normalize import without_fetch_metadata
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match.resources import match
 from pkgupdate.package.match.surroundings import NoFinder
@@ -28,7 +28,7 @@ from pkgupdate.patch.kubernetes_data import resource_data
 from pkgupdate.patch.local import identity_fields, local_patches, to_yaml
 from pkgupdate.printable import printable
 from pkgupdate.schema import SchemaSet
-from pkgupdate.secrets import Places, hidden, secret_places
+from pkgupdate.secrets import Places, hide_secrets, secret_places
 
 _LABELS = {
     "strategic": "strategic merge patch",
@@ -155,7 +155,7 @@ def _file_resources(tree: Tree, path: str) -> Iterator[Resource]:
 def _plain_data(resource: Resource) -> dict[str, Any]:
     """Return the resource as plain data, without the metadata that a fetch adds."""
     try:
-        value = without_fetch_marks(resource.part.document.data)
+        value = without_fetch_metadata(resource.part.document.data)
     except DocumentError:
         return {}
     if isinstance(value, Missing):
@@ -182,9 +182,9 @@ def _patch_document(patch: ResourcePatch, content: Any) -> Any:
 def _redact_patch(patch: ResourcePatch) -> Any:
     """Return the patch with secrets masked."""
     if patch.type != "json":
-        return hidden(patch.patch, (), patch.secrets)
+        return hide_secrets(patch.patch, (), patch.secrets)
     return [
-        {**o, "value": hidden(o["value"], pointer_path(o["path"]), patch.secrets)}
+        {**o, "value": hide_secrets(o["value"], pointer_path(o["path"]), patch.secrets)}
         if "value" in o
         else o
         for o in patch.patch

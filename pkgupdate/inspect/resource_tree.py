@@ -16,10 +16,10 @@ from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.identity import Identity, identity_of, identity_of_part
 from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import DiskTree, FileKind
-from pkgupdate.planning.packages import readable
+from pkgupdate.planning.packages import convert_read_errors
 from pkgupdate.printable import printable
 from pkgupdate.report.as_json import API_VERSION
-from pkgupdate.report.display import Style, plain
+from pkgupdate.report.display import Style, unstyled
 
 KIND: Final = "ResourceTree"
 
@@ -51,16 +51,16 @@ def resource_tree(root: Path) -> Branch:
     """
     if not root.is_dir():
         raise PackageError("package-missing", f"there is no folder {root}")
-    with readable(root):
+    with convert_read_errors(root):
         return _build_tree(root.resolve().name, DiskTree(root))
 
 
-def places(branch: Branch, above: str = "") -> Iterator[tuple[str, str]]:
+def leaf_locations(branch: Branch, above: str = "") -> Iterator[tuple[str, str]]:
     """Yield the file path and resource name of each leaf. The name is empty if unreadable."""
     for leaf in branch.leaves:
         yield above + leaf.file, str(leaf.identity or "")
     for below in branch.branches:
-        yield from places(below, f"{above}{below.path}/")
+        yield from leaf_locations(below, f"{above}{below.path}/")
 
 
 def _build_tree(name: str, tree: DiskTree) -> Branch:
@@ -115,7 +115,7 @@ def _file_leaves(file: str, content: bytes) -> Iterator[Leaf]:
         yield Leaf(file, identity)
 
 
-def render_tree(tree: Branch, *, style: Style = plain) -> str:
+def render_tree(tree: Branch, *, style: Style = unstyled) -> str:
     """Draw the tree as text."""
     return "\n".join([_format_branch(tree, style), *_child_lines(tree, "", style)]) + "\n"
 

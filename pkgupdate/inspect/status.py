@@ -14,9 +14,9 @@ from typing import TYPE_CHECKING, Any, Final, cast
 
 from pkgupdate.errors import PackageError, PkgUpdateError, UpstreamError
 from pkgupdate.inspect.differences import (
+    count_differences,
     difference_data,
     difference_lines,
-    extent,
     extent_text,
     with_origins,
 )
@@ -28,10 +28,10 @@ from pkgupdate.package.tree import EMPTY_TREE
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.packages import (
     LocalPackage,
+    convert_read_errors,
     fetched_files,
     open_package,
     own_files,
-    readable,
 )
 from pkgupdate.planning.refusals import check_clean
 from pkgupdate.planning.repositories import Repositories
@@ -40,8 +40,8 @@ from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import local_view
 from pkgupdate.printable import clean, printable, redact
 from pkgupdate.report.as_json import API_VERSION, error_data
-from pkgupdate.report.display import Style, count, plain, table_in
-from pkgupdate.report.markdown import code, escape, table
+from pkgupdate.report.display import Style, count, table_in, unstyled
+from pkgupdate.report.markdown import escape, inline_code, table
 from pkgupdate.report.report import FORM_UNKNOWN, short_ref
 from pkgupdate.upstream.address import check_ref, normal_directory
 from pkgupdate.upstream.gateway import run_concurrently
@@ -190,7 +190,7 @@ class _Survey:
         with Repositories(self._options._replace(offline=True)) as cached:
             for status in self._statuses if self._local else ():
                 try:
-                    with readable(status.root):
+                    with convert_read_errors(status.root):
                         found = _local_differences(
                             status, cached if status.error else self._repositories
                         )
@@ -320,7 +320,7 @@ def _is_dependent_subpackage(status: PackageStatus, others: Iterable[PackageStat
 def render_status(
     statuses: Sequence[PackageStatus],
     *,
-    style: Style = plain,
+    style: Style = unstyled,
     verbose: bool = False,
     width: int | None = None,
 ) -> str:
@@ -351,7 +351,7 @@ def status_line(statuses: Sequence[PackageStatus]) -> str:
     return f"{count(len(statuses), 'package')}: {parts or 'unchanged and up to date'}.\n"
 
 
-def render_outdated(statuses: Sequence[PackageStatus], *, style: Style = plain) -> str:
+def render_outdated(statuses: Sequence[PackageStatus], *, style: Style = unstyled) -> str:
     """Format one line per package that is, or may be, behind."""
     lines = [line for status in statuses for line in _outdated_lines(status, style)]
     return "\n".join(lines or ["Everything is up to date."]) + "\n"
@@ -362,12 +362,12 @@ def render_status_markdown(statuses: Sequence[PackageStatus]) -> str:
     attention = [
         f"> **Warning:** {escape(f'{status.root}: {line}')}"
         for status in statuses
-        for line in _detail_lines(status, plain, verbose=False)
+        for line in _detail_lines(status, unstyled, verbose=False)
     ]
     if not statuses:
         return "Everything is up to date.\n"
     width = len(_HEAD) - all(status.local_changes is None for status in statuses)
-    rows = ([code(row[0]), *map(escape, row[1:width])] for row in map(_table_row, statuses))
+    rows = ([inline_code(row[0]), *map(escape, row[1:width])] for row in map(_table_row, statuses))
     lines = list(table([cell.lower() for cell in _HEAD[:width]], rows))
     return "\n\n".join(["\n".join(block) for block in (attention, lines) if block]) + "\n"
 
@@ -404,7 +404,11 @@ def _table_row(status: PackageStatus) -> tuple[str, ...]:
         lock.commit[:_COMMIT] if lock else _NONE,
         _format_newest(status),
         "?" if status.commits_behind is None else status.distance,
-        "?" if changes is None else _NONE if not changes else extent_text(extent(changes)),
+        "?"
+        if changes is None
+        else _NONE
+        if not changes
+        else extent_text(count_differences(changes)),
     )
 
 
@@ -479,7 +483,10 @@ def _status_data(status: PackageStatus) -> dict[str, Any]:
         "changed": status.is_changed,
         "localChanges": None
         if changes is None
-        else {**extent(changes)._asdict(), "differences": [difference_data(d) for d in changes]},
+        else {
+            **count_differences(changes)._asdict(),
+            "differences": [difference_data(d) for d in changes],
+        },
         "state": status.state.value,
         "walk": _walk_data(status.walk),
         "error": error_data(status.error),

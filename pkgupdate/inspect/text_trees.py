@@ -23,7 +23,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
 from pkgupdate.kptfile.rewrite import with_fields_of
 from pkgupdate.lines import lines_of, with_line_ends_of
-from pkgupdate.package.load.normalize import FETCH_ANNOTATIONS, is_marked
+from pkgupdate.package.load.normalize import FETCH_ANNOTATIONS, has_fetch_metadata
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.subpackages import kptfile_in
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree, Overlay, Tree
@@ -56,14 +56,14 @@ def _with_fetch_metadata(tree: Tree, local: Tree) -> Tree:
         elif route_of(path) is Route.RESOURCES:
             is_link = local_entry is not None and local_entry.kind is FileKind.LINK
             marked = b"" if local_entry is None or is_link else local.read(path)
-            content = with_marks_of(marked, tree.read(path))
+            content = copy_fetch_metadata(marked, tree.read(path))
         else:
             continue
         files[path] = FileState.whole(entry.kind, content)
     return Overlay(tree, MemoryTree(files))
 
 
-def with_marks_of(marked: bytes, content: bytes) -> bytes:
+def copy_fetch_metadata(marked: bytes, content: bytes) -> bytes:
     """Replace the fetch metadata in `content` with that of `marked`.
 
     Lines are located by context, ignoring line endings, and are replaced only if they match.
@@ -91,7 +91,7 @@ def with_marks_of(marked: bytes, content: bytes) -> bytes:
 
 def _strip_metadata(content: bytes) -> bytes:
     text = decode(content)
-    if text is None or not is_marked(text):
+    if text is None or not has_fetch_metadata(text):
         return content
     stream = Stream(text)
     return stream.render({i: _strip_document(p) for i, p in enumerate(stream.parts)}).encode()

@@ -20,7 +20,7 @@ from pkgupdate.errors import ApplyError, Location, newer_format
 from pkgupdate.journal.folder import ChangedError, Folder, Found, mode_for
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.package.tree import FileKind
-from pkgupdate.package.upstream_paths import path_problem, shortened
+from pkgupdate.package.upstream_paths import path_problem, shorten_path
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
@@ -92,7 +92,7 @@ def record_changes(
     entries = []
     for change in changes:
         if why := path_problem(change.path):
-            what = f"refusing to write to {shortened(change.path)}"
+            what = f"refusing to write to {shorten_path(change.path)}"
             raise ApplyError("unsafe-path", what, why=why, hint="nothing was changed")
         found = folder.find(change.path)
         before = _expected_state(change.before)
@@ -113,7 +113,9 @@ def new_record(
     return ChangeRecord(purpose, secrets.token_hex(4), directories, tuple(ordered))
 
 
-def joined(earlier: ChangeRecord, later: ChangeRecord, *, amends: bool = False) -> ChangeRecord:
+def combine_records(
+    earlier: ChangeRecord, later: ChangeRecord, *, amends: bool = False
+) -> ChangeRecord:
     """Combine two records so that `undo` reverts both.
 
     A file edited between the changes keeps its earlier entry, so `undo` refuses to discard the
@@ -260,7 +262,7 @@ def decode(data: bytes, *, file: str = "the journal") -> ChangeRecord:
 
 def _validate_path(path: str) -> str:
     if why := path_problem(path):
-        raise ValueError(f"{shortened(path)}: {why}")
+        raise ValueError(f"{shorten_path(path)}: {why}")
     return path
 
 

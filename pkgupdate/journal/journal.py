@@ -30,11 +30,11 @@ from pkgupdate.journal.change_record import (
     ChangePurpose,
     ChangeRecord,
     PathChange,
+    combine_records,
     decode,
     encode,
     file_change,
     is_same,
-    joined,
     new_record,
     parents_of,
     record_changes,
@@ -46,7 +46,7 @@ from pkgupdate.journal.state import (
     check_not_pending,
     locked,
     pending,
-    recovery_of,
+    recovery_command,
     state_error,
 )
 from pkgupdate.locks import open_file
@@ -101,7 +101,7 @@ def apply_changes(
         earlier = _load(state / _UNDO) if amends else None
         _apply_record(folder, state, record, kept)
         if earlier is not None:
-            _write_record(state, joined(earlier, record, amends=True), _UNDO)
+            _write_record(state, combine_records(earlier, record, amends=True), _UNDO)
 
 
 def begin_walk(root: Path) -> None:
@@ -160,7 +160,7 @@ def recover(root: Path) -> Recovery | None:
                 with _rollback_errors(root):
                     _finish_applied_change(folder, state, record)
                 return Recovery.FINISHED
-            edited = [e.path for e in record.entries if not _is_ours(found[e.path], e)]
+            edited = [e.path for e in record.entries if not _is_in_recorded_state(found[e.path], e)]
             if edited:
                 raise _recovery_blocked_error(edited)
             with _rollback_errors(root):
@@ -313,7 +313,7 @@ def _mark_finished(state: Path, record: ChangeRecord) -> None:
     walked = _load(state / _WALK)
     # An equal id means that an interrupted process already recorded this step.
     if walked and record.purpose is not ChangePurpose.UPDATE and walked.id != record.id:
-        _write_record(state, replace(joined(walked, record), id=record.id), _WALK)
+        _write_record(state, replace(combine_records(walked, record), id=record.id), _WALK)
     with open_directory(state) as fd:
         if record.purpose is ChangePurpose.UNDO:
             with suppress(FileNotFoundError):
@@ -362,7 +362,7 @@ def _roll_back(
     edited = []
     for entry in reversed(list(entries)):
         found = folder.find(entry.path)
-        if not _is_ours(found, entry):
+        if not _is_in_recorded_state(found, entry):
             edited.append(entry.path)
         elif not is_same(found, entry.before):
             back = PathChange(entry.path, found, entry.before)
@@ -375,7 +375,7 @@ def _roll_back(
     walked = _load(state / _WALK)
     if walked and walked.id == record.id:
         reverted = replace(record, entries=tuple(record.inverse()))
-        _write_record(state, replace(joined(walked, reverted), id=""), _WALK)
+        _write_record(state, replace(combine_records(walked, reverted), id=""), _WALK)
     with open_directory(state) as fd:
         for name in (PENDING, _NEW):
             with suppress(FileNotFoundError):
@@ -400,7 +400,7 @@ def _remove_empty_directories(folder: Folder, paths: Iterable[str], keep: Contai
             folder.prune(parent)
 
 
-def _is_ours(found: Found | None, entry: PathChange) -> bool:
+def _is_in_recorded_state(found: Found | None, entry: PathChange) -> bool:
     """Return whether the file is absent or in its recorded before or after state."""
     return found is None or found.same_as(entry.before) or found.same_as(entry.after)
 
@@ -434,13 +434,13 @@ def _rollback_errors(root: Path) -> Iterator[None]:
     try:
         yield
     except KeyboardInterrupt as e:
-        raise KeyboardInterrupt(f"{root} is half written; run: {recovery_of(root)}") from e
+        raise KeyboardInterrupt(f"{root} is half written; run: {recovery_command(root)}") from e
     except (OSError, ChangedError) as e:
         raise ApplyError(
             "rollback-failed",
             f"the update of {root} failed, and so did restoring the package",
             why=e if isinstance(e, OSError) else f"{e} was changed meanwhile",
-            hint=f"nothing is lost; fix the cause, then run: {recovery_of(root)}",
+            hint=f"nothing is lost; fix the cause, then run: {recovery_command(root)}",
         ) from e
 
 

@@ -54,11 +54,11 @@ def check_not_pending(root: Path) -> None:
         raise ApplyError(
             "update-pending",
             f"an earlier update of {root} was interrupted",
-            hint=f"run: {recovery_of(root)}",
+            hint=f"run: {recovery_command(root)}",
         )
 
 
-def recovery_of(root: Path) -> str:
+def recovery_command(root: Path) -> str:
     """Return the command that recovers from an interrupted update."""
     return f"pkgupdate recover {quote(str(root))}"
 
@@ -91,7 +91,7 @@ def make_state_directory(root: Path) -> Path:
 
 def state_error(directory: Path, error: OSError) -> PkgUpdateError:
     """Return the error for a journal that cannot be written or read."""
-    if isinstance(error, PermissionError) and (found := _other_owner(directory)):
+    if isinstance(error, PermissionError) and (found := _find_foreign_owner(directory)):
         folder, owner = found
         return ApplyError(
             "state-unusable",
@@ -107,7 +107,7 @@ def state_error(directory: Path, error: OSError) -> PkgUpdateError:
     )
 
 
-def _other_owner(directory: Path) -> tuple[Path, str] | None:
+def _find_foreign_owner(directory: Path) -> tuple[Path, str] | None:
     """Return the nearest accessible directory and its owner, if that is a different user."""
     for folder in (directory, *directory.parents):
         with suppress(OSError):
@@ -160,7 +160,7 @@ def locked(root: Path, timeout: float = LOCK_TIMEOUT) -> Iterator[Path]:
             ) from e
         except OSError as e:
             raise state_error(directory, e) from e
-        here, holder = _this_process(), _read_lock_holder(lock)
+        here, holder = _current_holder(), _read_lock_holder(lock)
         if holder and holder.host != here.host:
             raise ApplyError(
                 "package-locked",
@@ -174,7 +174,7 @@ def locked(root: Path, timeout: float = LOCK_TIMEOUT) -> Iterator[Path]:
         yield directory
 
 
-def _this_process() -> Holder:
+def _current_holder() -> Holder:
     import getpass
 
     try:

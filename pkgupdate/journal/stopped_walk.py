@@ -10,7 +10,7 @@ from typing import Any, Final, NamedTuple
 
 from pkgupdate.errors import ApplyError, newer_format
 from pkgupdate.journal.state import locked, state_directory, state_error
-from pkgupdate.locks import open_file, replacing
+from pkgupdate.locks import atomic_replacement, open_file
 
 _NAME: Final = "stopped-walk"
 _FORMAT: Final = 2
@@ -85,7 +85,7 @@ def keep_walk(root: Path, walk: StoppedWalk | None) -> None:
                 with suppress(FileNotFoundError):
                     file.unlink()
                 return
-            with replacing(file) as new:
+            with atomic_replacement(file) as new:
                 new.touch(0o600)
                 new.write_text(json.dumps({"format": _FORMAT, **walk._asdict()}, default=str))
         except OSError as error:

@@ -10,7 +10,7 @@ from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, MaybeValue, Value
 from pkgupdate.kptfile.functions import SECTIONS, functions_of, is_variant
 from pkgupdate.matching.thresholds import SIMILAR_ITEM
-from pkgupdate.merge.match.item_names import KeyOf, by_name, keys_of
+from pkgupdate.merge.match.item_names import KeyOf, key_by_name, keys_of
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import freeze
@@ -27,10 +27,10 @@ def choose_key(kptfiles: Sides[MaybeValue], *, knows_variants: bool = True) -> K
         functions_of(kptfile, section) for kptfile in kptfiles for section in SECTIONS
     ]
     functions = list(chain.from_iterable(function_lists))
-    if all(by_name(function) for function in functions):
-        return by_name if _is_key(by_name, function_lists) else None
-    has_names = any(by_name(f) and not (knows_variants and is_variant(f)) for f in functions)
-    return by_image if not has_names and _is_key(by_image, function_lists) else None
+    if all(key_by_name(function) for function in functions):
+        return key_by_name if _is_key(key_by_name, function_lists) else None
+    has_names = any(key_by_name(f) and not (knows_variants and is_variant(f)) for f in functions)
+    return key_by_image if not has_names and _is_key(key_by_image, function_lists) else None
 
 
 def _is_key(key_of: KeyOf, function_lists: Iterable[list[Value]]) -> bool:
@@ -39,10 +39,10 @@ def _is_key(key_of: KeyOf, function_lists: Iterable[list[Value]]) -> bool:
     return all(side is not None and len(set(side)) == len(side) for side in keys)
 
 
-def by_image(function: Value) -> Keyed | None:
+def key_by_image(function: Value) -> Keyed | None:
     """Key a function by its unversioned image or its command, but a PackageVariant's by name."""
     if is_variant(function):
-        return by_name(function)
+        return key_by_name(function)
     if not isinstance(function, dict):
         return None
     image, command = function.get("image"), function.get("exec")
@@ -55,7 +55,7 @@ def short_name(function: Value) -> str:
     """Return a function's name, or else the final path component of its image or command."""
     if not isinstance(function, dict):
         return ""
-    key = by_name(function) or by_image(function)
+    key = key_by_name(function) or key_by_image(function)
     if key is None:
         return ""
     kind, text = key.pairs[0]
@@ -82,12 +82,12 @@ def fingerprint(function: Value) -> Hashable:
     return freeze({**function, "tag": "", "image": program(function)})
 
 
-def step(function: Value) -> Hashable:
+def step_identity(function: Value) -> Hashable:
     """Return a function's program and the location of its config, which edits rarely change."""
     return program(function), _select_fields(function, _CONFIG_LOCATION)
 
 
-def job(function: Value) -> Hashable:
+def job_identity(function: Value) -> Hashable:
     """Return the config location and the selection, which distinguish two runs of one program."""
     config = function.get("configMap", MISSING) if isinstance(function, dict) else MISSING
     selecting = (row["selecting"] for row in _generic_rows(function))
@@ -114,10 +114,10 @@ def _select_fields(value: MaybeValue, names: Iterable[str]) -> Hashable:
 
 def function_similarity(a: Value, b: Value) -> float:
     """Score two functions by name, else by image, then by config."""
-    name_a, name_b = by_name(a), by_name(b)
+    name_a, name_b = key_by_name(a), key_by_name(b)
     if name_a and name_b:
         return 1.0 if name_a == name_b else 0.0
-    image_a, image_b = by_image(a), by_image(b)
+    image_a, image_b = key_by_image(a), key_by_image(b)
     if image_a is None or image_b is None:
         return similarity(a, b)
     if image_a == image_b:

@@ -26,7 +26,7 @@ from pkgupdate.document.encoding import decode, decoding_problem
 from pkgupdate.document.nodes import Alias, Node, Scalar
 from pkgupdate.document.nodes import Mapping as MappingNode
 from pkgupdate.document.nodes import Sequence as ListNode
-from pkgupdate.document.parse import false_space, too_long
+from pkgupdate.document.parse import find_invalid_whitespace, too_large_error
 from pkgupdate.document.values import MaybeValue, Typed, Value
 from pkgupdate.errors import DocumentError, Location, PackageError
 from pkgupdate.kptfile import KPTFILE
@@ -107,7 +107,7 @@ class Kptfile:
 
     def __init__(self, document: Document, file: str) -> None:
         if not isinstance(document.root, MappingNode):
-            raise _broken(file, 1, "it is not a map")
+            raise _broken_kptfile_error(file, 1, "it is not a map")
         self.document = document
         self.file = file
         self._root = document.root
@@ -115,14 +115,14 @@ class Kptfile:
     @property
     def name(self) -> str:
         """`metadata.name`, empty if there is none."""
-        return self._text(self._root.get("metadata"), "name")
+        return self._scalar_text(self._root.get("metadata"), "name")
 
     @cached_property
     def tracking(self) -> dict[str, str]:
         """The `TRACKING_KEYS` annotations that are set, without their prefix."""
         metadata = _resolve_alias(self._root.get("metadata"))
         parent = metadata.get("annotations") if isinstance(metadata, MappingNode) else None
-        found = {key: self._text(parent, TRACKING_PREFIX + key) for key in TRACKING_KEYS}
+        found = {key: self._scalar_text(parent, TRACKING_PREFIX + key) for key in TRACKING_KEYS}
         return {key: value for key, value in found.items() if value}
 
     @property
@@ -140,7 +140,7 @@ class Kptfile:
         source, version = get("source", ""), get("version", "")
         if self.source_type not in (*GIT_TYPES, "generator", "url", "helm", "oci"):
             why = f"{TRACKING_PREFIX}type {self.source_type!r} is unknown to this release"
-            raise _broken(self.file, self.line_of("metadata"), why)
+            raise _broken_kptfile_error(self.file, self.line_of("metadata"), why)
         if self.stores_base:
             return LockSection(f"{self.source_type}::{source}", "/", version, get("base", ""))
         return LockSection(source, get("path", "/"), version, get("commit", ""))
@@ -161,15 +161,15 @@ class Kptfile:
     def upstream(self) -> UpstreamSection | None:
         """The package's upstream, if any."""
         self.check_version()
-        section = self._map(self._root, "upstream")
+        section = self._nonempty_map(self._root, "upstream")
         if section is None:
             return UpstreamSection(*self._annotated_lock()[:3]) if self.source_type else None
-        git = self._git(section)
+        git = self._git_section(section)
         return UpstreamSection(
-            self._required(git, "repo", "upstream.git"),
-            self._directory(git),
-            self._text(git, "ref"),
-            self._text(section, "updateStrategy"),
+            self._required_field(git, "repo", "upstream.git"),
+            self._upstream_directory(git),
+            self._scalar_text(git, "ref"),
+            self._scalar_text(section, "updateStrategy"),
         )
 
     @cached_property
@@ -179,21 +179,25 @@ class Kptfile:
         if self.source_type:
             lock = self._annotated_lock()
             return lock if lock.commit else None
-        section = self._map(self._root, "upstreamLock")
+        section = self._nonempty_map(self._root, "upstreamLock")
         # Porch writes a generic lock, or no commit, for a revision that is only in its database.
-        git = self._git(section) if section and self._text(section, "type") != "generic" else None
-        if git is None or self._text(git, "commit") in ("", _PORCH_UNPUSHED):
+        git = (
+            self._git_section(section)
+            if section and self._scalar_text(section, "type") != "generic"
+            else None
+        )
+        if git is None or self._scalar_text(git, "commit") in ("", _PORCH_UNPUSHED):
             return None
         return LockSection(
-            self._required(git, "repo", "upstreamLock.git"),
-            self._directory(git),
-            self._text(git, "ref"),
-            self._text(git, "commit"),
+            self._required_field(git, "repo", "upstreamLock.git"),
+            self._upstream_directory(git),
+            self._scalar_text(git, "ref"),
+            self._scalar_text(git, "commit"),
         )
 
     def check_version(self) -> None:
         """Raise PackageError `kptfile-version` unless this is a Kptfile of kpt 1."""
-        version = self._text(self._root, "apiVersion")
+        version = self._scalar_text(self._root, "apiVersion")
         if version in ("", _API_VERSION):
             return
         is_old = version in _OLD_VERSIONS
@@ -255,48 +259,48 @@ class Kptfile:
         key = self._root.entries[index].key if index >= 0 else None
         return self.document.line_of(key.start) if key else 0
 
-    def _text(self, parent: Node | None, key: str) -> str:
+    def _scalar_text(self, parent: Node | None, key: str) -> str:
         """Return a scalar as written, so that `1.10` keeps its zero; empty if it is missing."""
         parent = _resolve_alias(parent)
         node = _resolve_alias(parent.get(key)) if isinstance(parent, MappingNode) else None
         if node is None:
             return ""
         if not isinstance(node, Scalar):
-            raise self._broken(node, f"{key} must be a string")
+            raise self._error_at(node, f"{key} must be a string")
         return "" if node.text in ("null", "~") and not node.style else node.text
 
-    def _directory(self, git: MappingNode) -> str:
+    def _upstream_directory(self, git: MappingNode) -> str:
         locked = git_fields(self.document.data, "upstreamLock").get("ref")
-        ref = locked if isinstance(locked, str) else self._text(git, "ref")
-        return full_directory(self._text(git, "directory") or "/", ref)
+        ref = locked if isinstance(locked, str) else self._scalar_text(git, "ref")
+        return full_directory(self._scalar_text(git, "directory") or "/", ref)
 
-    def _git(self, section: MappingNode) -> MappingNode:
-        kind = self._text(section, "type")
+    def _git_section(self, section: MappingNode) -> MappingNode:
+        kind = self._scalar_text(section, "type")
         if kind not in ("", "git"):
-            raise self._broken(section, f"type {kind!r} is not supported; only git is")
-        git = self._map(section, "git")
+            raise self._error_at(section, f"type {kind!r} is not supported; only git is")
+        git = self._nonempty_map(section, "git")
         if git is None:
-            raise self._broken(section, "`git` with repo, directory and ref is missing")
+            raise self._error_at(section, "`git` with repo, directory and ref is missing")
         return git
 
-    def _required(self, git: MappingNode, key: str, where: str) -> str:
-        text = self._text(git, key)
+    def _required_field(self, git: MappingNode, key: str, where: str) -> str:
+        text = self._scalar_text(git, key)
         if not text:
-            raise self._broken(git, f"{where}.{key} is missing or empty")
+            raise self._error_at(git, f"{where}.{key} is missing or empty")
         return text
 
-    def _map(self, parent: MappingNode, key: str) -> MappingNode | None:
+    def _nonempty_map(self, parent: MappingNode, key: str) -> MappingNode | None:
         node = _resolve_alias(parent.get(key))
         if node is None or (isinstance(node, Scalar) and not isinstance(node.data, str)):
             return None
         if not isinstance(node, MappingNode):
-            raise self._broken(node, f"{key} must be a map")
+            raise self._error_at(node, f"{key} must be a map")
         return node if node.entries else None
 
-    def _broken(self, node: Node, why: str) -> PackageError:
+    def _error_at(self, node: Node, why: str) -> PackageError:
         line = self.document.line_of(node.start)
-        cause = false_space(self.document.text, self.document.line_of(node.end) + 1)
-        return _broken(self.file, *(cause or (line, why)))
+        cause = find_invalid_whitespace(self.document.text, self.document.line_of(node.end) + 1)
+        return _broken_kptfile_error(self.file, *(cause or (line, why)))
 
 
 def kptfile_of(package: Folder) -> Kptfile:
@@ -314,16 +318,16 @@ def created_like(kptfile: Kptfile) -> bytes:
 def read_kptfile(content: bytes, file: str = KPTFILE) -> Kptfile:
     """Parse a Kptfile. Raises PackageError `kptfile-broken` and DocumentError `too-large`."""
     if len(content) > LIMITS.max_yaml_size:  # decoding would double the memory use
-        raise too_long(len(content), file)
+        raise too_large_error(len(content), file)
     text = decode(content)
     if text is None:
-        raise _broken(file, *decoding_problem(content))
+        raise _broken_kptfile_error(file, *decoding_problem(content))
     try:
         return Kptfile(Document(text, name=file), file)
     except DocumentError as e:
         if e.code == "too-large":
             raise
-        raise _broken(file, e.where.line, e.why or e.what) from e
+        raise _broken_kptfile_error(file, e.where.line, e.why or e.what) from e
 
 
 def full_directory(directory: str, ref: str) -> str:
@@ -383,7 +387,7 @@ def _resolve_alias(node: Node | None) -> Node | None:
     return node.target if isinstance(node, Alias) else node
 
 
-def _broken(file: str, line: int, why: str) -> PackageError:
+def _broken_kptfile_error(file: str, line: int, why: str) -> PackageError:
     return PackageError(
         "kptfile-broken",
         "the Kptfile cannot be read",

@@ -35,7 +35,7 @@ IsAncestor = Callable[[str, str, str], bool]
 """Takes a repository and two commits; true if the first is known to precede the second."""
 
 
-def unit_of(document: Document) -> MaybeValue:
+def pin_of(document: Document) -> MaybeValue:
     """Return the pin, or `MISSING` if there is none."""
     data = document.data if isinstance(document.data, dict) else {}
     pin: dict[Value, Value] = {key: data[key] for key in SECTIONS if key in data}
@@ -48,7 +48,7 @@ def unit_of(document: Document) -> MaybeValue:
 
 def later_side(sides: Sides[Document], is_ancestor: IsAncestor) -> Winner | None:
     """Return the side whose pin wins; None if both changed it and neither is newer."""
-    pins = sides.map(unit_of)
+    pins = sides.map(pin_of)
     outcome = decide(*pins)
     if outcome is None:
         return "local"
@@ -72,7 +72,7 @@ def higher_side(upstream: str, local: str) -> Winner | None:
     return None if higher is None else "local" if higher == local else "upstream"
 
 
-def with_unit_of(target: Document, source: Document) -> str:
+def with_pin_of(target: Document, source: Document) -> str:
     """Return the target's text with the source's pin. Raises DocumentError."""
     text = with_fields_of(target, source, FOLLOWED, apart=_NOT_PINNED)
     wanted = _source_annotations(source)

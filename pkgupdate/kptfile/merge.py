@@ -120,7 +120,7 @@ def _ignored_paths(
     """Return the paths to skip: `own`, except for status conditions that upstream added."""
     path = (*STATUS, "conditions")
     conditions = kptfiles.map(_status_conditions)
-    if _states_first_conditions(kptfiles):
+    if _upstream_adds_first_conditions(kptfiles):
         return frozenset(own) - {STATUS}
     are_keyed = (
         policy.refinements.matches_condition_types and conditions.upstream and conditions.local
@@ -141,7 +141,7 @@ def _ignored_paths(
     )
 
 
-def _states_first_conditions(kptfiles: Sides[MaybeValue]) -> bool:
+def _upstream_adds_first_conditions(kptfiles: Sides[MaybeValue]) -> bool:
     """Return whether upstream alone has a status, and it holds only conditions of the package."""
     original, upstream, local = kptfiles.map(_status)
     return (

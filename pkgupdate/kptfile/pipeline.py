@@ -14,21 +14,21 @@ from typing import Final
 
 from pkgupdate.document.values import MISSING, Value
 from pkgupdate.kptfile.function_identity import (
-    by_image,
     fingerprint,
     function_similarity,
     is_generic,
-    job,
+    job_identity,
+    key_by_image,
     program,
     short_name,
-    step,
+    step_identity,
 )
 from pkgupdate.kptfile.functions import is_variant
 from pkgupdate.kptfile.replacement import replace_list
 from pkgupdate.matching.engine import Pass
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.judge import Allowed, Restriction, note_decision
-from pkgupdate.merge.match.item_names import KeyOf, by_name
+from pkgupdate.merge.match.item_names import KeyOf, key_by_name
 from pkgupdate.merge.match.lists import RowPass, join_renamed, join_rows, match_by_key
 from pkgupdate.merge.match.rows import Items, ListMatching, Row, items_of
 from pkgupdate.merge.policy import Policy
@@ -52,8 +52,8 @@ _FUNCTION: Final = Schema(
 FUNCTIONS: Final = Schema(lambda: Children(item=_FUNCTION), shape="list", type_name=FUNCTION)
 _ADDED_TWICE: Final = "both sides added this function, with different settings; both steps will run"
 IMAGE_PASSES: Final[tuple[RowPass, ...]] = (
-    Pass("function-registry", "heuristic", lambda m: m.by_item(_if_image(fingerprint))),
-    Pass("function-image-name", "heuristic", lambda m: m.by_item(_if_image(short_name))),
+    Pass("function-registry", "heuristic", lambda m: m.by_item(_key_if_has_image(fingerprint))),
+    Pass("function-image-name", "heuristic", lambda m: m.by_item(_key_if_has_image(short_name))),
 )
 """Follow a function that is keyed by image to a different registry."""
 
@@ -86,7 +86,7 @@ def choose_strategy(
 ) -> PipelineStrategy:
     """Return the first strategy that applies to three function lists."""
     if key_of is not None:
-        return PipelineStrategy.BY_NAME if key_of is by_name else PipelineStrategy.BY_IMAGE
+        return PipelineStrategy.BY_NAME if key_of is key_by_name else PipelineStrategy.BY_IMAGE
     if policy.pipeline_fallback == "align":
         return PipelineStrategy.ALIGN
     if policy.refinements.pairs_items:
@@ -115,7 +115,7 @@ def merge_functions(
     if is_refined:
         matching = _separate_jobs(merge, matching, items, path)
         _report_added_twice(record, matching, items, path)
-    merge.merge_items(sides, path, FUNCTIONS, matching, lambda f: by_name(f) or by_image(f))
+    merge.merge_items(sides, path, FUNCTIONS, matching, lambda f: key_by_name(f) or key_by_image(f))
     names = dict(
         zip(matching.segments, (_function_name(row, items) for row in matching.rows), strict=True)
     )
@@ -128,8 +128,8 @@ def merge_functions(
 
 def _local_variants(items: Items) -> list[Value]:
     """Return the PackageVariant functions that only local has."""
-    shared = {by_name(function) for function in (*items.original, *items.upstream)}
-    return [f for f in items.local if is_variant(f) and by_name(f) not in shared]
+    shared = {key_by_name(function) for function in (*items.original, *items.upstream)}
+    return [f for f in items.local if is_variant(f) and key_by_name(f) not in shared]
 
 
 def _keeps_positions(items: Items) -> bool:
@@ -171,8 +171,8 @@ def local_only_moved_or_changed_images(items: Items) -> bool:
 
 def steps_are_distinct(items: Items) -> bool:
     """Return whether program and config file identify each function that upstream changed."""
-    are_unique = all(len({*map(step, side)}) == len(side) for side in items)
-    return are_unique and not _has_exchanged_keys(items.original, items.upstream, step)
+    are_unique = all(len({*map(step_identity, side)}) == len(side) for side in items)
+    return are_unique and not _has_exchanged_keys(items.original, items.upstream, step_identity)
 
 
 _REASONS_TO_ALIGN: Final = (
@@ -194,16 +194,18 @@ def _has_exchanged_keys(
 def _match(strategy: PipelineStrategy, sides: SlotSides, policy: Policy) -> ListMatching:
     """Return the functions that correspond. A replacement needs them for its report."""
     items, refinements = sides.map(items_of), policy.refinements
-    if strategy is PipelineStrategy.BY_NAME and (named := match_by_key(items, by_name)):
+    if strategy is PipelineStrategy.BY_NAME and (named := match_by_key(items, key_by_name)):
         return (
             join_renamed(named, items, sides, ["name"]) if refinements.follows_contents else named
         )
-    if strategy is PipelineStrategy.BY_IMAGE and (found := match_by_key(items, by_image)):
+    if strategy is PipelineStrategy.BY_IMAGE and (found := match_by_key(items, key_by_image)):
         return join_rows(found, items, IMAGE_PASSES[: 2 if refinements.splits_images else 1])
     if strategy is PipelineStrategy.BY_POSITION:
         return _match_by_position(items)
     by_step = refinements.pairs_items and policy.pipeline_fallback != "align"
-    return _align_functions(items, step if by_step and steps_are_distinct(items) else fingerprint)
+    return _align_functions(
+        items, step_identity if by_step and steps_are_distinct(items) else fingerprint
+    )
 
 
 def _match_by_position(items: Items) -> ListMatching:
@@ -218,7 +220,7 @@ def _align_functions(items: Items, key: Callable[[Value], Hashable]) -> ListMatc
     """Match functions by name or else `key`, and the rest by order and similarity."""
     from pkgupdate.merge.match.positional import match_items
 
-    names = items.map(lambda side: {i: by_name(f) or key(f) for i, f in enumerate(side)})
+    names = items.map(lambda side: {i: key_by_name(f) or key(f) for i, f in enumerate(side)})
     return match_items(items, function_similarity, names)
 
 
@@ -235,9 +237,11 @@ def _separate_jobs(
         if original is not None or j is None or k is None:
             continue
         upstream, local = items.upstream[j], items.local[k]
-        if step(upstream) == step(local) and job(upstream) == job(local):
+        if step_identity(upstream) == step_identity(local) and job_identity(
+            upstream
+        ) == job_identity(local):
             continue
-        if by_name(local):
+        if key_by_name(local):
             merge.treat_as_atomic((*path, segment))
         else:
             rows[segment], rows[Foreign("+", j)] = Sides(None, None, k), Sides(None, j, None)
@@ -270,5 +274,5 @@ def _function_name(row: Row, items: Items) -> str:
     return short_name([side[i] for side, i in zip(items, row, strict=True) if i is not None][-1])
 
 
-def _if_image(key: Callable[[Value], Hashable]) -> Callable[[Value], Hashable | None]:
+def _key_if_has_image(key: Callable[[Value], Hashable]) -> Callable[[Value], Hashable | None]:
     return lambda f: key(f) or None if isinstance(f, dict) and "image" in f else None

@@ -11,8 +11,8 @@ from pkgupdate.document.write.edits import FromData
 from pkgupdate.kptfile.function_identity import fingerprint, short_name
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.judge import Verdict
-from pkgupdate.merge.match.order import orders
-from pkgupdate.merge.match.rows import Items, ListMatching, items_of, positions
+from pkgupdate.merge.match.order import common_orders
+from pkgupdate.merge.match.rows import Items, ListMatching, items_of, row_orders
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.values import content_of
 from pkgupdate.merge.sides import Sides
@@ -97,5 +97,5 @@ def _restored_functions(
 
 def _loses_order(matching: ListMatching) -> bool:
     """Return whether local reordered the shared functions, and upstream's order differs."""
-    original, upstream, local = orders(positions(matching.rows)).common
+    original, upstream, local = common_orders(row_orders(matching.rows)).common
     return local not in (original, upstream)

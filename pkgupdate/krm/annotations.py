@@ -44,7 +44,7 @@ def annotations_of(data: Value) -> dict[str, str]:
     }
 
 
-def tracking(data: Value) -> dict[str, str]:
+def tracking_annotations(data: Value) -> dict[str, str]:
     """Return an item's tracking annotations."""
     return {key: value for key, value in annotations_of(data).items() if _is_tracking(key)}
 

@@ -29,9 +29,9 @@ from pkgupdate.krm.results import (
     WARNING,
     Result,
     error_result,
-    located,
+    make_locator,
+    make_result,
     report_results,
-    result,
 )
 from pkgupdate.krm.write_back import write_back
 from pkgupdate.merge.sides import Sides
@@ -92,7 +92,7 @@ def run_function(data: bytes) -> FunctionOutput:
     except PkgUpdateError as e:
         items, results = None, [error_result(e)]
     except OSError as e:
-        items, results = None, [error_result(_refused(e))]
+        items, results = None, [error_result(_convert_os_error(e))]
     if items is None or any(found["severity"] == ERROR for found in results):
         items = [item.listed for item in source.items]
     is_kustomize = any(KUSTOMIZE_ID in annotations_of(item.data) for item in source.items)
@@ -122,21 +122,21 @@ class _FunctionRun:
 
     def run(self) -> tuple[list[str], list[Result]]:
         """Return the serialized output items and the results."""
-        settings = self._settings()
+        settings = self._load_settings()
         fails = settings["on_conflict"] in ("fail", "ask")  # a function cannot prompt
-        findings = list(self._findings()) if self._config.mode is Mode.CHECK else []
+        findings = list(self._check_results()) if self._config.mode is Mode.CHECK else []
         merged = self._merge(settings)
         for change in merged.changes:
             check_write(change.path, change.after)
-        locate = located(self._documents(merged.changes))
+        locate = make_locator(self._result_documents(merged.changes))
         results = findings + list(report_results(merged.report, locate, collisions_fail=fails))
         if merged.changes:
-            results.insert(-1, result(_PARENT_POLICY, INFO))  # before the summary
-        results += (_left_out(path) for path in merged.left_out)
+            results.insert(-1, make_result(_PARENT_POLICY, INFO))  # before the summary
+        results += (_skipped_file_result(path) for path in merged.left_out)
         if self._config.mode is Mode.CHECK and merged.changes:
-            results.append(_due(merged.report))
+            results.append(_update_due_result(merged.report))
         if self._config.mode is not Mode.UPDATE:
-            results += (_planned(change) for change in merged.changes)
+            results += (_planned_change_result(change) for change in merged.changes)
             return [item.listed for item in self._items], results
         in_sets = {number for numbers in self._sets.values() for number in numbers}
         texts = write_back(
@@ -171,7 +171,7 @@ class _FunctionRun:
                 )
         return found
 
-    def _settings(self) -> Config:
+    def _load_settings(self) -> Config:
         """Load the settings. The function config takes the place of command-line flags."""
         from pkgupdate.settings.config import load_config
 
@@ -195,11 +195,11 @@ class _FunctionRun:
 
         options = UpdateOptions.of(settings, self._config.ref)
         plan = plan_tree(self._local, options, self._item_trees)
-        plan.changes = self._with_pending(plan.changes)
+        plan.changes = self._record_skipped_files(plan.changes)
         report = report_plan("fn", plan, dry_run=dry_run)
         return _Merged(report, plan.changes, self._item_trees.left_out)
 
-    def _with_pending(self, changes: list[FileChange]) -> list[FileChange]:
+    def _record_skipped_files(self, changes: list[FileChange]) -> list[FileChange]:
         """Record the skipped files in each Kptfile, so that `pkgupdate update` merges them."""
         from pkgupdate.planning.pending_files import PENDING, pending_annotation
         from pkgupdate.planning.trees import Workspace
@@ -236,9 +236,9 @@ class _FunctionRun:
         )
         return _Merged(report, merge.changes, [])
 
-    def _findings(self) -> Iterator[Result]:
+    def _check_results(self) -> Iterator[Result]:
         """Yield the errors that `check` finds in each package."""
-        from pkgupdate.git.checks import check_package, placed
+        from pkgupdate.git.checks import check_package, prefix_paths
         from pkgupdate.git.findings import Code
         from pkgupdate.package.model.subpackages import package_dirs, without
         from pkgupdate.planning.trees import Workspace
@@ -250,23 +250,25 @@ class _FunctionRun:
                 Workspace(self._local).tree(directory),
                 [d[len(directory) :].lstrip("/") for d in other],
             )
-            for found in placed(check_package(own), directory):
+            for found in prefix_paths(check_package(own), directory):
                 if found.code is Code.INVALID_PIPELINE:  # its config files need not be items
                     continue
                 message = f"{found.file}: {found.message}"
                 tags = {"code": found.code.value}
-                yield result(message, ERROR, file=found.file, tags=tags)
+                yield make_result(message, ERROR, file=found.file, tags=tags)
 
-    def _documents(self, changes: Iterable[FileChange]) -> Iterator[tuple[str, int, Identity, str]]:
+    def _result_documents(
+        self, changes: Iterable[FileChange]
+    ) -> Iterator[tuple[str, int, Identity, str]]:
         """Yield the resources of the changed files, then those of the input."""
         for change in changes:
             if change.after is not None:
-                yield from _resources(change.path, lenient_text(change.after.content))
+                yield from _file_resources(change.path, lenient_text(change.after.content))
         for path in self._local.files:
-            yield from _resources(path, self._local.read(path).decode())
+            yield from _file_resources(path, self._local.read(path).decode())
 
 
-def _resources(path: str, text: str) -> Iterator[tuple[str, int, Identity, str]]:
+def _file_resources(path: str, text: str) -> Iterator[tuple[str, int, Identity, str]]:
     parts = [part for part in Stream(text, name=path).parts if not part.is_empty]
     for index, part in enumerate(parts):
         identity = identity_of_part(part)
@@ -275,7 +277,7 @@ def _resources(path: str, text: str) -> Iterator[tuple[str, int, Identity, str]]
             yield path, index, identity, str(data["apiVersion"])
 
 
-def _refused(error: OSError) -> PkgUpdateError:
+def _convert_os_error(error: OSError) -> PkgUpdateError:
     return PkgUpdateError(
         "system-refused",
         "a file operation failed",
@@ -284,8 +286,8 @@ def _refused(error: OSError) -> PkgUpdateError:
     )
 
 
-def _left_out(path: str) -> Result:
-    return result(
+def _skipped_file_result(path: str) -> Result:
+    return make_result(
         f"{path}: changed upstream, but a function cannot update this file; "
         "the next `pkgupdate update` merges it",
         WARNING,
@@ -293,10 +295,10 @@ def _left_out(path: str) -> Result:
     )
 
 
-def _planned(change: FileChange) -> Result:
+def _planned_change_result(change: FileChange) -> Result:
     what = "change" if change.before and change.after else "add" if change.after else "delete"
-    return result(f"{change.path}: the update would {what} this file", INFO, file=change.path)
+    return make_result(f"{change.path}: the update would {what} this file", INFO, file=change.path)
 
 
-def _due(report: Report) -> Result:
-    return result(f"an update is due: {summary(report)}", ERROR, file=KPTFILE)
+def _update_due_result(report: Report) -> Result:
+    return make_result(f"an update is due: {summary(report)}", ERROR, file=KPTFILE)

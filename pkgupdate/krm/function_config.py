@@ -14,7 +14,7 @@ from pkgupdate.merge.policy import Target
 from pkgupdate.paths import parse_pattern
 from pkgupdate.regex import regex
 from pkgupdate.settings.policy_file import API_VERSION, parse_target
-from pkgupdate.settings.table import BY_KEY, checked, near_match
+from pkgupdate.settings.table import BY_KEY, near_match, validate_setting
 
 UPDATE: Final = "PackageUpdate"
 MERGE: Final = "PackageMerge"
@@ -97,7 +97,7 @@ def read_config(config: Value | None) -> FunctionConfig:
             raise _config_error("config-key", f"{kind} has no key {name!r}", name, hint)
     given = {name: value for name, value in fields.items() if value is not None}
     settings = {
-        BY_KEY[name].name: checked(BY_KEY[name], given[name], Location(NAME, path=name))
+        BY_KEY[name].name: validate_setting(BY_KEY[name], given[name], Location(NAME, path=name))
         for name in ("strategy", "onConflict")
         if name in given
     }
@@ -226,7 +226,7 @@ marked by the annotation {set} and omitted from the output:
 _WIDTH = 12
 
 
-def reference() -> str:
+def reference_text() -> str:
     """Return the text that `pkgupdate fn doc` prints."""
     return _TEXT.format(
         api=API_VERSION,

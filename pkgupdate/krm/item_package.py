@@ -23,7 +23,7 @@ from pkgupdate.krm.annotations import (
     PACKAGE_PATH,
     PATHS,
     annotations_of,
-    tracking,
+    tracking_annotations,
     without_tracking,
 )
 from pkgupdate.krm.kustomize_layout import path_for
@@ -131,7 +131,7 @@ class ItemPackage:
 
     def kept_annotations(self, number: int, path: str, index: int) -> dict[str, str]:
         """Return an existing item's tracking annotations, with its new path and index."""
-        before = tracking(self._items[number].data)
+        before = tracking_annotations(self._items[number].data)
         after = self.annotations(path, index)
         if index and not any(key in before for key in INDEXES):
             before |= dict.fromkeys(INDEXES, "")

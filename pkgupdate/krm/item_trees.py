@@ -22,7 +22,7 @@ from pkgupdate.krm.kpt_layout import (
     counts_as_fetched,
     restore_comments,
 )
-from pkgupdate.krm.kustomize_layout import flattened, is_build_input
+from pkgupdate.krm.kustomize_layout import is_build_input, one_resource_per_file
 from pkgupdate.krm.resource_list import plain_documents
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.model.file_types import Route, route_of
@@ -61,7 +61,9 @@ class ItemTrees:
         if self._package.is_flat:
             old, new = _build_inputs(original), _build_inputs(upstream)
             self.left_out += sorted(set(changed).difference(old, new))
-            return Sides(flattened(original, old), flattened(upstream, new), local)
+            return Sides(
+                one_resource_per_file(original, old), one_resource_per_file(upstream, new), local
+            )
         ignore = Ignore(upstream)
         hidden = {
             path

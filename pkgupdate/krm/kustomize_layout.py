@@ -38,7 +38,7 @@ def is_build_input(path: str) -> bool:
     return path == KPTFILE or not (is_kptfile(path) or is_kustomization(path))
 
 
-def flattened(tree: Tree, paths: Iterable[str]) -> Tree:
+def one_resource_per_file(tree: Tree, paths: Iterable[str]) -> Tree:
     """Return the resources of these files, one per file. Raises PackageError `several-packages`."""
     files: dict[str, dict[str, str]] = defaultdict(dict)
     for path in paths:

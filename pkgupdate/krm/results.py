@@ -34,7 +34,7 @@ WARNING = "warning"
 INFO = "info"
 
 
-def result(message: str, severity: str, *, file: str = "", **more: Any) -> Result:
+def make_result(message: str, severity: str, *, file: str = "", **more: Any) -> Result:
     """Build a result with optional further fields."""
     found: Result = {"message": message, "severity": severity}
     if file:
@@ -47,7 +47,7 @@ def error_result(error: PkgUpdateError) -> Result:
     parts = [error.what, error.why, error.hint]
     message = "; ".join(part.strip().replace("\n", ", ") for part in parts if part)
     where = error.where
-    found = result(redact(message), ERROR, tags={"code": error.code})
+    found = make_result(redact(message), ERROR, tags={"code": error.code})
     if where.file:
         place = f"{where.file}:{where.line}" if where.line else where.file
         found["message"] = f"{place}: {found['message']}"
@@ -68,7 +68,7 @@ def report_results(report: Report, locate: Locate, *, collisions_fail: bool) -> 
             is_error = item.decision.keeps_from_writing(collisions_fail=collisions_fail)
             yield _decision_result(item, locate, ERROR if is_error else WARNING)
     for warning in report.warnings:
-        found = result(
+        found = make_result(
             f"{warning.text}. {warning.hint}",
             ERROR if warning.is_fatal else WARNING,
             file=warning.file,
@@ -78,10 +78,10 @@ def report_results(report: Report, locate: Locate, *, collisions_fail: bool) -> 
             found["resourceRef"], found["file"]["index"] = place
         yield found | ({"field": {"path": path_text(warning.path)}} if warning.path else {})
     for note in report.notes:
-        yield result(note, WARNING)
+        yield make_result(note, WARNING)
     for package in report.packages:
-        yield result(package_line(package, report.dry_run), INFO)
-    yield result(summary(report), INFO)
+        yield make_result(package_line(package, report.dry_run), INFO)
+    yield make_result(summary(report), INFO)
 
 
 def needs_attention(decision: Decision) -> bool:
@@ -120,7 +120,7 @@ def resource_ref(identity: Identity, api_version: str) -> dict[str, str]:
     return {key: value for key, value in fields.items() if value}
 
 
-def located(documents: Iterable[tuple[str, int, Identity, str]]) -> Locate:
+def make_locator(documents: Iterable[tuple[str, int, Identity, str]]) -> Locate:
     """Index documents, given as file, index, identity and API version.
 
     The first match wins. A resource that moved is found in any file.

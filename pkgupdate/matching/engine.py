@@ -59,7 +59,7 @@ class Matcher(Generic[T]):
 
     def accept(self, step: Pass[Self, T], proposed: Pairs[T]) -> None:
         """Record the proposed pairs that are unambiguous and still unmatched."""
-        for old, new in unambiguous(proposed).items():
+        for old, new in unambiguous_pairs(proposed).items():
             if old not in self.pairs and new not in self.taken:
                 self.pairs[old] = new
                 self.taken.add(new)
@@ -112,7 +112,7 @@ class Matcher(Generic[T]):
                 yield old[0], new[0]
 
 
-def unambiguous(proposed: Pairs[T]) -> dict[T, T]:
+def unambiguous_pairs(proposed: Pairs[T]) -> dict[T, T]:
     """Keep the pairs whose items appear in no other pair."""
     pairs = list(proposed)
     if len(pairs) < 2:

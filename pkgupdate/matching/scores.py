@@ -34,7 +34,7 @@ def distinctive_similarity(one: Features, other: Features, holders: Features) ->
     return similarity(a, b) if a & b else 0.0
 
 
-def by_score(
+def match_by_score(
     matcher: Matcher[T],
     olds: Sequence[T],
     news: Sequence[T],
@@ -77,7 +77,7 @@ def _score_pairs(
     return {(old, new): distinctive_similarity(a[old], b[new], holders) for old, new in similar}
 
 
-def by_alignment(
+def match_by_alignment(
     olds: Sequence[T], news: Sequence[T], score: Callable[[T, T], float], threshold: float
 ) -> Pairs[T]:
     """Propose the order-preserving pairs with the highest total score."""

@@ -138,7 +138,7 @@ def judge(outcome: Outcome, policy: Policy, case: Case, at: Restriction | None =
         return _verdict_from_rule(outcome, policy, case, ruling)
     elif withheld_by := _withholding_rule(outcome, policy, case, at):
         return Verdict(case, Kind.WITHHELD, withheld_by, "local")
-    elif not (at and at.is_asked) and (ruling := ruling_on(outcome, policy, case)):
+    elif not (at and at.is_asked) and (ruling := applicable_ruling(outcome, policy, case)):
         return _verdict_from_rule(outcome, policy, case, ruling)
     elif newer := newer_side(outcome, policy, case):
         return Verdict(case, Kind.COLLISION, Rule.NEWER_VERSION, newer)
@@ -174,7 +174,7 @@ def newer_side(outcome: Outcome, policy: Policy, case: Case) -> Winner | None:
     return None if not order else "upstream" if order > 0 else "local"
 
 
-def ruling_on(outcome: Outcome, policy: Policy, case: Case) -> Ruling | None:
+def applicable_ruling(outcome: Outcome, policy: Policy, case: Case) -> Ruling | None:
     """Return the first matching policy rule, if it can affect this outcome."""
     if not policy.rules or outcome.kind is Kind.AGREED:
         return None
@@ -228,7 +228,7 @@ def restriction_at(
     return UNRESTRICTED
 
 
-def takes_whole(policy: Policy, place: Place) -> bool:
+def can_replace_whole(policy: Policy, place: Place) -> bool:
     """Return whether an unedited file or resource may be replaced without merging its fields."""
     return (
         not (policy.is_detailed(*place[:2]) or policy.rules)

@@ -17,8 +17,8 @@ from pkgupdate.paths import (
     covers,
     format_path,
     may_cover_below,
-    naming,
     parse_pattern,
+    patterns_selecting_items,
 )
 
 if TYPE_CHECKING:
@@ -233,11 +233,11 @@ class Policy:
         """Return the first policy rule that matches a change."""
         if not self.rules:
             return None
-        from pkgupdate.merge.policy_rules import ruling
+        from pkgupdate.merge.policy_rules import first_ruling
 
         origin = self.origin_of(asked.place, asked.path) if self.origin_of else None
         has_history = self.origin_of is not None
-        return ruling(self.rules, asked._replace(origin=origin), has_history=has_history)
+        return first_ruling(self.rules, asked._replace(origin=origin), has_history=has_history)
 
     def is_detailed(self, file: str, resource: str | None = None) -> bool:
         """Return whether the file or resource needs a decision for each field."""
@@ -274,7 +274,7 @@ class Policy:
             tuple(
                 found
                 for target in targets
-                for end in naming(target.path, path, names)
+                for end in patterns_selecting_items(target.path, path, names)
                 for found in reads(target, end)
                 if found not in targets
             )

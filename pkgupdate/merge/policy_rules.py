@@ -40,11 +40,11 @@ class PolicyRule(NamedTuple):
     def inside(self, directory: str) -> PolicyRule:
         """Adapt the rule to a subdirectory, so that the condition still sees full file paths."""
 
-        def holds(asked: Asked) -> bool:
+        def holds_inside(asked: Asked) -> bool:
             place = asked.place._replace(file=f"{directory}/{asked.place.file}")
             return self.holds(asked._replace(place=place))
 
-        return self._replace(holds=holds)
+        return self._replace(holds=holds_inside)
 
     def outside(self, directory: str) -> PolicyRule:
         """Adapt the rule of a subdirectory to file paths that start above it."""
@@ -56,7 +56,7 @@ class PolicyRule(NamedTuple):
         return self._replace(holds=holds)
 
 
-def ruling(
+def first_ruling(
     rules: tuple[PolicyRule, ...], asked: Asked, *, has_history: bool = True
 ) -> Ruling | None:
     """Return the first rule that matches, or that cannot be evaluated."""

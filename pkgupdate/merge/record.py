@@ -19,11 +19,11 @@ from pkgupdate.merge.judge import (
     Case,
     Restriction,
     Verdict,
+    applicable_ruling,
     choice_for,
     judge,
     note_decision,
     restriction_at,
-    ruling_on,
 )
 from pkgupdate.merge.match.item_names import item_keys, item_names
 from pkgupdate.merge.policy import Policy
@@ -100,7 +100,7 @@ class Record:
             return Restriction(Allowed.PART, Rule.POLICY_RULE)
         ruling = None
         if values and (outcome := decide(*values)):
-            ruling = ruling_on(outcome, self.policy, self.case(path, values))
+            ruling = applicable_ruling(outcome, self.policy, self.case(path, values))
         if ruling is None or ruling.then is Then.UPSTREAM:
             return found
         return Restriction(Allowed.NOTHING, Rule.POLICY_RULE, ruling)

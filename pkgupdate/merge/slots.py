@@ -14,7 +14,7 @@ from pkgupdate.document.nodes import (
     Sequence,
     key_data,
     map_data,
-    tagged,
+    tagged_value,
 )
 from pkgupdate.document.values import MISSING, NULL, MaybeValue, Missing, Typed, Value
 from pkgupdate.document.write.anchors import is_same_place
@@ -79,7 +79,7 @@ def collection_in(slot: Slot) -> Collection:
     return slot.node
 
 
-def child(slot: Slot, index: int) -> Slot:
+def child_slot(slot: Slot, index: int) -> Slot:
     """Return entry `index` of the collection in the slot."""
     collection = collection_in(slot)
     return Slot(slot.document, collection, index, collection.entries[index].value)
@@ -126,14 +126,14 @@ def is_alias(slot: Slot | Missing) -> TypeGuard[Slot]:
     return isinstance(slot, Slot) and isinstance(slot.node, Alias)
 
 
-def with_aliases(slot: Slot | Missing) -> MaybeValue:
+def value_with_aliases(slot: Slot | Missing) -> MaybeValue:
     """Return the value with aliases that display as `*name`."""
     if isinstance(slot, Missing) or not slot.document.tree.aliases:
         return data_of(slot)
     return replace_aliases(slot.node, lambda alias: Typed("alias", alias.data, f"*{alias.name}"))
 
 
-def with_names(node: Node) -> Value:
+def value_with_alias_names(node: Node) -> Value:
     """Return the value with aliases that compare by name only."""
     return replace_aliases(node, lambda alias: Typed("alias", f"*{alias.name}"))
 
@@ -146,9 +146,11 @@ def replace_aliases(node: Node, of_alias: Callable[[Alias], Value]) -> Value:
         pairs = [
             (key_data(entry), replace_aliases(entry.value, of_alias)) for entry in node.entries
         ]
-        return tagged(node.tag, map_data(pairs))
+        return tagged_value(node.tag, map_data(pairs))
     if isinstance(node, Sequence):
-        return tagged(node.tag, [replace_aliases(entry.value, of_alias) for entry in node.entries])
+        return tagged_value(
+            node.tag, [replace_aliases(entry.value, of_alias) for entry in node.entries]
+        )
     return node.data
 
 
@@ -182,7 +184,7 @@ def _same_entries(a: Slot, b: Slot) -> bool:
         one.tag == other.tag
         and len(one.entries) == len(other.entries)
         and all(
-            place >= 0 and same_value(child(a, index), child(b, place))
+            place >= 0 and same_value(child_slot(a, index), child_slot(b, place))
             for index, place in enumerate(places)
         )
     )
@@ -192,7 +194,7 @@ def in_local_style(content: Content | None, sides: SlotSides) -> Content | None:
     """Restyle upstream's string if local changed only its quoting or indentation."""
     if not isinstance(content, FromEntry) or data_of(sides.original) != data_of(sides.local):
         return content
-    before, new, now = map(written, sides)
+    before, new, now = map(string_formatting, sides)
     if not (before and new and now) or now.is_like(before) or new.style != before.style:
         return content
     is_folded = now.style != "|" and len(now.lines) > 1 and "\n" not in now.text
@@ -200,7 +202,7 @@ def in_local_style(content: Content | None, sides: SlotSides) -> Content | None:
     return content if is_folded else FromData(value.data, content)
 
 
-def written(slot: Slot | Missing) -> Written | None:
+def string_formatting(slot: Slot | Missing) -> Written | None:
     """Return the formatting of a string scalar; None for other values."""
     if isinstance(slot, Missing) or slot.collection is None or not isinstance(slot.node, Scalar):
         return None

@@ -62,7 +62,7 @@ def decide(
     return Outcome(Kind.COLLISION, Rule.EDIT_EDIT, "upstream")  # row 6
 
 
-def includes(original: Sequence[Any], one: Sequence[Any], other: Sequence[Any]) -> bool:
+def includes_changes(original: Sequence[Any], one: Sequence[Any], other: Sequence[Any]) -> bool:
     """Return whether `other` contains every change of `one`. The sequences must be aligned."""
     return all(b in (a, c) for a, b, c in zip(original, one, other, strict=True))
 

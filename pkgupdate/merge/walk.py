@@ -32,8 +32,8 @@ from pkgupdate.merge.judge import ASKED, Allowed, Verdict
 from pkgupdate.merge.match.guesses import Guesses
 from pkgupdate.merge.match.item_names import KeyOf, keys_of, policy_names_of
 from pkgupdate.merge.match.maps import Fields
-from pkgupdate.merge.match.order import insertion_points, orders
-from pkgupdate.merge.match.rows import ListMatching, Row, items_of, positions, slots_of
+from pkgupdate.merge.match.order import common_orders, insertion_points
+from pkgupdate.merge.match.rows import ListMatching, Row, items_of, row_orders, slots_of
 from pkgupdate.merge.match.split_join import Regrouped
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.record import EditFilter, Record
@@ -48,7 +48,7 @@ from pkgupdate.merge.rules.setters import (
 )
 from pkgupdate.merge.rules.shapes import Shape, shape_of
 from pkgupdate.merge.rules.unions import merge_exclusive
-from pkgupdate.merge.rules.values import propose, record_value
+from pkgupdate.merge.rules.values import propose_outcome, record_value
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import (
     InsertionPoint,
@@ -58,7 +58,7 @@ from pkgupdate.merge.slots import (
     data_of,
     is_untouched_flow,
     root_slot,
-    with_aliases,
+    value_with_aliases,
 )
 from pkgupdate.merge.three_way import decide
 from pkgupdate.paths import Keyed, Path
@@ -206,7 +206,7 @@ class DocumentMerge:
         shape = Shape("atomic") if path in self._guesses.atomic else shape_of(node)
         survives = self._merge_as(node, shape)
         if shape.is_open:
-            maps.report_as_open(self.record, first)
+            maps.relabel_as_free_keys(self.record, first)
         if len(self.record.decisions) > first and is_untouched_flow(sides):
             self._copy_flow_text(first, sides)
         if survives and self._commented:
@@ -239,7 +239,7 @@ class DocumentMerge:
 
     def _merge_atomic(self, node: Node, collision: Rule) -> bool:
         """Decide one value, splitting it only if the policy withholds part of it."""
-        proposal = propose(node, collision)
+        proposal = propose_outcome(node, collision)
         if proposal.combined and node.path in self._guesses.atomic:
             proposal = Proposal(decide(*node.values))
         if (outcome := proposal.outcome) is None:
@@ -277,7 +277,7 @@ class DocumentMerge:
             and names.local not in self._upstream_anchors
         ):
             note = f"the anchor stays &{names.local}; upstream renamed it to &{names.upstream}"
-            self.record.note(path, sides.map(with_aliases), Rule.UPSTREAM_ONLY, note)
+            self.record.note(path, sides.map(value_with_aliases), Rule.UPSTREAM_ONLY, note)
 
     def _merge_fields(self, sides: SlotSides, path: Path, schema: Schema) -> None:
         """Merge a map field by field; a field that only one side has is added or deleted whole."""
@@ -295,7 +295,7 @@ class DocumentMerge:
         for key in (key for key in keys if key in decided and self._commented):
             place = (*path, key_text(key))
             merge_comments(self.record, self._commented, fields.slots(key), place)
-        if last := maps.merged_last(schema.type_name):
+        if last := maps.fields_merged_last(schema.type_name):
             keys.sort(key=lambda key: key in local and key in last)
         for key in keys:
             if not self._visits_unchanged and (
@@ -325,7 +325,7 @@ class DocumentMerge:
         items = sides.map(items_of)
         matching = self._guesses.review_items(matching, items, path)
         self._note_matching(sides, path, matching)
-        places = positions(matching.rows)
+        places = row_orders(matching.rows)
         merged, verdict = self._merge_order(matching, places, path)
         after = insertion_points(places, merged)
         self.record.lists[path] = items
@@ -393,7 +393,7 @@ class DocumentMerge:
         """Return the local rows in their final order, and a verdict if a side reordered them."""
         if not self._refinements.orders_items:
             return places.local, None
-        found = orders(places)
+        found = common_orders(places)
         outcome = decide(*found.common)
         if outcome is None:
             return places.local, None

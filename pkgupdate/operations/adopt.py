@@ -26,7 +26,7 @@ from pkgupdate.package.changes import Stats
 from pkgupdate.package.load.resource_index import resources_of
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.sources import PackageVersion
-from pkgupdate.planning.packages import readable
+from pkgupdate.planning.packages import convert_read_errors
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
@@ -48,7 +48,7 @@ def adopt_package(
     whole_folder: follow the upstream folder even if few of its files were copied.
     Raises PackageError `base-not-found` or `already-tracked`, and UpstreamError.
     """
-    with readable(path), Repositories(options) as repositories:
+    with convert_read_errors(path), Repositories(options) as repositories:
         copy = LocalCopy(path)
         if isinstance(address, str):
             address = parse_source(address) or address

@@ -24,10 +24,10 @@ from pkgupdate.operations.adopt_copy import MIN_EXPLAINED, Adoption, LocalCopy, 
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.selected_files import (
     SelectedFile,
-    as_selection,
     format_paths,
     locked_tree,
     selected_files,
+    tracked_selection,
 )
 from pkgupdate.planning.strategies import DEFAULT_STRATEGY
 from pkgupdate.planning.update_options import UpdateOptions
@@ -223,7 +223,7 @@ def _add_files(
         )
     lock, tracking = copy.kptfile.require_lock(), copy.kptfile.tracking
     added, files = _selection(found)
-    present = [f for f in as_selection(upstream, copy.kptfile) if f.local not in files]
+    present = [f for f in tracked_selection(upstream, copy.kptfile) if f.local not in files]
     if twice := {f.path for f in present} & {f.path for f in added}:
         raise PackageError(
             "already-tracked",

@@ -11,7 +11,7 @@ from typing import Final
 from pkgupdate import profiles
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
-from pkgupdate.package.checks.refusals import oversized
+from pkgupdate.package.checks.refusals import oversized_in_file
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.package.tree import FileState
@@ -26,7 +26,9 @@ def apply_command(folder: str, files: Mapping[str, FileState]) -> str:
     """Return the command, or an empty string if the package has other YAML than resources."""
     found = resources_in({p: s for p, s in files.items() if p.endswith((".yaml", ".yml", ".json"))})
     apply = ["kubectl", "apply"]
-    apply += ["--server-side"] * any(any(oversized(file, part.text)) for file, _, part in found)
+    apply += ["--server-side"] * any(
+        any(oversized_in_file(file, part.text)) for file, _, part in found
+    )
     if kustomizations := [path for path in files if is_kustomization(path)]:
         return join([*apply, "-k", folder]) if any("/" not in p for p in kustomizations) else ""
     if not found or not all(identity.kind for _, identity, _ in found):

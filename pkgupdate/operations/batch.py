@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from pkgupdate.operations.frontend import Frontend
 
 
-def each_of(
+def for_each_package(
     ui: Frontend,
     targets: Targets,
     work: Callable[[PackageTarget, Repositories | None, Plan | None], PackageReport],

@@ -17,7 +17,7 @@ from pkgupdate.report.report import Report, make_report
 from pkgupdate.review.answers import place_to_protect
 
 
-def amend(
+def amend_last_update(
     root: Path, changes: Sequence[FileChange], protected: Sequence[Target]
 ) -> list[FileChange]:
     """Write changes and protections as part of the last update, so that one `undo` reverts both."""

@@ -16,7 +16,7 @@ from pkgupdate.planning.update import Merge
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.report.report import PackageReport, Report
 from pkgupdate.settings.config import Config, load_config
-from pkgupdate.settings.table import SETTINGS, checked
+from pkgupdate.settings.table import SETTINGS, validate_setting
 from pkgupdate.upstream.address import parse_moves
 
 _SETTINGS: Final = {setting.name: setting for setting in SETTINGS if setting.name != "walk"}
@@ -46,7 +46,7 @@ class KeywordFrontend:
             if value is not None
         }
         self.flags: dict[str, Any] = {
-            name: checked(_SETTINGS[name], value, Location(name))
+            name: validate_setting(_SETTINGS[name], value, Location(name))
             for name, value in given.items()
             if name in _SETTINGS
         } | {"walk": "false"}

@@ -21,10 +21,10 @@ from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.judge import Case, note_decision
 from pkgupdate.merge.match.item_names import (
     KeyOf,
-    by_identity,
     fields_of,
     item_keys,
     item_names,
+    key_by_identity,
     keys_of,
     segments_of,
 )
@@ -41,10 +41,10 @@ from pkgupdate.package.model.krmignore import Ignore
 from pkgupdate.package.tree import DiskTree, FileKind, Tree
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.paths import Wildcard, format_path, matches, parse_pattern, positions_in
-from pkgupdate.planning.packages import packages_in, readable
+from pkgupdate.planning.packages import convert_read_errors, packages_in
 from pkgupdate.printable import printable
 from pkgupdate.report.brief import kind_and_name, resource_of, short_name, short_place
-from pkgupdate.report.message import in_pipeline
+from pkgupdate.report.message import pipeline_location
 from pkgupdate.review.answers import place_to_protect
 from pkgupdate.schema import Schema
 from pkgupdate.settings.policy_file import SettingsFile, parse_target, read_policy_file
@@ -97,7 +97,7 @@ class NamedPlaces:
 
     def __init__(self, package: Path, tree: Tree | None = None) -> None:
         self._package = package
-        with readable(package):
+        with convert_read_errors(package):
             own = None if tree else read_policy_file(package)
             tree = tree or DiskTree(package)
             files, ignore = LocalVersion(tree, Stats()), Ignore(tree)
@@ -153,9 +153,11 @@ class NamedPlaces:
                 return targets[problems.index("")], False
             what = problems[-1] if is_path else what
         except UsageError:
-            if is_path and not self._shown_as(text):
+            if is_path and not self._find_by_report_name(text):
                 raise
-        found = self._shown_as(text) or [(t, False) for t in known if text in _report_names(t)]
+        found = self._find_by_report_name(text) or [
+            (t, False) for t in known if text in _report_names(t)
+        ]
         if len(found) > 1:
             what = f"several locations match {printable(text)}"
             raise UsageError("unknown-place", what, hint="\n".join(str(each) for each, _ in found))
@@ -163,7 +165,7 @@ class NamedPlaces:
             return found[0]
         if anyway and targets and self._is_plausible(targets[-1]):
             return targets[-1], False
-        near = "" if _NEAR in what else self._near_shown(text)
+        near = "" if _NEAR in what else self._suggest_report_name(text)
         raise UsageError("unknown-place", what + near)
 
     def without_indexes(self, target: Target) -> Target:
@@ -206,7 +208,7 @@ class NamedPlaces:
         }
         return isinstance(target.path[0], Wildcard) or target.path[0] in tops | _COMMON_ROOT_FIELDS
 
-    def _shown_as(self, text: str) -> list[tuple[Target, bool]]:
+    def _find_by_report_name(self, text: str) -> list[tuple[Target, bool]]:
         """Find locations by their name in reports, falling back to a suffix match."""
         found: dict[Target, bool] = {}
         around: dict[Target, bool] = {}
@@ -225,7 +227,9 @@ class NamedPlaces:
                 short = short_place(place.about) if path else ""
                 if path[: len(start)] != start:
                     continue  # of another resource in the list
-                whole = in_pipeline(place.about) if place.about.function else format_path(path)
+                whole = (
+                    pipeline_location(place.about) if place.about.function else format_path(path)
+                )
                 if rest in (short, whole, format_path(place.positions)):
                     found[Target(resource, path)] = False
                 elif isinstance(place.value, str) and any(
@@ -237,7 +241,7 @@ class NamedPlaces:
         found = found or around or longer
         return [(each, found[each]) for each in _outermost_targets(found)]
 
-    def _near_shown(self, text: str) -> str:
+    def _suggest_report_name(self, text: str) -> str:
         """Suggest a similar name from reports."""
         for entry in self._entries:
             for name in sorted(entry.shown_as, key=len, reverse=True):
@@ -314,7 +318,7 @@ def _descendants(place: _Place, schema: Schema, functions: KeyOf | None) -> Iter
     elif isinstance(value, list):
         segments = segments_of(value, schema)
         if schema.items().is_resource:
-            segments = keys_of(value, by_identity) or segments
+            segments = keys_of(value, key_by_identity) or segments
         if functions and about.path in FUNCTION_LISTS:
             segments = keys_of(value, functions) or segments
         names, keys = item_names(value), item_keys(value)
@@ -343,11 +347,11 @@ def _config_keys(place: _Place, text: str, format: str) -> Iterator[_Place]:
 def _outermost_targets(targets: Collection[Target]) -> list[Target]:
     """Drop the targets that lie within another target."""
 
-    def is_around(outer: Target, inner: Target) -> bool:
+    def encloses(outer: Target, inner: Target) -> bool:
         is_start = inner.path[: len(outer.path)] == outer.path
         return is_start and outer.resource == inner.resource and outer != inner
 
-    return [each for each in targets if not any(is_around(other, each) for other in targets)]
+    return [each for each in targets if not any(encloses(other, each) for other in targets)]
 
 
 def _suggest_near_match(word: str, known: Iterable[str]) -> str:

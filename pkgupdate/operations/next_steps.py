@@ -21,7 +21,7 @@ FEW = 4
 """Maximum number of packages that a suggested command lists individually."""
 
 
-def keeping_functions(
+def keep_functions_hint(
     root: Path, ref: str | None, collisions: Iterable[Decision], *, is_written: bool
 ) -> tuple[str, ...]:
     """Suggest how to keep local functions that upstream's pipeline replaced."""
@@ -32,7 +32,7 @@ def keeping_functions(
     return (f"pkgupdate undo {shlex.quote(str(root))} && {again}" if is_written else again,)
 
 
-def git_from_here(roots: Iterable[Path]) -> tuple[str, dict[Path, str]]:
+def git_prefix_and_paths(roots: Iterable[Path]) -> tuple[str, dict[Path, str]]:
     """Return a `git` prefix and each package's path; both empty without a common repository."""
     places = {root: str(root) for root in roots}
     repositories = {find_repository(root) for root in places}
@@ -64,7 +64,7 @@ def next_steps(
     ]
     steps += [f"pkgupdate undo {names}   # {effect}"] if has_undo else []
     schemas = {schema_place(r) for r, changes in written.items() if makes_policy(changes)}
-    git, places = git_from_here([*written, *filter(Path.exists, schemas)])
+    git, places = git_prefix_and_paths([*written, *filter(Path.exists, schemas)])
     if not git:
         return tuple(steps)
     paths = list(places.values())
@@ -84,7 +84,9 @@ def next_steps(
     return f"{look} -- {where}", *steps
 
 
-def with_real_run(done: Sequence[PackageReport], words: Sequence[str]) -> Sequence[PackageReport]:
+def add_real_run_command(
+    done: Sequence[PackageReport], words: Sequence[str]
+) -> Sequence[PackageReport]:
     """Add the command line without `--dry-run` to the first report that has changes."""
     command = shlex.join(["pkgupdate", *(word for word in words if word != "--dry-run")])
     for place, package in enumerate(done):
@@ -96,7 +98,7 @@ def with_real_run(done: Sequence[PackageReport], words: Sequence[str]) -> Sequen
     return done
 
 
-def after_get(plan: Plan) -> Iterator[str]:
+def steps_after_get(plan: Plan) -> Iterator[str]:
     """Suggest how to commit a new package, deploy it and check it for updates."""
     here, root = Path.cwd(), plan.root
     folder = shlex.quote(str(root.relative_to(here) if root.is_relative_to(here) else root))

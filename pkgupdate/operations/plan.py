@@ -12,7 +12,7 @@ from pkgupdate.errors import UsageError
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.merge import policy
 from pkgupdate.merge.decisions import Choices, DecisionKey
-from pkgupdate.operations.batch import each_of
+from pkgupdate.operations.batch import for_each_package
 from pkgupdate.operations.frontend import Frontend
 from pkgupdate.operations.plan_file import plan_data, store_plans
 from pkgupdate.operations.target import PackageTarget, Targets, command_for
@@ -69,7 +69,7 @@ def plan_packages(
             stored.append(plan_data(root, report, output))
         return PackageReport(str(root), report, error, config.policy())
 
-    done = each_of(
+    done = for_each_package(
         ui, targets, plan_package, lambda t: None if edit else ui.options(ui.config(t.root), t.ref)
     )
     if stored:
@@ -88,7 +88,7 @@ def _incremental_merger(
     repositories: Repositories | None,
 ) -> Callable[[Choices], Review]:
     """Return a merge function that recomputes only the files affected by the answers."""
-    from pkgupdate.planning.resource_merge import merge_alone
+    from pkgupdate.planning.resource_merge import merge_with_options
     from pkgupdate.review.deciding import Review
     from pkgupdate.review.package_texts import upstream_versions
 
@@ -98,7 +98,7 @@ def _incremental_merger(
         DiskTree(root),
         versions,
         lambda choices: merge(choices) if choices else first,
-        (lambda sides, choices: merge_alone(sides, options(choices)._replace(root=root)))
+        (lambda sides, choices: merge_with_options(sides, options(choices)._replace(root=root)))
         if is_single_resource_merge(first)
         else None,
     ).decide

@@ -23,7 +23,7 @@ from pkgupdate.lines import bare_lines
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.operations.target import default_plan_path, package_around
+from pkgupdate.operations.target import default_plan_path, enclosing_package
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, blob_id, state_in
 from pkgupdate.package.write_check import check_write
@@ -102,17 +102,21 @@ def plan_data(root: Path, report: Report, plan: Path) -> dict[str, Any]:
             decision["yaml"] = odd
     return data | {
         "kind": KIND,
-        "folder": _place_for(root, plan),
+        "folder": _stored_package_path(root, plan),
         "packageHash": package_hash(root, plan),
         "policyHash": _policy_hash(root),
         "files": [
-            {"path": change.path, "before": _before(change), "after": _after(change)}
+            {
+                "path": change.path,
+                "before": _before_state_data(change),
+                "after": _after_state_data(change),
+            }
             for change in report.changes
         ],
     }
 
 
-def _place_for(root: Path, plan: Path) -> str:
+def _stored_package_path(root: Path, plan: Path) -> str:
     """Return the package's path, relative if it is below the plan, so both can move together."""
     folder, around = root.resolve(), plan.parent.resolve()
     return str(folder.relative_to(around) if folder.is_relative_to(around) else folder)
@@ -123,7 +127,7 @@ def store_plans(path: Path, plans: Sequence[dict[str, Any]], *, are_many: bool) 
     data = {"apiVersion": API_VERSION, "kind": LIST, "plans": plans} if are_many else plans[0]
     text = json.dumps(data, indent=2) + "\n"
     if path == default_plan_path():
-        make_state_directory(package_around(Path()))
+        make_state_directory(enclosing_package(Path()))
     write_file(path, FileState.whole(FileKind.FILE, text.encode("utf-8")), private=True)
 
 
@@ -147,7 +151,7 @@ def read_plans(path: Path, root: Path | None) -> tuple[list[StoredPlan], bool]:
                 hint=f"pkgupdate apply {quote(str(path))}",
             )
         plans = data["plans"] if is_list else [data]
-        return [_stored(path, plan, root) for plan in plans], is_list
+        return [_parse_stored_plan(path, plan, root) for plan in plans], is_list
     except (OSError, ValueError, KeyError, TypeError, RecursionError, DocumentError) as e:
         raise PackageError(
             "plan-unreadable",
@@ -169,12 +173,12 @@ def _planned_folder(path: Path, data: dict[str, Any]) -> Path:
     return next(iter(packages), places[0])
 
 
-def _stored(path: Path, data: dict[str, Any], root: Path | None) -> StoredPlan:
+def _parse_stored_plan(path: Path, data: dict[str, Any], root: Path | None) -> StoredPlan:
     folder = root or _planned_folder(path, data)
-    files = [(str(f["path"]), f["before"], _state(f["after"])) for f in data["files"]]
+    files = [(str(f["path"]), f["before"], _parse_file_state(f["after"])) for f in data["files"]]
     tree = DiskTree(folder)
     if not (folder / KPTFILE).is_file() or package_hash(folder, path) != data["packageHash"]:
-        what, why = _outdated(folder, tree, files)
+        what, why = _describe_outdated_plan(folder, tree, files)
         is_there = (folder / KPTFILE).is_file()
         raise PackageError(
             "plan-outdated",
@@ -192,7 +196,7 @@ def _stored(path: Path, data: dict[str, Any], root: Path | None) -> StoredPlan:
     return StoredPlan(folder, changes, report)
 
 
-def _outdated(
+def _describe_outdated_plan(
     folder: Path, tree: DiskTree, files: list[tuple[str, Any, FileState | None]]
 ) -> tuple[str, str]:
     """Return the message and the cause for a plan that no longer applies."""
@@ -208,12 +212,12 @@ def _outdated(
     return what, "a file that the plan does not touch changed since"
 
 
-def _before(change: FileChange) -> dict[str, str] | None:
+def _before_state_data(change: FileChange) -> dict[str, str] | None:
     state = change.before
     return {"kind": state.kind.value, "blob": blob_id(state.content)} if state else None
 
 
-def _after(change: FileChange) -> dict[str, str] | None:
+def _after_state_data(change: FileChange) -> dict[str, str] | None:
     state = change.after
     check_write(change.path, state)
     if state is None:
@@ -225,7 +229,7 @@ def _after(change: FileChange) -> dict[str, str] | None:
     return data | {"text": text}
 
 
-def _state(stored: dict[str, str] | None) -> FileState | None:
+def _parse_file_state(stored: dict[str, str] | None) -> FileState | None:
     if stored is None:
         return None
     if "text" in stored:

@@ -16,14 +16,14 @@ from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.policy import Target
 from pkgupdate.operations.named_places import NamedPlaces
-from pkgupdate.operations.next_steps import git_from_here
+from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.checkout import IGNORED, Checkout
 from pkgupdate.planning.packages import packages_in
 from pkgupdate.planning.refusals import check_package
 from pkgupdate.planning.write_file import store_schema, write_file
-from pkgupdate.review.answers import list_around
+from pkgupdate.review.answers import enclosing_list
 from pkgupdate.settings.policy_edit import with_protection, without_protection
 from pkgupdate.settings.policy_file import (
     POLICY_FILE,
@@ -48,7 +48,7 @@ def list_protections(package: Path) -> list[str]:
     if policy is None:
         _check(package, "protect", "--list")
     own = [str(target) for target in policy.protected] if policy else []
-    return own + [f"{target} (in {file})" for target, file in _inherited(package)]
+    return own + [f"{target} (in {file})" for target, file in _inherited_protections(package)]
 
 
 def add_protection(
@@ -75,7 +75,7 @@ def add_protection(
     if target in protected:
         note(f"already protected: {target}")
         return
-    if whole := list_around(target):
+    if whole := enclosing_list(target):
         raise UsageError(
             "unknown-place",
             f"cannot protect {target}: upstream may reorder the list",
@@ -84,7 +84,7 @@ def add_protection(
         )
     if policy is None:
         store_schema(package)
-    _write(package, with_protection(_text(package) if policy else "", package, target))
+    _write(package, with_protection(_read_policy_text(package) if policy else "", package, target))
     note(f"protected: {target} (in {policy_path(package)})")
     if policy is None and _breaks_kubectl(package):
         command = join(["pkgupdate", "protect", "--package", str(package), "--undeployed"])
@@ -103,7 +103,7 @@ def use_undeployed_policy(package: Path, note: Note) -> None:
     """Declare `pkgupdate.policy` in the Kptfile, and move an existing policy file there."""
     _check(package, "protect", "--undeployed")
     old, path = policy_path(package), package / KPTFILE
-    text = _text(package) if read_policy_file(package) else ""
+    text = _read_policy_text(package) if read_policy_file(package) else ""
     kptfile = read_kptfile(path.read_bytes(), str(path))
     declared = set_tracking(kptfile, kptfile.tracking | {"policy-file": UNDEPLOYED_POLICY})
     write_file(path, FileState.whole(FileKind.FILE, encode_like(path.read_bytes(), declared)))
@@ -125,7 +125,7 @@ def remove_protection(package: Path, words: list[str], note: Note) -> None:
     policy = read_policy_file(package)
     if policy is None:
         _check(package, "unprotect", *words)
-    around = dict(_inherited(package))
+    around = dict(_inherited_protections(package))
     protected = policy.protected if policy else ()
     listing = f"pkgupdate protect --list --package {quote(str(package))}"
     try:
@@ -145,7 +145,7 @@ def remove_protection(package: Path, words: list[str], note: Note) -> None:
             where=Location(str(policy_path(package))),
             hint=f"it is in {file}" if file else f"list the protections: {listing}",
         )
-    text = without_protection(_text(package), package, protected, target)
+    text = without_protection(_read_policy_text(package), package, protected, target)
     _write(package, text)
     if not text:
         _remove_schema(package)
@@ -168,14 +168,14 @@ def note_commit(package: Path, title: str, note: Note, *, is_moved: bool = False
         ]
         if policy in files:
             message = quote(f"{title} in {package.resolve().name}")
-            git, places = git_from_here(files)
+            git, places = git_prefix_and_paths(files)
             names = join(places.values())
             is_alone = Git(package).run("diff", "--cached", "--quiet").status == 0
             only = "" if is_alone else f" -- {names}"
             note(f"next: {git} add -- {names} && {git} commit --message {message}{only}")
 
 
-def _inherited(package: Path) -> Iterator[tuple[Target, Path]]:
+def _inherited_protections(package: Path) -> Iterator[tuple[Target, Path]]:
     """Yield the protections from policy files in enclosing folders."""
     for policy in read_policy_files(package):
         if policy.path != policy_path(package):
@@ -209,7 +209,7 @@ def _remove_schema(package: Path) -> None:
             place.parent.rmdir()
 
 
-def _text(package: Path) -> str:
+def _read_policy_text(package: Path) -> str:
     return lenient_text(policy_path(package).read_bytes())
 
 

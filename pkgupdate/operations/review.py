@@ -9,12 +9,12 @@ from shlex import quote
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import PackageError, PkgUpdateError, UsageError
-from pkgupdate.git.merge_state import about_sides
+from pkgupdate.git.merge_state import describe_sides
 from pkgupdate.git.open_files import OpenFile, resolve_files
 from pkgupdate.git.process import Git
 from pkgupdate.merge.decisions import Choice, Choices, DecisionKey, FreeValue, Rule
 from pkgupdate.merge.policy import Target
-from pkgupdate.operations.choose import amend
+from pkgupdate.operations.choose import amend_last_update
 from pkgupdate.operations.frontend import Frontend
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.plan_file import (
@@ -37,7 +37,7 @@ from pkgupdate.planning.plan import (
 )
 from pkgupdate.planning.policies import protections_after, with_protections
 from pkgupdate.planning.repositories import Repositories
-from pkgupdate.planning.resource_merge import merge_alone
+from pkgupdate.planning.resource_merge import merge_with_options
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update import Merge, run_update
 from pkgupdate.planning.update_options import UpdateOptions
@@ -102,7 +102,9 @@ def review_update(  # noqa: C901
             DiskTree(root),
             upstream_versions(first, repositories, few.left_out),
             lambda choices: first if choices == start else merge(choices),
-            (lambda sides, choices: merge_alone(sides, options(choices))) if is_alone else None,
+            (lambda sides, choices: merge_with_options(sides, options(choices)))
+            if is_alone
+            else None,
             choices=start,
             protected=protected,
             shows_secrets=shows_secrets,
@@ -196,7 +198,9 @@ def review_last(settings: UpdateOptions, root: Path, serve: Serve, *, shows_secr
     def apply() -> str:
         answers = {k: new for k, new in decided.choices.items() if standing.get(k) != new}
         with exclusive(root):
-            changes = amend(root, LastUpdate(root, settings).changes(answers), decided.protected)
+            changes = amend_last_update(
+                root, LastUpdate(root, settings).changes(answers), decided.protected
+            )
         return f"Revised: {count(len(changes), 'file')} changed."
 
     title = printable(f"The last update of {root}")
@@ -268,5 +272,5 @@ def review_conflicts(
         return f"The files are written; {state}."
 
     options = {"can_protect": False, "previews": False, "fate": "conflict markers stay"}
-    message = serve(decided, f"Conflicts: {about_sides(found[0].names)}", apply, None, **options)
+    message = serve(decided, f"Conflicts: {describe_sides(found[0].names)}", apply, None, **options)
     return message, bool(message) and not broken and not decided.open

@@ -68,13 +68,15 @@ def find_targets(words: Sequence[str], *, everywhere: bool = False) -> Targets:
     return Targets(tuple(target for target, _ in found.values()), are_many)
 
 
-def folders(paths: Sequence[Path], *, everywhere: bool) -> Sequence[Path]:
+def search_folders(paths: Sequence[Path], *, everywhere: bool) -> Sequence[Path]:
     """Return the folders to search for packages."""
     if everywhere:
         if paths:
             raise _all_with_packages_error()
         return [_repository_root()]
-    return [package_around(p) if p.is_file() else p for p in paths] or [package_around(Path())]
+    return [enclosing_package(p) if p.is_file() else p for p in paths] or [
+        enclosing_package(Path())
+    ]
 
 
 def _all_with_packages_error() -> UsageError:
@@ -91,10 +93,10 @@ def split_target(text: str) -> tuple[Path, str | None]:
             why="there is nothing after '@'",
             hint="write PKG, PKG@REF or @REF",
         )
-    return package_around(Path(folder)), ref
+    return enclosing_package(Path(folder)), ref
 
 
-def package_around(folder: Path) -> Path:
+def enclosing_package(folder: Path) -> Path:
     """Resolve ``.`` to the enclosing package in this repository, and an adopted file to its own."""
     if folder.is_file() and (folder.parent / KPTFILE).is_file():
         from pkgupdate.kptfile.kptfile import kptfile_of
@@ -135,7 +137,7 @@ def default_plan_path() -> Path | None:
     """
     from pkgupdate.journal.state import state_directory
 
-    package = package_around(Path())
+    package = enclosing_package(Path())
     if not (package / KPTFILE).is_file():
         return None
     return Path(os.path.relpath(state_directory(package) / "plan.json", Path.cwd().resolve()))

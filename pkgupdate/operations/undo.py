@@ -12,7 +12,7 @@ from pkgupdate.git.process import Git
 from pkgupdate.journal.journal import last_changes, protected_since
 from pkgupdate.journal.stopped_walk import keep_walk, stopped_walk
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.operations.next_steps import git_from_here
+from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.operations.protect import Note, note_commit
 from pkgupdate.planning.packages import packages_in
 from pkgupdate.planning.refusals import check_package
@@ -54,7 +54,7 @@ def undo_package(
     if protected:
         note_commit(package, "Add a protection", note)
     git = Git(package)
-    command, places = git_from_here([package])
+    command, places = git_prefix_and_paths([package])
     if not (paths and command):
         return
     paths = [".", *(f":(exclude){name}" for name in POLICY_FILES if protected)]

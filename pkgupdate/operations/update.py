@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.journal.stopped_walk import keep_walk
 from pkgupdate.merge.decisions import Choices, Rule
-from pkgupdate.operations.batch import each_of
-from pkgupdate.operations.next_steps import keeping_functions, next_steps
+from pkgupdate.operations.batch import for_each_package
+from pkgupdate.operations.next_steps import keep_functions_hint, next_steps
 from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.paths import covers
 from pkgupdate.planning.plan import Plan, plan_update
@@ -57,7 +57,7 @@ class PackageUpdates:
                 "--one-commit cannot span several repositories",
                 hint="use --commit",
             )
-        done = each_of(self.ui, self.targets, self._update, self._single_step_options)
+        done = for_each_package(self.ui, self.targets, self._update, self._single_step_options)
         if self.one_commit and self.targets.are_many and self._written:
             return _commit_together(self.ui, done, self._written)
         return done
@@ -129,7 +129,7 @@ class PackageUpdates:
         if is_written := not (self.dry_run or error or plan.is_empty):
             self._written[str(root)] = plan, options
         steps = () if self.targets.are_many else self.next_steps()
-        steps += keeping_functions(root, ref, plan.collisions, is_written=is_written)
+        steps += keep_functions_hint(root, ref, plan.collisions, is_written=is_written)
         report = report_plan("update", plan, dry_run=self.dry_run or bool(error), next_steps=steps)
         return PackageReport(str(root), ui.enrich(report, plan, options), error, config.policy())
 

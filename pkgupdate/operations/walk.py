@@ -22,7 +22,7 @@ from pkgupdate.history.stepwise import (
     recover_walk,
     require_stopped,
 )
-from pkgupdate.history.upstream_steps import Pace, route
+from pkgupdate.history.upstream_steps import Pace, find_route
 from pkgupdate.journal.stopped_walk import StoppedWalk, stopped_walk
 from pkgupdate.kptfile.kptfile import kptfile_of
 from pkgupdate.merge.decisions import Choices, Kind
@@ -52,7 +52,7 @@ def with_stopped_walks(targets: Targets) -> Targets:
     return targets._replace(packages=stopped)
 
 
-def abort(targets: Targets) -> Iterator[str]:
+def abort_walks(targets: Targets) -> Iterator[str]:
     """Revert the files and commits of stopped walks, yielding a summary of each."""
     for root, _ in reversed(targets.packages):  # newest commits first
         with exclusive(root):
@@ -70,7 +70,7 @@ def _abort_summary(root: Path, back: AbortResult) -> Iterator[str]:
         yield f"  and {commit[:7]} {printable(subject)}   # git cherry-pick {commit[:7]}"
 
 
-def _refuse_another(root: Path) -> None:
+def _refuse_if_walk_stopped(root: Path) -> None:
     """Raise ApplyError `walk-unfinished` if a walk of the package has stopped."""
     if walk := stopped_walk(root):
         again = f"pkgupdate update {quote(str(root))}"
@@ -143,7 +143,7 @@ def walk_package(
         if state.staged and not dry_run:
             state = recover_walk(root)._replace(flags=state.flags)
         elif not dry_run:
-            _refuse_another(root)
+            _refuse_if_walk_stopped(root)
         if skips and not state.at:
             raise UsageError(
                 "usage",
@@ -159,7 +159,7 @@ def walk_package(
         options = options._replace(
             resolved=ResolvedRef(*state.resolved) if state.resolved else None
         )
-        history = route(kptfile, since, state.target, pace, opened, options)
+        history = find_route(kptfile, since, state.target, pace, opened, options)
         options = options._replace(resolved=history.target)
         if state.since:
             history = history.after(state.base or kptfile.require_lock().commit)

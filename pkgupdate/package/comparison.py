@@ -16,8 +16,12 @@ from pkgupdate.merge.judge import Case, judge
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide
-from pkgupdate.package.load.links import as_made
-from pkgupdate.package.load.normalize import IDENTIFIER, as_kpt_writes, unmarked
+from pkgupdate.package.load.links import without_uncreated_links
+from pkgupdate.package.load.normalize import (
+    IDENTIFIER,
+    drop_comments_lost_by_kpt,
+    strip_fetch_annotations,
+)
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import Tree
@@ -56,13 +60,13 @@ def differences(before: Tree, after: Tree) -> list[Difference]:
     The effects of fetching are ignored: the Kptfile's name, `upstream` and `upstreamLock`, fetch
     marks, and omitted links that leave the package. Raises PackageError `unsafe-path`.
     """
-    before = fetched = _AsFetched(as_made(before, after), after)
+    before = fetched = _AsFetched(without_uncreated_links(before, after), after)
     merge = merge_trees(Sides(before, after, before), policy=Policy(in_detail=True), writes=False)
     found = [
         difference
         for decision in merge.decisions
         for difference in _decision_differences(decision)
-        if not (_is_beside_marks(difference) and fetched.is_written_by_kpt(decision.file))
+        if not (_is_comment_lost_by_fetch(difference) and fetched.is_written_by_kpt(decision.file))
         if not (_is_dropped_null(difference) and fetched.has_identifiers(decision.file))
     ]
     found += _mode_differences(before, after)
@@ -82,7 +86,7 @@ class _AsFetched:
         content = self._before.read(path)
         if not self.is_written_by_kpt(path):
             return content
-        return as_kpt_writes(lenient_text(content)).encode()
+        return drop_comments_lost_by_kpt(lenient_text(content)).encode()
 
     def is_written_by_kpt(self, path: str) -> bool:
         """Return whether only the later version of a file has kpt's identifiers."""
@@ -97,7 +101,7 @@ class _AsFetched:
         return path in self._after.entries and IDENTIFIER in (decode(self._after.read(path)) or "")
 
 
-def _is_beside_marks(difference: Difference) -> bool:
+def _is_comment_lost_by_fetch(difference: Difference) -> bool:
     """Return whether a comment vanished from where kpt writes its annotations."""
     place = difference.place
     at_end = (("metadata",), Subject.COMMENT_FOOT)
@@ -111,7 +115,9 @@ def _is_dropped_null(difference: Difference) -> bool:
 
 
 def _decision_differences(decision: Decision) -> Iterator[Difference]:
-    before, after = (unmarked(v, decision.path) for v in (decision.original, decision.upstream))
+    before, after = (
+        strip_fetch_annotations(v, decision.path) for v in (decision.original, decision.upstream)
+    )
     if decision.subject is Subject.MODE:
         return  # `_mode_differences` reports these
     is_comment = decision.subject.value.startswith("comment")

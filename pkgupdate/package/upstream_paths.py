@@ -77,7 +77,7 @@ def _is_git_directory(part: str) -> bool:
     return visible.casefold().split(":")[0].rstrip(" .") in (".git", "git~1")
 
 
-def shortened(path: str) -> str:
+def shorten_path(path: str) -> str:
     """Escape and truncate a path for a message."""
     text = ascii(path)[1:-1]
     return text if len(text) <= _LONGEST_SHOWN else text[:_LONGEST_SHOWN] + "..."
@@ -86,8 +86,8 @@ def shortened(path: str) -> str:
 def _unsafe_path_error(path: str, why: str) -> PackageError:
     return PackageError(
         "unsafe-path",
-        f"upstream holds a file that cannot be placed safely: {shortened(path)}",
-        where=Location(file=shortened(path)),
+        f"upstream holds a file that cannot be placed safely: {shorten_path(path)}",
+        where=Location(file=shorten_path(path)),
         why=why,
         hint="ask the owner of the upstream package to rename it",
     )

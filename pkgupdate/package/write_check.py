@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pkgupdate.document.write.joined_check import check_text, write_refused
+from pkgupdate.document.write.joined_check import check_text, write_check_error
 from pkgupdate.package.tree import FileState, blob_id
 
 
@@ -13,4 +13,4 @@ def check_write(path: str, state: FileState | None) -> None:
     if not isinstance(state.origin, str):
         check_text(path, state.content.decode("utf-8", "replace"), state.origin)
     elif blob_id(state.content) != state.origin:
-        raise write_refused(path, "it is not the file that was to be taken, byte for byte")
+        raise write_check_error(path, "it is not the file that was to be taken, byte for byte")

@@ -9,7 +9,7 @@ from enum import StrEnum
 from pkgupdate.errors import PatchError
 from pkgupdate.package.model.identity import Identity
 from pkgupdate.patch.equivalence import ignore_server_changes
-from pkgupdate.patch.field_changes import FieldChange, unstated
+from pkgupdate.patch.field_changes import FieldChange, missing_from_live
 from pkgupdate.patch.ignore_options import Option, ignore_claim_templates, ignore_status
 from pkgupdate.patch.json_values import Map
 from pkgupdate.patch.kubernetes_data import ByIdentity, resource_identity
@@ -77,7 +77,7 @@ def _match(
         error.where = error.where._replace(resource=str(identity))
         raise
     found = tuple(result.changes()) or tuple(
-        unstated(result.modified, result.result, result.schema)
+        missing_from_live(result.modified, result.result, result.schema)
     )
     if not found:
         return Match(identity, State.IN_SYNC)

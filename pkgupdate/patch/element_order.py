@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, TypeAlias
 
 from pkgupdate.patch.directives import DELETE, PATCH
-from pkgupdate.patch.json_values import Data, kind_of, patch_error, text, token
+from pkgupdate.patch.json_values import Data, kind_of, patch_error, text, typed_key
 from pkgupdate.paths import Path
 
 Token: TypeAlias = "tuple[type, Any]"
@@ -34,9 +34,9 @@ def key_of(merge_key: str, path: Path) -> KeyOf:
                 why=f"map does not contain declared merge key: {merge_key} (Kubernetes)",
                 hint=f"give every item its {merge_key!r}",
             )
-        return token(item[merge_key], path)
+        return typed_key(item[merge_key], path)
 
-    return by_merge_key if merge_key else lambda item: token(item, path)
+    return by_merge_key if merge_key else lambda item: typed_key(item, path)
 
 
 def item_type(path: Path, *lists: Sequence[Data]) -> type:

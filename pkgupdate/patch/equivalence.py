@@ -13,7 +13,7 @@ from pkgupdate.patch.ignore_options import Operands, Option
 from pkgupdate.patch.json_values import Data, Map, same, text
 from pkgupdate.patch.server import NEVER_FILLED, QUANTITIES, ZERO_IS_ABSENT, is_zero
 from pkgupdate.schema import ListRule, Schema
-from pkgupdate.schema.quantity import quantity
+from pkgupdate.schema.quantity import parse_quantity
 
 
 def ignore_server_changes() -> Option:
@@ -125,8 +125,8 @@ def _equals_absent(key: str, value: Data, schema: Schema) -> bool:
 
 def _live_quantity_format(value: Data, live: Data) -> Data:
     """Return the live format of a quantity if the amounts are equal."""
-    amount = quantity(value)
-    return live if amount is not None and amount == quantity(live) else value
+    amount = parse_quantity(value)
+    return live if amount is not None and amount == parse_quantity(live) else value
 
 
 def _index_by_merge_keys(items: list[Data], rule: ListRule) -> dict[tuple[str, ...], Map]:

@@ -39,7 +39,9 @@ def changes(before: Data, after: Data, schema: Schema, path: Path = ()) -> Itera
         yield FieldChange(path, before, after)
 
 
-def unstated(desired: Data, live: Data, schema: Schema, path: Path = ()) -> Iterator[FieldChange]:
+def missing_from_live(
+    desired: Data, live: Data, schema: Schema, path: Path = ()
+) -> Iterator[FieldChange]:
     """Yield the desired values that `live` lacks, ignoring live-only fields.
 
     This finds changes that a strategic merge patch cannot express, such as one of two ports that
@@ -50,12 +52,16 @@ def unstated(desired: Data, live: Data, schema: Schema, path: Path = ()) -> Iter
             yield FieldChange(path, live, desired)
             return
         for key, value in desired.items():
-            yield from unstated(value, live.get(key, MISSING), schema.field(key), (*path, key))
+            yield from missing_from_live(
+                value, live.get(key, MISSING), schema.field(key), (*path, key)
+            )
     elif isinstance(desired, list) and isinstance(live, list):
         wanted, found = _index_by_merge_key(desired, schema), _index_by_merge_key(live, schema)
         if wanted is not None and found is not None:
             for key, item in wanted.items():
-                yield from unstated(item, found.get(key, MISSING), schema.items(), (*path, key))
+                yield from missing_from_live(
+                    item, found.get(key, MISSING), schema.items(), (*path, key)
+                )
         elif "merge" in schema.patch_strategies and not schema.patch_merge_key:
             yield from (FieldChange(path, live, desired) for item in desired if item not in live)
         elif not same(desired, live):

@@ -61,7 +61,7 @@ def ignore_path(path: str | Pattern) -> Option:
     pattern = parse_pattern(path) if isinstance(path, str) else path
 
     def remove_from_side(side: Map) -> Map:
-        left = without(side, pattern)
+        left = without_paths(side, pattern)
         return left if isinstance(left, dict) else {}
 
     return lambda operands: operands.each(remove_from_side)
@@ -76,29 +76,29 @@ def _plain_claim_templates(side: Map) -> Map:
     if side.get("kind") != "StatefulSet":
         return side
     for field in ("apiVersion", "kind", "status"):
-        left = without(side, ("spec", "volumeClaimTemplates", ANY, field))
+        left = without_paths(side, ("spec", "volumeClaimTemplates", ANY, field))
         side = left if isinstance(left, dict) else {}
     return side
 
 
-def without(data: Data, pattern: Pattern) -> Data:
+def without_paths(data: Data, pattern: Pattern) -> Data:
     """Remove the values that match a pattern; return MISSING if it matches the root."""
     if not pattern:
         return MISSING
     if pattern[0] is ANY_DEPTH:
-        data = without(data, pattern[1:])
+        data = without_paths(data, pattern[1:])
         rest = pattern
     else:
         rest = pattern[1:]
     if isinstance(data, dict):
         pairs = (
-            (key, without(value, rest) if _segment_matches(pattern[0], key, value) else value)
+            (key, without_paths(value, rest) if _segment_matches(pattern[0], key, value) else value)
             for key, value in data.items()
         )
         return {key: value for key, value in pairs if value is not MISSING}
     if isinstance(data, list):
         items = (
-            without(item, rest) if _segment_matches(pattern[0], i, item) else item
+            without_paths(item, rest) if _segment_matches(pattern[0], i, item) else item
             for i, item in enumerate(data)
         )
         return [item for item in items if item is not MISSING]

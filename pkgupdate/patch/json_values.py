@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, TypeAlias
 
 from pkgupdate.document.values import from_plain
-from pkgupdate.document.write.json_style import as_json
+from pkgupdate.document.write.json_style import to_json_value
 from pkgupdate.document.write.render import spread_lines
 from pkgupdate.errors import Location, PatchError
 from pkgupdate.paths import Path, format_path
@@ -41,7 +41,7 @@ def same(left: Data, right: Data, *, as_written: bool = False) -> bool:
 
 def to_json(data: Data) -> str:
     """Format data as indented JSON, keeping number formatting where JSON allows it."""
-    value = as_json(from_plain(data))
+    value = to_json_value(from_plain(data))
     return "\n".join(spread_lines(value, json_style=True, indent=2))
 
 
@@ -55,7 +55,7 @@ def patch_error(code: str, what: str, path: Path, *, why: str = "", hint: str = 
     return PatchError(code, what, where=Location(path=format_path(path)), why=why, hint=hint)
 
 
-def token(value: Data, path: Path) -> tuple[type, Data]:
+def typed_key(value: Data, path: Path) -> tuple[type, Data]:
     """Return a hashable key that includes the scalar's type.
 
     Raises PatchError (`patch-not-scalar`) for a map or list.

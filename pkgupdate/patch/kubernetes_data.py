@@ -31,17 +31,17 @@ def resources_of(text: str, *, name: str = "") -> Iterator[Map]:
     """
     for part in Stream(text, name=name).parts:
         if not part.is_empty:
-            yield from expanded(kubernetes_data(part.document.data))
+            yield from expand_list(kubernetes_data(part.document.data))
 
 
-def expanded(data: Any) -> Iterator[Map]:
+def expand_list(data: Any) -> Iterator[Map]:
     """Yield a resource, or the items of a `List`."""
     if not isinstance(data, dict) or not isinstance(data.get("kind"), str):
         return
     items = data.get("items")
     if data["kind"].endswith("List") and isinstance(items, list):
         for item in items:
-            yield from expanded(_with_item_type(item, data))
+            yield from expand_list(_with_item_type(item, data))
     elif isinstance(data.get("apiVersion"), str):
         yield data
 

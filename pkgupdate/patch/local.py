@@ -89,14 +89,16 @@ def to_yaml(documents: Iterable[Data]) -> str:
     character.
     """
     from pkgupdate.document.write.render import block_lines, flow_text
-    from pkgupdate.printable import harmless
+    from pkgupdate.printable import escape_controls
 
     texts = []
     for document in documents:
         value = from_plain(document)
         lines = block_lines(value) if document else [flow_text(value)]
         text = "\n".join(lines) + "\n"
-        texts.append(text if harmless(text) == text else harmless(json.dumps(document)) + "\n")
+        texts.append(
+            text if escape_controls(text) == text else escape_controls(json.dumps(document)) + "\n"
+        )
     return "---\n".join(texts)
 
 

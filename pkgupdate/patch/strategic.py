@@ -10,7 +10,7 @@ from collections.abc import Iterable
 
 from pkgupdate.errors import PatchConflict, PatchError
 from pkgupdate.patch.conflicts import strategic_conflict
-from pkgupdate.patch.field_changes import unstated
+from pkgupdate.patch.field_changes import missing_from_live
 from pkgupdate.patch.json_values import Map
 from pkgupdate.patch.preconditions import Precondition, check_preconditions
 from pkgupdate.patch.strategic_diff import Scope, diff_maps
@@ -82,7 +82,7 @@ def check_result(original: Map, patch: Map, modified: Map, schema: Schema) -> No
     Kubernetes identifies Service ports by number alone, so a patch may hit the wrong protocol's
     port.
     """
-    for change in unstated(modified, apply(original, patch, schema), schema):
+    for change in missing_from_live(modified, apply(original, patch, schema), schema):
         if change.after is None or not any(isinstance(step, Keyed) for step in change.path):
             continue  # the patch treats null as a deletion
         raise PatchError(

@@ -34,9 +34,9 @@ from pkgupdate.package.model.subpackages import kptfile_in
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, MemoryTree, Tree
 from pkgupdate.planning.next_version import moves_between
-from pkgupdate.planning.origins import set_by
+from pkgupdate.planning.origins import attach_origin
 from pkgupdate.planning.plan import Plan, plan_tree
-from pkgupdate.planning.resource_merge import merge_alone
+from pkgupdate.planning.resource_merge import merge_with_options
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.provenance.lookup import trace_package
@@ -137,7 +137,7 @@ class LastUpdate:
             history = trace_package(self._root, {}, lambda locks: {}, files)
             for package in plan.packages:
                 package.decisions = [
-                    set_by(
+                    attach_origin(
                         decision,
                         history.origin(
                             path_in(package.directory, decision.file),
@@ -151,7 +151,7 @@ class LastUpdate:
 
     def merge_alone(self, sides: Sides[Tree], choices: Choices) -> PackageMerge:
         """Merge a subset of the files with these answers."""
-        merge = merge_alone(sides, self._options_with_choices(choices))
+        merge = merge_with_options(sides, self._options_with_choices(choices))
         return replace(merge, decisions=self._mark_as_collisions(merge.decisions))
 
     def current_plan(self, choices: Choices) -> Plan:

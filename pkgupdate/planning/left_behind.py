@@ -25,7 +25,7 @@ _MAX_VERSIONS: Final = 20
 """The number of earlier versions examined per file."""
 
 
-def with_left_behind(sides: Sides[Tree], upstream: Upstream, lock: LockSection) -> Sides[Tree]:
+def with_older_bases(sides: Sides[Tree], upstream: Upstream, lock: LockSection) -> Sides[Tree]:
     """Replace the merge base of files that kpt left at an older version.
 
     kpt does not update files listed in `.krmignore`, or the Kptfile in a fast-forward. If such a
@@ -36,7 +36,7 @@ def with_left_behind(sides: Sides[Tree], upstream: Upstream, lock: LockSection) 
     ignore = Ignore(original, local)
     left_behind = []
     for path in original.entries.keys() & local.entries.keys():
-        is_kptfile = path == KPTFILE and _is_forwarded(original, local)
+        is_kptfile = path == KPTFILE and _may_be_fast_forwarded(original, local)
         if is_kptfile or (ignore.covers(path) and local.entries[path] != original.entries[path]):
             with suppress(UpstreamError):  # then it counts as edited
                 if former := _earlier_version(path, sides, upstream, lock):
@@ -46,7 +46,7 @@ def with_left_behind(sides: Sides[Tree], upstream: Upstream, lock: LockSection) 
     return sides._replace(original=changed_tree(original, left_behind))
 
 
-def _is_forwarded(original: Tree, local: Tree) -> bool:
+def _may_be_fast_forwarded(original: Tree, local: Tree) -> bool:
     """Return whether a kpt fast-forward may have skipped the root Kptfile."""
     before, now = kptfile_in(original), kptfile_in(local)
     if before is None or now is None or now.shared_data == before.shared_data:

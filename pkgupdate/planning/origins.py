@@ -150,10 +150,10 @@ def try_origins(
 def with_origin(decision: Decision, directory: str, origin_of: OriginOf) -> Decision:
     """Attach the local value's origin to a decision of the package in `directory`."""
     place = Place(path_in(directory, decision.file), decision.resource)
-    return set_by(decision, origin_of(place, decision.path))
+    return attach_origin(decision, origin_of(place, decision.path))
 
 
-def set_by(decision: Decision, origin: Origin | None) -> Decision:
+def attach_origin(decision: Decision, origin: Origin | None) -> Decision:
     """Attach an origin to a decision, if it reliably identifies the local change.
 
     Comments, order and file modes are not traced. The oldest commit of a shallow clone is not used

@@ -99,7 +99,7 @@ class NestedPackages:
         if len(self.plans) >= MAX_PACKAGES:
             raise PackageError("too-many-packages", f"there are more than {MAX_PACKAGES} packages")
         follows = self._planner.kptfile(directory).require_upstream()
-        left_out = partial(self._left_out, directory, follows)
+        left_out = partial(self._excluded_subpackages, directory, follows)
         plan = self._planner.update(directory, ref=ref, strategy=strategy, left_out=left_out)
         self.plans.append(plan)
         # An adopted file does not own the folders beside it.
@@ -154,10 +154,12 @@ class NestedPackages:
     def _find_subpackages(self, directory: str) -> dict[str, bool]:
         return package_dirs(self._planner.workspace.tree(directory))
 
-    def _left_out(self, directory: str, around: UpstreamSection, sides: Sides[Tree]) -> list[str]:
+    def _excluded_subpackages(
+        self, directory: str, around: UpstreamSection, sides: Sides[Tree]
+    ) -> list[str]:
         """Return the subpackages excluded from the parent's merge, noting skipped changes."""
         local = [d for d, independent in package_dirs(sides.local).items() if independent]
-        found = [d for d in local if not (self._recurse and _takes_part(d, around, sides))]
+        found = [d for d in local if not (self._recurse and _joins_parent_merge(d, around, sides))]
         changed = _changed_dirs(sides) if found else set()
         gone = (
             _all_directories(sides.original) - _all_directories(sides.upstream) if found else set()
@@ -193,7 +195,7 @@ def _introduces_local_path(
     return before is None or not same_repo(before.repo, follows.repo)
 
 
-def _takes_part(directory: str, around: UpstreamSection, sides: Sides[Tree]) -> bool:
+def _joins_parent_merge(directory: str, around: UpstreamSection, sides: Sides[Tree]) -> bool:
     """Return whether an independent subpackage joins its parent's merge.
 
     It does if it still has the upstream and lock that the parent gave it. If both sides added

@@ -42,7 +42,7 @@ def open_package(root: Path) -> LocalPackage:
     Raises PackageError `package-missing`, `kptfile-missing`, `kptfile-broken`, `unreadable`.
     """
     check_package(root)
-    with readable(root):
+    with convert_read_errors(root):
         read = kptfile_of(root)
     read.check()
     return LocalPackage(root, read)
@@ -108,7 +108,7 @@ def fetched_files(tree: Tree, left_out: Iterable[str], kptfile: Kptfile) -> Tree
 
 
 @contextmanager
-def readable(root: Path) -> Iterator[None]:
+def convert_read_errors(root: Path) -> Iterator[None]:
     """Convert file read errors to PackageError `unreadable`."""
     try:
         yield

@@ -274,13 +274,13 @@ class Planner:
         )
         taking_part = self._narrow(directory, taking_part)
         if self._options.render:
-            from pkgupdate.planning.rendered import as_fetched, rendered_sides
+            from pkgupdate.planning.rendered import rendered_sides, use_upstream_identities
 
             taking_part, names = rendered_sides(taking_part, self._options.render)
             merged = merge(taking_part, settings)
             if self._options.after_merge and not directory:
                 merged = self._options.after_merge(taking_part, merged, settings, plan.strategy)
-            merged.changes = list(as_fetched(merged.changes, names))
+            merged.changes = list(use_upstream_identities(merged.changes, names))
         else:
             merged = merge(taking_part, settings)
         self.workspace.take(directory, merged.changes)
@@ -316,7 +316,7 @@ class Planner:
     def _parent_setters(self, directory: str) -> Setters:
         """Return the setter values of enclosing packages, before and after this update."""
         from pkgupdate.merge.rules.setters import Setters
-        from pkgupdate.package.load.setters import setters_given
+        from pkgupdate.package.load.setters import function_config_values
 
         before: dict[str, str] = {}
         now: dict[str, str] = {}
@@ -329,8 +329,8 @@ class Planner:
             def read_from_disk(path: str, outer: str = outer) -> bytes | None:
                 return self.workspace.on_disk(path_in(outer, path))
 
-            before |= setters_given(read_from_disk)
-            now |= setters_given(read_planned)
+            before |= function_config_values(read_from_disk)
+            now |= function_config_values(read_planned)
         above = setters_above(self._options.root)
         return Setters({**before, **above}, {**now, **above})
 
@@ -376,10 +376,10 @@ class Planner:
         version = next_version(upstream, kptfile, lock, resolved, chosen, (original, local))
         sides = Sides(original, version.tree, local)
         if lock and isinstance(original, CommitTree) and isinstance(version.tree, CommitTree):
-            from pkgupdate.planning.left_behind import with_left_behind
+            from pkgupdate.planning.left_behind import with_older_bases
 
             expect_changes(original, version.tree)
-            sides = with_left_behind(sides, holder, lock)
+            sides = with_older_bases(sides, holder, lock)
         return sides, version
 
     def _fetch_base(self, lock: LockSection, request: _Request) -> tuple[Upstream, LockSection]:

@@ -50,7 +50,7 @@ def check_package(root: Path) -> None:
             hint="replace the link with a regular file",
         )
     if not kptfile.is_file():
-        near = [str(path) for path in _packages_near(root)]
+        near = [str(path) for path in _nearby_packages(root)]
         if not near and Checkout(root).is_hidden:
             raise PackageError(
                 "sparse-checkout",
@@ -88,7 +88,7 @@ def check_clean(checkout: Checkout, *, allow_dirty: bool) -> None:
             "package-unmerged",
             "the package has unresolved Git conflicts",
             where=Location(file=ascii(unmerged[0])[1:-1]),
-            why=listed(unmerged),
+            why=format_path_list(unmerged),
             hint="resolve them with `pkgupdate resolve`, and commit first",
         )
     dirty = sorted(states.keys() - {*POLICY_FILES, SCHEMA})
@@ -103,12 +103,12 @@ def check_clean(checkout: Checkout, *, allow_dirty: bool) -> None:
             "package-dirty",
             f"the package has uncommitted work in {len(dirty)} "
             + ("file" if len(dirty) == 1 else "files"),
-            why=listed(dirty),
+            why=format_path_list(dirty),
             hint="commit or stash it first, or add --allow-dirty",
         )
 
 
-def listed(paths: list[str]) -> str:
+def format_path_list(paths: list[str]) -> str:
     """List the first few paths, one per line, and count the rest."""
     from pkgupdate.printable import printable
 
@@ -117,7 +117,7 @@ def listed(paths: list[str]) -> str:
     return "\n".join([*lines, f"and {more} more"] if more > 0 else lines)
 
 
-def _packages_near(root: Path) -> Iterable[Path]:
+def _nearby_packages(root: Path) -> Iterable[Path]:
     """Return the enclosing package, or else the nearest packages below the folder."""
     for parent in root.resolve().parents:
         if (parent / KPTFILE).is_file():

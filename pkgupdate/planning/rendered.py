@@ -13,7 +13,7 @@ from pkgupdate.document.merge_comment import add_merge_comment, read_merge_comme
 from pkgupdate.document.stream import Stream
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.merge.sides import Sides
-from pkgupdate.package.assemble.layout import with_documents
+from pkgupdate.package.assemble.layout import replace_documents
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.identity import Identity, identity_of_part
 from pkgupdate.package.tree import FileState, Tree
@@ -36,7 +36,7 @@ def rendered_sides(
     return rendered, dict(_renamed_identities(upstream))
 
 
-def as_fetched(
+def use_upstream_identities(
     changes: Iterable[FileChange], names: Mapping[Identity, Identity]
 ) -> Iterator[FileChange]:
     """Rewrite merge comments in the changes to use upstream's unrendered identities."""
@@ -55,7 +55,7 @@ def as_fetched(
                 marked[index] = add_merge_comment(part.text, *names[identity].merge_comment)
         if marked:
             check_write(change.path, change.after)
-            content = with_documents(stream, marked)
+            content = replace_documents(stream, marked)
             change = change._replace(after=FileState.whole(change.after.kind, content))
         yield change
 

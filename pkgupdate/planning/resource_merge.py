@@ -29,7 +29,7 @@ class MergeSettings(NamedTuple):
 
 def setters_above(root: Path | None) -> Mapping[str, str]:
     """Read the setter values of the packages that enclose `root` in its repository."""
-    from pkgupdate.package.load.setters import setters_given
+    from pkgupdate.package.load.setters import function_config_values
     from pkgupdate.package.tree import DiskTree, state_in
     from pkgupdate.settings.policy_file import folders_around
 
@@ -41,11 +41,11 @@ def setters_above(root: Path | None) -> Mapping[str, str]:
                 state = state_in(DiskTree(folder, paths=[path]), path)
                 return state.content if state else None
 
-            found |= setters_given(read)
+            found |= function_config_values(read)
     return found
 
 
-def merge_alone(sides: Sides[Tree], options: UpdateOptions) -> PackageMerge:
+def merge_with_options(sides: Sides[Tree], options: UpdateOptions) -> PackageMerge:
     """Merge trees as an update with these options does."""
     from pkgupdate.merge.rules.setters import Setters
     from pkgupdate.planning.policy_guard import keep_local_policy

@@ -57,7 +57,7 @@ def selected_files(tracking: Mapping[str, str]) -> list[SelectedFile]:
     return found
 
 
-def as_selection(upstream: Upstream, kptfile: Kptfile) -> list[SelectedFile]:
+def tracked_selection(upstream: Upstream, kptfile: Kptfile) -> list[SelectedFile]:
     """List the upstream files of a package with one of the `GIT_TYPES`."""
     if kptfile.source_type == GIT_FILES:
         return selected_files(kptfile.tracking)
@@ -88,7 +88,7 @@ def has_own_bases(kptfile: Kptfile) -> bool:
     return any(file.commit != kptfile.tracking.get("commit") for file in files)
 
 
-def joined(states: Sequence[FileState]) -> FileState:
+def concatenate_files(states: Sequence[FileState]) -> FileState:
     """Concatenate YAML files into one stream."""
     if len(states) == 1:
         return states[0]
@@ -105,7 +105,7 @@ def selected_tree(upstream: Upstream, files: Sequence[SelectedFile]) -> Tree:
     for file in files:
         tree = CommitTree(upstream, file.commit, file.path)
         states[file.local] += filter(None, (state_in(tree, name) for name in tree.entries))
-    return MemoryTree({name: joined(parts) for name, parts in states.items()})
+    return MemoryTree({name: concatenate_files(parts) for name, parts in states.items()})
 
 
 def locked_tree(upstream: Upstream, lock: LockSection, kptfile: Kptfile) -> Tree:

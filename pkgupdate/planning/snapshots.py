@@ -21,7 +21,7 @@ from pkgupdate.planning.views import upstream_view
 from pkgupdate.printable import printable
 from pkgupdate.sources.addresses import VERSION, SourceAddress
 from pkgupdate.sources.base_file import Base, read_base
-from pkgupdate.sources.masking import Masker, placeholders
+from pkgupdate.sources.masking import Masker, find_placeholders
 from pkgupdate.sources.source import Download, Files, bad_content
 from pkgupdate.upstream.address import check_ref
 from pkgupdate.upstream.versions import LATEST, higher_version
@@ -174,7 +174,9 @@ def _check_values(
 def record_snapshot(workspace: Workspace, snapshot: Snapshot) -> None:
     """Plan the new base file and annotations, once the merge is in the workspace."""
     for path, before, after in workspace.changes():
-        if after and placeholders({path: after}) - placeholders({path: before} if before else {}):
+        if after and find_placeholders({path: after}) - find_placeholders(
+            {path: before} if before else {}
+        ):
             raise PackageError(
                 "secret-unavailable",
                 "the result needs a secret value that was changed or removed locally",
@@ -248,7 +250,7 @@ def _abbreviate_names(names: Iterable[str]) -> str:
 
 def _version_warnings(old: Base, new: Base, given: SourceInput) -> Iterator[str]:
     if len(given.paths) == 1 and not given.rotate:
-        before, now = placeholders(old.files), placeholders(new.files)
+        before, now = find_placeholders(old.files), find_placeholders(new.files)
         if before - now and now - before:
             yield (
                 "secret values changed. If the generator makes them at random, "

@@ -72,11 +72,11 @@ def plan_and_ask(
     protected: list[Target] = []
     plan = ask(merge, protected) if ask else merge({})
     plan.changes = with_protections(root, plan.changes, protected)
-    error = refusal(config, plan.decisions, on_collisions) or warning_refusal(plan.warnings)
+    error = refusal_error(config, plan.decisions, on_collisions) or warning_refusal(plan.warnings)
     return UpdateResult(plan, error, protected)
 
 
-def refusal(
+def refusal_error(
     config: Config, decisions: Sequence[Decision], on_collisions: CollisionRule | None = None
 ) -> PkgUpdateError | None:
     """Return the error that keeps a merge from being written, if there is one."""

@@ -38,10 +38,10 @@ def upstream_view(tree: Tree, tracking: Mapping[str, str]) -> Tree:
 
         tree = select_resources(tree, where).tree
     if tracking.get("type") == GIT_JOINED:
-        from pkgupdate.planning.selected_files import joined, manifests_in
+        from pkgupdate.planning.selected_files import concatenate_files, manifests_in
 
         states = [state for name in manifests_in(tree) if (state := state_in(tree, name))]
-        tree = MemoryTree({"joined.yaml": joined(states)})
+        tree = MemoryTree({"joined.yaml": concatenate_files(states)})
     if "file" in tracking and len(tree.entries) == 1:
         check_upstream_paths(frozenset([tracking["file"]]))
         state = state_in(tree, next(iter(tree.entries)))

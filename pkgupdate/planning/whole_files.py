@@ -34,7 +34,7 @@ from pkgupdate.package.model.sources import (
 from pkgupdate.package.model.subpackages import kptfile_in, package_dirs, without
 from pkgupdate.package.package_merge import check_result
 from pkgupdate.package.tree import FileKind, FileState, Tree, fingerprint, state_in
-from pkgupdate.planning.refusals import listed
+from pkgupdate.planning.refusals import format_path_list
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.settings.policy_file import is_policy_file
@@ -55,7 +55,7 @@ def fast_forward(sides: Sides[Tree], settings: MergeSettings) -> PackageMerge:
         raise PackageError(
             "local-changes",
             "the package was changed locally, so it cannot be fast-forwarded",
-            why=listed(differing),
+            why=format_path_list(differing),
             hint="revert the changes, or update with --strategy resource-merge",
         )
     return resource_merge(sides, settings._replace(around=None))
@@ -66,7 +66,7 @@ def force_delete_replace(sides: Sides[Tree], settings: MergeSettings) -> Package
     policies = {path for path in sides.local.entries if is_policy_file(path)}
     paths = {*sides.upstream.entries, *(sides.local.entries.keys() - policies)} - {KPTFILE}
     merge = _replace_except(_bare_subpackages(sides), sides, paths, settings)
-    merge.decisions += _kptfile_stays(sides)
+    merge.decisions += _kept_kptfile_decisions(sides)
     return merge
 
 
@@ -99,7 +99,7 @@ def _replace_except(
     kptfiles = {path_in(directory, KPTFILE) for directory in packages}
     left_out = frozenset(packages)
     wanted = {path for path in paths - kptfiles if left_out.isdisjoint(ancestors(path))}
-    restricted = set(_restricted(sides.local, wanted, settings.policy))
+    restricted = set(_restricted_paths(sides.local, wanted, settings.policy))
     merge = _replace(sides, wanted - restricted)
     if restricted:
         parts = _replace_parts(sides, restricted, settings)
@@ -117,7 +117,7 @@ def _replace_except(
     return merge
 
 
-def _restricted(local: Tree, paths: Iterable[str], policy: Policy) -> Iterator[str]:
+def _restricted_paths(local: Tree, paths: Iterable[str], policy: Policy) -> Iterator[str]:
     """Yield the files that `protect` or `scope` restricts."""
     if not (policy.protected or policy.scope):
         return
@@ -172,7 +172,7 @@ def _replace(sides: Sides[Tree], paths: Iterable[str]) -> PackageMerge:
         if entry is not None and entry.kind is FileKind.SUBMODULE:
             decisions.append(submodule_note(path))
             continue
-        states = _states(sides, path)
+        states = _file_states(sides, path)
         is_as_fetched = states.local is not None and is_file_unchanged(path, sources)
         if states.local == states.upstream or (
             is_as_fetched and states.original == states.upstream
@@ -183,39 +183,41 @@ def _replace(sides: Sides[Tree], paths: Iterable[str]) -> PackageMerge:
         is_lost = states.local is not None and not is_as_fetched
         is_new = states.original != states.upstream
         if is_lost or (states.local is None and states.original is not None):
-            verdict = judge(contested(Rule.STRATEGY, "upstream"), Policy(), _case(path, states))
+            verdict = judge(
+                contested(Rule.STRATEGY, "upstream"), Policy(), _file_case(path, states)
+            )
             decisions.append(verdict.decision(note=_OVERWRITTEN))
         elif is_new:
             is_applied = Outcome(Kind.APPLIED, Rule.STRATEGY, "upstream")
-            decisions.append(judge(is_applied, Policy(), _case(path, states)).decision())
+            decisions.append(judge(is_applied, Policy(), _file_case(path, states)).decision())
     return PackageMerge(deletions + writes, decisions + outside_links(writes), stats)
 
 
-def _kptfile_stays(sides: Sides[Tree]) -> list[Decision]:
-    states = _states(sides, KPTFILE)
+def _kept_kptfile_decisions(sides: Sides[Tree]) -> list[Decision]:
+    states = _file_states(sides, KPTFILE)
     if states.original == states.upstream:
         return []
     note = "this strategy changes only the ref and lock of the root Kptfile"
     outcome = contested(Rule.STRATEGY, "upstream")
     restriction = Restriction(Allowed.NOTHING, Rule.STRATEGY)
-    return [judge(outcome, Policy(), _case(KPTFILE, states), restriction).decision(note=note)]
+    return [judge(outcome, Policy(), _file_case(KPTFILE, states), restriction).decision(note=note)]
 
 
-def _states(sides: Sides[Tree], path: str) -> Sides[FileState | None]:
-    def state(tree: Tree) -> FileState | None:
+def _file_states(sides: Sides[Tree], path: str) -> Sides[FileState | None]:
+    def file_state(tree: Tree) -> FileState | None:
         entry = tree.entries.get(path)
         if entry is None or entry.kind is FileKind.SUBMODULE:
             return None
         return state_in(tree, path)
 
-    return sides.map(state)
+    return sides.map(file_state)
 
 
-def _case(path: str, states: Sides[FileState | None]) -> Case:
-    def value(state: FileState | None) -> MaybeValue:
+def _file_case(path: str, states: Sides[FileState | None]) -> Case:
+    def state_fingerprint(state: FileState | None) -> MaybeValue:
         return MISSING if state is None else fingerprint(state.content)
 
-    return Case(Place(path), subject=Subject.FILE, values=states.map(value))
+    return Case(Place(path), subject=Subject.FILE, values=states.map(state_fingerprint))
 
 
 def _is_kptfile_unchanged(sides: Sides[Tree]) -> bool:

@@ -7,7 +7,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from pkgupdate.errors import ApplyError, Location
-from pkgupdate.locks import replacing
+from pkgupdate.locks import atomic_replacement
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.write_check import check_write
 from pkgupdate.settings.policy_file import UNDEPLOYED_POLICY, policy_path, schema_place
@@ -27,7 +27,7 @@ def write_file(path: Path, state: FileState | None, *, private: bool = False) ->
         if state is None:
             path.unlink(missing_ok=True)
             return
-        with replacing(path) as new:
+        with atomic_replacement(path) as new:
             new.touch(0o600)
             new.write_bytes(state.content)
             new.chmod(_file_mode(path, state, private))

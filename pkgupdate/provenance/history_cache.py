@@ -12,7 +12,7 @@ from typing import Any, Final
 
 from pkgupdate.errors import PackageError, PkgUpdateError
 from pkgupdate.journal.state import make_state_directory, state_directory
-from pkgupdate.locks import open_file, replacing
+from pkgupdate.locks import atomic_replacement, open_file
 from pkgupdate.provenance.steps import last_commit, open_history
 
 _FORMAT_VERSION: Final = 4
@@ -41,7 +41,7 @@ class HistoryCache:
         """Store an entry and evict the oldest. Write errors are ignored."""
         with suppress(OSError, PkgUpdateError):
             folder = make_state_directory(self._root)
-            with replacing(folder / f"{self._prefix}{commit}") as new:
+            with atomic_replacement(folder / f"{self._prefix}{commit}") as new:
                 new.touch(0o600)
                 new.write_text(json.dumps(data, separators=(",", ":")))  # faster than `dump`
             for path in self._cache_files()[_MAX_ENTRIES:]:

@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
-from pkgupdate.document.merge_comment import without_mark
+from pkgupdate.document.merge_comment import strip_merge_comment
 from pkgupdate.document.values import key_text, resolve_plain
 from pkgupdate.merge.match.item_names import segments_of
 from pkgupdate.paths import Keyed
@@ -52,7 +52,7 @@ def changed_values(before: Sequence[str], after: Sequence[str]) -> dict[int, str
         return None
     found = {}
     for index, (old, new) in enumerate(zip(before, after, strict=True)):
-        if old == new or without_mark(old) == without_mark(new):
+        if old == new or strip_merge_comment(old) == strip_merge_comment(new):
             continue
         one, other = _VALUE.fullmatch(old), _VALUE.fullmatch(new)
         if one is None or other is None or one["key"] in _IDENTIFYING_FIELDS:
@@ -65,7 +65,7 @@ def changed_values(before: Sequence[str], after: Sequence[str]) -> dict[int, str
     return found
 
 
-def with_changes(
+def apply_line_changes(
     document: Document, marks: Marks, schema: Schema, origins: Mapping[int, int]
 ) -> Marks:
     """Update a document's marks, given the latest origin of each changed line.

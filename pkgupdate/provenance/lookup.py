@@ -16,8 +16,8 @@ from pkgupdate.merge.origin import Origin, ValueSource
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.paths import Path as FieldPath
-from pkgupdate.provenance.marks import leaves, mark_at, newest, part_of
-from pkgupdate.provenance.steps import CommitStep, open_history, steps_about, steps_of
+from pkgupdate.provenance.marks import leaves, mark_at, newest_origin, part_of
+from pkgupdate.provenance.steps import CommitStep, open_history, steps_affecting, steps_of
 from pkgupdate.provenance.trace import Tracer, schema_of
 from pkgupdate.provenance.trace_state import Trace, cache_trace, newest_trace
 from pkgupdate.provenance.updates import Fetched
@@ -82,7 +82,7 @@ class Provenance:
             if at is None or (value is not None and at[1] != value):
                 return None
             marks = at[0]
-        return self._trace.origins[newest(marks)]
+        return self._trace.origins[newest_origin(marks)]
 
     def function(self, origin: Origin) -> str:
         """Return the recorded functions that wrote a derived value; empty if there are none."""
@@ -116,7 +116,7 @@ class Provenance:
                 try:
                     schema, data = schema_of(document), document.part.document.data
                 except DocumentError:
-                    yield Line(path, resource, (), "", origins[newest(mark)])
+                    yield Line(path, resource, (), "", origins[newest_origin(mark)])
                     continue
                 is_pipeline = is_kptfile(path) and isinstance(data, dict)
                 key = choose_key(Sides(data, data, data)) if is_pipeline else None
@@ -128,7 +128,7 @@ class Provenance:
                     yield Line(path, resource, place, value, origins[origin], is_secret)
                 document.part.forget_document()
             if not file.documents and is_selected("", path):
-                yield Line(path, "", (), "", origins[newest(file.marks)])
+                yield Line(path, "", (), "", origins[newest_origin(file.marks)])
 
     def _file_documents(self, file: str) -> list[Resource]:
         self._tracer.load([file], self._trace.files)
@@ -159,7 +159,7 @@ def trace_package(
             if done < len(steps):
                 cache_trace(root, tracer.trace)
         else:
-            tracer.follow(steps_about(steps, files))
+            tracer.follow(steps_affecting(steps, files))
         tracer.take_uncommitted(uncommitted)
     return Provenance(tracer, steps)
 

@@ -17,7 +17,7 @@ from pkgupdate.merge.match.item_names import KeyOf, keys_of, segments_of
 from pkgupdate.merge.match.lists import match
 from pkgupdate.merge.policy import Refinements
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import Slot, child, collection_in, data_of, is_list, is_map
+from pkgupdate.merge.slots import Slot, child_slot, collection_in, data_of, is_list, is_map
 from pkgupdate.package.load.locate import place_of
 from pkgupdate.paths import Keyed, Path, format_path, parse_pattern
 from pkgupdate.schema import Schema
@@ -93,7 +93,7 @@ def _update_item_marks(
         indexes = [(pairs or {}).get(index) for pairs in matches]
         parts = ValueVersions(
             *(
-                MISSING if at is None else child(_resolve_slot(slot), at)
+                MISSING if at is None else child_slot(_resolve_slot(slot), at)
                 for slot, at in zip(versions, indexes, strict=True)
             )
         )
@@ -138,7 +138,7 @@ def leaves(
             mark = part_of(marks, index)
             yield from leaves(value[index], mark, schema.items(), (*path, segment))
     else:
-        yield path, value, newest(marks)
+        yield path, value, newest_origin(marks)
 
 
 def mark_at(value: MaybeValue, marks: Marks, path: Path) -> tuple[Marks, MaybeValue] | None:
@@ -165,18 +165,20 @@ def mark_at(value: MaybeValue, marks: Marks, path: Path) -> tuple[Marks, MaybeVa
     return marks, value
 
 
-def newest(marks: Marks) -> int:
+def newest_origin(marks: Marks) -> int:
     """Return the latest origin index within the marks, including deletions."""
     if isinstance(marks, int):
         return marks if marks >= 0 else ~marks
-    return max(map(newest, marks.values() if isinstance(marks, dict) else marks), default=0)
+    return max(map(newest_origin, marks.values() if isinstance(marks, dict) else marks), default=0)
 
 
 def part_of(marks: Marks, part: str | int) -> Marks:
     """Return the marks of an existing field or item."""
     if isinstance(marks, dict) and isinstance(part, str):
         return marks[part]
-    return marks[part] if isinstance(marks, list) and isinstance(part, int) else newest(marks)
+    return (
+        marks[part] if isinstance(marks, list) and isinstance(part, int) else newest_origin(marks)
+    )
 
 
 def _match_items(slot: Slot | Missing, after: Slot, schema: Schema) -> dict[int, int] | None:
@@ -198,7 +200,7 @@ def _fields_by_name(slot: Slot | Missing) -> dict[str, Slot]:
     if not is_map(slot):
         return {}
     entries = collection_in(slot).entries
-    return {key_text(key_data(entry)): child(slot, i) for i, entry in enumerate(entries)}
+    return {key_text(key_data(entry)): child_slot(slot, i) for i, entry in enumerate(entries)}
 
 
 def _items_by_key(slot: Slot | Missing, schema: Schema) -> dict[str, Slot]:
@@ -207,7 +209,7 @@ def _items_by_key(slot: Slot | Missing, schema: Schema) -> dict[str, Slot]:
         return {}
     segments = segments_of(slot.node.data, schema)
     return {
-        format_path((segment,)): child(slot, index)
+        format_path((segment,)): child_slot(slot, index)
         for index, segment in enumerate(segments)
         if isinstance(segment, Keyed)
     }

@@ -121,7 +121,7 @@ def steps_of(gateway: Gateway, directory: str, start: str = "HEAD") -> list[Comm
     return found[::-1]
 
 
-def steps_about(steps: Sequence[CommitStep], files: Collection[str]) -> list[CommitStep]:
+def steps_affecting(steps: Sequence[CommitStep], files: Collection[str]) -> list[CommitStep]:
     """Narrow a history to the changes that affect these files.
 
     Heuristic: resources may have moved from other files of the same commit, so those are included

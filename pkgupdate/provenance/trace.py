@@ -44,8 +44,8 @@ from pkgupdate.package.tree import (
 from pkgupdate.provenance.line_changes import (
     AmbiguousLines,
     LineChange,
+    apply_line_changes,
     changed_values,
-    with_changes,
 )
 from pkgupdate.provenance.marks import Marks, ValueVersions, part_of, updated_marks
 from pkgupdate.provenance.steps import Blob, CommitStep, uncommitted_step
@@ -126,7 +126,9 @@ class Tracer:
         origins = {line: change.origin for change in file.later for line in change.lines}
         try:
             return [
-                with_changes(d.part.document, part_of(file.marks, d.index), schema_of(d), origins)
+                apply_line_changes(
+                    d.part.document, part_of(file.marks, d.index), schema_of(d), origins
+                )
                 for d in documents
             ] or file.later[-1].origin
         except (AmbiguousLines, DocumentError):

@@ -26,14 +26,14 @@ def values(data: Any, *patterns: str) -> list[Any]:
     return [value for pattern in patterns for _, value in select(data, pattern)]
 
 
-def holds(data: Any, condition: str) -> bool:
+def condition_holds(data: Any, condition: str) -> bool:
     """Evaluate a profile condition.
 
     `path` holds if a value there is not null, false, `""` or `[]`. `path=a|b` holds if a value is
     one of the alternatives; an empty alternative stands for an unset field. `!` negates.
     """
     if condition.startswith("!"):
-        return not holds(data, condition[1:])
+        return not condition_holds(data, condition[1:])
     path, has_values, wanted = condition.partition("=")
     found = values(data, path)
     if not has_values:

@@ -19,7 +19,7 @@ from pkgupdate.document.values import NULL, Value, to_plain
 from pkgupdate.errors import DocumentError
 from pkgupdate.paths import Path, parse_pattern
 from pkgupdate.profiles import Row
-from pkgupdate.references.fields import get, holds, paths_of, select, values
+from pkgupdate.references.fields import condition_holds, get, paths_of, select, values
 from pkgupdate.references.mentions import tokens
 
 _YAML = (".yaml", ".yml", "Kustomization")
@@ -61,7 +61,7 @@ class Manifest:
         if applies and row.get("group", self.group) == self.group and self.may_satisfy(row):
             for at in filter(self._may_have, paths_of(row)):
                 for path, found in select(self.data, at):
-                    if all(holds(found, condition) for condition in row.get("when", ())):
+                    if all(condition_holds(found, condition) for condition in row.get("when", ())):
                         yield path, found
 
     def may_satisfy(self, row: Row) -> bool:

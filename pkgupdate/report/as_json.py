@@ -11,7 +11,7 @@ from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.origin import Origin
 from pkgupdate.printable import clean, redact
 from pkgupdate.report.message import path_text
-from pkgupdate.report.report import Item, PackageLine, Report, StepLine, action
+from pkgupdate.report.report import Item, PackageLine, Report, StepLine, change_action
 from pkgupdate.report.warnings import warning_data
 
 API_VERSION = "pkgupdate.dev/v1alpha1"
@@ -38,7 +38,7 @@ def report_data(report: Report) -> dict[str, Any]:
         "files": [
             {
                 "path": change.path,
-                "action": action(change),
+                "action": change_action(change),
                 "before": change.before.kind.value if change.before else None,
                 "after": change.after.kind.value if change.after else None,
             }

@@ -29,8 +29,8 @@ from pkgupdate.report.message import (
     COMMENTS,
     DOCUMENT,
     LAYOUT,
-    in_pipeline,
-    outcome,
+    describe_outcome,
+    pipeline_location,
     replaces_own_comment,
 )
 from pkgupdate.report.report import Item, Report
@@ -132,7 +132,7 @@ def kind_and_name(resource: str) -> tuple[str, str, str]:
 def short_place(decision: Decision) -> str:
     """Return a short field name: ``sidecar image``, ``label app``, ``data[app.yaml]``."""
     if decision.function:
-        return printable(redact(in_pipeline(decision).removeprefix("pipeline.")))
+        return printable(redact(pipeline_location(decision).removeprefix("pipeline.")))
     if decision.is_about_lines:
         whole = decision._replace(subject=Subject.VALUE, path=decision.path[:-1])
         return f"{short_place(whole) if whole.path else ''} line {decision.path[-1]}".strip()
@@ -259,7 +259,7 @@ def change_of(item: Item) -> Change:
         return Change(sign, what, "", _added_value(decision, new))
     if sign == DELETED:
         return Change(sign, what, "" if isinstance(old, dict | list) else one_line(old, WHOLE))
-    if texts := as_texts(old, new):
+    if texts := as_multiline_texts(old, new):
         lines = tuple(text_changes(what, *texts))
         return lines[0] if len(lines) == 1 else Change(CHANGED, what, lines=lines)
     before, after = one_line(old, WHOLE), one_line(new, WHOLE)
@@ -291,7 +291,7 @@ def _added_value(decision: Decision, value: MaybeValue) -> str:
     return one_line(value, WHOLE)
 
 
-def as_texts(old: MaybeValue, new: MaybeValue) -> tuple[str, str] | None:
+def as_multiline_texts(old: MaybeValue, new: MaybeValue) -> tuple[str, str] | None:
     """Return both values as multi-line text if possible, pretty-printing JSON strings."""
     if not (isinstance(old, str) and isinstance(new, str)):
         return None
@@ -320,15 +320,15 @@ def text_changes(what: str, old: str, new: str) -> Iterator[Change]:
         yield Change(sign, what, "", blank) if x.split() == y.split() else Change(sign, what, x, y)
 
 
-def sentence(item: Item) -> str:
+def describe_decision(item: Item) -> str:
     """Describe a decision without naming its resource."""
     decision = item.decision
     is_inside = decision.path and not decision.is_whole
-    what = outcome(decision, item.winner)
+    what = describe_outcome(decision, item.winner)
     return f"{short_place(decision)}: {what}" if is_inside else what
 
 
-def remarks(report: Report) -> Iterator[Item]:
+def note_items(report: Report) -> Iterator[Item]:
     """Yield the items for the Notes section.
 
     These include local comments that were lost, or that now sit beside a new upstream value.

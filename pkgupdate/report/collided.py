@@ -12,22 +12,22 @@ from pkgupdate.merge.decisions import Decision, Rule
 from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
-from pkgupdate.report.brief import VERSIONED, as_texts, field_name
+from pkgupdate.report.brief import VERSIONED, as_multiline_texts, field_name
 from pkgupdate.report.display import (
     ABSENT,
     WHOLE,
-    around_words,
     as_yaml,
     common_start,
-    cut_alike,
+    cut_at_same_offsets,
+    divide_width,
+    excerpt_differing_words,
     one_line,
-    shares,
     text_lines,
     without_common_comment,
     without_common_indent,
     without_common_lines,
 )
-from pkgupdate.report.message import COMMENTS, PLAIN, outcome, shown
+from pkgupdate.report.message import COMMENTS, PLAIN, describe_outcome, format_value
 from pkgupdate.report.report import Item, Report
 from pkgupdate.secrets import HIDDEN
 
@@ -59,7 +59,7 @@ class ComparedValues(NamedTuple):
     values: dict[str, MaybeValue]
 
 
-def compared(item: Item) -> ComparedValues:
+def compared_values(item: Item) -> ComparedValues:
     """Return the values of a collision, reducing multi-line strings to the colliding lines."""
     decision = item.decision
     sides = {"original": decision.original, "upstream": decision.upstream, "local": decision.local}
@@ -99,23 +99,25 @@ def value_lines(
     A losing text shows all its edits; other long texts are abridged. Single-line values that
     together exceed `room` are cut at the same positions, around their differences.
     """
-    whole = {name: shown(decision, value, WHOLE) for name, value in collision.values.items()}
+    whole = {name: format_value(decision, value, WHOLE) for name, value in collision.values.items()}
     present = {name: text for name, text in whole.items() if text != ABSENT}
     lost = present.keys() - {"original", collision.winner}
     is_cut = False
     if sum(map(len, whole.values())) > min(room, _LONG_WORDS) and len(present) > 1:
-        words = around_words(list(present.values()), room)
+        words = excerpt_differing_words(list(present.values()), room)
         if is_cut := bool(words) and sum(map(len, words)) <= max(room, _LONG_WORDS):
             whole |= zip(present, words, strict=True)
     listed = {name: text_lines(value) for name, value in collision.values.items()}
     if not is_cut and sum(map(len, whole.values())) > room:
-        widths = shares(list(map(len, present.values())), room)
+        widths = divide_width(list(map(len, present.values())), room)
         wide = {
             name: max(width, _LONG_VALUE if name in lost else 0)
             for name, width in zip(present, widths, strict=True)
             if not listed[name]
         }
-        whole |= zip(wide, cut_alike([whole[name] for name in wide], [*wide.values()]), strict=True)
+        whole |= zip(
+            wide, cut_at_same_offsets([whole[name] for name in wide], [*wide.values()]), strict=True
+        )
     found = {}
     for name, lines in listed.items():
         lines = lines or [whole[name]]
@@ -128,7 +130,7 @@ def value_lines(
     return found
 
 
-def tags_alone(decision: Decision, collision: ComparedValues) -> dict[str, list[str]]:
+def differing_tags(decision: Decision, collision: ComparedValues) -> dict[str, list[str]]:
     """Return each side's tag or digest if the images differ in nothing else."""
     images = [value for value in collision.values.values() if isinstance(value, str)]
     if field_name(decision.path) not in VERSIONED or len(images) < len(collision.values):
@@ -177,16 +179,16 @@ def _join_spans(text: str, spans: Iterable[tuple[int, int]]) -> list[tuple[int, 
     return found
 
 
-def urgency(item: Item) -> int:
+def urgency_key(item: Item) -> int:
     """Return a sort key that puts images first, then other fields, then text."""
     decision = item.decision
     if field_name(decision.path) in VERSIONED:
         return 0
     is_text = decision.text is not None or decision.is_about_lines
-    return 2 if is_text or as_texts(decision.upstream, decision.local) else 1
+    return 2 if is_text or as_multiline_texts(decision.upstream, decision.local) else 1
 
 
-def values_elsewhere(report: Report) -> str:
+def omitted_collisions_hint(report: Report) -> str:
     """Explain where to find the collisions that a report omits."""
     is_done = report.packages and not report.dry_run
     shown_by = "`pkgupdate choose`" if is_done else "-v, --format json or `review`"
@@ -198,18 +200,18 @@ def has_values(decision: Decision) -> bool:
     return not decision.is_whole and not decision.upstream == decision.local == HIDDEN
 
 
-def looks_alike(decision: Decision) -> bool:
+def differs_only_in_hidden_values(decision: Decision) -> bool:
     """Return whether the sides differ only in hidden values."""
     is_same = has_values(decision) and decision.upstream == decision.local
     return is_same and HIDDEN in str(decision.local)
 
 
-def beside_values(item: Item) -> str:
+def collision_explanation(item: Item) -> str:
     """Return the explanation for a collision; empty if its values make the outcome clear."""
-    words = outcome(item.decision, item.winner)
+    words = describe_outcome(item.decision, item.winner)
     if not has_values(item.decision):
         return words if item.decision.is_whole else f"{words}; hidden"
-    if looks_alike(item.decision):
+    if differs_only_in_hidden_values(item.decision):
         return f"{words}; {ALIKE}"
     if item.decision.ruling:
         return words

@@ -13,7 +13,7 @@ from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import only_checks
-from pkgupdate.package.load.normalize import is_new_mark
+from pkgupdate.package.load.normalize import changes_only_fetch_annotations
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.package.model.sources import below
@@ -38,7 +38,9 @@ _MOVED: Final = (Rule.MOVED, Rule.FILE_MOVED)
 _DEFINITION: Final = "/CustomResourceDefinition/"
 
 
-def in_detail(decisions: Iterable[Decision], changes: Iterable[FileChange]) -> list[Decision]:
+def expand_to_fields(
+    decisions: Iterable[Decision], changes: Iterable[FileChange]
+) -> list[Decision]:
     """Expand each decision that replaces a resource into one decision per field.
 
     Added and deleted resources and non-YAML files remain single decisions.
@@ -70,7 +72,7 @@ def in_detail(decisions: Iterable[Decision], changes: Iterable[FileChange]) -> l
             continue
         places = decision.file, change.path
         if places not in known:
-            change = _of_changed_resources(change, has_schemas=not decision.resource)
+            change = _keep_changed_resources(change, has_schemas=not decision.resource)
             size = sum(_content_size(state) for state in change[1:] if state)
             is_short = size <= min(2 * _MAX_FILE_SIZE, left)
             left -= size if is_short else 0
@@ -87,7 +89,7 @@ def in_detail(decisions: Iterable[Decision], changes: Iterable[FileChange]) -> l
             d
             for d in all_fields
             if decision.subject is Subject.FILE or d.resource == decision.resource
-            if not is_new_mark(d)
+            if not changes_only_fetch_annotations(d)
         ]
         fields = _drop_duplicates(fields, [d for d in decisions if d.file == decision.file])
         expanded = [d._replace(file=decision.file) for d in fields]
@@ -185,7 +187,7 @@ def _is_changed_text(decision: Decision, change: FileChange) -> bool:
     )
 
 
-def _of_changed_resources(change: FileChange, *, has_schemas: bool) -> FileChange:
+def _keep_changed_resources(change: FileChange, *, has_schemas: bool) -> FileChange:
     """Remove unchanged resources from a file change, and CRDs unless `has_schemas`."""
     files = [Stream(decode(state.content) or "" if state else "") for state in change[1:]]
     same = set.intersection(*({part.text for part in file.parts} for file in files))

@@ -50,12 +50,12 @@ WHOLE = 1_000_000
 """The width of a value that is not cut."""
 
 
-def plain(text: str, _what: str) -> str:
+def unstyled(text: str, _what: str) -> str:
     """Return the text without colour."""
     return text
 
 
-def shortened(text: str, width: int = WIDTH) -> str:
+def shorten_middle(text: str, width: int = WIDTH) -> str:
     """Shorten the text to `width` by replacing its middle with an ellipsis."""
     if len(text) <= width:
         return text
@@ -63,7 +63,7 @@ def shortened(text: str, width: int = WIDTH) -> str:
     return f"{text[: width - 1 - tail]}…{text[-tail:]}"
 
 
-def around(old: str, new: str, room: int) -> tuple[str, str]:
+def cut_around_difference(old: str, new: str, room: int) -> tuple[str, str]:
     """Cut two values around their first difference so that both fit in `room`.
 
     A shared image name appears once: ``example.com/web:1.15``, ``1.17``.
@@ -72,26 +72,30 @@ def around(old: str, new: str, room: int) -> tuple[str, str]:
     if "/" in name and " " not in old and new.startswith(name) and "/" not in new[len(name) :]:
         new = new.removeprefix(name)
         start = common_start([old.removeprefix(name), new])
-        return cut(old, len(old), max(room - len(new), room // 2)), cut(new, start, room // 2)
+        return cut_around(old, len(old), max(room - len(new), room // 2)), cut_around(
+            new, start, room // 2
+        )
     if len(old) + len(new) <= room:
         return old, new
     if _IMAGE.match(old) and _IMAGE.match(new):  # keep both the registry and the tag
-        before, after = shortened(old, room // 2), shortened(new, room // 2)
+        before, after = shorten_middle(old, room // 2), shorten_middle(new, room // 2)
         if before != after:
             return before, after
     if min(len(old), len(new)) <= room // 3:  # one is short: the other has the rest
         rest = max(room - min(len(old), len(new)), 8)
-        return cut(old, 0, rest), cut(new, 0, rest)
+        return cut_around(old, 0, rest), cut_around(new, 0, rest)
     quoted = [text[:1] in ("'", '"') for text in (old, new)]  # a quote alone is no difference
     start, half = common_start([old[quoted[0] :], new[quoted[1] :]]), max(room // 2, 8)
     key = _KEY.match(old)
     if key is None or any(quoted) or key.end() > min(start, half // 2):
-        return cut(old, start + quoted[0], half), cut(new, start + quoted[1], half)
+        return cut_around(old, start + quoted[0], half), cut_around(new, start + quoted[1], half)
     end, rest = key.end(), max(room - key.end(), 16) // 2
-    return key[0] + cut(old[end:], start - end, rest), cut(new[end:], start - end, rest)
+    return key[0] + cut_around(old[end:], start - end, rest), cut_around(
+        new[end:], start - end, rest
+    )
 
 
-def shares(lengths: Sequence[int], room: int) -> list[int]:
+def divide_width(lengths: Sequence[int], room: int) -> list[int]:
     """Divide `room`: short values get their full length, and long ones share the rest equally."""
     found = dict(enumerate(lengths))
     order = sorted(found, key=found.__getitem__)
@@ -101,7 +105,7 @@ def shares(lengths: Sequence[int], room: int) -> list[int]:
     return list(found.values())
 
 
-def cut(text: str, position: int, room: int) -> str:
+def cut_around(text: str, position: int, room: int) -> str:
     """Return about `room` characters around `position`, without splitting numbers or list items."""
     if len(text) <= room:
         return text
@@ -119,13 +123,13 @@ def cut(text: str, position: int, room: int) -> str:
     return ("…" if first else "") + text[first:last] + ("…" if last < len(text) else "")
 
 
-def cut_alike(texts: Sequence[str], widths: Sequence[int]) -> list[str]:
+def cut_at_same_offsets(texts: Sequence[str], widths: Sequence[int]) -> list[str]:
     """Cut all texts at the same positions, where they begin to differ.
 
     Image references keep both ends, the registry and the tag.
     """
     if all(map(_IMAGE.match, texts)):
-        return [shortened(text, width) for text, width in zip(texts, widths, strict=True)]
+        return [shorten_middle(text, width) for text, width in zip(texts, widths, strict=True)]
     places = sorted({common_start(pair) for pair in combinations(texts, 2) if len({*pair}) > 1})
     number = max(len(places), 1)
     share = min(widths, default=0) // number
@@ -143,7 +147,7 @@ def cut_alike(texts: Sequence[str], widths: Sequence[int]) -> list[str]:
     return shown
 
 
-def around_words(texts: Sequence[str], room: int) -> list[str]:
+def excerpt_differing_words(texts: Sequence[str], room: int) -> list[str]:
     """Reduce the texts to their differing words and as much context as fits in `room`.
 
     The result may still exceed `room`. It is empty if the texts share no word.
@@ -183,7 +187,7 @@ def comment_text(value: MaybeValue, width: int = WIDTH) -> str:
     """Return a comment (a list of lines) on one line."""
     if not isinstance(value, list):
         return one_line(value, width)
-    return shortened(printable(" ".join(map(str, value))), width) if value else ABSENT
+    return shorten_middle(printable(" ".join(map(str, value))), width) if value else ABSENT
 
 
 def one_line(value: MaybeValue, width: int = WIDTH) -> str:
@@ -193,8 +197,8 @@ def one_line(value: MaybeValue, width: int = WIDTH) -> str:
     if isinstance(value, str):
         if not (_PLAIN.match(value) and isinstance(resolve_plain(value.rstrip()), str)):
             value = _quote_text(value)
-        return shortened(_escape_combining(printable(value)), width)
-    return shortened(printable(_flow_style_text(value)), width)
+        return shorten_middle(_escape_combining(printable(value)), width)
+    return shorten_middle(printable(_flow_style_text(value)), width)
 
 
 def _escape_combining(text: str) -> str:
@@ -343,7 +347,7 @@ def count(number: int, noun: str, plural: str = "") -> str:
     return f"{number} {noun if number == 1 else plural or noun + 's'}"
 
 
-def some(names: Sequence[str], *, everybody: bool = False, most: int = 2) -> str:
+def abbreviate_names(names: Sequence[str], *, everybody: bool = False, most: int = 2) -> str:
     """Return the first names, and how many more there are."""
     more = len(names) - most
     if everybody or more <= 0:
@@ -362,12 +366,14 @@ def table_in(
 
     table = [head, *rows]
     number = len(head)
-    while width is not None and max(map(len, columns([row[:number] for row in table]))) > width:
+    while (
+        width is not None and max(map(len, align_columns([row[:number] for row in table]))) > width
+    ):
         number -= 1
         if number < 2:  # even the names are long
             number = 1
             break
-    first, *lines = columns([row[:number] for row in table])
+    first, *lines = align_columns([row[:number] for row in table])
     formatted = []
     for line, row in zip(lines, rows, strict=True):
         named = zip(head[number:], row[number:], strict=True)
@@ -383,7 +389,7 @@ def table_in(
     return first if number > 1 else "", formatted
 
 
-def columns(rows: Sequence[Sequence[str]]) -> list[str]:
+def align_columns(rows: Sequence[Sequence[str]]) -> list[str]:
     """Format rows as aligned columns."""
     widths = [max(map(cell_len, column)) for column in zip(*rows, strict=True)]
     return [

@@ -8,8 +8,8 @@ from typing import Final, NamedTuple, TypeVar
 
 from pkgupdate.merge.decisions import Kind, Then
 from pkgupdate.printable import printable
-from pkgupdate.report.brief import Change, Names, remarks, sentence, short_place
-from pkgupdate.report.collided import beside_values, compared, has_values
+from pkgupdate.report.brief import Change, Names, describe_decision, note_items, short_place
+from pkgupdate.report.collided import collision_explanation, compared_values, has_values
 from pkgupdate.report.display import common_start, count
 from pkgupdate.report.message import origin_text
 from pkgupdate.report.report import Item, Report
@@ -81,8 +81,8 @@ def group_collisions(items: Iterable[Item]) -> list[list[Item]]:
 
     def grouping_key(item: Item) -> str:
         decision = item.decision
-        values = compared(item) if has_values(decision) else ()
-        about = short_place(decision), beside_values(item), origin_text(decision.origin)
+        values = compared_values(item) if has_values(decision) else ()
+        about = short_place(decision), collision_explanation(item), origin_text(decision.origin)
         return repr((about, values))
 
     return list(groups_of(items, grouping_key))
@@ -92,7 +92,7 @@ def sentence_sections(report: Report, names: Names) -> Iterator[Section]:
     """Yield the sections for withheld changes and for notes, unless they are empty."""
     if withheld := report.of_kind(Kind.WITHHELD):
         yield _sentence_section("Not taken from upstream", withheld, names)
-    if notes := list(remarks(report)):
+    if notes := list(note_items(report)):
         yield _sentence_section("Notes", notes, names)
 
 
@@ -105,7 +105,7 @@ def _sentence_section(title: str, items: Sequence[Item], names: Names) -> Sectio
         if ruling and ruling.then is Then.SKIP:
             skipped[printable(ruling.name)] += 1
         else:
-            by_name[names.of(item.decision)].append(sentence(item))
+            by_name[names.of(item.decision)].append(describe_decision(item))
     rows, room, omitted = [], _MAX_SENTENCES, 0
     for group in groups_of(by_name, lambda name: tuple(by_name[name])):
         sentences = by_name[group[0]]

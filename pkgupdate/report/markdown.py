@@ -17,15 +17,15 @@ from pkgupdate.report.applied import MAX_LINES, applied_sections, applied_title
 from pkgupdate.report.brief import ADDED, CHANGED, Change, Names, short_place
 from pkgupdate.report.collided import (
     LONG_VALUES,
-    beside_values,
-    compared,
+    collision_explanation,
+    compared_values,
     has_values,
     marked_words,
-    urgency,
+    omitted_collisions_hint,
+    urgency_key,
     value_lines,
-    values_elsewhere,
 )
-from pkgupdate.report.display import around, count, some
+from pkgupdate.report.display import abbreviate_names, count, cut_around_difference
 from pkgupdate.report.grouping import (
     Row,
     Section,
@@ -38,12 +38,12 @@ from pkgupdate.report.report import (
     Item,
     PackageLine,
     Report,
-    action,
+    change_action,
     package_line,
     step_text,
     summary,
 )
-from pkgupdate.report.warnings import grouped
+from pkgupdate.report.warnings import group_warnings
 from pkgupdate.upstream.remote import Remote, parse_remote
 
 _VALUES_WIDTH: Final = 120
@@ -73,12 +73,12 @@ def render_markdown(report: Report) -> str:
         "\n".join(_render_packages(report.packages)),
         "\n".join(f"> **Note:** {escape(note)}" for note in report.notes),
         "\n".join(_render_steps(report)),
-        details(report, _MAX_SIZE),
+        render_details(report, _MAX_SIZE),
     ]
     return "\n\n".join(filter(None, blocks)) + "\n"
 
 
-def details(report: Report, most: int = _SECTION_SIZE) -> str:
+def render_details(report: Report, most: int = _SECTION_SIZE) -> str:
     """Render the report without its title and summary, in about `most` characters."""
     names = Names(report.items)
     collisions, warnings, *others = (
@@ -99,9 +99,11 @@ def details(report: Report, most: int = _SECTION_SIZE) -> str:
 def _render_warnings(report: Report) -> Iterator[str]:
     if report.warnings:
         yield f"### ⚠ Warnings ({len(report.warnings)})\n"
-    for (check, hint), warnings in grouped(report.warnings).items():
+    for (check, hint), warnings in group_warnings(report.warnings).items():
         yield f"- **{escape(check)}**: {escape(hint)}"
-        yield from (f"  - {code(warning.file)} {escape(warning.text)}" for warning in warnings)
+        yield from (
+            f"  - {inline_code(warning.file)} {escape(warning.text)}" for warning in warnings
+        )
 
 
 def _render_builds(report: Report) -> Iterator[str]:
@@ -126,7 +128,7 @@ def _render_steps(report: Report) -> Iterator[str]:
         yield f"### {count(len(report.steps), 'step')}"
         yield ""
     for step in report.steps:
-        yield f"- {step.outcome}: {code(step.commit[:7])} {escape(step_text(step))}"
+        yield f"- {step.outcome}: {inline_code(step.commit[:7])} {escape(step_text(step))}"
 
 
 def _render_collisions(report: Report, names: Names, most: int) -> Iterator[str]:
@@ -142,7 +144,7 @@ def _render_collisions(report: Report, names: Names, most: int) -> Iterator[str]
         head, rule, *rows = table(("where", "original", "upstream", "local"), cells)
         if sum(map(len, rows)) <= _SECTION_SIZE:
             break
-    order = sorted(range(len(rows)), key=lambda n: (urgency(groups[n][0]), len(rows[n])))
+    order = sorted(range(len(rows)), key=lambda n: (urgency_key(groups[n][0]), len(rows[n])))
     fitting = bisect_right(list(accumulate(len(rows[n]) for n in order)), most)
     yield from (head, rule, *(rows[n] for n in sorted(order[:fitting])))
     left = [item.decision for n in sorted(order[fitting:]) for item in groups[n]]
@@ -152,19 +154,20 @@ def _render_collisions(report: Report, names: Names, most: int) -> Iterator[str]
         )
         listed = [f"{place} ({n})" if n > 1 else place for place, n in places.items()]
         yield ""
-        yield f"{len(left)} {values_elsewhere(report)}: {some(listed, most=_MAX_NAMED)}"
+        named = abbreviate_names(listed, most=_MAX_NAMED)
+        yield f"{len(left)} {omitted_collisions_hint(report)}: {named}"
 
 
 def _underline_spans(line: str, spans: Sequence[tuple[int, int]]) -> str:
     """Return a line as code, some words of it underlined."""
     if not spans:
-        return code(line)
+        return inline_code(line)
     pieces, end = [], 0
     for start, stop in (*spans, (len(line), len(line))):
         if between := line[end:start].strip():
-            pieces.append(code(between))
+            pieces.append(inline_code(between))
         if word := line[start:stop]:
-            pieces.append(f"<ins>{code(word)}</ins>")
+            pieces.append(f"<ins>{inline_code(word)}</ins>")
         end = stop
     return " ".join(pieces)
 
@@ -172,7 +175,7 @@ def _underline_spans(line: str, spans: Sequence[tuple[int, int]]) -> str:
 def _format_location(decision: Decision, names: Names) -> str:
     """Format the resource and field of a collision."""
     name = f"**{escape(names.of(decision))}**"
-    return f"{name} {code(short_place(decision))}" if decision.path else name
+    return f"{name} {inline_code(short_place(decision))}" if decision.path else name
 
 
 def _collision_cells(group: Sequence[Item], names: Names, room: int) -> tuple[str, ...]:
@@ -181,16 +184,16 @@ def _collision_cells(group: Sequence[Item], names: Names, room: int) -> tuple[st
     decision = item.decision
     members = tuple(names.of(each.decision) for each in group)
     where = f"**{escape(group_title(members))}**"
-    where += f" {code(short_place(decision))}" if decision.path else ""
+    where += f" {inline_code(short_place(decision))}" if decision.path else ""
     if len(members) > 1:
         where += f"<br>{escape(', '.join(member_names(members)))}"
     elif printable(decision.file) not in members:
         where += f"<br>{escape(decision.file)}"
-    if words := beside_values(item):
+    if words := collision_explanation(item):
         where += f"<br>{escape(words)}"
     if not has_values(decision):
         return where, "", "", ""
-    found = compared(item)
+    found = compared_values(item)
     texts = value_lines(decision, found, room)
     marks = marked_words(decision, found.values, texts)
     cells = {}
@@ -227,7 +230,7 @@ def _render_section(section: Section, level: str) -> Iterator[str]:
 def _row_cells(row: Row) -> tuple[str, str]:
     where = f"**{escape(group_title(row.names))}**"
     if len(row.names) > 1:
-        where += f"<br>{escape(some(member_names(row.names), most=_MAX_MEMBERS))}"
+        where += f"<br>{escape(abbreviate_names(member_names(row.names), most=_MAX_MEMBERS))}"
     lines = (escape(line) if isinstance(line, str) else _format_change(line) for line in row.lines)
     return where, "<br>".join(lines)
 
@@ -242,8 +245,8 @@ def _format_change(change: Change) -> str:
 
 
 def _format_values(change: Change) -> str:
-    values = around(change.old, change.new, _VALUES_WIDTH)
-    return " → ".join(code(value) for value in values if value)
+    values = cut_around_difference(change.old, change.new, _VALUES_WIDTH)
+    return " → ".join(inline_code(value) for value in values if value)
 
 
 def _render_changelog(report: Report) -> Iterator[str]:
@@ -278,7 +281,7 @@ def _render_files(report: Report) -> Iterator[str]:
     yield f"<summary>Files ({len(report.changes)})</summary>"
     yield ""
     for change in report.changes[:_MAX_FILES]:
-        yield f"- {action(change)} {code(change.path)}"
+        yield f"- {change_action(change)} {inline_code(change.path)}"
     yield from _omitted_line(len(report.changes) - _MAX_FILES)
     yield ""
     yield "</details>"
@@ -289,7 +292,7 @@ def _omitted_line(number: int) -> Iterator[str]:
         yield f"- … and {number} more"
 
 
-def code(text: str) -> str:
+def inline_code(text: str) -> str:
     """Format arbitrary text as inline code that is also safe in a table cell."""
     text = printable(text)
     if "`" not in text and "|" not in text:

@@ -12,13 +12,13 @@ from pkgupdate.paths import Path, format_path
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.display import (
     WHOLE,
-    around,
     changed_lines,
     comment_text,
-    cut_alike,
+    cut_around_difference,
+    cut_at_same_offsets,
     line_changes,
     one_line,
-    shortened,
+    shorten_middle,
 )
 
 _SUBJECTS = {
@@ -50,18 +50,18 @@ def path_text(path: Path) -> str:
     return redact(format_path(path))
 
 
-def place(decision: Decision) -> str:
+def format_location(decision: Decision) -> str:
     """Format a decision's location: file, resource and path, or file and pipeline function."""
     if decision.function:
-        return _join_words(decision.file, in_pipeline(decision))
+        return _join_words(decision.file, pipeline_location(decision))
     path, subject = decision.path, _SUBJECTS.get(decision.subject, "")
     inside = f"({subject})" if subject else ""
     if decision.is_about_lines:
         path, inside = path[:-1], f"line {path[-1]}"
-    return _join_words(where(decision.file, decision.resource, path), inside)
+    return _join_words(join_location(decision.file, decision.resource, path), inside)
 
 
-def where(file: str, resource: str, path: Path) -> str:
+def join_location(file: str, resource: str, path: Path) -> str:
     """Format a file, resource and path; a Kptfile needs no resource name."""
     return _join_words(file, "" if is_kptfile(file) else resource, path_text(path))
 
@@ -69,10 +69,10 @@ def where(file: str, resource: str, path: Path) -> str:
 def message(decision: Decision, winner: str) -> str:
     """Describe a decision in one line, starting with its location."""
     who = f" ({by})" if (by := origin_text(decision.origin)) else ""
-    return f"{place(decision)}: {outcome(decision, winner)}{who}"
+    return f"{format_location(decision)}: {describe_outcome(decision, winner)}{who}"
 
 
-def outcome(decision: Decision, winner: str) -> str:
+def describe_outcome(decision: Decision, winner: str) -> str:
     """Describe the outcome of a decision, without its location."""
     if is_note(decision):
         return printable(decision.note)
@@ -115,10 +115,10 @@ def origin_text(origin: Origin | None) -> str:
         return ""
     if not origin.commit:
         return origin.source.value
-    return printable(f'{origin.commit[:_COMMIT]}, "{shortened(origin.subject, _SUBJECT)}"')
+    return printable(f'{origin.commit[:_COMMIT]}, "{shorten_middle(origin.subject, _SUBJECT)}"')
 
 
-def in_pipeline(decision: Decision) -> str:
+def pipeline_location(decision: Decision) -> str:
     """``pipeline.mutators set-namespace`` and the path inside the function, if any."""
     function = f"{path_text(decision.path[:2])} {redact(decision.function)}"
     inside = path_text(decision.path[3:])
@@ -164,12 +164,14 @@ def replaces_own_comment(decision: Decision) -> bool:
 
 def _describe_applied(decision: Decision) -> str:
     if replaces_own_comment(decision):
-        new, own = shown(decision, decision.result), shown(decision, decision.local)
+        new, own = format_value(decision, decision.result), format_value(decision, decision.local)
         return f"upstream's comment {new} replaces {own}"
     if isinstance(decision.upstream, Missing) and not isinstance(decision.original, Missing):
         return "deleted upstream"
     if isinstance(decision.original, Missing):
-        return f"added {shown(decision, decision.result)}" if _is_value(decision) else "added"
+        return (
+            f"added {format_value(decision, decision.result)}" if _is_value(decision) else "added"
+        )
     if not _is_value(decision):
         return "changed on both sides" if decision.rule is Rule.TEXT else "changed upstream"
     before, after = decision.local, decision.result
@@ -181,13 +183,13 @@ def _describe_applied(decision: Decision) -> str:
 def _describe_kept(decision: Decision) -> str:
     if decision.subject in COMMENTS:
         if isinstance(decision.local, Missing):
-            return f"upstream's comment {shown(decision, decision.upstream)} left out"
+            return f"upstream's comment {format_value(decision, decision.upstream)} left out"
         is_theirs = decision.upstream not in (decision.original, decision.local, MISSING)
-        theirs = f", upstream has {shown(decision, decision.upstream)}" if is_theirs else ""
-        return f"local comment {shown(decision, decision.local)} stays{theirs}"
+        theirs = f", upstream has {format_value(decision, decision.upstream)}" if is_theirs else ""
+        return f"local comment {format_value(decision, decision.local)} stays{theirs}"
     if not _is_value(decision):
         return "local state kept"
-    return f"local {shown(decision, decision.local)} kept"
+    return f"local {format_value(decision, decision.local)} kept"
 
 
 def _describe_agreed(decision: Decision) -> str:
@@ -215,7 +217,7 @@ def _describe_both_sides(decision: Decision) -> str:
 def _describe_choice(decision: Decision, winner: str) -> str:
     if not _is_value(decision):
         return f"{'local' if winner == 'both' else winner} state chosen"
-    value = shown(decision, decision.result)
+    value = format_value(decision, decision.result)
     return f"{value} written by hand" if winner == "merged" else f"{winner} {value} chosen"
 
 
@@ -231,10 +233,14 @@ def _describe_withheld(decision: Decision) -> str:
     if isinstance(original, str) and isinstance(upstream, str) and "\n" in original + upstream:
         return f"upstream's {_describe_line_changes(original, upstream)} withheld"
     if Missing in map(type, (upstream, local)):
-        new, own = shown(decision, upstream), shown(decision, local)
+        new, own = format_value(decision, upstream), format_value(decision, local)
     else:
-        whole = [shown(decision, value, WHOLE) for value in (upstream, local)]
-        new, own = whole if max(map(len, whole)) <= VALUE_WIDTH else cut_alike(whole, _PAIR_WIDTHS)
+        whole = [format_value(decision, value, WHOLE) for value in (upstream, local)]
+        new, own = (
+            whole
+            if max(map(len, whole)) <= VALUE_WIDTH
+            else cut_at_same_offsets(whole, _PAIR_WIDTHS)
+        )
     return f"upstream's {what if what == 'deletion' else new} withheld, local {own} kept"
 
 
@@ -299,14 +305,16 @@ def winner_of(decision: Decision) -> str:
     return "upstream" if upstream else "local" if local else "merged"
 
 
-def shown(decision: Decision, value: MaybeValue, width: int = VALUE_WIDTH) -> str:
+def format_value(decision: Decision, value: MaybeValue, width: int = VALUE_WIDTH) -> str:
     """Return one of the decision's values on one line."""
     return (comment_text if decision.subject in COMMENTS else one_line)(value, width)
 
 
 def change_text(decision: Decision, before: MaybeValue, after: MaybeValue) -> str:
     """``1 → 2``; long values are cut where they differ."""
-    values = around(shown(decision, before, WHOLE), shown(decision, after, WHOLE), 2 * VALUE_WIDTH)
+    values = cut_around_difference(
+        format_value(decision, before, WHOLE), format_value(decision, after, WHOLE), 2 * VALUE_WIDTH
+    )
     return " → ".join(values)
 
 

@@ -9,8 +9,8 @@ from pkgupdate.merge.decisions import Decision, Place, Rule
 from pkgupdate.merge.judge import Allowed, restriction_at
 from pkgupdate.merge.policy import Policy
 from pkgupdate.printable import printable
-from pkgupdate.report.display import Style, plain
-from pkgupdate.report.message import change_text, place, source_text
+from pkgupdate.report.display import Style, unstyled
+from pkgupdate.report.message import change_text, format_location, source_text
 from pkgupdate.report.report import Item, Report, package_line, summary
 
 _HEAD = ("OWNER", "POLICY", "OUTCOME", "RULE", "LOCAL SINCE", "PATH")
@@ -18,7 +18,7 @@ _HEAD = ("OWNER", "POLICY", "OUTCOME", "RULE", "LOCAL SINCE", "PATH")
 _COMMIT = 7
 
 
-def render_mutations(report: Report, policy: Policy, *, style: Style = plain) -> str:
+def render_mutations(report: Report, policy: Policy, *, style: Style = unstyled) -> str:
     """Render one line per changed path, followed by each side's change.
 
     Columns: owner is `upstream`, `local` or `both`, by who changed the place since the original;
@@ -65,7 +65,7 @@ def _row_cells(item: Item, policy: Policy) -> tuple[str, ...]:
         decision.kind.value,
         printable(decision.ruling.name) if decision.ruling else decision.rule.value,
         since,
-        place(decision),
+        format_location(decision),
     )
 
 

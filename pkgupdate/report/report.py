@@ -188,7 +188,7 @@ def summary(report: Report) -> str:
     """Summarize the report in one line."""
     if report.standing and not report.changes and not report.items:
         return printable(f"Nothing to do: {report.standing}")
-    return counted(
+    return format_counts(
         len(report.changes), report.counts, dry_run=report.dry_run, warnings=len(report.warnings)
     )
 
@@ -202,7 +202,9 @@ def step_text(step: StepLine) -> str:
     return printable(text)
 
 
-def counted(files: int, counts: Mapping[Kind, int], *, dry_run: bool, warnings: int = 0) -> str:
+def format_counts(
+    files: int, counts: Mapping[Kind, int], *, dry_run: bool, warnings: int = 0
+) -> str:
     """``3 files changed: 4 applied, 1 collided.``"""
     names = NAMES | {Kind.KEPT: "of yours kept"}
     parts = [f"{counts[kind]} {name}" for kind, name in names.items() if counts.get(kind)]
@@ -213,7 +215,7 @@ def counted(files: int, counts: Mapping[Kind, int], *, dry_run: bool, warnings: 
 
 def redact_decision(decision: Decision) -> Decision:
     """Redact the values and note of a decision."""
-    from pkgupdate.secrets import Mask, hidden, places_of_kind
+    from pkgupdate.secrets import Mask, hide_secrets, places_of_kind
 
     path, places = decision.path, places_of_kind(*decision.resource.split("/")[:2])
     if decision.is_secret:
@@ -222,7 +224,7 @@ def redact_decision(decision: Decision) -> Decision:
     mask = Mask()
 
     def mask_value(value: MaybeValue) -> MaybeValue:
-        found = hidden(value, path, places)
+        found = hide_secrets(value, path, places)
         if found is value or not isinstance(found, str) or "\n" not in found:
             return found
         return mask.text(str(value))  # numbered labels keep differing lines distinct
@@ -299,8 +301,8 @@ def _add_step(by_resource: dict[str, list[Item]], item: Item) -> None:
     decision = item.decision
     net = by_resource.setdefault(decision.resource, [])
     first = (each.decision for each in (*net[:1], *by_resource.get("", [])[:1]))
-    was_added = any(_is_entire(each) and each.local is MISSING for each in first)
-    if _is_entire(decision) and decision.result is MISSING:
+    was_added = any(_is_about_whole_content(each) and each.local is MISSING for each in first)
+    if _is_about_whole_content(decision) and decision.result is MISSING:
         if not decision.resource:
             by_resource.clear()
         by_resource[decision.resource] = [] if was_added else [item]
@@ -319,7 +321,7 @@ def _add_step(by_resource: dict[str, list[Item]], item: Item) -> None:
     net.append(item)
 
 
-def _is_entire(decision: Decision) -> bool:
+def _is_about_whole_content(decision: Decision) -> bool:
     """Return whether a decision is about the content of a whole resource or file."""
     is_content = decision.subject in (Subject.RESOURCE, Subject.FILE) and not decision.new_path
     return decision.is_whole and is_content and decision.note != DOCUMENT
@@ -330,7 +332,7 @@ def _continues_change(before: Decision, after: Decision) -> bool:
     if (before.path, before.subject) != (after.path, after.subject):
         return False
     if after.is_whole:
-        return _is_entire(before) and _is_entire(after)
+        return _is_about_whole_content(before) and _is_about_whole_content(after)
     return before.result == after.local != after.result and before.local != before.result
 
 
@@ -390,9 +392,9 @@ def make_report(
     """Build a redacted report, expanding replaced resources into their changed fields."""
     changes, decisions = tuple(changes), tuple(decisions)
     if decisions:
-        from pkgupdate.report.detail import in_detail
+        from pkgupdate.report.detail import expand_to_fields
 
-        decisions = in_detail(decisions, [change.as_stored for change in changes])
+        decisions = expand_to_fields(decisions, [change.as_stored for change in changes])
     items = tuple(items_of(decisions))
     return Report(
         command,
@@ -464,7 +466,7 @@ def _describe_up_to_date(plan: Plan) -> str:
     return UP_TO_DATE
 
 
-def action(change: FileChange) -> str:
+def change_action(change: FileChange) -> str:
     """``added``, ``deleted``, ``modified``, or ``mode`` (only the kind of file changes)."""
     if change.before is None:
         return "added"
@@ -473,6 +475,6 @@ def action(change: FileChange) -> str:
     return "mode" if change.before.content == change.after.content else "modified"
 
 
-def letter(change: FileChange) -> str:
+def status_letter(change: FileChange) -> str:
     """A, D or M, as in `git status`."""
-    return {"added": "A", "deleted": "D"}.get(action(change), "M")
+    return {"added": "A", "deleted": "D"}.get(change_action(change), "M")

@@ -18,8 +18,8 @@ from pkgupdate.printable import clean, printable
 from pkgupdate.report.as_json import API_VERSION, error_data, report_data
 from pkgupdate.report.display import count, table_in
 from pkgupdate.report.fitting import Page
-from pkgupdate.report.markdown import code, escape, escape_html, table
-from pkgupdate.report.markdown import details as markdown_details
+from pkgupdate.report.markdown import escape, escape_html, inline_code, table
+from pkgupdate.report.markdown import render_details as markdown_details
 from pkgupdate.report.report import (
     NAMES,
     UP_TO_DATE,
@@ -27,7 +27,7 @@ from pkgupdate.report.report import (
     PackageLine,
     PackageReport,
     Report,
-    counted,
+    format_counts,
 )
 from pkgupdate.report.styled import Text
 from pkgupdate.report.text import BY_VERBOSE, details
@@ -172,7 +172,7 @@ def render_markdown(packages: Sequence[PackageReport]) -> str:
     """Return the report for a pull request; the table comes first, packages with collisions
     unfolded.
     """
-    rows = [[code(row[0]), *map(escape, row[1:])] for row in map(_table_row, packages)]
+    rows = [[inline_code(row[0]), *map(escape, row[1:])] for row in map(_table_row, packages)]
     blocks = [
         f"**{escape(summary(packages))}**",
         "\n".join(table([cell.lower() for cell in _HEAD], rows)),
@@ -226,7 +226,7 @@ def summary(packages: Sequence[PackageReport]) -> str:
     total: Counter[Kind] = sum((report.counts for report in reports), Counter())
     changed = sum(len(report.changes) for report in reports)
     warnings = sum(len(report.warnings) for report in reports)
-    numbers = counted(changed, total, dry_run=is_dry, warnings=warnings)
+    numbers = format_counts(changed, total, dry_run=is_dry, warnings=warnings)
     rest = f"; {numbers}" if changed or total else "."
     return f"{count(len(packages), 'package')}: {parts}{rest}"
 

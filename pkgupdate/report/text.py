@@ -18,20 +18,26 @@ from pkgupdate.report.brief import (
     Change,
     Names,
     change_of,
-    sentence,
+    describe_decision,
     short_place,
 )
 from pkgupdate.report.collided import (
-    beside_values,
-    compared,
+    collision_explanation,
+    compared_values,
+    differing_tags,
+    differs_only_in_hidden_values,
     has_values,
-    looks_alike,
     marked_words,
-    tags_alone,
-    urgency,
+    urgency_key,
     value_lines,
 )
-from pkgupdate.report.display import WHOLE, around, as_yaml, columns, common_start
+from pkgupdate.report.display import (
+    WHOLE,
+    align_columns,
+    as_yaml,
+    common_start,
+    cut_around_difference,
+)
 from pkgupdate.report.fitting import WIDTH, Page
 from pkgupdate.report.grouping import (
     Row,
@@ -42,9 +48,17 @@ from pkgupdate.report.grouping import (
     sentence_sections,
 )
 from pkgupdate.report.message import origin_text
-from pkgupdate.report.report import NAMES, Item, Report, letter, package_line, step_text, summary
+from pkgupdate.report.report import (
+    NAMES,
+    Item,
+    Report,
+    package_line,
+    status_letter,
+    step_text,
+    summary,
+)
 from pkgupdate.report.styled import Text, cell_len
-from pkgupdate.report.warnings import grouped
+from pkgupdate.report.warnings import group_warnings
 
 _STYLES: Final = {
     ADDED: "green",
@@ -94,12 +108,14 @@ def details(
     report: Report, page: Page, *, verbose: bool, elsewhere: str = BY_VERBOSE
 ) -> Iterator[Iterable[Text]]:
     """Yield the blocks of `render_text` between the title and the summary."""
-    yield from body(report, page, verbose=verbose, elsewhere=_BELOW if verbose else elsewhere)
+    yield from render_body(
+        report, page, verbose=verbose, elsewhere=_BELOW if verbose else elsewhere
+    )
     yield _render_all_decisions(report, page) if verbose else ()
     yield _render_files(report) if verbose or not report.items else ()
 
 
-def body(
+def render_body(
     report: Report, page: Page, *, verbose: bool = False, elsewhere: str = BY_VERBOSE
 ) -> Iterator[Iterable[Text]]:
     """Yield the report's sections, most important first.
@@ -118,7 +134,7 @@ def body(
 def _render_warnings(report: Report, page: Page) -> Iterator[Text]:
     if report.warnings:
         yield Text(f"Warnings ({len(report.warnings)})", "bold")
-    for (check, hint), warnings in grouped(report.warnings).items():
+    for (check, hint), warnings in group_warnings(report.warnings).items():
         yield Text(f"  {printable(check)}", "bold yellow")
         for warning in warnings:
             yield from page.wrap(
@@ -137,7 +153,7 @@ def _render_steps(report: Report, page: Page) -> Iterator[Text]:
         return
     yield Text(f"Steps ({len(report.steps)})", "bold")
     rows = [(step.outcome, step.commit[:_COMMIT], step_text(step)) for step in report.steps]
-    for line in columns(rows):
+    for line in align_columns(rows):
         yield from page.wrap(Text(f"  {line}"), 4)
 
 
@@ -158,7 +174,7 @@ def _render_collisions(
         yield from chain(*blocks)
         return
     yield from _wrap_lines([f"{title}{VALUES}"], "bold", page)
-    for group in sorted(groups, key=lambda group: urgency(group[0])):
+    for group in sorted(groups, key=lambda group: urgency_key(group[0])):
         row = _collision_row(group, page, names)
         yield from row or collision_block(group, page, names, is_brief=True)
 
@@ -166,14 +182,14 @@ def _render_collisions(
 def _collision_row(group: Sequence[Item], page: Page, names: Names) -> list[Text]:
     """Render a collision in one or two lines; return nothing for multi-line values."""
     decision = group[0].decision
-    is_visible = has_values(decision) and not looks_alike(decision)
+    is_visible = has_values(decision) and not differs_only_in_hidden_values(decision)
     if not is_visible or decision.rule is Rule.PIPELINE_REPLACED:
         return []
-    found = compared(group[0])
+    found = compared_values(group[0])
     texts = value_lines(decision, found)
     if len(texts) > 3 or any(len(lines) > 1 for lines in texts.values()):
         return []
-    if tags := tags_alone(decision, found):
+    if tags := differing_tags(decision, found):
         texts = tags
     where = _format_location(group, page, names)
     room = page.width - len(" | > | ") - 1
@@ -215,7 +231,7 @@ def collision_block(
     where = _format_location(group, page, names)
     if len(group) == 1 and not is_brief and printable(decision.file) not in names.of(decision):
         where.append(f"  {printable(decision.file)}", "dim")
-    if words := beside_values(item):
+    if words := collision_explanation(item):
         where.append(f": {words}")
     by = "" if is_brief else origin_text(decision.origin)
     who = f" ({by})" if by else ""
@@ -228,7 +244,7 @@ def collision_block(
         yield from (Text(f"    {printable(line)}") for line in bare_lines(as_yaml(function)))
         return
     inner = Page(page.width - _LABEL)
-    found = compared(item)
+    found = compared_values(item)
     texts = value_lines(decision, found)
     marks = marked_words(decision, found.values, texts)
     for name, lines in texts.items():
@@ -264,7 +280,7 @@ def decision_lines(item: Item, names: Names, page: Page, *, is_dense: bool) -> I
         yield from row or collision_block([item], page, names)
         return
     is_change = decision.kind is Kind.APPLIED and decision.rule is not Rule.CHOICE
-    change = change_of(item) if is_change and not decision.is_whole else sentence(item)
+    change = change_of(item) if is_change and not decision.is_whole else describe_decision(item)
     text = Text.assemble("  ", (names.of(decision), "bold"), "  ")
     first, *others = _format_change(change, page.width - cell_len(text.plain))
     yield from page.wrap(text + first, 4)
@@ -350,10 +366,12 @@ def _append_values(text: Text, change: Change, room: int) -> Text:
     old, new = change.old, change.new
     left = room - cell_len(text.plain) - (4 if old and new else 1)
     is_whole = not old and new.startswith("{verbs: ")  # never cut an RBAC rule
-    values = ("", new) if is_whole else around(old, new, left)
+    values = ("", new) if is_whole else cut_around_difference(old, new, left)
     if any("…" in v and len(v) < _MIN_VALUE_WIDTH for v in values):
         are_words = " " in old + new  # otherwise they wrap as a unit
-        values = around(old, new, room - _INDENT + (left if are_words else -len(" → ")))
+        values = cut_around_difference(
+            old, new, room - _INDENT + (left if are_words else -len(" → "))
+        )
     old, new = values
     if old or new:
         text.append(" ")
@@ -400,4 +418,6 @@ def _render_files(report: Report) -> Iterator[Text]:
     if report.changes:
         yield Text("Files that would change" if report.dry_run else "Files changed", "bold")
     for change in report.changes:
-        yield Text(f"  {letter(change)} {printable(change.path)}", _STYLES[letter(change)])
+        yield Text(
+            f"  {status_letter(change)} {printable(change.path)}", _STYLES[status_letter(change)]
+        )

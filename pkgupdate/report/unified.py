@@ -67,7 +67,7 @@ def is_refused(diff: str) -> bool:
     return f" @@ {_NOT_TO_APPLY}\n" in diff
 
 
-def painted(diff: str, style: Style) -> str:
+def color_diff(diff: str, style: Style) -> str:
     """Colour the headers, hunk markers, additions and deletions of a diff."""
     return "".join(_color_line(line, style) for line in lines_of(diff))
 

@@ -10,7 +10,9 @@ from pkgupdate.paths import Wildcard, parse_pattern
 from pkgupdate.report.message import path_text
 
 
-def grouped(warnings: Iterable[MergeWarning]) -> Mapping[tuple[str, str], list[MergeWarning]]:
+def group_warnings(
+    warnings: Iterable[MergeWarning],
+) -> Mapping[tuple[str, str], list[MergeWarning]]:
     """Group warnings by check and hint, the most serious check first."""
     rank = {check: number for number, check in enumerate(HINTS)}
     groups: dict[tuple[str, str], list[MergeWarning]] = {}

@@ -19,12 +19,12 @@ _INT_OR_STRING: Final = ("port", "targetPort", "maxSurge", "maxUnavailable", "mi
 NOTHING_TELLS: Final = "this item has no key other than its position, so protect its list"
 
 
-def are_alike(one: Decision, other: Decision) -> bool:
+def can_share_answer(one: Decision, other: Decision) -> bool:
     """Return whether two decisions have the same rule and subject, and can share an answer."""
     return (one.rule, one.subject) == (other.rule, other.subject)
 
 
-def to_protect(decision: Decision) -> Decision:
+def decision_to_protect(decision: Decision) -> Decision:
     """Return the decision that `protect` applies to; multi-line strings are protected whole."""
     if decision.text is None or decision.config_format:
         return decision
@@ -32,25 +32,27 @@ def to_protect(decision: Decision) -> Decision:
     return decision._replace(subject=subject, path=decision.text, text=None)
 
 
-def answer_to(decision: Decision, choice: Choice, *, is_done: bool) -> tuple[DecisionKey, Choice]:
+def answer_to_choice(
+    decision: Decision, choice: Choice, *, is_done: bool
+) -> tuple[DecisionKey, Choice]:
     """Convert an answer to a merge choice.
 
     is_done: the update is already applied, so protecting a text leaves its other parts unchanged.
     """
     if choice != "protect":
         return decision.key, choice
-    return (decision.key, "local") if is_done else (to_protect(decision).key, choice)
+    return (decision.key, "local") if is_done else (decision_to_protect(decision).key, choice)
 
 
 def place_to_protect(decision: Decision) -> Target:
     """Return the target for a `protect` answer, addressing list items by key if possible."""
-    path = list(to_protect(decision).path)
+    path = list(decision_to_protect(decision).path)
     for position, key in zip(positions_in(tuple(path)), decision.keys, strict=False):
         path[position] = key or path[position]
     return Target(decision.resource or decision.file, tuple(path))
 
 
-def list_around(target: Target) -> Target | None:
+def enclosing_list(target: Target) -> Target | None:
     """Return the enclosing list if the target addresses an item by position.
 
     A position cannot be protected, because upstream may put a different item there.
@@ -59,7 +61,7 @@ def list_around(target: Target) -> Target | None:
     return target._replace(path=target.path[: positions[0]]) if positions else None
 
 
-def draft(decision: Decision) -> MaybeValue:
+def initial_draft(decision: Decision) -> MaybeValue:
     """Return the initial value for editing, preferring a result that combines both sides."""
     if winner_of(decision) == "merged":
         return decision.result
@@ -68,7 +70,7 @@ def draft(decision: Decision) -> MaybeValue:
 
 def draft_of_result(decision: Decision) -> MaybeValue:
     """Return the initial value for editing after a merge: the result, if there is one."""
-    return draft(decision) if isinstance(decision.result, Missing) else decision.result
+    return initial_draft(decision) if isinstance(decision.result, Missing) else decision.result
 
 
 def can_be_written(decision: Decision) -> bool:
@@ -113,7 +115,11 @@ def read_value(
             f"this is {_type_name(document.data)}, but the field needs {' or '.join(sorted(kinds))}"
         )
     is_text = all(isinstance(value, str) for value in values)
-    if is_text and not isinstance(document.data, str) and not _takes_numbers(decision.path):
+    if (
+        is_text
+        and not isinstance(document.data, str)
+        and not _is_int_or_string_field(decision.path)
+    ):
         return "this field is a string: put it in quotes"
     if are_lines:
         return FreeValue(written)
@@ -129,7 +135,7 @@ def _config_value(written: str) -> str:
     return written.strip()
 
 
-def _takes_numbers(path: Path) -> bool:
+def _is_int_or_string_field(path: Path) -> bool:
     return path[:1] == ("spec",) and path[-1] in _INT_OR_STRING and "metadata" not in path
 
 

@@ -23,7 +23,9 @@ _TOKEN: Final = regex(
 )
 
 
-def colored(line: str, marks: Sequence[tuple[int, int]] = (), *, is_yaml: bool = True) -> Markup:
+def highlight_line(
+    line: str, marks: Sequence[tuple[int, int]] = (), *, is_yaml: bool = True
+) -> Markup:
     """Return one line as markup. marks: spans of it that differ from the line's other versions."""
     rest = len(line) - LONGEST
     line = line[:LONGEST]

@@ -14,9 +14,9 @@ from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule
 from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.report.brief import resource_of, short_place
 from pkgupdate.report.display import count
-from pkgupdate.report.message import origin_text, outcome
+from pkgupdate.report.message import describe_outcome, origin_text
 from pkgupdate.report.report import NAMES, Item
-from pkgupdate.review.coloring import colored
+from pkgupdate.review.coloring import highlight_line
 from pkgupdate.review.line_table import TableRow, line_table
 from pkgupdate.review.package_texts import MOST_LINES, RESULT, PackageTexts
 from pkgupdate.review.places import rows_of
@@ -233,7 +233,7 @@ class SectionContent:
         if len(by_text) > 1 and sum(map(len, by_text)) < _CONTEXT_LINES * 2_000:
             marks = differing_words(*by_text)
         cells = [
-            Cell(tuple(names), colored(text, spans, is_yaml=self._is_yaml))
+            Cell(tuple(names), highlight_line(text, spans, is_yaml=self._is_yaml))
             for (text, names), spans in zip(by_text.items(), marks, strict=True)
         ]
         cells.sort(key=lambda cell: (RESULT in cell.sides, cell.columns))
@@ -263,7 +263,7 @@ def _make_line_note(item: Item) -> LineNote:
     return LineNote(
         decision.key,
         short_place(decision) if decision.path else "",
-        outcome(decision, item.winner),
+        describe_outcome(decision, item.winner),
         NAMES[decision.kind],
         decision.ruling.name if decision.ruling else rule,
         origin_text(decision.origin) if decision.is_question else "",  # that of a text as a whole

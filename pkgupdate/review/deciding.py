@@ -13,7 +13,7 @@ from itertools import islice
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple, Protocol
 
 from pkgupdate.document.encoding import decode
-from pkgupdate.document.merge_comment import without_mark
+from pkgupdate.document.merge_comment import strip_merge_comment
 from pkgupdate.document.values import MaybeValue
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Choice, Choices, Decision, DecisionKey, Kind
@@ -26,14 +26,14 @@ from pkgupdate.package.tree import Entries, FileEntry, FileKind, Tree, blob_id
 from pkgupdate.report.report import Item, ItemCache
 from pkgupdate.review.answers import (
     NOTHING_TELLS,
-    answer_to,
-    are_alike,
-    draft,
+    answer_to_choice,
+    can_share_answer,
+    decision_to_protect,
     draft_of_result,
-    list_around,
+    enclosing_list,
+    initial_draft,
     place_to_protect,
     read_value,
-    to_protect,
 )
 from pkgupdate.review.content import SectionContent
 from pkgupdate.review.package_texts import PackageTexts, with_results
@@ -86,7 +86,7 @@ class Review:
     choices, protected: earlier answers.
     are_lines: values are raw lines of a file.
     begin_with: returns the initial value for editing an unanswered decision.
-    is_done: the update is already applied; see `answer_to`.
+    is_done: the update is already applied; see `answer_to_choice`.
     is_part: only the first files are merged until `extend` is called.
     touched: the sections that the last answer may have changed.
     """
@@ -101,7 +101,7 @@ class Review:
         choices: Choices | None = None,
         protected: Iterable[Target] = (),
         are_lines: bool = False,
-        begin_with: Callable[[Decision], MaybeValue] = draft,
+        begin_with: Callable[[Decision], MaybeValue] = initial_draft,
         is_done: bool = False,
         shows_secrets: bool = False,
         is_part: bool = False,
@@ -182,7 +182,7 @@ class Review:
     def decision(self, key: DecisionKey) -> Decision | None:
         """Return the unredacted decision for a key; for a whole text, any decision within it."""
         found = _all_questions(self._decisions.get(key[0], ()))
-        return next((d for d in found if key in (d.key, to_protect(d).key)), None)
+        return next((d for d in found if key in (d.key, decision_to_protect(d).key)), None)
 
     def draft(self, decision: Decision) -> MaybeValue:
         """Return the initial value for editing."""
@@ -208,7 +208,7 @@ class Review:
         return [
             d
             for d in found
-            if d.kind is Kind.COLLISION and are_alike(d, decision) and d.key not in known
+            if d.kind is Kind.COLLISION and can_share_answer(d, decision) and d.key not in known
         ]
 
     def content(self, section: ReviewSection) -> SectionContent:
@@ -249,10 +249,10 @@ class Review:
         places = [place_to_protect(d) for d in decided]
         protected = [place for place in self._answers.protected if place not in places]
         if answer == "protect":
-            if whole := next(filter(None, map(list_around, places)), None):
+            if whole := next(filter(None, map(enclosing_list, places)), None):
                 return f"{NOTHING_TELLS}: pkgupdate protect {whole}"
             protected += places
-        answers = dict(answer_to(d, choice, is_done=self._is_done) for d in decided)
+        answers = dict(answer_to_choice(d, choice, is_done=self._is_done) for d in decided)
         choices = {**self._answers.choices, **answers}
         self._apply_answers(_Answers(choices, tuple(protected)), decided)
         return ""
@@ -425,7 +425,7 @@ def _is_edited(path: str, sides: Sides[Tree]) -> bool:
     if sides.local.entries[path].oid == fetched:
         return False
     text = decode(sides.local.read(path))
-    return text is None or blob_id(without_mark(text).encode()) != fetched
+    return text is None or blob_id(strip_merge_comment(text).encode()) != fetched
 
 
 class _Narrow:

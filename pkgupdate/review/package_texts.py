@@ -14,11 +14,11 @@ from pkgupdate.document.nodes import Mapping as Map
 from pkgupdate.document.nodes import Sequence as List
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.errors import DocumentError
-from pkgupdate.inspect.text_trees import with_marks_of
+from pkgupdate.inspect.text_trees import copy_fetch_metadata
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.kptfile.kptfile import OWN_FIELDS
 from pkgupdate.kptfile.rewrite import with_fields_of
-from pkgupdate.merge.match.item_names import by_identity
+from pkgupdate.merge.match.item_names import key_by_identity
 from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import MemoryTree, Tree
@@ -131,7 +131,7 @@ def _add_fetch_metadata(text: str, here: str, path: str) -> str:
     if text.count("\n") > MOST_LINES:
         return text
     if not is_kptfile(path):
-        return with_marks_of(here.encode(), text.encode()).decode()
+        return copy_fetch_metadata(here.encode(), text.encode()).decode()
     try:
         return with_fields_of(Document(text), Document(here), OWN_FIELDS)
     except DocumentError:
@@ -184,7 +184,7 @@ def _list_item_texts(part: Part, *, holds_secrets: bool) -> Iterator[tuple[str, 
         root = part.document.root
         items = root.get("items") if isinstance(root, Map) else None
         for entry in items.entries if isinstance(items, List) else ():
-            identity = by_identity(entry.value.data)
+            identity = key_by_identity(entry.value.data)
             # An item without `kind: Secret` would escape redaction outside its SecretList.
             if identity and (("kind", "Secret") in identity.pairs or not holds_secrets):
                 start, end = entry.value.start, entry.value.end

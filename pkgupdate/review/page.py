@@ -59,13 +59,13 @@ def check_available() -> None:
         ) from error
 
 
-def asset(name: str) -> str:
+def read_asset(name: str) -> str:
     """Return the text of a style sheet or script."""
     return (_HERE / "assets" / name).read_text(encoding="utf-8")
 
 
 @cache
-def templates() -> Environment:
+def template_environment() -> Environment:
     """Return the templates, which escape every value."""
     from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
@@ -105,7 +105,7 @@ def report_page(package: PackageReport) -> PackagePage:
 
 def difference_page(versions: ComparedVersions, kind: DiffType) -> PackagePage:
     """Build the page for a diff between versions of a package."""
-    from pkgupdate.inspect.differences import extent, extent_text, title_of
+    from pkgupdate.inspect.differences import count_differences, extent_text, title_of
     from pkgupdate.package.comparison import differences
     from pkgupdate.review.content import SectionContent
     from pkgupdate.review.package_texts import RESULT, PackageTexts
@@ -118,7 +118,7 @@ def difference_page(versions: ComparedVersions, kind: DiffType) -> PackagePage:
     return PackagePage(
         str(versions.package.root),
         title_of(versions, kind),
-        extent_text(extent(found)).capitalize() + ".",
+        extent_text(count_differences(found)).capitalize() + ".",
         (),
         [(section, SectionContent(section, texts)) for section in sections_of_differences(found)],
     )
@@ -136,7 +136,7 @@ def render_pages(
 
     from pkgupdate.review.content import MOST_UNFOLDED
 
-    style, script = asset("review.css"), asset("report.js")
+    style, script = read_asset("review.css"), read_asset("report.js")
     numbers = count()
     packages = [
         page._replace(sections=[(replace(s, number=next(numbers)), c) for s, c in page.sections])
@@ -144,7 +144,7 @@ def render_pages(
     ]
     stretches = (s for page in pages for _, content in page.sections for s in content.stretches)
     folds = sum(bool(stretch.title) for stretch in stretches)
-    template = templates().get_template("report.html")
+    template = template_environment().get_template("report.html")
     text = template.render(
         most_unfolded=min(MOST_UNFOLDED, max(_MOST_FOLDED // max(folds, 1), _LEAST_FOLDED)),
         title=title or (pages[0].title if len(pages) == 1 else "Packages"),

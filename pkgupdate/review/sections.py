@@ -14,7 +14,7 @@ from pkgupdate.package.comparison import Difference
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.printable import printable
 from pkgupdate.report.brief import Names, resource_of
-from pkgupdate.report.report import NAMES, Item, action
+from pkgupdate.report.report import NAMES, Item, change_action
 
 URGENT: Final = (Kind.COLLISION, Kind.WITHHELD, Kind.APPLIED, Kind.KEPT, Kind.AGREED)
 
@@ -65,7 +65,9 @@ def sections_of(items: Iterable[Item], changes: Iterable[FileChange]) -> list[Re
     for change in changes:
         if change.path not in covered:
             name = printable(change.path)
-            found.append(ReviewSection(len(found), name, change.path, "", "", action(change)))
+            found.append(
+                ReviewSection(len(found), name, change.path, "", "", change_action(change))
+            )
     return found
 
 

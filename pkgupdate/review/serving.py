@@ -35,7 +35,7 @@ from pkgupdate.report.report import Item
 from pkgupdate.review.answers import can_be_written, read_value
 from pkgupdate.review.content import id_of
 from pkgupdate.review.deciding import Answer, MergePending, Review
-from pkgupdate.review.page import asset, templates
+from pkgupdate.review.page import read_asset, template_environment
 from pkgupdate.review.sections import ReviewSection
 from pkgupdate.secrets import HIDDEN
 
@@ -248,7 +248,7 @@ class ReviewServer:
         name = request.path_params["name"]
         if name not in kinds:
             return PlainTextResponse("There is no such file.", status_code=404)
-        return Response(asset(name), media_type=kinds[name])
+        return Response(read_asset(name), media_type=kinds[name])
 
     async def _page(self, request: Request) -> Response:
         return self._render_response(request, self._find_section(request.query_params.get("r", "")))
@@ -260,7 +260,7 @@ class ReviewServer:
         if section is None or not (f"{start}{end}".isdecimal() and max(len(start), len(end)) < 9):
             return PlainTextResponse("There are no such lines.", status_code=404)
         text = (
-            templates()
+            template_environment()
             .get_template("lines.html")
             .render(numbers=range(int(start or 0), int(end or 0)), **self._section_context(section))
         )
@@ -365,7 +365,7 @@ class ReviewServer:
     ) -> Response:
         """Render the page, or only its changed fragments. `undone` is an undone decision's id."""
         name = "parts_only.html" if request.headers.get("x-parts") else "review.html"
-        template = templates().get_template(name)
+        template = template_environment().get_template(name)
         title, summary = self._heading()
         text = template.render(
             title=title,

@@ -10,7 +10,7 @@ _BINARY = {"Ki": 10, "Mi": 20, "Gi": 30, "Ti": 40, "Pi": 50, "Ei": 60}
 _LARGEST_EXPONENT = 100
 
 
-def quantity(value: object) -> Fraction | None:
+def parse_quantity(value: object) -> Fraction | None:
     """Return the amount (`1000m` is 1, `1Gi` is 2^30), or None if the value is not a quantity."""
     if isinstance(value, bool) or not isinstance(value, str | int | float):
         return None

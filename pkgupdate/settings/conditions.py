@@ -118,7 +118,7 @@ def _compile_predicate(
 
 def _compile_expression(text: str, where: Location | None, names: tuple[str, ...]) -> Any:
     try:
-        return _environment(names).compile(text)
+        return _cel_environment(names).compile(text)
     except RuntimeError as error:
         found = _COMPILE_ERROR.search(str(error))
         line, column, why = found.groups() if found else ("1", "1", "invalid syntax")
@@ -132,7 +132,7 @@ def _compile_expression(text: str, where: Location | None, names: tuple[str, ...
 
 
 @cache
-def _environment(names: tuple[str, ...]) -> Any:
+def _cel_environment(names: tuple[str, ...]) -> Any:
     try:
         from cel_expr_python import cel
     except ImportError as error:

@@ -23,7 +23,7 @@ from pkgupdate.settings.policy_file import (
     read_policy_files,
     read_user_file,
 )
-from pkgupdate.settings.table import SETTINGS, Setting, checked
+from pkgupdate.settings.table import SETTINGS, Setting, validate_setting
 from pkgupdate.user_folders import user_folder
 
 if TYPE_CHECKING:
@@ -156,7 +156,9 @@ def _resolve(
     if flag is not None:
         return Sourced(flag, "flag")
     if text := env.get(setting.variable):
-        return Sourced(checked(setting, text, Location(setting.variable)), setting.variable)
+        return Sourced(
+            validate_setting(setting, text, Location(setting.variable)), setting.variable
+        )
     if setting.name == "cache_dir" and (kpt := env.get(_KPT_CACHE)):
         return Sourced(str(Path(kpt) / "pkgupdate"), _KPT_CACHE)
     for file in files:

@@ -61,10 +61,10 @@ class FieldReader:
         hint: str = "",
     ) -> PolicyError:
         """Return an error located at a node."""
-        from pkgupdate.document.parse import false_space
+        from pkgupdate.document.parse import find_invalid_whitespace
 
         where = self.location(node, path)
-        line, why = false_space(self.document.text, where.line) or (where.line, "")
+        line, why = find_invalid_whitespace(self.document.text, where.line) or (where.line, "")
         return PolicyError(code, what, where=where._replace(line=line), why=why, hint=hint)
 
     def location(self, node: nodes.Node | None, path: str = "") -> Location:

@@ -19,7 +19,7 @@ from pkgupdate.locks import open_file
 from pkgupdate.merge.policy import Target, WarningRule, rules_inside
 from pkgupdate.paths import parse_pattern
 from pkgupdate.settings.field_reader import FieldReader, settings_text
-from pkgupdate.settings.table import BY_KEY, Where, checked, near_match
+from pkgupdate.settings.table import BY_KEY, Where, near_match, validate_setting
 
 if TYPE_CHECKING:
     from pkgupdate.document import nodes
@@ -291,7 +291,7 @@ class _Reader(FieldReader):
             if setting is None or (setting.where == "user" and self.where == "policy"):
                 raise self.unknown(key, self._known_keys(), entry.value)
             plain = self.plain(entry.value)
-            values[setting.name] = checked(setting, plain, self.location(entry.value, key))
+            values[setting.name] = validate_setting(setting, plain, self.location(entry.value, key))
         return file
 
     def _read_list(self, file: SettingsFile, key: str, items: Iterator[nodes.Node]) -> SettingsFile:

@@ -95,7 +95,7 @@ _TRUE = ("1", "true", "yes", "on")
 _FALSE = ("0", "false", "no", "off")
 
 
-def checked(setting: Setting, value: object, where: Location) -> Any:
+def validate_setting(setting: Setting, value: object, where: Location) -> Any:
     """Validate plain data or text, and convert it to the setting's type.
 
     Raises PolicyError `bad-setting` with the allowed values and a suggestion.

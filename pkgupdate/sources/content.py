@@ -49,7 +49,7 @@ def read_input(path: str) -> Download:
         if Path(path).is_dir():
             tree = DiskTree(Path(path))
             files = {name: state for name in tree.entries if (state := state_in(tree, name))}
-            return Download(select(files, "", path))
+            return Download(select_folder(files, "", path))
         with Path(path).open("rb") as file:
             return unpack(read_limited(file, path), path)
     except OSError as error:
@@ -62,7 +62,7 @@ def unpack(content: bytes, name: str, folder: str = "") -> Download:
     plain = _decompress(_decompress(content, name), name)
     is_old_tar = plain is not content and plain.endswith(bytes(tarfile.BLOCKSIZE))
     if plain.startswith(b"PK\x03\x04") or plain[257:262] == b"ustar" or is_old_tar:
-        return Download(select(read_archive(plain, name), folder, name, strip_top=True))
+        return Download(select_folder(read_archive(plain, name), folder, name, strip_top=True))
     notes: tuple[str, ...] = ()
     if (log := _LOG_LINES.match(plain)) and _RESOURCE.search(decode(plain) or ""):
         plain, count = plain[log.end() :], log[0].count(b"\n")
@@ -127,7 +127,7 @@ def _is_log_record(data: object) -> bool:
     return is_flat and isinstance(data, dict) and "kind" not in data
 
 
-def select(files: Files, folder: str, name: str, *, strip_top: bool = False) -> Files:
+def select_folder(files: Files, folder: str, name: str, *, strip_top: bool = False) -> Files:
     """Return the files below a folder. strip_top: look inside a single top-level folder too."""
     tops = {"".join(path.partition("/")[:2]) for path in files}
     top = tops.pop() if strip_top and len(tops) == 1 else ""

@@ -24,7 +24,7 @@ from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.printable import printable
 from pkgupdate.sources.addresses import SourceAddress, parse_oci
 from pkgupdate.sources.content import DEFAULT_NAME
-from pkgupdate.sources.helm_chart import Chart, Keys, leaves, load_values, served_apis
+from pkgupdate.sources.helm_chart import Chart, Keys, leaf_values, load_values, served_apis
 from pkgupdate.sources.helm_effects import MAX_TRIALS, Trials, given_values, unused_values
 from pkgupdate.sources.helm_hooks import is_never_deployed, is_teardown
 from pkgupdate.sources.oci import OciSource
@@ -276,7 +276,7 @@ def _password_candidates(chart: Chart, given: Mapping[Keys, tuple[str, Any]]) ->
 
 def _walk_values(keys: Keys, value: Any) -> Iterator[tuple[Keys, Any]]:
     for item in value if isinstance(value, list) else ():
-        for leaf in leaves(item, keys):
+        for leaf in leaf_values(item, keys):
             yield from _walk_values(*leaf)
     yield keys, value
 

@@ -34,11 +34,11 @@ def load_values(content: bytes) -> dict[Any, Any]:
     return merged
 
 
-def leaves(data: Any, path: Keys = ()) -> Iterator[tuple[Keys, Any]]:
+def leaf_values(data: Any, path: Keys = ()) -> Iterator[tuple[Keys, Any]]:
     """Yield every value that is not a map with entries. Helm replaces lists as a whole."""
     if isinstance(data, dict) and data:
         for key, value in data.items():
-            yield from leaves(value, (*path, str(key)))
+            yield from leaf_values(value, (*path, str(key)))
     elif path:
         yield path, data
 
@@ -82,7 +82,9 @@ class Chart:
     def defaults(self) -> dict[Keys, Any]:
         """The default values. A parent chart overrides its subcharts."""
         files = sorted(self._defaults, key=lambda file: -len(file[0]))
-        return dict(leaf for prefix, text in files for leaf in leaves(load_values(text), prefix))
+        return dict(
+            leaf for prefix, text in files for leaf in leaf_values(load_values(text), prefix)
+        )
 
     def mentions(self, keys: Keys) -> bool:
         """Return whether a template visibly reads a value. It may also do so through a variable."""

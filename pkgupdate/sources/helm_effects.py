@@ -8,7 +8,7 @@ from difflib import SequenceMatcher
 from typing import Any, Final, TypeVar
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.sources.helm_chart import Chart, Keys, leaves, load_values
+from pkgupdate.sources.helm_chart import Chart, Keys, leaf_values, load_values
 from pkgupdate.sources.source import UnusedValue
 
 MAX_TRIALS: Final = 100
@@ -54,7 +54,7 @@ def given_values(files: Mapping[str, bytes]) -> dict[Keys, tuple[str, Any]]:
     return {
         keys: (name, value)
         for name, content in files.items()
-        for keys, value in leaves(load_values(content))
+        for keys, value in leaf_values(load_values(content))
     }
 
 

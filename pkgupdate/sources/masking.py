@@ -22,8 +22,15 @@ from pkgupdate.document.values import NULL
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import BASE_FILE
 from pkgupdate.package.tree import FileState, Tree, state_in
-from pkgupdate.secrets import HIDDEN, hidden, may_be_redacted, secret_spans
-from pkgupdate.sources.scalars import from_base64, parts_of, replaced, scalars, spelling, with_texts
+from pkgupdate.secrets import HIDDEN, hide_secrets, may_be_redacted, secret_spans
+from pkgupdate.sources.scalars import (
+    from_base64,
+    parts_of,
+    replace_scalars,
+    scalar_source,
+    walk_scalars,
+    with_texts,
+)
 from pkgupdate.sources.secret_copies import (
     copy_pattern,
     passwords_in,
@@ -134,15 +141,15 @@ class Masker:
             document = part.document
         except DocumentError:
             return self._mask_text(text)
-        found = set(_secret_scalars(document.root, hidden(document.data)))
+        found = set(_secret_scalars(document.root, hide_secrets(document.data)))
         self._found.update(scalar.text for scalar in found)
-        sources = {s: self._make_placeholder(s.text, spelling(document, s)) for s in found}
-        for _, scalar in scalars(document.root):
+        sources = {s: self._make_placeholder(s.text, scalar_source(document, s)) for s in found}
+        for _, scalar in walk_scalars(document.root):
             if "\n" in scalar.text and may_be_redacted(scalar.text):
                 self._found.update(passwords_in(scalar.text))
                 if scalar not in found and (source := self._mask_config(document, scalar)):
                     sources[scalar] = source
-        text = replaced(document, sources)
+        text = replace_scalars(document, sources)
         return self._mask_parts(text) if "#" in text or credentials_in(text) else text
 
     def _mask_config(self, document: Document, scalar: nodes.Scalar) -> str:
@@ -154,7 +161,7 @@ class Masker:
         values = {text[start:end] for start, end in spans or ()}
         # Escapes or folding can keep a value from appearing literally in the source.
         if not spans or scalar.anchor or any(text.count(v) != source.count(v) for v in values):
-            return self._make_placeholder(text, spelling(document, scalar))
+            return self._make_placeholder(text, scalar_source(document, scalar))
         in_source = []
         for start, end in spans:
             value = text[start:end]
@@ -197,7 +204,7 @@ class Masker:
         return placeholder
 
 
-def placeholders(files: Files) -> set[str]:
+def find_placeholders(files: Files) -> set[str]:
     """Collect the placeholders in masked files."""
     return {
         found

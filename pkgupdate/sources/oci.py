@@ -10,7 +10,7 @@ from pkgupdate.limits import check_size
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.package.upstream_paths import check_upstream_paths
 from pkgupdate.sources.addresses import parse_oci, split_folder
-from pkgupdate.sources.content import read_archive, select
+from pkgupdate.sources.content import read_archive, select_folder
 from pkgupdate.sources.programs import run_program
 from pkgupdate.sources.source import Download, Files, bad_content, digest_of, is_loopback
 
@@ -55,7 +55,7 @@ class OciSource:
         annotations = [layer.get("annotations", {}) for layer in layers]
         is_folder = all(_UNPACK in a and a.get(_TITLE) not in (".", "./") for a in annotations)
         return Download(
-            select(files, self._folder, self._url, strip_top=is_folder), digest_of(manifest)
+            select_folder(files, self._folder, self._url, strip_top=is_folder), digest_of(manifest)
         )
 
     def _fetch_manifest(self, version: str) -> bytes:

@@ -9,7 +9,7 @@ from pkgupdate.document import nodes
 from pkgupdate.document.document import Document
 from pkgupdate.document.stream import Part
 from pkgupdate.errors import DocumentError
-from pkgupdate.merge.match.item_names import by_name
+from pkgupdate.merge.match.item_names import key_by_name
 from pkgupdate.merge.match.lists import match_by_key
 from pkgupdate.merge.match.positional import match_items
 from pkgupdate.merge.sides import Sides
@@ -93,7 +93,7 @@ def _matching_entries(new: nodes.Collection, old: nodes.Collection) -> dict[int,
     if not (isinstance(new.data, list) and isinstance(old.data, list)):
         return {}
     items = Sides(old.data, new.data, old.data)
-    rows = (match_by_key(items, by_name) or match_items(items)).rows
+    rows = (match_by_key(items, key_by_name) or match_items(items)).rows
     return {
         j: i
         for i, j, _ in rows

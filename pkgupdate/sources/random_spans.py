@@ -64,10 +64,10 @@ def _fixed_end_lengths(one: str, other: str, separator: str) -> tuple[int, int]:
 
 def has_fixed_text(text: str, spans: Sequence[Span]) -> bool:
     """Return whether a string has words besides its generated parts."""
-    return bool(WORD.search(filled(text, spans, [""] * len(spans))))
+    return bool(WORD.search(replace_spans(text, spans, [""] * len(spans))))
 
 
-def filled(text: str, spans: Sequence[Span], parts: Sequence[str]) -> str:
+def replace_spans(text: str, spans: Sequence[Span], parts: Sequence[str]) -> str:
     """Replace the generated parts of a string."""
     for span, part in reversed([*zip(spans, parts, strict=True)]):
         text = text[: span.start] + part + text[span.end :]

@@ -30,19 +30,19 @@ from pkgupdate.sources.random_spans import (
     SALTED_HASH,
     WORD,
     Span,
-    filled,
     has_fixed_text,
     previous_parts,
     random_spans,
+    replace_spans,
 )
 from pkgupdate.sources.salted_hashes import current_hash
 from pkgupdate.sources.scalars import (
     Steps,
     from_base64,
     parts_of,
-    replaced,
-    scalars,
-    spelling,
+    replace_scalars,
+    scalar_source,
+    walk_scalars,
     with_texts,
 )
 from pkgupdate.sources.source import Files
@@ -134,7 +134,7 @@ class _Random:
             values.get(word) or part or _substitute_values(word, values)
             for word, part in zip(self.words, self.parts, strict=True)
         ]
-        self.result = filled(self.text, self.spans, parts)
+        self.result = replace_spans(self.text, self.spans, parts)
         if self.text != self.scalar.text:
             self.result = _encode_base64(self.result)
         is_unknown = any(a == b for a, b in zip(parts, self.words, strict=True))
@@ -193,7 +193,7 @@ def _random_values(first: Files, second: Files) -> Iterator[_Random]:
             if one.text == other.text:
                 continue
             with suppress(DocumentError):
-                ours, theirs = (list(scalars(part.document.root)) for part in (one, other))
+                ours, theirs = (list(walk_scalars(part.document.root)) for part in (one, other))
                 if sorted(s.text for _, s in ours) == sorted(s.text for _, s in theirs):
                     continue  # only the order varies
                 twins = dict(theirs)
@@ -213,7 +213,7 @@ def _previous_values(
         some = next(iter(wanted.values()))
         if document := previous.find(some.file, some.identity):
             for new, old in matching_scalars(some.document.root, document.root, list(wanted)):
-                result[wanted[new]] = old.text, spelling(document, old)
+                result[wanted[new]] = old.text, scalar_source(document, old)
     return result
 
 
@@ -229,7 +229,7 @@ def _decoded_entries(document: Document) -> dict[str, str]:
     """Return the decoded entries of a Secret or ConfigMap."""
     return {
         steps[-1]: from_base64(scalar.text) or scalar.text
-        for steps, scalar in scalars(document.root)
+        for steps, scalar in walk_scalars(document.root)
         if steps and steps[0] in _DATA
     }
 
@@ -286,7 +286,9 @@ def _find_replaced(found: Sequence[_Random], base: Files, files: Files) -> None:
         words = set()
         for _, identity, part in resources_in(side):
             with suppress(DocumentError):
-                for steps, scalar in scalars(part.document.root) if identity.kind == kind else ():
+                for steps, scalar in (
+                    walk_scalars(part.document.root) if identity.kind == kind else ()
+                ):
                     if steps[:1] != ("metadata",):
                         text = from_base64(scalar.text) or scalar.text
                         words |= {*WORD.findall(text), *re.split(r"[\s\"']+", text), text}
@@ -314,7 +316,7 @@ def _write_kept_values(first: Files, found: Sequence[_Random]) -> Files:
             if edits := {
                 each.scalar: _format_like_render(each, each.result, spellings) for each in edited
             }:
-                texts[part] = replaced(edited[0].document, edits)
+                texts[part] = replace_scalars(edited[0].document, edits)
         files[file] = with_texts(first[file], texts)
     return files
 

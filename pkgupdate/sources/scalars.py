@@ -26,7 +26,9 @@ def with_texts(state: FileState, texts: Iterable[str]) -> FileState:
     return FileState.whole(state.kind, encode("".join(texts), encoding_of(state.content)))
 
 
-def scalars(node: nodes.Node | None, steps: Steps = ()) -> Iterator[tuple[Steps, nodes.Scalar]]:
+def walk_scalars(
+    node: nodes.Node | None, steps: Steps = ()
+) -> Iterator[tuple[Steps, nodes.Scalar]]:
     """Yield each scalar value in order. A list item's step is its `name`, or else its index."""
     if isinstance(node, nodes.Scalar):
         yield steps, node
@@ -35,10 +37,10 @@ def scalars(node: nodes.Node | None, steps: Steps = ()) -> Iterator[tuple[Steps,
             name = entry.value.get("name") if isinstance(entry.value, nodes.Mapping) else None
             label = entry.key or name
             step = label.text if isinstance(label, nodes.Scalar) else str(index)
-            yield from scalars(entry.value, (*steps, step))
+            yield from walk_scalars(entry.value, (*steps, step))
 
 
-def spelling(document: Document, scalar: nodes.Scalar) -> str:
+def scalar_source(document: Document, scalar: nodes.Scalar) -> str:
     """Return a scalar's source in a form that is valid at any indentation."""
     source = document.text[scalar.start : scalar.end]
     return (
@@ -46,7 +48,7 @@ def spelling(document: Document, scalar: nodes.Scalar) -> str:
     )
 
 
-def replaced(document: Document, replacements: Mapping[nodes.Scalar, str]) -> str:
+def replace_scalars(document: Document, replacements: Mapping[nodes.Scalar, str]) -> str:
     """Return the document's text with new source for some scalars."""
     pieces, position = [BOM * document.bom], 0
     for scalar in sorted(replacements, key=lambda scalar: scalar.start):

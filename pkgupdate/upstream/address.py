@@ -14,7 +14,7 @@ from typing import NamedTuple
 from pkgupdate.regex import regex
 from pkgupdate.upstream.remote import (
     Remote,
-    absolute,
+    absolute_path,
     bad_address,
     check_text,
     is_repository,
@@ -178,7 +178,7 @@ def _split_on_disk(text: str) -> tuple[str, str]:
         return prefix + path[: ends[0]], path[ends[0] :]
     spots = [i for i, char in enumerate(path) if char == "@"]
     for cut in [*spots, len(path)]:
-        base = absolute(Path(path[:cut]))
+        base = absolute_path(Path(path[:cut]))
         for candidate in (base, *base.parents):
             named = candidate.with_name(candidate.name + ".git") if candidate.name else candidate
             if is_repository(candidate) or is_repository(named):

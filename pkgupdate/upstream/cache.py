@@ -31,7 +31,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.locks import locked_file, replacing
+from pkgupdate.locks import atomic_replacement, locked_file
 from pkgupdate.regex import regex
 from pkgupdate.upstream.remote import Remote
 from pkgupdate.user_folders import user_folder
@@ -160,7 +160,7 @@ class Cache:
             for path, state in _walk_folder(self.path):
                 if not stat.S_ISDIR(state.st_mode) and not stat.S_ISREG(state.st_mode):
                     raise CacheDamaged(f"{path} is neither file nor folder")
-                if state.st_uid != os.geteuid() and state.st_uid != _owner_of_new(self.root):
+                if state.st_uid != os.geteuid() and state.st_uid != _owner_of_new_files(self.root):
                     raise CacheDamaged(f"{path} belongs to another user")
             if not (self.path / "ready").is_dir():
                 raise CacheDamaged(f"{self.path} is not a cache repository")
@@ -253,7 +253,7 @@ class Cache:
     def keep_listing(self, listing: bytes) -> None:
         """Save the list of branches and tags, ignoring write errors."""
         with contextlib.suppress(OSError):
-            with replacing(self.path / _LISTING) as new:
+            with atomic_replacement(self.path / _LISTING) as new:
                 new.write_bytes(listing)
             (self.path / _NAMES).unlink(missing_ok=True)
 
@@ -326,7 +326,7 @@ def _last_used(path: Path) -> float:
         return time.time()
 
 
-def _owner_of_new(root: Path) -> int:
+def _owner_of_new_files(root: Path) -> int:
     """Return the owner that new files get. Some file systems give every file the same owner."""
     with tempfile.TemporaryFile(dir=root) as file:
         return os.fstat(file.fileno()).st_uid

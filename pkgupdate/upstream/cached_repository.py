@@ -108,7 +108,7 @@ class CachedRepository:
             except Absent as absence:
                 if is_refetched:  # the size filter omitted it again
                     raise TooLarge(absence.oid, path=self._blob_path(absence.oid)) from absence
-                self._online(self._fetch_again)
+                self._run_online(self._fetch_again)
                 is_refetched, absent = True, absence.oid
             except CacheDamaged as damage:
                 if is_rebuilt:
@@ -123,7 +123,7 @@ class CachedRepository:
     def _fetch_again(self) -> None:
         """Fetch all files requested through `ensure`, even those marked as cached."""
         try:
-            with self._locked():
+            with self._lock_cache():
                 self._fetch_blobs(self._ensured)
         except FilterRefused:
             self._rebuild_cache()
@@ -138,9 +138,9 @@ class CachedRepository:
                     return printable(f"{directory.rstrip('/')}/{entry.path}")
         return ""
 
-    def _fill(self, places: Sequence[tuple[str, str | None]]) -> None:
+    def _fetch_missing(self, places: Sequence[tuple[str, str | None]]) -> None:
         """Fetch missing (commit, directory) pairs. A directory of None fetches only trees."""
-        with self._locked():
+        with self._lock_cache():
             commits = dict.fromkeys(commit for commit, _ in places)
             absent = [commit for commit in commits if not self._cache.is_ready(commit)]
             if absent and self._cache.has(HISTORY):
@@ -199,7 +199,7 @@ class CachedRepository:
         return True
 
     @contextlib.contextmanager
-    def _locked(self) -> Iterator[None]:
+    def _lock_cache(self) -> Iterator[None]:
         with self._cache.lock(self._lock_seconds):
             self._create()
             yield
@@ -213,7 +213,7 @@ class CachedRepository:
         self._cache.discard()
         self._create()
 
-    def _online(self, work: Callable[[], _T]) -> _T:
+    def _run_online(self, work: Callable[[], _T]) -> _T:
         """Run an operation that contacts the upstream."""
         if self._offline:
             raise UpstreamError(
@@ -223,10 +223,10 @@ class CachedRepository:
                 hint="run the command once without --offline",
             )
         try:
-            return self._recovering(work)
+            return self._run_with_recovery(work)
         except UpstreamError as error:
             if error.code == "repo-unreachable" and self._retry_with_suffix(error):
-                return self._recovering(work)
+                return self._run_with_recovery(work)
             raise
 
     def _retry_with_suffix(self, error: UpstreamError) -> bool:
@@ -235,7 +235,7 @@ class CachedRepository:
         is_missing = isinstance(cause, GitFailure) and not_found(cause)
         return is_missing and self._fetcher.use_git_suffix()
 
-    def _recovering(self, work: Callable[[], _T]) -> _T:
+    def _run_with_recovery(self, work: Callable[[], _T]) -> _T:
         """Run an operation; if the cache is damaged, rebuild it and retry once."""
         self._create()
         try:
@@ -278,7 +278,7 @@ class CachedRepository:
             self._discard_cache()
         self._is_checked = True
         try:
-            self._fill(list(self._ensured))
+            self._fetch_missing(list(self._ensured))
         except GitFailure as failure:
             error = classify_failure(failure, self._remote) or unknown_failure(
                 failure, self._remote

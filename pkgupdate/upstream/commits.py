@@ -57,7 +57,7 @@ def parents(gateway: Gateway, ids: Sequence[str]) -> dict[str, list[str]]:
     return {commit: above for commit, *above in lines if above}
 
 
-def versions(gateway: Gateway, commit: str, path: str) -> dict[str, str]:
+def file_versions(gateway: Gateway, commit: str, path: str) -> dict[str, str]:
     """Map each past blob id of a file to the commit that introduced it, newest first.
 
     The history of `commit` must be cached. Raises GitFailure.
@@ -83,7 +83,7 @@ def merge_base(gateway: Gateway, one: str, other: str) -> str:
         return ""
 
 
-def independent(gateway: Gateway, ids: Sequence[str]) -> list[str]:
+def independent_commits(gateway: Gateway, ids: Sequence[str]) -> list[str]:
     """Return the commits that are not ancestors of the others. Raises GitFailure."""
     return gateway.run("merge-base", "--independent", *ids).stdout.decode().split() if ids else []
 
@@ -114,7 +114,9 @@ def commit_of(fields: Sequence[str]) -> Commit:
 _HINT = "Git uses your trusted GPG or SSH keys (git config gpg.format, allowedSignersFile)"
 
 
-def verify(gateway: Gateway, reader: ObjectReader, commit: str, tag: str, tag_object: str) -> None:
+def verify_signature(
+    gateway: Gateway, reader: ObjectReader, commit: str, tag: str, tag_object: str
+) -> None:
     """Verify an annotated tag that points to `commit`, else the commit itself.
 
     A signature is valid only for the requested tag name: a server could answer for `v2` with

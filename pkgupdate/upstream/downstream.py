@@ -14,11 +14,11 @@ from tempfile import TemporaryDirectory
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import UpstreamError
-from pkgupdate.printable import clean, said
+from pkgupdate.printable import clean, sanitize_program_output
 from pkgupdate.regex import regex
 from pkgupdate.upstream.failures import (
-    changed_meanwhile,
     classify_failure,
+    may_be_concurrent_push,
     refuses_whole_push,
     unknown_failure,
 )
@@ -94,7 +94,7 @@ class Downstream(Upstream):
 
     def all_refs(self, patterns: Iterable[str]) -> tuple[str, Mapping[str, str]]:
         """Return the default branch and the refs matching the patterns, by full name."""
-        return parse_all_refs(self._online(lambda: self._fetcher.all_refs(patterns)))
+        return parse_all_refs(self._run_online(lambda: self._fetcher.all_refs(patterns)))
 
     def ensure_trees(self, commits: Iterable[str]) -> None:
         """Cache the commits and their trees with a single fetch."""
@@ -102,7 +102,7 @@ class Downstream(Upstream):
         self._ensured |= wanted
         absent = [place for place in wanted if not self._cache.is_ready(*place)]
         if absent:
-            self._online(lambda: self._fill(absent))
+            self._run_online(lambda: self._fetch_missing(absent))
 
     def message(self, commit: str) -> tuple[str, str]:
         """Return a commit's raw headers (tree, parents, author, committer) and message."""
@@ -122,7 +122,7 @@ class Downstream(Upstream):
         """
         self.ensure_history([commit])
         args = ("log", "-1", "--first-parent", "--format=%H %ct")
-        output = self._recovering(lambda: self.git.run(*args, commit, "--", path))
+        output = self._run_with_recovery(lambda: self.git.run(*args, commit, "--", path))
         changed, _, date = output.stdout.decode().partition(" ")
         return changed, int(date or 0)
 
@@ -137,7 +137,7 @@ class Downstream(Upstream):
         self.ensure_history([base, *wanted])
         args = ("log", "-z", "--no-color", "--no-show-signature", "--format=%H %S %B", "--stdin")
         listed = "".join(f"{commit}\n" for commit in wanted).encode()
-        output = self._recovering(lambda: self.git.run(*args, f"^{base}", stdin=listed))
+        output = self._run_with_recovery(lambda: self.git.run(*args, f"^{base}", stdin=listed))
         entries = output.stdout.decode("utf-8", "replace").split("\0")
         return [(*entry.split(" ", 2),) for entry in entries if entry]  # type: ignore[misc]
 
@@ -155,13 +155,17 @@ class Downstream(Upstream):
             return False
         args = ("--literal-pathspecs", "log", "--first-parent", "--format=%H", "--stdin")
         listed = b"\n".join((f"{tip}\n^{commit}\n--".encode(), *changed, b""))
-        since = self._recovering(lambda: self.git.run(*args, stdin=listed)).stdout.decode().split()
+        since = (
+            self._run_with_recovery(lambda: self.git.run(*args, stdin=listed))
+            .stdout.decode()
+            .split()
+        )
         return any(changed.isdisjoint(self._differing_paths(taking, commit)) for taking in since)
 
     def _differing_paths(self, one: str, other: str) -> set[bytes]:
         """Return the paths that differ between two commits."""
         args = ("diff-tree", "-r", "-z", "--name-only", "--no-renames", one, other)
-        return {*self._recovering(lambda: self.git.run(*args)).stdout.split(b"\0")} - {b""}
+        return {*self._run_with_recovery(lambda: self.git.run(*args)).stdout.split(b"\0")} - {b""}
 
     def as_stored(self, commit: str, edits: Sequence[FileEdit]) -> Sequence[FileEdit]:
         """Normalize the edits' line endings according to a commit's `.gitattributes`.
@@ -174,7 +178,7 @@ class Downstream(Upstream):
         self.ensure([commit], "/")
         new = {e.path: e.content for e in edits if e.content and e.path.endswith(_ATTRIBUTES)}
         index = self._cache.path / "index"
-        with TemporaryDirectory(prefix="pkgupdate-") as folder, self._locked():
+        with TemporaryDirectory(prefix="pkgupdate-") as folder, self._lock_cache():
             for path, content in (texts | new).items():
                 file = Path(folder, path)
                 file.parent.mkdir(parents=True, exist_ok=True)
@@ -204,7 +208,7 @@ class Downstream(Upstream):
             _fast_import_stream(draft, number) for number, draft in enumerate(drafts, 1)
         )
         stream += b"".join(b"get-mark :%d\n" % number for number in range(1, len(drafts) + 1))
-        with self._locked():
+        with self._lock_cache():
             output = self.git.run(
                 "fast-import",
                 "--quiet",
@@ -225,11 +229,11 @@ class Downstream(Upstream):
         also `NOT_ASKED`.
         """
         wanted, args = list(changes), list(options)
-        refused = self._online(lambda: self._push_refs(wanted, args))
+        refused = self._run_online(lambda: self._push_refs(wanted, args))
         declined = [c for c in wanted if refuses_whole_push(refused.get(c.name, ""))]
         for change in declined if len(declined) > 1 else ():
             del refused[change.name]
-            refused |= self._online(partial(self._push_refs, [change], args))
+            refused |= self._run_online(partial(self._push_refs, [change], args))
         return refused
 
     def _push_refs(self, changes: list[RefChange], options: list[str]) -> dict[str, str]:
@@ -255,7 +259,7 @@ class Downstream(Upstream):
                     ) from failure
                 found = self._refusal_reasons(changes, failure)
                 is_blocked = any(why.endswith(IN_THE_WAY) for why in found.values())
-                if tries and not is_blocked and changed_meanwhile(failure):
+                if tries and not is_blocked and may_be_concurrent_push(failure):
                     tries -= 1
                     continue  # on the retry, Git reports which refs are stale
                 if not found:
@@ -268,7 +272,7 @@ class Downstream(Upstream):
         return refused
 
     def _failed_options(self, answer: str) -> str:
-        lines = _REMOTE_LINE.findall(said(clean(answer, self._remote.secrets)))
+        lines = _REMOTE_LINE.findall(sanitize_program_output(clean(answer, self._remote.secrets)))
         found = _OPTIONS_FAILED.search(" ".join(line.strip() for line in lines))
         return f"{NOT_ASKED}{found[1]}" if found else ""
 
@@ -278,7 +282,9 @@ class Downstream(Upstream):
         for name, existing, beside in _REF_CONFLICT.findall(text):
             below = [c.name for c in changes if existing and c.name.startswith(f"{existing}/")]
             reasons |= dict.fromkeys((name, *below), f"{existing or beside}{IN_THE_WAY}")
-        hook_output = "\n".join(["", *_REMOTE_LINE.findall(said(text))[-_MAX_HOOK_LINES:]]).rstrip()
+        hook_output = "\n".join(
+            ["", *_REMOTE_LINE.findall(sanitize_program_output(text))[-_MAX_HOOK_LINES:]]
+        ).rstrip()
         return {
             change.name: f"{why}{hook_output if why.endswith('hook declined') else ''}"
             for change in changes

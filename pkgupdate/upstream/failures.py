@@ -108,7 +108,7 @@ def not_found(failure: GitFailure) -> bool:
     return _stderr_matches(failure, _NOT_FOUND) and not _stderr_matches(failure, _NO_CONNECTION)
 
 
-def changed_meanwhile(failure: GitFailure) -> bool:
+def may_be_concurrent_push(failure: GitFailure) -> bool:
     """Return whether a concurrent push may have changed the advertised refs."""
     return _stderr_matches(failure, _CHANGED)
 

@@ -378,16 +378,16 @@ class Gateway:
 
     def _work_tree_root(self) -> Path:
         """Return the work tree root, against which Git resolves relative paths in settings."""
-        top = self._run_here("rev-parse", "--show-toplevel").removesuffix(b"\n")
+        top = self._run_in_working_directory("rev-parse", "--show-toplevel").removesuffix(b"\n")
         with contextlib.suppress(FileNotFoundError):  # the folder is gone
             return Path(os.fsdecode(top)) if top else Path.cwd()
         return self.git_dir
 
-    def _run_here(self, *command: str) -> bytes:
+    def _run_in_working_directory(self, *command: str) -> bytes:
         """Run Git in the working directory and return its stdout, ignoring the exit status."""
         self.started.append(command[0])
         began = time.monotonic()
-        env = os.environ | no_bare_repository()
+        env = os.environ | bare_discovery_off_variables()
         try:
             here = subprocess.run(
                 [_git_executable(), *command],
@@ -419,7 +419,7 @@ class Gateway:
         The settings come from the current repository's config and from conditional includes.
         """
         command = ("config", "--list", "--show-scope", "-z")
-        settings = _parse_settings(self._run_here(*command))
+        settings = _parse_settings(self._run_in_working_directory(*command))
         known: Counter[tuple[str, str, str]] = Counter()
         if any(key.startswith("includeif.") for _, key, _ in settings):
             known.update(_parse_settings(self.run(*command).stdout))
@@ -466,7 +466,7 @@ class Gateway:
         return env, dropped
 
 
-def no_bare_repository() -> dict[str, str]:
+def bare_discovery_off_variables() -> dict[str, str]:
     """Return environment variables that disable the discovery of bare repositories.
 
     Otherwise package files could pose as a repository whose `config` runs programs.

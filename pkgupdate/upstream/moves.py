@@ -54,7 +54,7 @@ class AmbiguousMove(UpstreamError):
         )
 
 
-def trail(
+def path_history(
     upstream: _History, path: str, known: str, target: str, chosen: Mapping[str, str] | None = None
 ) -> list[str]:
     """List the names of a path from the commit `known` to `target`, which may be the older one.

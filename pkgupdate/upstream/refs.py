@@ -165,7 +165,7 @@ def full_names(ref: str, directory: str) -> list[str]:
     return [*filter(is_name, tags), f"{BRANCHES}{ref}"]
 
 
-def is_other_ref(ref: str) -> bool:
+def is_neither_branch_nor_tag(ref: str) -> bool:
     """Return whether a full ref is neither a branch nor a tag, such as `refs/pull/7/head`."""
     return ref.startswith("refs/") and not ref.startswith((TAGS, BRANCHES)) and is_name(ref)
 
@@ -227,7 +227,7 @@ def package_versions(refs: Refs, directory: str, tag: str) -> list[Version]:
     if version := parse_version(tag):
         found = family_versions(refs.tags, version.family)
         return [other for other in found if other.is_date is version.is_date]
-    if tag and not is_moving(tag, refs):
+    if tag and not is_floating_tag(tag, refs):
         raise UpstreamError(
             "tag-form-unknown",
             f"this tag format is not recognized: {printable(tag)}",
@@ -248,7 +248,7 @@ def fetched_tag(refs: Refs, directory: str, fetched: Fetched) -> str:
     return found.ref.removeprefix("refs/tags/") if found and found.kind == "tag" else ""
 
 
-def is_moving(tag: str, refs: Refs) -> bool:
+def is_floating_tag(tag: str, refs: Refs) -> bool:
     """Guess whether a tag moves with releases, like `stable`, or `v1` at the commit of `v1.4`."""
     version = parse_version(tag)
     if version is None:

@@ -111,7 +111,7 @@ def parse_remote(text: str) -> Remote:
             bad_address(text, "'://' is missing after the scheme")
         return Remote("scp", "ssh", user, host, path)
     try:
-        path = absolute(Path(text).expanduser())
+        path = absolute_path(Path(text).expanduser())
     except RuntimeError as error:  # `~name/…` with an unknown user
         bad_address(text, str(error))
     return Remote("path", "file", "", "", str(path))
@@ -137,7 +137,7 @@ def redacted(text: str) -> str:
     return printable(redact(text))
 
 
-def absolute(path: Path) -> Path:
+def absolute_path(path: Path) -> Path:
     """Return an absolute path without `..` components."""
     return path.resolve() if ".." in path.parts else path.absolute()
 

@@ -25,9 +25,9 @@ from pkgupdate.upstream.refs import (
     ResolvedRef,
     full_names,
     is_commit_id,
-    is_moving,
+    is_floating_tag,
     is_name,
-    is_other_ref,
+    is_neither_branch_nor_tag,
     is_short_id,
     package_versions,
     parse_all_refs,
@@ -55,11 +55,11 @@ class Upstream(CachedRepository):
     def refs(self) -> Refs:
         """Return the branches and tags, asking the server once. Offline, use the cached list."""
         if self._refs is None:
-            listing = self._recovering(self._cache.kept_listing) if self._offline else None
+            listing = self._run_with_recovery(self._cache.kept_listing) if self._offline else None
             if listing is not None:
                 listing += self._cache.kept_names()
             else:
-                listing = self._online(self._fetcher.branches_and_tags)
+                listing = self._run_online(self._fetcher.branches_and_tags)
                 self._cache.keep_listing(listing)
             self._refs = parse_refs(listing)
         return self._refs
@@ -82,7 +82,7 @@ class Upstream(CachedRepository):
             return self._default_branch()
         if is_commit_id(ref):
             return ResolvedRef(ref, ref, "commit")
-        if is_other_ref(ref) and (commit := self._remote_commit(ref)):
+        if is_neither_branch_nor_tag(ref) and (commit := self._remote_commit(ref)):
             return ResolvedRef(commit, ref, "branch")
         refs = self.refs() if not (self._offline and is_short_id(ref)) else NO_REFS
         if found := resolve_name(ref, directory, refs):
@@ -117,7 +117,7 @@ class Upstream(CachedRepository):
             if self._offline:
                 self._named = parse_refs(self._cache.kept_names())
             else:
-                self._named = self._online(lambda: self._fetch_names(self._asked, base))
+                self._named = self._run_online(lambda: self._fetch_names(self._asked, base))
         has_asked = self._refs is None and self._asked.issuperset(names)
         found = resolve_name(ref, directory, self._named) if has_asked else None
         return found or self.resolve(ref, directory, fetched=fetched, prereleases=prereleases)
@@ -126,7 +126,7 @@ class Upstream(CachedRepository):
         """Return whether to fetch the ref directly instead of listing all refs first."""
         if is_commit_id(ref) or is_short_id(ref) or is_constraint(ref) or not is_name(ref):
             return False
-        if is_other_ref(ref):
+        if is_neither_branch_nor_tag(ref):
             return False
         if self._offline:
             return self._cache.kept_listing() is None
@@ -169,7 +169,7 @@ class Upstream(CachedRepository):
         if found is None:
             return is_short_id(ref) or parse_version(ref) is not None
         tag = found.ref.removeprefix("refs/tags/")
-        return found.kind == "tag" and not is_moving(tag, self.refs())
+        return found.kind == "tag" and not is_floating_tag(tag, self.refs())
 
     def newest_commit(self, among: Iterable[str]) -> str:
         """Return the newest commit by ancestry, or by date among unrelated commits.
@@ -181,7 +181,7 @@ class Upstream(CachedRepository):
             self.ensure_history(among)
         dates = {commit: date for commit, date in self._commit_dates(among).items() if date}
         ids = {self._full_id(commit): commit for commit in reversed(dates)}
-        last = self._recovering(lambda: commits.independent(self.git, list(ids)))
+        last = self._run_with_recovery(lambda: commits.independent_commits(self.git, list(ids)))
         return max((ids[commit] for commit in last), key=dates.__getitem__, default="")
 
     def is_older(self, commit: str, other: str, directory: str, *, is_next: bool) -> bool:
@@ -214,7 +214,7 @@ class Upstream(CachedRepository):
         if self._cache.has(HISTORY):
             self.ensure_history([new, old])
         else:
-            self._online(lambda: self._fetch_recent([new, old]))
+            self._run_online(lambda: self._fetch_recent([new, old]))
         ahead, behind = (len(self._read_log(*span, directory)) for span in ((old, new), (new, old)))
         return ahead, behind
 
@@ -251,7 +251,7 @@ class Upstream(CachedRepository):
         self._ensured |= wanted
         absent = [place for place in wanted if not self._cache.is_ready(*place)]
         if absent:
-            self._online(lambda: self._fill(absent))
+            self._run_online(lambda: self._fetch_missing(absent))
 
     def tree(self, commit: str, directory: str) -> Mapping[str, TreeEntry]:
         """List the files below `directory` by relative path, without reading them.
@@ -260,7 +260,7 @@ class Upstream(CachedRepository):
         `unsafe-path`.
         """
         full, directory = self._full_id(commit), normal_directory(directory)
-        return self._recovering(lambda: self._lister.files(full, directory, self.repo))
+        return self._run_with_recovery(lambda: self._lister.files(full, directory, self.repo))
 
     def tree_id(self, commit: str, directory: str) -> str:
         """Return a directory's object id, which changes only with its content."""
@@ -271,7 +271,7 @@ class Upstream(CachedRepository):
 
     def is_file(self, commit: str, path: str) -> bool:
         """Return whether a path is a regular file in a cached commit."""
-        item = self._recovering(lambda: self._lister.find(self._full_id(commit), path))
+        item = self._run_with_recovery(lambda: self._lister.find(self._full_id(commit), path))
         return item is not None and stat.S_ISREG(item.mode)
 
     def content_id(self, commit: str, path: str) -> str:
@@ -285,35 +285,37 @@ class Upstream(CachedRepository):
     def require_path(self, commit: str, path: str, known: Fetched | None = None) -> None:
         """Raise `directory-missing` if a commit lacks the path, naming a ref that has it."""
         try:
-            self._recovering(lambda: self.tree_id(commit, path))
+            self._run_with_recovery(lambda: self.tree_id(commit, path))
         except UpstreamError as error:
             if error.code == "directory-missing":
                 with contextlib.suppress(UpstreamError):
-                    ref = self._ref_with(path)
+                    ref = self._find_ref_with_path(path)
                     if not ref and known and self.content_id(known.commit, path):
                         ref = known.commit[:12]
                     error.why = f"it exists at {printable(ref)}" if ref else ""
             raise
 
-    def _ref_with(self, path: str) -> str:
+    def _find_ref_with_path(self, path: str) -> str:
         """Search a sample of tags, newest first, then branches. Fetches no history."""
         refs = self.refs()
         tags = [v.tag for v in package_versions(refs, path, "")] or list(refs.tags)
         sample = {tag: refs.tags[tag] for tag in tags[:: -1 - len(tags) // _SAMPLED_REFS]}
         branches = sorted(refs.branches, key=lambda name: name not in ("main", "master"))
         sample |= {name: refs.branches[name] for name in branches[:_SAMPLED_REFS]}
-        self._online(lambda: self._fill([(commit, None) for commit in sample.values()]))
+        self._run_online(
+            lambda: self._fetch_missing([(commit, None) for commit in sample.values()])
+        )
         return next((ref for ref, commit in sample.items() if self.content_id(commit, path)), "")
 
     def ensure_all_history(self) -> None:
         """Cache the commits and trees of all branches and tags, asking the server once."""
 
         def fetch() -> None:
-            with self._locked():
+            with self._lock_cache():
                 self._fetcher.all_trees()
 
         if not (self._has_all_history or (self._offline and self._cache.has(HISTORY))):
-            self._online(fetch)
+            self._run_online(fetch)
         self._has_all_history = True
 
     def changes_to(self, path: str) -> dict[str, int]:
@@ -325,7 +327,7 @@ class Upstream(CachedRepository):
 
     def query(self, *args: str) -> str:
         """Run a Git command that reads only cached objects. Paths are literal."""
-        output = self._recovering(lambda: self.git.run("--literal-pathspecs", *args))
+        output = self._run_with_recovery(lambda: self.git.run("--literal-pathspecs", *args))
         return output.stdout.decode("utf-8", "surrogateescape")
 
     def path_at(
@@ -335,23 +337,23 @@ class Upstream(CachedRepository):
 
         Without a successor, the path is returned unchanged. See `moves.trail`.
         """
-        from pkgupdate.upstream.moves import trail
+        from pkgupdate.upstream.moves import path_history
 
         commit = self._full_id(commit)
-        name = trail(self, path, self._full_id(known), commit, chosen)[-1]
+        name = path_history(self, path, self._full_id(known), commit, chosen)[-1]
         is_chosen = name in (chosen or {}).values()  # a typo must be reported, not ignored
         return name if is_chosen or self.content_id(commit, name) else path
 
     def _names_between(self, one: str, other: str, path: str) -> list[str]:
         """List the names that a path of either commit has had between them, as far as is clear."""
-        from pkgupdate.upstream.moves import trail
+        from pkgupdate.upstream.moves import path_history
 
         path = normal_directory(path)
         with contextlib.suppress(UpstreamError):
             if self.content_id(one, path):
-                return trail(self, path, one, other)
+                return path_history(self, path, one, other)
             if self.content_id(other, path):
-                return trail(self, path, other, one)
+                return path_history(self, path, other, one)
         return [path]
 
     def nearest_tag(self, commit: str) -> str:
@@ -376,7 +378,7 @@ class Upstream(CachedRepository):
         self, old: str, new: str, *paths: str, first_parents: bool = False
     ) -> list[commits.Commit]:
         places = [normal_directory(path) for path in paths]
-        return self._recovering(
+        return self._run_with_recovery(
             lambda: commits.log(self.git, old, new, *places, first_parents=first_parents)
         )
 
@@ -387,15 +389,15 @@ class Upstream(CachedRepository):
         """
         last = self._full_id(commit)
         self.ensure_history([last])
-        return self._recovering(lambda: commits.versions(self.git, last, path))
+        return self._run_with_recovery(lambda: commits.file_versions(self.git, last, path))
 
     def commits_named(self, ids: Sequence[str]) -> list[commits.Commit]:
         """Return cached commits by full id, in the given order."""
-        return self._recovering(lambda: commits.commits_named(self.git, ids))
+        return self._run_with_recovery(lambda: commits.commits_named(self.git, ids))
 
     def parents(self, ids: Sequence[str]) -> dict[str, list[str]]:
         """Return the parents of each non-root commit. The history must be cached."""
-        return self._recovering(lambda: commits.parents(self.git, ids))
+        return self._run_with_recovery(lambda: commits.parents(self.git, ids))
 
     def merge_base(self, one: str, other: str) -> str:
         """Return the best common ancestor of two commits; empty if there is none.
@@ -404,12 +406,12 @@ class Upstream(CachedRepository):
         """
         first, second = self._full_id(one), self._full_id(other)
         self.ensure_history([first, second])
-        return self._recovering(lambda: commits.merge_base(self.git, first, second))
+        return self._run_with_recovery(lambda: commits.merge_base(self.git, first, second))
 
     def ensure_past_trees(self, commits: Iterable[str]) -> None:
         """Like `ensure_history`, but without file contents even from this machine."""
         if not self._offline:
-            with self._locked():
+            with self._lock_cache():
                 self._fetcher.omit_blobs()
         self.ensure_history(commits)
 
@@ -422,7 +424,7 @@ class Upstream(CachedRepository):
         if self._has_all_history and all(map(self._is_cached, wanted)):
             return
         if not all(self._cache.has(f"{commit}.log") for commit in wanted):
-            self._online(lambda: self._deepen_history(wanted))
+            self._run_online(lambda: self._deepen_history(wanted))
 
     def verify_signature(self, commit: str, ref: str) -> None:
         """Have git verify the annotated tag `ref`, else the commit itself.
@@ -435,17 +437,19 @@ class Upstream(CachedRepository):
         if not is_commit_id(ref) and self.refs().tags.get(tag) == full:
             tag_object = self.refs().tag_objects.get(tag, "")
         if tag_object:
-            self._online(lambda: self._fetch_tag(tag))
-        self._recovering(lambda: commits.verify(self.git, self._reader, full, tag, tag_object))
+            self._run_online(lambda: self._fetch_tag(tag))
+        self._run_with_recovery(
+            lambda: commits.verify_signature(self.git, self._reader, full, tag, tag_object)
+        )
 
     def _remote_commit(self, ref: str) -> str:
         """Ask the server for the commit of a full ref; empty if it has no such ref."""
         peeled = f"{ref}^{{}}"
-        _, found = parse_all_refs(self._online(lambda: self._fetcher.all_refs([ref, peeled])))
+        _, found = parse_all_refs(self._run_online(lambda: self._fetcher.all_refs([ref, peeled])))
         return found.get(peeled) or found.get(ref, "")
 
     def _default_branch(self) -> ResolvedRef:
-        listing = self._online(self._fetcher.head)
+        listing = self._run_online(self._fetcher.head)
         head = parse_head(listing)
         if head is None:
             raise UpstreamError(
@@ -463,9 +467,9 @@ class Upstream(CachedRepository):
         if commit not in self._expanded:
             if not is_short_id(commit):
                 raise UpstreamError("ref-unknown", f"'{printable(commit)}' is not a commit id")
-            found = self._recovering(lambda: self._expand_short_id(commit))
+            found = self._run_with_recovery(lambda: self._expand_short_id(commit))
             if not found and not self._offline:
-                found = self._online(lambda: self._fetch_all_for(commit))
+                found = self._run_online(lambda: self._fetch_all_for(commit))
             if not found:
                 raise self.refs().unknown(commit, self.repo)
             self._expanded = {**self._expanded, commit: found}
@@ -487,17 +491,17 @@ class Upstream(CachedRepository):
         return output.stdout.decode().strip()
 
     def _fetch_all_for(self, short: str) -> str:
-        with self._locked():
+        with self._lock_cache():
             self._fetcher.everything()
         return self._expand_short_id(short)
 
     def _fetch_tag(self, tag: str) -> None:
-        with self._locked():
+        with self._lock_cache():
             self._fetcher.tag(tag)
 
     def _fetch_names(self, names: Iterable[str], base: str) -> Refs:
         """Fetch `base` and those of the named refs that exist."""
-        with self._locked():
+        with self._lock_cache():
             commits = [base] if is_commit_id(base) and not self._cache.is_ready(base) else []
             try:
                 output = self._fetcher.names(names, commits)
@@ -520,11 +524,11 @@ class Upstream(CachedRepository):
         return parse_refs(listing)
 
     def _fetch_recent(self, commits: list[str]) -> None:
-        with self._locked():
+        with self._lock_cache():
             self._fetcher.commits(commits, self._is_cached, self.repo, depth=_RECENT)
 
     def _deepen_history(self, commits: list[str]) -> None:
-        with self._locked():
+        with self._lock_cache():
             try:
                 self._fetcher.deepen(commits)
             except GitFailure as failure:

@@ -1,4 +1,4 @@
-"""The names that the package exports do what docs/api.md says."""
+"""The exported Python API behaves as docs/api.md describes."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ POLICY = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nonConflict: fa
 
 @pytest.fixture
 def shop(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A package at v1 whose level was changed; v2 has another colour and another level."""
+    """A package at v1 with a local change to `level`; v2 changes `color` and `level`."""
     for name in ("CACHE", "STATE"):
         monkeypatch.setenv(f"PKGUPDATE_{name}_DIR", str(tmp_path / name))
     monkeypatch.setenv("PKGUPDATE_CONFIG", str(tmp_path / "no-config.yaml"))

@@ -1,4 +1,4 @@
-"""The frame around the commands: help, start-up, streams, exit codes, errors."""
+"""The command line's shared behaviour: help, start-up, streams, exit codes and errors."""
 
 import errno
 import os
@@ -156,7 +156,7 @@ def raised(error: BaseException) -> int:
     def fail() -> int:
         raise error
 
-    return exit_codes.guarded(fail)
+    return exit_codes.run_guarded(fail)
 
 
 def test_error_output_escapes_control_characters(capsys: pytest.CaptureFixture[str]) -> None:
@@ -261,7 +261,7 @@ def test_exit_code_survives_an_unwritable_stderr(words: str) -> None:
 
 
 def in_shell(script: str) -> subprocess.CompletedProcess[str]:
-    """Run a script of the shell, which calls the program `program`."""
+    """Run a shell script in which `program` starts pkgupdate."""
     program = f'program() {{ "{sys.executable}" -m pkgupdate "$@"; }}'
     return subprocess.run(
         ["bash", "-c", f"{program}; {script}"], capture_output=True, text=True, check=False

@@ -1,4 +1,4 @@
-"""Asking about collisions, changing decisions of a plan one by one, and doing so at a terminal."""
+"""Prompts for collisions, `choose` and `plan --edit`, with mocks and in a real terminal."""
 
 import json
 import re
@@ -50,7 +50,7 @@ def trees(files: dict[str, tuple[str | None, str | None, str | None]]) -> Sides[
 
 
 class Talk:
-    """A dialog with prepared answers, and all that was shown in it."""
+    """A dialog with scripted answers that records its output."""
 
     def __init__(self, *answers: str, edited: str | None = None) -> None:
         self.answers: Iterator[str] = iter(answers)
@@ -68,13 +68,13 @@ class Talk:
 def flip(
     files: dict[str, tuple[str | None, str | None, str | None]], talk: Talk
 ) -> dict[str, str | None]:
-    """The files after a person changed decisions; each in the end as local has it or as changed."""
+    """Revise decisions through a dialog, and return the resulting files."""
     sides = trees(files)
 
     def merge(choices: Choices) -> PackageMerge:
         return merge_trees(sides, policy=Policy(choices=choices, in_detail=True))
 
-    outcome, _ = ask.flip(merge, talk.dialog)
+    outcome, _ = ask.revise_decisions(merge, talk.dialog)
     result = {path: versions[2] for path, versions in files.items()}
     for change in outcome.changes:
         result[change.path] = change.after.content.decode() if change.after else None
@@ -399,7 +399,7 @@ def test_protection_wider_than_the_collision_is_announced(
     talk = Talk("1", "p", "")
     protected: dict[DecisionKey, Target] = {}
     sides = trees({"a.yaml": versions})
-    ask.flip(
+    ask.revise_decisions(
         lambda choices: merge_trees(sides, policy=Policy(choices=choices)), talk.dialog, protected
     )
     told = [line for line in talk.shown if "protects" in line]
@@ -705,7 +705,7 @@ def test_prompt_shows_no_secret_values(tmp_path: Path) -> None:
 
 @pytest.fixture
 def nested(tmp_path: Path, run: Run, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A package with a dependent and an independent package in it, all of them in collision."""
+    """A package with a dependent and an independent subpackage, each with a collision."""
     repo, yours = tmp_path / "up", tmp_path / "yours"
     packages = {"app": "app", "app/part": "part", "db": "db"}
 

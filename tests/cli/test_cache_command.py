@@ -1,4 +1,4 @@
-"""`pkgupdate cache`: what is listed, what goes, what stays."""
+"""`pkgupdate cache`: listing, pruning and clearing."""
 
 import os
 import threading
@@ -15,7 +15,7 @@ DAY = 24 * 60 * 60
 
 @pytest.fixture
 def entry(shop: Path) -> Path:
-    """The one repository of the cache."""
+    """The only repository in the cache."""
     (found,) = [path for path in Path(os.environ["PKGUPDATE_CACHE_DIR"]).iterdir() if path.is_dir()]
     return found
 

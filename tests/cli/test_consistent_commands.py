@@ -5,7 +5,7 @@ import shutil
 
 import pytest
 
-from pkgupdate.cli.app import _command
+from pkgupdate.cli.app import _build_command
 from pkgupdate.cli.registry import COMMANDS
 from tests.support.example import git
 from tests.support.forks import config_map
@@ -24,7 +24,7 @@ def edited(fork):
 
 def test_short_format_option_exists_wherever_it_is_free():
     for name in COMMANDS:
-        options = [parameter.opts for parameter in _command(name).params]
+        options = [parameter.opts for parameter in _build_command(name).params]
         if any("--format" in flags for flags in options):
             (owner,) = (flags for flags in options if "-o" in flags)
             assert owner[0] in ("--format", "--output"), name

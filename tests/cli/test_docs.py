@@ -1,4 +1,4 @@
-"""The first documents say what the program does."""
+"""The examples and settings in the README and the manual match the program."""
 
 import re
 from pathlib import Path

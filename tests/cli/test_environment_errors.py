@@ -1,4 +1,4 @@
-"""Bad surroundings: a clear error and exit code 3, never a traceback."""
+"""A broken environment gives a clear error and exit code 3, never a traceback."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""How much is said: `-q`, `-qq`, `-v`, `-vv`, colour and progress."""
+"""Verbosity (`-q`, `-qq`, `-v`, `-vv`), colour and progress."""
 
 import os
 import re
@@ -18,7 +18,7 @@ UPDATE = ("update", "shop@v2", "--dry-run")
 
 
 def _told(report: str) -> str:
-    """The report without the command that carries it out, which has the same options."""
+    """Return the report without the suggested next command, which repeats the options."""
     return report.partition("next: ")[0]
 
 

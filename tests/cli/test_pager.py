@@ -1,4 +1,4 @@
-"""Long results at a terminal, page by page."""
+"""Paging of long results in a terminal."""
 
 import re
 from pathlib import Path
@@ -12,7 +12,7 @@ MANY = "".join(f"line {i}\n" for i in range(200))
 
 @pytest.fixture
 def sides(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    """A merge whose diff is long, and a pager that only says that it was called."""
+    """A merge with a long diff, and a pager that only reports that it was called."""
     monkeypatch.setenv("TERM", "xterm")
     monkeypatch.delenv("PAGER", raising=False)
     monkeypatch.delenv("CI", raising=False)

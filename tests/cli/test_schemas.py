@@ -1,4 +1,4 @@
-"""What each command prints as JSON is what its published schema says."""
+"""The JSON output of each command matches its published schema."""
 
 import json
 from importlib.resources import files
@@ -21,7 +21,7 @@ SCHEMAS = {
 
 
 def checked(text: str) -> dict[str, Any]:
-    """The data of a JSON text, after its schema accepted it."""
+    """Parse JSON output and validate it against its schema."""
     data: dict[str, Any] = json.loads(text)
     jsonschema.Draft202012Validator(SCHEMAS[data["kind"]]).validate(data)
     return data

@@ -1,4 +1,4 @@
-"""The cases of testdata/cases/bugs and spelling through the command line, by the README in bugs."""
+"""Run testdata/cases/bugs and spelling through the command line; see the README in bugs."""
 
 import json
 import os
@@ -88,7 +88,7 @@ def check_merge(folder: Path, run: Run, tmp_path: Path) -> None:
 
 
 def reported(report: dict[str, Any]) -> str:
-    """What the report says outside of what simply arrived."""
+    """Return the report's text about everything except cleanly applied changes."""
     silent = ("applied", "agreed")
     messages = [d["message"] for d in report["decisions"] if d["kind"] not in silent]
     return "\n".join(messages + report["notes"])

@@ -1,4 +1,4 @@
-"""Names and values do not act on Git, a Git host or a browser."""
+"""Names and values are escaped, so that Git, a Git host or a browser does not interpret them."""
 
 from pathlib import Path
 

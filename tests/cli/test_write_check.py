@@ -1,4 +1,4 @@
-"""Whatever joins documents to files wrongly, nothing that writes lets the result through."""
+"""If a bug corrupts a file while documents are joined, no command writes that file."""
 
 import ast
 from collections.abc import Callable
@@ -37,13 +37,13 @@ KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: p\n"
 
 
 def spoiled(text: str) -> str:
-    """The text with a line end cut out of a document."""
+    """Corrupt a text by removing a line break from one of its documents."""
     return text.replace("metadata:\n", "metadata: ", 1)
 
 
 @pytest.fixture
 def broken(monkeypatch: pytest.MonkeyPatch) -> Callable[[], None]:
-    """Break the joining from now on."""
+    """Corrupt every joined file from now on."""
     render, resolved = Stream.render, OpenFile.resolved
 
     def start() -> None:

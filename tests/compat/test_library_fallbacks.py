@@ -16,5 +16,5 @@ def test_typer_validates_when_its_internals_differ():
 def test_gitpython_is_fully_imported_when_its_layout_differs(tmp_path):
     (tmp_path / "git").mkdir()
     (tmp_path / "git/__init__.py").write_text("Git, GitCommandNotFound = 'public', OSError\n")
-    code = "from pkgupdate.upstream.gateway import _gitpython; print(_gitpython()[0])"
+    code = "from pkgupdate.upstream.gateway import _load_gitpython; print(_load_gitpython()[0])"
     assert subprocess.check_output([sys.executable, "-c", code], cwd=tmp_path) == b"public\n"

@@ -1,4 +1,4 @@
-"""Nothing that a release offered is missing now."""
+"""Every public name, option and field of earlier releases still exists."""
 
 import runpy
 from contextlib import suppress

@@ -50,7 +50,7 @@ class Step:
 
 
 def steps_of(page: str) -> list[Step]:
-    """The commands of a page; hidden ones that follow each other are one."""
+    """Return the commands of a page. Consecutive hidden commands form one step."""
     steps: list[Step] = []
     for step in _steps(page):
         if step.shown is None and steps and steps[-1].shown is None:
@@ -89,7 +89,7 @@ def run(steps: list[Step], home: Path) -> list[str]:
 
 
 def fits(shown: str, output: str) -> bool:
-    """Is this the output that the page shows?"""
+    """Return whether the output matches the output that the page shows."""
     parts = re.split(rf"^{ELLIPSIS}\n", shown, flags=re.MULTILINE)
     return bool(re.fullmatch(".*".join(map(re.escape, parts)), output, re.DOTALL))
 
@@ -155,7 +155,7 @@ def make_sandbox(home: Path) -> dict[str, str]:
 
 
 def rewrite(file: Path) -> None:
-    """Put the present output into a page where the page shows another one."""
+    """Replace the outdated output in a page with the current output."""
     page = file.read_text()
     steps = steps_of(page)
     with tempfile.TemporaryDirectory() as home:
@@ -167,7 +167,7 @@ def rewrite(file: Path) -> None:
 
 
 def greet(steps: list[Step]) -> str:
-    """What a person in the sandbox has to know."""
+    """Print instructions for a person who enters the sandbox."""
     lines = [
         "You are in a repository of your own. Upstream there is",
         f"  {UPSTREAM}",

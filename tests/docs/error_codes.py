@@ -1,4 +1,4 @@
-"""The error codes of the program, read from its source."""
+"""Collect the program's error codes from its source."""
 
 import ast
 from collections.abc import Iterator
@@ -93,7 +93,7 @@ def _first_columns(module: ast.Module) -> dict[str, set[str]]:
 
 
 def _results(code: ast.expr) -> set[str]:
-    """What an expression can be: a string, or one of the two of a conditional expression."""
+    """Return the strings that an expression can yield, including both arms of a conditional."""
     if isinstance(code, ast.IfExp):
         return _results(code.body) | _results(code.orelse)
     return {code.value} if isinstance(code, ast.Constant) and isinstance(code.value, str) else set()

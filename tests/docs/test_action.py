@@ -1,4 +1,4 @@
-"""What action.yml runs, against a bare repository in the place of GitHub's."""
+"""Run the steps of action.yml against a local bare repository instead of GitHub."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ class Job:
         return done.stdout
 
     def act(self, **inputs: str) -> list[str]:
-        """Run the action's last step as GitHub does; its output `updates`."""
+        """Run the action's last step as GitHub does, and return its `updates` output."""
         (self.home / "output").unlink(missing_ok=True)
         given = {name: str(of.get("default", "")) for name, of in ACTION["inputs"].items()}
         given |= {name.replace("_", "-"): value for name, value in inputs.items()}
@@ -82,7 +82,7 @@ class Job:
         return (self.home / "output").read_text().splitlines()[1:-1]
 
     def subjects(self, branch: str) -> list[str]:
-        """What a branch of the bare repository has beyond main."""
+        """Return the subjects of the commits that a branch has ahead of main."""
         return self.run(
             "git", "-C", "../origin", "log", "--format=%s", f"main..{branch}"
         ).splitlines()
@@ -90,7 +90,7 @@ class Job:
 
 @pytest.fixture(scope="module")
 def made(tmp_path_factory: pytest.TempPathFactory) -> tuple[Job, Path]:
-    """A job, and a copy of its home as it is in the beginning."""
+    """A job, and a copy of its initial home directory."""
     job = Job(tmp_path_factory.mktemp("job").resolve())
     return job, shutil.copytree(job.home, tmp_path_factory.mktemp("made") / "home", symlinks=True)
 
@@ -241,7 +241,7 @@ def test_long_pull_request_body_is_truncated_with_a_pointer(
 
 @pytest.fixture
 def gitlab() -> Iterator[tuple[str, list[tuple[str, str, dict[str, str]]]]]:
-    """GitLab's address for requests, and those that came."""
+    """A mock GitLab API, and the requests that it received."""
     seen: list[tuple[str, str, dict[str, str]]] = []
 
     class Handler(http.server.BaseHTTPRequestHandler):

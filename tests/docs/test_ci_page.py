@@ -1,4 +1,4 @@
-"""What docs/ci.md tells other programs to do fits what pkgupdate writes and reads."""
+"""The CI and Renovate recipes in docs/ci.md work with pkgupdate's files and options."""
 
 import json
 import re

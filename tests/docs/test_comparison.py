@@ -1,4 +1,4 @@
-"""The figures of the comparison with kpt are those that both give today."""
+"""The documented comparison with kpt has the figures that both tools give today."""
 
 import re
 import shutil

@@ -1,4 +1,4 @@
-"""Every command that the documentation shows does what it shows."""
+"""Every command in the documentation prints the output that is shown."""
 
 import os
 import re

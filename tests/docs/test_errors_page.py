@@ -1,4 +1,4 @@
-"""docs/errors.md and the program know the same errors."""
+"""docs/errors.md lists exactly the error codes of the program."""
 
 import re
 from itertools import pairwise

@@ -1,4 +1,4 @@
-"""docs/pkgupdate.1 is what the command tree says."""
+"""docs/pkgupdate.1 matches the command tree."""
 
 import shutil
 import subprocess

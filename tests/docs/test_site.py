@@ -1,4 +1,4 @@
-"""The pages of the site: all of them can be reached, and their links lead somewhere.
+"""Every page of the docs site is reachable, and every link has a target.
 
 `scripts/docs` builds the site itself.
 """
@@ -28,7 +28,7 @@ def test_every_page_is_in_the_navigation() -> None:
 
 
 def anchors(page: Path) -> set[str]:
-    """What GitHub and the site call the headings of a page."""
+    """Return the anchors that GitHub and the site generate for a page's headings."""
     text = FENCE.sub("", page.read_text())
     titles = re.findall(r"^#+ (.+)$", text, re.MULTILINE)
     plain = (re.sub(r"[^\w\s-]", "", LINK.sub("]", title)).strip().lower() for title in titles)
@@ -71,7 +71,7 @@ def test_edited_page_is_served_immediately(tmp_path: Path) -> None:
 
 
 def served(url: str, text: str) -> bool:
-    """Does the page have the text before long?"""
+    """Return whether the served page contains the text before a timeout."""
     end = time.monotonic() + 60
     while time.monotonic() < end:
         with suppress(OSError), urlopen(url, timeout=5) as answer:

@@ -1,4 +1,4 @@
-"""Short ways to name places in documents."""
+"""Helpers that locate nodes in documents and apply edits."""
 
 from __future__ import annotations
 

@@ -69,7 +69,7 @@ def _content(rng: Random, donors: list[Document]) -> Content:
 
 
 def has_unwritable_keys(value: Value) -> bool:
-    """Does a map repeat a key, or have a collection as one? No writer can render those anew."""
+    """Return whether a map has duplicate or collection keys, which no writer can render again."""
     if isinstance(value, dict):
         return any(
             (isinstance(k, Typed) and k.tag in ("dup", "complex")) or has_unwritable_keys(v)
@@ -79,7 +79,7 @@ def has_unwritable_keys(value: Value) -> bool:
 
 
 def set_scalar(rng: Random, document: Document, donors: list[Document]) -> list[Edit]:
-    """A scalar gets another scalar."""
+    """Replace a scalar with a different scalar."""
     collection = _pick(rng, document)
     if collection is None:
         return []
@@ -89,7 +89,7 @@ def set_scalar(rng: Random, document: Document, donors: list[Document]) -> list[
 
 
 def set_key(rng: Random, document: Document, donors: list[Document]) -> list[Edit]:
-    """A value gets another key."""
+    """Rename a key."""
     collection = _pick(rng, document, Mapping)
     if collection is None:
         return []
@@ -102,7 +102,7 @@ def set_key(rng: Random, document: Document, donors: list[Document]) -> list[Edi
 
 
 def delete(rng: Random, document: Document, donors: list[Document], kind: type) -> list[Edit]:
-    """One entry of a map or list goes."""
+    """Delete one entry of a map or list."""
     collection = _pick(rng, document, kind)
     if collection is None:
         return []
@@ -118,7 +118,7 @@ def delete_item(rng: Random, document: Document, donors: list[Document]) -> list
 
 
 def delete_all(rng: Random, document: Document, donors: list[Document]) -> list[Edit]:
-    """A collection becomes empty."""
+    """Delete all entries of a collection."""
     collection = _pick(rng, document)
     if collection is None:
         return []
@@ -175,7 +175,7 @@ def comment(rng: Random, document: Document, donors: list[Document]) -> list[Edi
 
 
 def set_to_same_place(rng: Random, document: Document, donors: list[Document]) -> list[Edit]:
-    """An entry of a list or map replaces the value of a like one elsewhere."""
+    """Replace a value with a similar entry from another document."""
     collection = _pick(rng, document)
     donor = _donor(rng, donors, Mapping)
     if collection is None or donor is None:
@@ -223,7 +223,7 @@ def several(rng: Random, document: Document, donors: list[Document], count: int)
 
 
 def mutations(text: str) -> list[str]:
-    """The text in other clothes: line ends, byte order mark, no final newline, indents, remarks."""
+    """Vary line endings, byte order mark, final newline, indentation and comments of a text."""
     body = text.removeprefix("\ufeff")
     variants = [text]
     if "\r\n" not in body:

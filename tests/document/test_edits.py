@@ -1,4 +1,4 @@
-"""Edits and the exact text that they give."""
+"""Each document edit produces the exact expected text."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The writers behind the splicer, each on its own."""
+"""The fallback writers that run when splicing fails, tested one by one."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The last look lets every right file pass, whatever its layout, and none with a wrong byte."""
+"""The final write check accepts correct files in any layout, and rejects any wrong byte."""
 
 import random
 
@@ -36,7 +36,7 @@ def random_file(chance: random.Random) -> str:
 
 
 def values_in(text: str) -> list[str] | None:
-    """What a parser that is not ours reads: the documents that hold something."""
+    """Parse a text with an independent parser, and return its non-empty documents."""
     try:
         documents = yaml.compose_all(text, yaml.CSafeLoader)
         return [yaml.serialize(d) for d in documents if d and not d.tag.endswith(":null")]

@@ -94,7 +94,7 @@ def test_without_libyaml_the_trees_are_the_same(monkeypatch: pytest.MonkeyPatch)
             texts += [part.text for part in Stream(content).parts]
     texts = sorted(set(texts))
     with_libyaml = [_parsed(text) for text in texts]
-    monkeypatch.setattr(yaml_events, "SOURCE", yaml_events.pure())
+    monkeypatch.setattr(yaml_events, "SOURCE", yaml_events.pure_python_parser())
     compared = 0
     for text, expected in zip(texts, with_libyaml, strict=True):
         if "\t#" in text:
@@ -108,7 +108,7 @@ def test_without_libyaml_the_trees_are_the_same(monkeypatch: pytest.MonkeyPatch)
 def test_pure_python_parser_names_the_end_of_input_in_errors(
     text: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(yaml_events, "SOURCE", yaml_events.pure())
+    monkeypatch.setattr(yaml_events, "SOURCE", yaml_events.pure_python_parser())
     with pytest.raises(DocumentError) as caught:
         Document(text)
     assert caught.value.why.endswith("but found the end")

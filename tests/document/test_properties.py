@@ -1,7 +1,7 @@
-"""Random edits on all manifests and merge cases, as they are and in other clothes.
+"""Random edits on all test manifests, in their original and in varied formatting.
 
-What must hold: the value is the intended one, comments outside the edit stay, and so does every
-other character. How often another writer than the splicer is needed is measured, too.
+The result must have the intended value, and every character outside the edit must stay,
+including comments. The tests also measure how often a fallback writer is needed.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ from pkgupdate.document.write.edits import (
     SetValue,
 )
 from pkgupdate.document.write.intent import apply_to_data
-from pkgupdate.document.write.json_style import in_json
+from pkgupdate.document.write.json_style import convert_edits_to_json
 from pkgupdate.document.write.verify import same_value
 from pkgupdate.errors import DocumentError
 
@@ -64,7 +64,7 @@ def donors() -> list[Document]:
 
 
 def dressed(text: str, choice: int) -> Document | None:
-    """One of the mutated copies of a text, None if it is no YAML any more."""
+    """Return a reformatted copy of a text, or None if that is not valid YAML."""
     variants = mutations(text)
     try:
         return Document(variants[choice % len(variants)])
@@ -116,7 +116,7 @@ def test_a_single_edit_changes_one_place(data: st.DataObject) -> None:
     rng = Random(data.draw(st.integers(0, 2**32)))
     if document is None:
         return
-    edits = [*in_json(document, KINDS[kind](rng, document, donors()))]
+    edits = [*convert_edits_to_json(document, KINDS[kind](rng, document, donors()))]
     if not edits or has_unwritable_keys(apply_to_data(document, edits)):
         return
     result = apply_edits(document, edits).removeprefix("\ufeff")
@@ -141,7 +141,7 @@ def test_several_edits_at_once_give_the_intended_value(data: st.DataObject) -> N
     rng = Random(data.draw(st.integers(0, 2**32)))
     if document is None:
         return
-    edits = [*in_json(document, several(rng, document, donors(), 5))]
+    edits = [*convert_edits_to_json(document, several(rng, document, donors(), 5))]
     if not edits or has_unwritable_keys(apply_to_data(document, edits)):
         return
     try:

@@ -1,4 +1,4 @@
-"""A changed text keeps the spelling of the old one; PyYAML says what a source holds."""
+"""A changed string keeps its scalar style. PyYAML decides what each source means."""
 
 import pytest
 import yaml

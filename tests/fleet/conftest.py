@@ -69,13 +69,13 @@ def run(capsys: pytest.CaptureFixture[str]) -> Run:
 
 @pytest.fixture(scope="session")
 def kept(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Where `updated` keeps its first fleet."""
+    """The folder in which `updated` caches its first fleet."""
     return tmp_path_factory.mktemp("updated")
 
 
 @pytest.fixture
 def updated(fleet: Fleet, run: Run, kept: Path, tmp_path: Path) -> None:
-    """Have the first update of the fleet behind it; that, too, is made once and copied."""
+    """Put the fleet in the state after its first update, which is also built once and copied."""
     places = {kept / "served": fleet.folder, kept / "cache": tmp_path / "cache"}
     if any(kept.iterdir()):
         for copy, place in places.items():

@@ -14,7 +14,7 @@ BASE = "https://git.example.com"
 
 
 def checked(text: str) -> dict[str, Any]:
-    """The data of a JSON text, after its schema accepted it."""
+    """Parse JSON output and validate it against its schema."""
     data: dict[str, Any] = json.loads(text)
     schema = files("pkgupdate.report.schemas").joinpath(f"{data['kind']}.json").read_text()
     jsonschema.Draft202012Validator(json.loads(schema)).validate(data)
@@ -40,7 +40,7 @@ class Fleet:
         return dict(line.split(" ") for line in lines)
 
     def commit(self, repository: str, branch: str, path: str, content: str) -> None:
-        """What a person does who changes a file on a branch."""
+        """Commit a manual change of one file to a branch."""
         stream = f"commit refs/heads/{branch}\ncommitter ann <ann@example.org> now\ndata 4\nmine\n"
         stream += (
             f"from refs/heads/{branch}^0\nM 100644 inline {path}\ndata {len(content)}\n{content}\n"

@@ -1,4 +1,4 @@
-"""The same updates, whoever makes them, and whoever dies meanwhile."""
+"""Every engine makes the same updates, even if workers are killed."""
 
 import json
 import os
@@ -15,7 +15,7 @@ import pytest
 from synthetic_fleet import inventory
 
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.fleet.engine import open_engine, working_on
+from pkgupdate.fleet.engine import open_engine, report_task
 from tests.fleet.small_fleet import BASE, Fleet
 from tests.support.program import Run
 
@@ -24,7 +24,7 @@ pytestmark = pytest.mark.slow
 
 def once(flag: Path, number: int) -> int:
     """Die the first time that the third item is worked on."""
-    with working_on(str(number)):
+    with report_task(str(number)):
         if number == 2 and not flag.exists():
             flag.touch()
             os.kill(os.getpid(), signal.SIGKILL)
@@ -46,7 +46,7 @@ def test_work_of_a_killed_worker_is_retried(tmp_path: Path) -> None:
 
 
 def wait(number: int) -> None:
-    with working_on(str(number)):
+    with report_task(str(number)):
         time.sleep(60)
 
 
@@ -62,7 +62,7 @@ def test_read_only_work_is_cancelled_immediately() -> None:
 
 def talk(number: int) -> int:
     for _ in range(3000):
-        with working_on("one of very many packages with a long name"):
+        with report_task("one of very many packages with a long name"):
             number += 1
     return number
 
@@ -141,9 +141,9 @@ def test_finished_work_is_reported_when_the_dask_scheduler_dies(fleet: Fleet, ru
 
 
 def interrupted(fleet: Fleet, number: int) -> tuple[int, str, str]:
-    """Send a signal as soon as the first repository was handed in; the code, output and errors.
+    """Send a signal once the first repository is submitted; return exit code, stdout and stderr.
 
-    An interruption reaches all processes, as by Ctrl-C, and comes twice, by somebody in a hurry.
+    An interrupt reaches all processes, like Ctrl-C, and is sent twice.
     """
     command = [sys.executable, "-m", "pkgupdate", "fleet", "update", "--workers", "1"]
     program = subprocess.Popen(

@@ -1,4 +1,4 @@
-"""What a fleet has, and where it stands."""
+"""The fleet inventory, `fleet discover` and `fleet status`."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Updates handed in to a real Gitea, where one is installed: reviews by a push to `refs/for/…`."""
+"""Submit updates to a real Gitea, if installed, by pushing to `refs/for/…`."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ class Gitea(NamedTuple):
     port: int
 
     def ask(self, path: str, **data: object) -> Any:
-        """The answer of its API below `repos/bob/`; a question with data changes something."""
+        """Call the API below `repos/bob/`. A request with data changes something."""
         password = f"Basic {base64.b64encode(USER.encode()).decode()}"
         request = urllib.request.Request(
             f"http://127.0.0.1:{self.port}/api/v1/repos/bob/{path}",

@@ -1,4 +1,4 @@
-"""How updates get to those who review them, and in which order."""
+"""Submitting updates for review, and the order of waves."""
 
 import time
 from collections.abc import Iterator
@@ -29,7 +29,7 @@ done
 
 
 def hook(fleet: Fleet, repository: str) -> Path:
-    """Let a server do with `refs/for/…` what hosts do, and note its push options."""
+    """Install a hook that handles `refs/for/…` as Git hosts do, and records push options."""
     folder = fleet.folder / f"{repository}.git"
     (folder / "hooks").mkdir()
     (folder / "hooks" / "post-receive").write_text(HOOK)

@@ -1,13 +1,13 @@
-"""A fork server: the commands that tests start run in copies of one process.
+"""A fork server that runs the tests' commands in forks of one warm process.
 
-A start of the program costs several times what it then does in a test. So `tests/conftest.py`
-starts this server, which imports the program once. Whoever starts `pkgupdate` or `python -m
-pkgupdate` below a test, be it Git, kpt or a shell, finds `sitecustomize.py`, which passes the
-words, the environment, the working directory and all open files on to here. The copy that runs the
-command belongs to the same process group, gets the same signals and ends with the same status.
+Starting the program costs several times as much as a typical command, so `tests/conftest.py`
+starts this server, which imports it once. When anything below a test (Git, kpt or a shell) starts
+`pkgupdate` or `python -m pkgupdate`, `sitecustomize.py` forwards the arguments, environment,
+working directory and open files to the server. The fork that runs the command joins the same
+process group, gets the same signals and exits with the same status.
 
-What a copy cannot have runs in a process of its own, as ever: another session (a terminal of its
-own), another locale, other settings of Python. `test_fork_server.py` compares the two.
+A command that needs its own session (a terminal), another locale or other Python settings runs
+in an ordinary process. `test_fork_server.py` compares the two.
 """
 
 from __future__ import annotations
@@ -33,12 +33,12 @@ _LATER = ("typer._adapters", "git", "yaml", "ruamel.yaml", "platformdirs", "node
 
 
 def settings_of_python(environment: Mapping[str, str]) -> dict[str, str]:
-    """What Python reads when it starts, and a copy cannot change."""
+    """Return the settings that Python reads at start-up, which a fork cannot change."""
     return {name: value for name, value in environment.items() if name.startswith("PYTHON")}
 
 
 def load() -> None:
-    """Import the program, and what it imports when a command is at work."""
+    """Import the program, including the modules that commands import lazily."""
     import pkgupdate
 
     parts = [part.name for part in pkgutil.walk_packages(pkgupdate.__path__, "pkgupdate.")]
@@ -55,7 +55,7 @@ def load() -> None:
 
 
 def serve(listener: socket.socket) -> None:
-    """Run what is asked for until the test run, which holds the other end of stdin, is over."""
+    """Serve requests until the test run closes the other end of stdin."""
     own = settings_of_python(os.environ)
     poll = select.poll()
     poll.register(0, select.POLLHUP)
@@ -93,7 +93,7 @@ def serve(listener: socket.socket) -> None:
 
 
 def start(connection: socket.socket, own: dict[str, str]) -> int:
-    """Start what `connection` asks for; gives its process, or 0 if it cannot run here."""
+    """Start the requested command, and return its process ID, or 0 if it cannot run here."""
     numbers = array("i")
     try:
         head, parts, _, _ = connection.recvmsg(4, socket.CMSG_SPACE(250 * numbers.itemsize))
@@ -139,7 +139,7 @@ def start(connection: socket.socket, own: dict[str, str]) -> int:
 
 
 def place(given: list[int], wanted: list[int]) -> None:
-    """Give the descriptors that came over the numbers that they had, and close all others."""
+    """Give the received file descriptors their original numbers, and close all others."""
     high = 1 + max([0, *given, *wanted])
     for index, number in enumerate(given):
         os.dup2(number, high + index)

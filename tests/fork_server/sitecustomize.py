@@ -1,6 +1,6 @@
-"""Python loads this at its start: a start of pkgupdate by a test is passed on to the fork server.
+"""Forward a test's start of pkgupdate to the fork server. Python loads this at start-up.
 
-`server.py` says why, and what is passed on. All else that starts Python here goes on by itself.
+See `server.py` for the reason and the details. Other Python processes are not affected.
 """
 
 import os
@@ -8,7 +8,7 @@ import sys
 
 
 def _pass_on(server: str) -> None:  # noqa: C901
-    """Have the server run this process's command, and end as it ends."""
+    """Run this process's command in the server, and exit with its status."""
     words = sys.orig_argv[1:]
     if words[:1] == ["-P"]:
         del words[0]

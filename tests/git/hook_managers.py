@@ -1,8 +1,6 @@
-"""Programs that manage hooks, as people have them: installed once, in a folder beside the tree.
+"""Install third-party Git hook managers once, in a folder beside the work tree.
 
-    python tests/git/hook_managers.py
-
-installs them all and fails if one cannot be had.
+python tests/git/hook_managers.py  installs them all, and fails if one is unavailable.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""`pkgupdate check` on packages on disk, and its forms."""
+"""`pkgupdate check` on packages on disk, and its output formats."""
 
 from __future__ import annotations
 

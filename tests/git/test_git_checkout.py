@@ -1,4 +1,4 @@
-"""Packages in work trees that are not simply what Git stores."""
+"""Work trees that differ from Git's stored content: line endings, filters and sparse checkouts."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.git.git_repository import Repository
 
 
 def status(repository: Repository) -> str:
-    """The local changes that `pkgupdate status` tells."""
+    """Return the local changes that `pkgupdate status` reports."""
     found = json.loads(repository.pkgupdate("status", "--format=json").stdout)["packages"][0]
     assert found["error"] is None, found
     return "\n".join(
@@ -33,7 +33,7 @@ NOTES = "one\ntwo\nthree\nfour\n"
 
 @pytest.fixture
 def sha256(monkeypatch: pytest.MonkeyPatch) -> None:
-    """All repositories that are made from now on name their objects by SHA-256."""
+    """Make all new repositories use SHA-256 object names."""
     monkeypatch.setenv("GIT_DEFAULT_HASH", "sha256")
 
 
@@ -58,7 +58,7 @@ def fork(repository: Repository, tmp_path: Path) -> Repository:
 
 
 def check_out_again(repository: Repository) -> None:
-    """Let Git write all files anew, as it would in a clone."""
+    """Check out all files again, as a fresh clone would."""
     for path in repository.git("ls-files").split():
         (repository.path / path).unlink()
     repository.git("checkout", "-q", "HEAD", "--", ".")

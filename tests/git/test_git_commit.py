@@ -1,4 +1,4 @@
-"""`pkgupdate update --commit`: one commit that says where the change comes from."""
+"""`pkgupdate update --commit` makes one commit that names the source of the change."""
 
 from __future__ import annotations
 
@@ -162,7 +162,7 @@ def without_key(repository: Repository) -> dict[str, str]:
 
 
 def hook(first_line: str) -> Callable[[Repository], dict[str, str]]:
-    """A hook in a folder of the repository's own, which begins so."""
+    """Install a hook that starts with this text, in a hooks folder inside the repository."""
 
     def prepare(repository: Repository) -> dict[str, str]:
         repository.write({"ci/commit-msg": f"{first_line}\nexit 0\n"})

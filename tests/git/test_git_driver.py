@@ -1,4 +1,4 @@
-"""The driver under every command of Git that merges, and where it has to give way to Git."""
+"""The merge driver under every Git command that merges, and its fallback to a line merge."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The hooks: half merged packages do not get into a commit."""
+"""The hooks keep partly merged packages out of commits."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def merging(repository: Repository) -> Repository:
 
 
 def merge_and_spoil(repository: Repository, files: dict[str, str | bytes]) -> list[tuple[str, str]]:
-    """Merge without committing, stage these files, and give what the hook finds."""
+    """Merge without committing, stage these files, and return the hook's findings."""
     repository.run("git", "merge", "--no-commit", "--no-ff", "theirs")
     repository.write(files)
     repository.git("add", "-A")

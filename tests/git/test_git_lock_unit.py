@@ -1,4 +1,4 @@
-"""`upstream` and `upstreamLock` are one unit between branches."""
+"""`upstream` and `upstreamLock` merge as one value between branches."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from pkgupdate.git.branch_merge import known_ancestor, merge_file
 from pkgupdate.kptfile.lock import (
     later_side,
     line_spans,
-    unit_of,
-    with_unit_of,
+    pin_of,
+    with_pin_of,
 )
 from pkgupdate.merge.sides import Sides
 from tests.git.git_repository import Repository
@@ -49,12 +49,12 @@ def newer(older: str, later: str) -> bool:
         (HEAD, THEIRS, OURS, "upstream"),
     ],
 )
-def test_who_wins(original: str, theirs: str, ours: str, winner: str | None) -> None:
+def test_later_lock_wins(original: str, theirs: str, ours: str, winner: str | None) -> None:
     sides = Sides(Document(original), Document(theirs), Document(ours))
     assert later_side(sides, lambda _, older, later: newer(older, later)) == winner
 
 
-def test_nothing_known_is_a_collision() -> None:
+def test_locks_of_unknown_order_collide() -> None:
     sides = Sides(Document(OLD), Document(THEIRS), Document(OURS))
     assert later_side(sides, lambda *_: False) is None
 
@@ -68,17 +68,17 @@ def test_nothing_known_is_a_collision() -> None:
         HEAD + "upstream:\n  updateStrategy: fast-forward\n" + TAIL,
     ],
 )
-def test_the_unit_moves_as_a_whole(target: str) -> None:
+def test_upstream_and_lock_come_from_the_same_branch(target: str) -> None:
     source = kptfile("v3", "c" * 40, extra="  updateStrategy: resource-merge\n")
-    text = with_unit_of(Document(target), Document(source))
-    assert unit_of(Document(text)) == unit_of(Document(source))
+    text = with_pin_of(Document(target), Document(source))
+    assert pin_of(Document(text)) == pin_of(Document(source))
     if "updateStrategy" in target:
         assert "fast-forward" in text and "resource-merge" not in text
-    gone = with_unit_of(Document(source), Document(HEAD + TAIL))
+    gone = with_pin_of(Document(source), Document(HEAD + TAIL))
     assert gone == HEAD + TAIL
 
 
-def test_where_the_sections_are() -> None:
+def test_lock_sections_are_merged_at_any_position() -> None:
     assert line_spans(Document(OLD)) == [(4, 17)]
     assert line_spans(Document(HEAD + "upstream: {}\n" + TAIL + "upstreamLock: {}\n")) == [
         (4, 5),
@@ -86,14 +86,16 @@ def test_where_the_sections_are() -> None:
     ]
 
 
-def test_the_strategy_merges_beside_the_unit() -> None:
+def test_update_strategy_merges_independently_of_the_lock() -> None:
     ours = kptfile("v1", "a" * 40, extra="  updateStrategy: fast-forward\n")
     merged = merge_file(Sides(OLD, THEIRS, ours), "Kptfile", is_ancestor=lambda *_: False)
     expected = kptfile("v3", "c" * 40, extra="  updateStrategy: fast-forward\n")
     assert merged.is_clean and merged.local == expected
 
 
-def test_the_cache_knows_what_came_later(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_cache_determines_which_commit_is_later(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     from pkgupdate.upstream.repository import Upstream
 
     cache = tmp_path / "upstream-cache"

@@ -1,4 +1,4 @@
-"""Conflict markers: written, read again, and what they promise."""
+"""Writing and parsing conflict markers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The driver's program where PATH has none, and where it is gone: theirs is never lost."""
+"""If the driver is not on PATH or is uninstalled, the other branch's changes are never lost."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Merges that leave no MERGE_HEAD: the installed hook checks what comes of them all the same."""
+"""The installed hook also checks merges that leave no MERGE_HEAD."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Going through what a merge left open."""
+"""`pkgupdate resolve`: settling the conflicts of a Git merge."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import pytest
 
 from pkgupdate.cli.ask import Dialog, ask
 from pkgupdate.errors import PkgUpdateError
-from pkgupdate.git.merge_state import how_to_go_on
+from pkgupdate.git.merge_state import continue_command
 from pkgupdate.git.open_files import open_files, resolve_files
 from pkgupdate.git.process import Git
 from pkgupdate.paths import format_path
@@ -35,7 +35,7 @@ def conflicted(repository: Repository) -> Repository:
 
 
 class Person:
-    """Answers from a list, and what was shown."""
+    """A dialog with scripted answers that records its output."""
 
     def __init__(self, *answers: str, value: str = "") -> None:
         self.answers = list(answers)
@@ -203,7 +203,7 @@ def test_suggested_commands_complete_the_merge(in_a_deployment: Repository) -> N
     in_a_deployment.git("add", "--all")
     assert advice in run("hook", "run", "pre-commit", "--fix").stderr
     assert go_through(in_a_deployment, Person("l")) == []
-    assert how_to_go_on(Git(in_a_deployment.path)) == "git commit --no-edit"
+    assert continue_command(Git(in_a_deployment.path)) == "git commit --no-edit"
     assert run("hook", "run", "pre-commit").returncode == 0
 
 
@@ -255,7 +255,7 @@ def test_local_side_is_the_users_own_commit(
     assert go_through(feature, person) == []
     assert any("deleted upstream, changed locally" in line for line in person.shown)
     assert not any("before" in line or "mine" in line for line in person.shown)
-    feature.git(*how_to_go_on(Git(feature.path)).split()[1:], GIT_EDITOR="true")
+    feature.git(*continue_command(Git(feature.path)).split()[1:], GIT_EDITOR="true")
     assert feature.read("web.yaml") == BASE.replace("b: 1", "b: 50")
     assert feature.read("secret.yaml") == secret("mine")
     assert not feature.git("status", "--porcelain")

@@ -84,7 +84,7 @@ def test_scenario_gives_the_expected_work_tree(case: str, repository: Repository
 
 
 def merged_by_git_alone(repository: Repository, case: str) -> str:
-    """What becomes of the scenario without the driver: `conflicts`, `right` or `wrong`."""
+    """Return the scenario's outcome without the driver: `conflicts`, `right` or `wrong`."""
     fill(repository, case, f"{case}/")
     done = repository.run("git", "merge-tree", "--write-tree", f"{case}/main", f"{case}/theirs")
     if done.returncode:

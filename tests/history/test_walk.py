@@ -100,7 +100,7 @@ def yours(catalog: Path, tmp_path: Path, run: Run, monkeypatch: pytest.MonkeyPat
 
 
 def edit(yours: Path, old: str, new: str) -> None:
-    """Change the package here, and commit that."""
+    """Edit the local package and commit the change."""
     file = yours / "shop" / "web.yaml"
     text = file.read_text()
     assert old in text
@@ -256,7 +256,7 @@ def test_abort_keeps_unrelated_commits(yours: Path, run: Run, catalog: Path) -> 
 
 
 def moments(of: Path, into: Path, monkeypatch: pytest.MonkeyPatch) -> list[Path]:
-    """Copies of a repository from now on, one for each state that a process could be killed in."""
+    """Collect a copy of the repository at each point where a process could be killed."""
     copies: list[Path] = []
     seen: list[set[tuple[Path, bytes]]] = []
 

@@ -1,4 +1,4 @@
-"""An environment of its own for each test, the command line, and a monorepo of packages."""
+"""Fixtures: an isolated environment, the command line, and a monorepo of packages."""
 
 from __future__ import annotations
 

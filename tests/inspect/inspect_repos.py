@@ -65,7 +65,7 @@ class Monorepo:
 
 
 def kpt(*arguments: object, cwd: Path | None = None) -> str:
-    """What kpt prints on stdout."""
+    """Run kpt and return its stdout."""
     assert KPT
     done = subprocess.run(
         [KPT, *map(str, arguments)], cwd=cwd, capture_output=True, text=True, check=True

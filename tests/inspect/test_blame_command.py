@@ -19,7 +19,7 @@ Told = dict[str, tuple[str, str, str]]
 
 @pytest.fixture
 def config(work: Path) -> Monorepo:
-    """The repository of somebody who uses packages."""
+    """A repository that consumes packages."""
     repo = Monorepo(work / "config")
     repo.commit({"README.md": "ours\n"}, "Begin")
     return repo
@@ -88,7 +88,7 @@ def merged(config: Monorepo, run: Run) -> None:
 
 
 def rebased(config: Monorepo, run: Run) -> None:
-    """An update on a branch that was put on top of other work."""
+    """An update on a branch that was rebased onto other work."""
     config.git("checkout", "-q", "-b", "update")
     update(config, run)
     config.git("checkout", "-q", "main")

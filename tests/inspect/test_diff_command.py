@@ -1,4 +1,4 @@
-"""`pkgupdate diff`: types, forms, tools."""
+"""`pkgupdate diff`: diff types, output formats and external tools."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from pkgupdate.inspect.text_trees import with_marks_of
+from pkgupdate.inspect.text_trees import copy_fetch_metadata
 from tests.inspect.inspect_repos import APP, Monorepo, kpt, kptfile, needs_kpt
 from tests.inspect.inspect_run import Run
 
@@ -133,7 +133,7 @@ def test_fetch_metadata_is_copied_with_any_line_ending(here: str, there: str) ->
         return f"kind: ConfigMap\nmetadata:{metadata}\n  name: c\n".replace("\n", newline).encode()
 
     mark = " # kpt-merge: /c"
-    assert with_marks_of(text(mark, here), text("", there)) == text(mark, there)
+    assert copy_fetch_metadata(text(mark, here), text("", there)) == text(mark, there)
 
 
 @pytest.mark.parametrize("how", ["pkgupdate", pytest.param("kpt", marks=needs_kpt)])

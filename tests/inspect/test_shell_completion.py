@@ -1,4 +1,4 @@
-"""What the shell offers."""
+"""Shell completion of packages and refs."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def web(up: Monorepo, work: Path, run: Run) -> Path:
 
 
 def offered(*words: str, imports: bool = False) -> list[str]:
-    """What bash would offer for the last word."""
+    """Return bash's completions for the last word."""
     done = subprocess.run(
         [sys.executable, *(("-X", "importtime") if imports else ()), "-m", "pkgupdate"],
         env={

@@ -110,7 +110,7 @@ def test_packages_of_one_repository_share_one_request(tmp_path: Path, work: Path
 
 
 def asked(outcome: Outcome) -> list[str]:
-    """The git commands that talked to the upstream."""
+    """Record the Git commands that contact upstream."""
     words = [line.split() for line in outcome.err.splitlines()]
     return [w[1] for w in words if w[0] == "git" and w[1] in ("ls-remote", "fetch")]
 

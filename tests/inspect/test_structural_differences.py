@@ -1,4 +1,4 @@
-"""Which places differ between two versions of a package."""
+"""Structural differences between two versions of a package."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from dataclasses import dataclass
 import pytest
 
 from pkgupdate.errors import PatchError
-from pkgupdate.inspect.differences import extent, file_changes
+from pkgupdate.inspect.differences import count_differences, file_changes
 from pkgupdate.inspect.patches import package_patches, render_patches
 from pkgupdate.package.comparison import differences
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
@@ -166,7 +166,7 @@ def test_a_changed_mode_is_a_difference() -> None:
 def test_extent_counts_each_location_once() -> None:
     before = _tree({"a.yaml": CM.format("a"), "n.txt": "n"})
     after = _tree({"a.yaml": CM.format("a").replace("one", "1").replace("two", "2"), "n.txt": "m"})
-    assert extent(differences(before, after)) == (1, 1, 3)
+    assert count_differences(differences(before, after)) == (1, 1, 3)
 
 
 def test_file_changes_are_exact_and_in_order() -> None:

@@ -1,4 +1,4 @@
-"""Newer versions in catalogues whose tags are as people name them."""
+"""Finding newer versions among real-world tag naming schemes."""
 
 from __future__ import annotations
 

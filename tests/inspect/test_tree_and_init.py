@@ -1,4 +1,4 @@
-"""`pkgupdate tree` and `init`, beside kpt's."""
+"""`pkgupdate tree` and `init`, compared with kpt."""
 
 from __future__ import annotations
 

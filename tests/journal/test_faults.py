@@ -1,4 +1,4 @@
-"""An update that is killed, or refused by the system, at any step leaves a whole package."""
+"""An update that is killed or fails at any system call leaves a consistent package."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def file(content: bytes | str, kind: FileKind = FileKind.FILE) -> FileState:
 
 
 def the_changes(root: Path) -> list[FileChange]:
-    """What an update of the package built by `build` may do: of everything something."""
+    """Return one change of every kind for the package from `build`."""
 
     def now(path: str) -> FileState:
         full = root / path
@@ -66,7 +66,7 @@ def the_changes(root: Path) -> list[FileChange]:
 
 
 def build(root: Path, alike: int) -> None:
-    """A package with two subpackages and of everything something: `alike` + 19 files."""
+    """Build a package with two subpackages and every file type: `alike` + 19 files."""
     for i in range(alike):
         write(root / f"app/r{i:02}.yaml", f"kind: ConfigMap\nnumber: {i}\n")
     for name in ("Kptfile", "one/Kptfile", "two/Kptfile"):
@@ -93,7 +93,7 @@ def write(path: Path, text: str, mode: int = 0o644) -> None:
 
 
 class Bench:
-    """A package to break, its two whole states, and fresh copies of it."""
+    """A package under test, its states before and after the update, and fresh copies of it."""
 
     def __init__(self, place: Path, alike: int) -> None:
         self._place = place
@@ -115,7 +115,7 @@ class Bench:
             shutil.copytree(self.pristine, self.root, symlinks=True)
 
     def saved(self) -> Callable[[], None]:
-        """What puts the package and its journal back to what they are now."""
+        """Return a function that restores the package and its journal to their current state."""
         kept = Path(tempfile.mkdtemp(dir=self._place))
         for name in ("package", "state"):
             shutil.copytree(self._place / name, kept / name, symlinks=True)
@@ -141,8 +141,10 @@ ALIKE = 21
 def bench(
     request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> Iterator[Bench]:
-    """A package of 40 files, or the smaller one that `few_alike` asks for, written by one thread:
-    others only wait for each other where nothing is synced."""
+    """A package of 40 files, or fewer with `few_alike`, written by one thread.
+
+    More threads would only wait for each other, because nothing is synced.
+    """
     alike = getattr(request, "param", ALIKE)
     if alike < ALIKE:
         monkeypatch.setattr("pkgupdate.journal.folder._MAX_SEQUENTIAL_SYNCS", ALIKE)

@@ -1,4 +1,4 @@
-"""What the journal refuses, what it keeps to itself, and taking updates back."""
+"""The journal: refusals, permissions, locking, recovery and undo."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def edits() -> list[FileChange]:
 
 
 def break_off(root: Path, at: str = "rename", which: int = 2) -> None:
-    """Kill the update at a call of that name, when part of the files are replaced."""
+    """Kill the update at the named system call, after some files were replaced."""
     before = {p: p.read_bytes() for p in root.rglob("*") if p.is_file()}
     calls = count(lambda: apply_changes(root, edits()))
     undo(root)

@@ -1,4 +1,4 @@
-"""Any change of any tree: applied it gives the new tree, taken back the old one, to the byte."""
+"""Applying a random change gives the new tree, and undoing it restores the old one exactly."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A Kptfile says the same to every part of the program."""
+"""Every part of the program interprets a Kptfile in the same way."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What tools note in `status` about a run of a package's functions is nobody's change."""
+"""The render status that tools write to a Kptfile's `status` is not a change."""
 
 from __future__ import annotations
 

@@ -19,7 +19,7 @@ def apart(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture(scope="session")
 def model(tmp_path_factory: pytest.TempPathFactory) -> Shop:
-    """What `shop` is copied from."""
+    """The template that `shop` is copied from."""
     place = tmp_path_factory.mktemp("model")
     with pytest.MonkeyPatch.context() as patch:
         for name in ("STATE", "CACHE"):

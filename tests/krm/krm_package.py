@@ -102,7 +102,7 @@ class Shop:
 
     @classmethod
     def made(cls, place: Path) -> Shop:
-        """Make everything anew."""
+        """Create the repository and the package from scratch."""
         shop = cls(place)
         shop.upstream.mkdir()
         git(shop.upstream, "init", "-q", "-b", "main")
@@ -118,7 +118,7 @@ class Shop:
 
     @classmethod
     def copied(cls, source: Shop, place: Path) -> Shop:
-        """The same in another place."""
+        """Copy the repository and the package to a different folder."""
         shop = cls(place)
         shutil.copytree(source.upstream, shop.upstream)
         shutil.copytree(source.root, shop.root)
@@ -126,7 +126,7 @@ class Shop:
         return shop
 
     def publish(self, files: dict[str, str], tag: str) -> None:
-        """Make these the files of upstream, under a tag."""
+        """Commit and tag these files in upstream."""
         git(self.upstream, "rm", "-rqf", "--ignore-unmatch", ".")
         for name, text in files.items():
             path = self.upstream / name
@@ -137,7 +137,7 @@ class Shop:
         git(self.upstream, "tag", tag)
 
     def copy(self, name: str) -> Path:
-        """A copy of the local package that is called the same."""
+        """Return a copy of the local package with the same name."""
         target = self.place / name / "shop"
         shutil.copytree(self.root, target)
         return target

@@ -1,4 +1,4 @@
-"""The function by itself: lists in, lists out."""
+"""The KRM function without an orchestrator: a ResourceList in, a ResourceList out."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import yaml
 
 from pkgupdate.cli import main
 from pkgupdate.krm.function import FunctionOutput, run_function
-from pkgupdate.krm.function_config import reference
+from pkgupdate.krm.function_config import reference_text
 from tests.krm.krm_package import (
     Shop,
     config_map,
@@ -66,7 +66,7 @@ def chunks(text: str) -> list[str]:
 
 
 def places(data: dict[str, Any]) -> list[tuple[str, str, str]]:
-    """Name, path and index of all items, once it is sure that both forms say the same."""
+    """Return each item's name, path and index, after checking that both annotation forms agree."""
     found = []
     for resource in data["items"]:
         notes = resource["metadata"]["annotations"]
@@ -399,7 +399,7 @@ def test_fn_command_runs_the_function(shop: Shop) -> None:
 
 def test_reference_is_printed_and_documented() -> None:
     text = program("fn", "doc")
-    assert text == reference()
+    assert text == reference_text()
     assert text in (Path(__file__).parents[2] / "docs" / "krm-function.md").read_text()
 
 

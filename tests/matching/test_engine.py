@@ -3,7 +3,7 @@
 import pytest
 
 from pkgupdate.matching.engine import Evidence, Matcher, Pass
-from pkgupdate.matching.scores import by_alignment
+from pkgupdate.matching.scores import match_by_alignment
 
 EQUAL = Pass("equal", "exact", lambda m: m.by_key(str))
 INITIAL = Pass("initial", "heuristic", lambda m: m.by_key(lambda word: word[0]))
@@ -31,4 +31,6 @@ def test_rival_proposals_cancel_each_other(rival: tuple[str, str]) -> None:
 
 def test_alignment_keeps_the_better_of_two_crossing_pairs() -> None:
     scores = {("a", "y"): 0.6, ("b", "x"): 0.9, ("c", "z"): 0.4}
-    assert [*by_alignment("abc", "xyz", lambda *pair: scores.get(pair, 0), 0.5)] == [("b", "x")]
+    assert [*match_by_alignment("abc", "xyz", lambda *pair: scores.get(pair, 0), 0.5)] == [
+        ("b", "x")
+    ]

@@ -65,7 +65,7 @@ def _update(folder: Path, cases: dict[str, tuple[str, str, str]]) -> list[Value]
 
 
 def without_traces(value: Value) -> Value:
-    """The value without kpt's annotation, and without what it drops (nulls)."""
+    """Return the value without kpt's annotation, and without the nulls that kpt drops."""
     if isinstance(value, list):
         return [without_traces(item) for item in value]
     if not isinstance(value, dict):

@@ -94,7 +94,7 @@ def report_line(decision) -> str:
 
 
 def assert_same_but_for_order(data: Any, expected: list[Any]) -> None:
-    """Two additions may stand in either order in these cases."""
+    """Compare documents, allowing two additions to appear in either order."""
     assert [unordered(d) for d in data] in [[unordered(e) for e in one] for one in expected]
 
 

@@ -1,4 +1,4 @@
-"""The tool that counts what collides, on a repository with one package in two versions."""
+"""The tool that counts collisions, on a repository with two versions of one package."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The judge: every subject with every outcome under every policy."""
+"""The judge's verdict for every subject and outcome under every policy."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ PROTECTED = (Target("ConfigMap/*"),)
 
 
 def chosen(side: str, subject: Subject) -> Policy:
-    """A person chose, against everything else that a policy can say."""
+    """Return a policy in which a user's choice contradicts every other setting."""
     key = (*PLACE[:2], "", subject.value)
     other = OnConflict.LOCAL if side == "upstream" else OnConflict.UPSTREAM
     return Policy(choices={key: side}, protected=PROTECTED, on_conflict=other)  # type: ignore[dict-item]

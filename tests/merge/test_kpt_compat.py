@@ -1,4 +1,4 @@
-"""The compatible mode without kpt at hand: what it turns off, and which faults it does not take."""
+"""The kpt-compatible mode, without running kpt: what it disables, and which bugs it omits."""
 
 from __future__ import annotations
 
@@ -187,7 +187,7 @@ WEB = "apiVersion: x.io/v1\nkind: Web\nmetadata: {name: web}\n"
 
 
 def told(sides: list[Files], *, kpt_compat: bool = False) -> list[tuple[str, object]]:
-    """Rules and files of the decisions on a package, and what becomes of its files."""
+    """Return the rule and file of each decision about a package, and the resulting files."""
     merged = merge_package(*sides, policy=Policy(kpt_compat=kpt_compat))
     after = [("", (c.path, c.after and c.after.content)) for c in merged.changes]
     return [(d.rule.value, d.kind) for d in merged.decisions] + after

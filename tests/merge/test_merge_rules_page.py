@@ -1,4 +1,4 @@
-"""docs/merge-rules.md: its examples hold, and it has a section for every rule."""
+"""The examples in docs/merge-rules.md are correct, and every rule has a section."""
 
 from __future__ import annotations
 

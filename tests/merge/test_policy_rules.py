@@ -1,4 +1,4 @@
-"""Rules of a policy, given as functions; `protect`, `scope`, `on_conflict` are short for some."""
+"""Policy rules as functions. `protect`, `scope` and `on_conflict` are shorthands for rules."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ LOCAL = "a: 1\nb: 3\nc: 3\nd: 1\n"
 
 
 def rule(then: str, *paths: str, holds: bool = True) -> PolicyRule:
-    """Holds at these places and below them; with `holds=False`, everywhere else."""
+    """Return a rule that matches at and below these paths; with `holds=False`, everywhere else."""
     patterns = [parse_pattern(path) for path in paths]
     return PolicyRule(
         "r", lambda asked: any(covers(p, asked.path) for p in patterns) is holds, Then(then)

@@ -1,4 +1,4 @@
-"""What holds of every merge, whatever the three documents are."""
+"""Invariants of the document merge, checked on random documents."""
 
 from __future__ import annotations
 
@@ -116,7 +116,7 @@ def test_merge_invariants_hold_for_random_documents(three: Three) -> None:
 
 
 def places(value: Value, schema: Schema, path: Path = ()) -> Iterator[tuple[Path, Value]]:
-    """Every value that a policy can name for good: nothing in lists whose items have no key."""
+    """Yield every value with a stable path, which excludes lists whose items have no key."""
     yield path, value
     if isinstance(value, dict):
         for key, item in value.items():
@@ -169,9 +169,9 @@ beside their other ones.)"""
 
 
 def held(merged: Merged) -> Any:
-    """The data, also of what a string holds; the order of items and documents does not matter.
+    """Return the data, including embedded YAML, ignoring the order of items and documents.
 
-    Empty labels mean the same as none.
+    Empty labels equal absent labels.
     """
     data = yaml.safe_load(merged.text)
     if data.get("labels") == {}:
@@ -256,7 +256,7 @@ TELLING = {
 
 @st.composite
 def items_of_both_sides(draw: st.DrawFn) -> tuple[str, Items, Items, int]:
-    """The field that tells, the original items, upstream's, and which of them local touches."""
+    """Draw the identifying field, the original and upstream items, and the locally edited ones."""
     field = draw(st.sampled_from(sorted(TELLING)))
 
     def item(number: int, time: int) -> dict[str, Any]:

@@ -1,6 +1,6 @@
-"""What is written is spelled as on the side that it comes from, down to the lines of a text.
+"""A merged value keeps the formatting of the side that it comes from, line by line.
 
-The wanted texts are put together by hand or by the tests, never by the program.
+The expected texts are written out or assembled by the tests, never by the program.
 """
 
 import json

@@ -1,4 +1,4 @@
-"""Fields, kinds of nodes, nulls, strings, fields that exclude each other, anchors."""
+"""Merging fields, node types, nulls, strings, mutually exclusive fields and anchors."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Commands on many packages at once, and on the package around the working directory."""
+"""Commands on many packages at once, and on the package that contains the working directory."""
 
 import json
 import re

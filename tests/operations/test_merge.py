@@ -1,4 +1,4 @@
-"""`pkgupdate merge`, `--on-conflict`, and asking."""
+"""`pkgupdate merge`, `--on-conflict` and prompts."""
 
 import json
 import os
@@ -272,8 +272,10 @@ def test_any_decision_can_be_flipped() -> None:
 
     places = [".".join(map(str, d.path)) for d in merge({}).decisions]
     number = str(places.index("data.c") + 1)
-    assert ask.flip(merge, dialog(number, "l", ""))[0].text == UPSTREAM.replace("c: u", "c: x")
-    assert ask.flip(merge, dialog("nonsense", ""))[0].text == UPSTREAM
+    assert ask.revise_decisions(merge, dialog(number, "l", ""))[0].text == UPSTREAM.replace(
+        "c: u", "c: x"
+    )
+    assert ask.revise_decisions(merge, dialog("nonsense", ""))[0].text == UPSTREAM
 
 
 def test_python_api_merges_files_and_packages() -> None:

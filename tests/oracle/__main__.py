@@ -1,4 +1,4 @@
-"""As many cases as wanted, in several processes; what fails is printed small, and can be saved."""
+"""Run any number of oracle cases in parallel. Failures are minimized, printed and can be saved."""
 
 from __future__ import annotations
 
@@ -74,7 +74,7 @@ def check(
 
 
 def shown(case: Case) -> str:
-    """A case for a reader: the original, and what changed on the way to each other text."""
+    """Format a case as the original text and the diffs to each other text."""
     original, upstream, local = case.sides()
     wanted = case.wanted().text
     try:

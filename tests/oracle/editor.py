@@ -1,4 +1,4 @@
-"""Edits of recipes by two sides, of which the merge rules leave no doubt what comes out."""
+"""Edits of recipes by two sides, chosen so that the merge rules allow only one result."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class Place(NamedTuple):
 
 
 class Editor:
-    """Makes edits, one after the other, so that they do not get into each other's way."""
+    """Makes successive edits that do not interfere with each other."""
 
     def __init__(self, rng: Random, recipe: Recipe, makers: list[Maker]) -> None:
         self.rng = rng

@@ -1,7 +1,7 @@
-"""Merges made from a repository's history: of two successive commits, each side gets one.
+"""Merge cases from a repository's history: each side gets one of two successive commits.
 
-The file after both is what has to come out. What differs is worth a look, not always a fault:
-people edit names, too, by which something finds its partner.
+The file after both commits is the expected result. A difference deserves a look but is not
+always a bug, because people also edit the names by which items are matched.
 """
 
 from __future__ import annotations

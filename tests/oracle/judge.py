@@ -16,10 +16,10 @@ SAMPLE = 50
 
 
 def faults(cases: Sequence[Case]) -> list[str]:
-    """What is wrong with the merge of each case, in a few words; empty if nothing is.
+    """Describe what is wrong with the merge of each case; empty if it is correct.
 
-    The cases are merged as files of one package, which takes half the time. What comes out wrong
-    there is merged once more alone.
+    The cases are merged as files of one package, which takes half the time. A case that fails
+    there is merged again on its own.
     """
     sides = [case.sides() for case in cases]
     files = [
@@ -44,7 +44,7 @@ def faults(cases: Sequence[Case]) -> list[str]:
 
 
 def fault(case: Case) -> str:
-    """The same for a case that is merged alone."""
+    """Describe what is wrong with a case that is merged on its own."""
     try:
         result = merge_yaml(*case.sides())
     except Exception as error:  # any at all is a finding
@@ -59,7 +59,7 @@ def fault(case: Case) -> str:
 
 
 def smallest(case: Case) -> Case:
-    """The case with all taken away that its fault does not need."""
+    """Minimize a case while it still fails."""
     what = fault(case)
     start, is_smaller = 0, False
     while True:

@@ -148,9 +148,10 @@ def random_recipe(rng: Random, name: str = "shop") -> Recipe:
 
 
 def _is_open_at_top(document: Document) -> bool:
-    """Did both sides delete what came first, or one edit the comment above what comes first then?
+    """Return whether the rules leave the layout at the top of the file undefined.
 
-    Which blank lines stay is left open, and whether it is another comment for what is gone.
+    That is so if both sides deleted the first entry, or one side edited the comment above the
+    entry that becomes first.
     """
     gone = [*takewhile(lambda entry: entry.deleted, document.root.entries)]
     first = document.root.entries[len(gone)]

@@ -333,7 +333,7 @@ class Shared:
 
 
 class _CollisionError(Exception):
-    """The rules do not say what comes out."""
+    """The merge rules do not define the result."""
 
 
 def _whole(original: T | None, upstream: T | None, local: T | None) -> T | None:

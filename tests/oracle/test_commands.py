@@ -1,4 +1,4 @@
-"""The same cases in packages: through the Python API, `update` and `patch apply`."""
+"""The oracle's cases as packages, through the Python API, `update` and `patch apply`."""
 
 from __future__ import annotations
 
@@ -100,7 +100,7 @@ def difference(old: Any, new: Any) -> Any:
 
 
 def patched(old: Any, patch: Any) -> Any:
-    """What RFC 7396 makes of data and a patch."""
+    """Apply a JSON merge patch as RFC 7396 defines it."""
     if not isinstance(patch, dict):
         return patch
     old = old if isinstance(old, dict) else {}

@@ -1,4 +1,4 @@
-"""Thousands of merges whose right result was known before."""
+"""Thousands of generated merges whose correct result is known in advance."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What texts mean to PyYAML and to ruamel.yaml; nothing here reads them with `pkgupdate`."""
+"""Parse texts with PyYAML and ruamel.yaml, independently of pkgupdate."""
 
 from __future__ import annotations
 

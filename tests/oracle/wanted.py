@@ -1,4 +1,4 @@
-"""The right answer: lines, and the few places where more than one layout is right."""
+"""The expected result: its lines, and the few places where several layouts are correct."""
 
 from __future__ import annotations
 
@@ -85,4 +85,4 @@ class Case(Protocol):
         """Are all versions legal, and do they mean what they are to mean?"""
 
     def smaller(self, start: int = 0) -> Iterator[Case]:
-        """The same case with one thing less, for everything that can go from the start-th on."""
+        """Yield copies of the case with one part removed, beginning at part `start`."""

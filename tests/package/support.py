@@ -44,7 +44,7 @@ def merge(
 
 
 def after(local: MemoryTree | DiskTree | Files, result: PackageMerge) -> dict[str, FileState]:
-    """The local files with the changes applied; fails where a change does not fit."""
+    """Return the local files with the changes applied. Fails if a change does not apply."""
     start = tree(local) if isinstance(local, dict) else local
     files = {p: FileState.whole(e.kind, start.read(p)) for p, e in start.entries.items()}
     paths = [change.path for change in result.changes]

@@ -1,4 +1,4 @@
-"""Protections, scope, choices and `on_conflict` count for everything that a package holds."""
+"""Protection, scope, choices and `on_conflict` apply to every kind of package content."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ ELSEWHERE = Policy(scope=(Target("Secret/*"),))
 
 
 class Contest(NamedTuple):
-    """Three versions of a package in which one thing collides; what stands if a side wins."""
+    """Three versions of a package with one collision, and the result for each winner."""
 
     original: Files
     upstream: Files

@@ -1,4 +1,4 @@
-"""What holds for all packages: random trees, random edits on both sides."""
+"""Invariants of the package merge, checked on random trees with random edits."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Many small merges end where one large merge ends: the law behind walking upstream's history."""
+"""Many small merges equal one large merge, which is the basis of `update --walk`."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ changes = st.lists(
 
 
 def changed(resources: Resources, wanted: Sequence[Change], value: str) -> Resources:
-    """Each key gets a value that it never had; or it goes, for good."""
+    """Give each key a value that it never had, or delete it permanently."""
     new = {name: dict(data) for name, data in resources.items()}
     for name, key, stays in wanted:
         if key in new[name]:

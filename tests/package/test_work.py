@@ -114,7 +114,7 @@ def gathered_here(count: int) -> Versions:
 
 
 def deleted_here(count: int) -> Versions:
-    """Local has other resources, each in a directory of its own."""
+    """Local has different resources, each in its own directory."""
     original = {f"{name}/a.yaml": resource(name) for name in names_of(count)}
     upstream = {f"{n}/a.yaml": resource(n, "data: {A: b}\n") for n in names_of(count)}
     local = {f"{name}/a.yaml": resource(name) for name in names_of(count, "mine")}
@@ -122,7 +122,7 @@ def deleted_here(count: int) -> Versions:
 
 
 def of_one_name(count: int) -> Versions:
-    """A file holds one identity again and again, in other numbers on each side."""
+    """A file repeats one identity, a different number of times on each side."""
     original = [resource("r", f"data:\n  A: {i}\n  B: b\n") for i in range(count)]
     upstream = [text.replace("B: b", "B: new") for text in original]
     local = [text.replace("B: b", "B: mine") for text in original[:-2]]
@@ -130,7 +130,7 @@ def of_one_name(count: int) -> Versions:
 
 
 def anchored(count: int) -> Versions:
-    """Values of one map, each with an anchor and an alias, are others on each side."""
+    """A map whose values each have an anchor and an alias, and differ on each side."""
 
     def text(value: str) -> str:
         pairs = (f"  a{i}: &a{i} {{v: {value}}}\n  b{i}: *a{i}\n" for i in range(count))

@@ -1,4 +1,4 @@
-"""Work shared out among processes has the results, the errors and the counts of one process."""
+"""Worker processes give the same results, errors and counts as a single process."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def in_copy() -> bool:
 
 @pytest.fixture(autouse=True)
 def copies(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[int]]:
-    """The process ids of all copies so far. Afterwards none is left, and no open file."""
+    """Collect the process IDs of all workers, and check that no worker or open file is left."""
     global PROGRAM
     PROGRAM = os.getpid()
     files = set(Path("/dev/fd").iterdir())
@@ -74,7 +74,7 @@ def assert_same(one: PackageMerge, other: PackageMerge) -> None:
 
 
 def edited(count: int, **texts: str) -> tuple[Files, Files, Files]:
-    """A package of which both sides edited every resource; `texts`: other files, alike."""
+    """Return a package in which both sides edited every resource. `texts`: other such files."""
 
     def version(a: int, b: int) -> Files:
         data = f"data:\n  a: '{a}'\n  b: '{b}'\n  both: '{a + b}'\n"
@@ -185,7 +185,7 @@ def test_package_crds_apply_in_workers(first_has_list: bool) -> None:
 
 @contextmanager
 def slow_program(seconds: float) -> Iterator[list[str]]:
-    """Let copies take most of the work; gives the files of the units that are merged here."""
+    """Let workers do most of the work, and yield the files that the parent merges."""
     merged: list[str] = []
     original = UnitMerger.merge
 
@@ -392,7 +392,7 @@ finally:
 
 @pytest.fixture
 def script(tmp_path: Path) -> Iterator[tuple[subprocess.Popen[str], int]]:
-    """A program at work with two copies, and a pipe that is open as long as one of them lives."""
+    """Run a program with two workers, and a pipe that stays open while any of them lives."""
     path = tmp_path / "script.py"
     path.write_text(SCRIPT)
     lifeline, end = os.pipe()

@@ -17,7 +17,7 @@ SCHEMAS = SchemaSet()
 
 
 def random_cases(seed: int, count: int) -> Iterator[Case]:
-    """Written patches of all types, and created ones put on another object than their original."""
+    """Generate patches of all types, and apply created patches to a different object."""
     rng = random.Random(seed)
     kinds = list(shapes.KINDS)
     for i in range(count):
@@ -42,7 +42,7 @@ def random_cases(seed: int, count: int) -> Iterator[Case]:
 
 
 def outcome(case: Case) -> Any:
-    """What this program makes of the case: the patched object, or the code of the error."""
+    """Return pkgupdate's result for a case: the patched object, or the error code."""
     resource = case.resource
     try:
         if case.kind == "merge":

@@ -8,7 +8,7 @@ from pkgupdate.patch.ignore_options import (
     ignore_field,
     ignore_path,
     ignore_status,
-    without,
+    without_paths,
 )
 from pkgupdate.patch.last_applied import Annotator
 from pkgupdate.patch.maker import PatchMaker
@@ -175,7 +175,7 @@ def test_change_paths_identify_list_items() -> None:
 )
 def test_without_removes_matching_paths(pattern: str, left: Any) -> None:
     data = {"a": 1, "b": [{"c": 1, "d": 2}, {"c": 3}]}
-    assert without(data, parse_pattern(pattern)) == left
+    assert without_paths(data, parse_pattern(pattern)) == left
 
 
 def test_volume_claim_templates_can_be_ignored() -> None:

@@ -13,7 +13,7 @@ from pkgupdate.patch.kubernetes_data import resources_of
 from pkgupdate.patch.last_applied import Annotator
 from pkgupdate.patch.maker import PatchMaker
 from pkgupdate.paths import format_path
-from pkgupdate.schema.quantity import quantity
+from pkgupdate.schema.quantity import parse_quantity
 
 LIVE = Path(__file__).parents[2] / "testdata" / "live"
 KINDS = sorted(folder.name for folder in LIVE.iterdir())
@@ -247,10 +247,10 @@ def test_booleans_are_read_as_in_kubernetes() -> None:
     ],
 )
 def test_equivalent_quantities_are_equal(left: Any, right: Any) -> None:
-    assert quantity(left) is not None
-    assert quantity(left) == quantity(right)
+    assert parse_quantity(left) is not None
+    assert parse_quantity(left) == parse_quantity(right)
 
 
 @pytest.mark.parametrize("value", ["", "1 Gi", "Gi", "1gi", "abc", True, None, "1e999999999"])
 def test_invalid_quantities_are_rejected(value: Any) -> None:
-    assert quantity(value) is None
+    assert parse_quantity(value) is None

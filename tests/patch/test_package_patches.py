@@ -1,4 +1,4 @@
-"""What a package changed, as patches that give the changes back on a fresh copy."""
+"""A package's local changes as patches that reproduce them on a fresh copy."""
 
 from __future__ import annotations
 

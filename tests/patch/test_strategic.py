@@ -1,4 +1,4 @@
-"""Strategic merge patches: what goes in and comes out, and properties over random resources."""
+"""Strategic merge patches: examples, and properties checked on random resources."""
 
 import copy
 import json

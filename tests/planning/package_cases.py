@@ -131,7 +131,7 @@ class World:
 
 
 def run_kpt(world: World, name: str) -> dict[str, Any]:
-    """What the installed kpt makes of a case: the files, or its error."""
+    """Return the installed kpt's result for a case: the files, or its error."""
     case, place = load(name), world.folder / "with-kpt"
     place.mkdir(exist_ok=True)
     environment = os.environ | GIT_ENVIRONMENT | {"KPT_CACHE_DIR": str(world.folder / "kpt-cache")}
@@ -150,7 +150,7 @@ def run_kpt(world: World, name: str) -> dict[str, Any]:
 
 
 def expected(name: str) -> dict[str, str]:
-    """What this program makes of a case: kpt's result, but for the differences."""
+    """Return pkgupdate's expected result: kpt's result with the listed differences."""
     case = load(name)
     files = {**case["kpt"].get("files", {}), **case.get("here", {})}
     return {path: short for path, short in sorted(files.items()) if short is not None}

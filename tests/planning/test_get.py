@@ -1,4 +1,4 @@
-"""Fetching a package: whole, as upstream has it, or not at all."""
+"""`get` fetches a complete and unchanged package, or nothing."""
 
 from __future__ import annotations
 

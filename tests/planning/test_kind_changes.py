@@ -1,7 +1,7 @@
-"""A file, folder, link or package changes places with another kind, on any side.
+"""A path changes its type between file, folder, symlink and package, on any side.
 
-Every combination is merged by every strategy, and written to a disk. Nothing is refused there that
-was planned; what a plan refuses, it names.
+Every combination is merged with every strategy and written to disk. A plan that is made must
+apply, and a plan that is refused must name the path.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ def link(target: str) -> FileState:
 
 
 def kinds(side: str) -> dict[str, Files]:
-    """What can stand at the path `x`; the sides differ in their contents."""
+    """Return each type that the path `x` can have, with contents that differ by side."""
     text = file(f"the text of {side}\n")
     resource = file(config_map("cm", A=side))
     return {
@@ -61,7 +61,7 @@ STRATEGIES = ["resource-merge", "fast-forward", "force-delete-replace", "copy-me
 
 
 def combinations() -> Iterator[tuple[tuple[str, str, str], Sides[Files]]]:
-    """All of them; a side that has the kind of the original has its content, too, and another."""
+    """Yield all combinations. A side with the original's type is tried unchanged and changed."""
     for names in itertools.product(kinds(""), repeat=3):
         original, upstream, local = names
         upstreams = ["u", "o"] if upstream == original else ["u"]
@@ -92,7 +92,7 @@ def on_disk(root: Path) -> Files:
 
 
 def is_named(path: str, decisions: list[Decision]) -> bool:
-    """Does a decision say something about the file, or a folder around it or in its place?"""
+    """Return whether a decision mentions the file, an enclosing folder, or a folder at its path."""
     return any(
         path == d.file or path.startswith(f"{d.file}/") or d.file.startswith(f"{path}/")
         or path in d.note

@@ -1,4 +1,4 @@
-"""An update needs to know what the local files come from, and says so."""
+"""An update needs a known merge base, and explains how to supply one."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tests.support.upstream_repo import Repo, config_map, git, kptfile, update_p
 
 @pytest.fixture
 def root(up: Repo, use: Repo) -> Path:
-    """A package at v1 with a change of ours; v2 has one of upstream beside it."""
+    """A package at v1 with a local change; v2 has an upstream change next to it."""
     for number in "12":
         files = {"Kptfile": kptfile("shop"), "cm.yaml": config_map("cm", A=number, B="1")}
         up.commit({f"shop/{path}": text for path, text in files.items()}, f"v{number}")
@@ -32,7 +32,7 @@ def update(root: Path, ref: str | None = "v2", **options: object) -> Plan:
 
 
 def spoil(root: Path, how: str) -> None:
-    """Make the lock one that says nothing, or nothing that is true."""
+    """Make the lock empty or wrong."""
     text = (root / "Kptfile").read_text()
     head, _, lock = text.partition("upstreamLock:\n")
     commit = lock.rpartition("commit: ")[2].strip()

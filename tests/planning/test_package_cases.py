@@ -1,4 +1,4 @@
-"""Whole packages from testdata/cases/packages: the results, beside those of kpt."""
+"""The packages in testdata/cases/packages, compared with the results of kpt."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A protection by position is told when an update puts another item there."""
+"""A protection by list index is reported when an update moves a different item there."""
 
 import pytest
 

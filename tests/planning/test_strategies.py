@@ -1,4 +1,4 @@
-"""The four strategies on real packages, beside kpt where it has them."""
+"""The four update strategies on real packages, compared with kpt where it has them."""
 
 from __future__ import annotations
 

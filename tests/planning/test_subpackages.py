@@ -1,4 +1,4 @@
-"""Packages in packages: who follows what."""
+"""Which upstream each subpackage follows during an update."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def lines(path: Path, word: str) -> list[str]:
 
 @pytest.fixture
 def third(tmp_path: Path) -> Repo:
-    """A repository of somebody else: a package `queue` at v1 and v2."""
+    """A third-party repository with a package `queue` at v1 and v2."""
     repo = Repo(tmp_path / "third")
     repo.commit({"queue/Kptfile": kptfile("queue"), "queue/q.yaml": config_map("q", A="1")}, "v1")
     repo.commit({"queue/q.yaml": config_map("q", A="2")}, "v2")

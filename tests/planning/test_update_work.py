@@ -1,4 +1,4 @@
-"""What an update starts, fetches, reads and syncs: in proportion to the change."""
+"""An update's processes, fetches, reads and syncs are proportional to the change."""
 
 from __future__ import annotations
 

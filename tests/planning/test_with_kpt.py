@@ -148,7 +148,7 @@ metadata:
 
 
 def version_of(number: int) -> dict[str, str | bytes | None]:
-    """The package at a version: in each one something else comes, goes, or has another name."""
+    """Return the package at a version. Each version adds, deletes or renames something."""
     jobs = [
         f"apiVersion: batch/v1\nkind: Job\nmetadata:\n  generateName: run-\n{namespace}"
         f"spec:\n  parallelism: {number}\n  completions: 1\n"

@@ -1,4 +1,4 @@
-"""An update that forks copies of itself: its lock, its Git processes and its results."""
+"""An update with worker processes: its lock, its Git processes and its results."""
 
 from __future__ import annotations
 

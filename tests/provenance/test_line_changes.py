@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pkgupdate.document.document import Document
-from pkgupdate.provenance.line_changes import AmbiguousLines, changed_values, with_changes
+from pkgupdate.provenance.line_changes import AmbiguousLines, apply_line_changes, changed_values
 from pkgupdate.provenance.lookup import Provenance
 from pkgupdate.provenance.steps import Blob, CommitStep
 from pkgupdate.provenance.trace import Tracer
@@ -62,7 +62,7 @@ def test_scalar_changes_are_detected_by_line(
 )
 def test_ambiguous_lines_are_rejected(text: str, line: int) -> None:
     with pytest.raises(AmbiguousLines):
-        with_changes(Document(text), 0, SchemaSet().for_resource("", ""), {line: 1})
+        apply_line_changes(Document(text), 0, SchemaSet().for_resource("", ""), {line: 1})
 
 
 def test_fast_path_agrees_with_parsing() -> None:

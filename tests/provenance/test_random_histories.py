@@ -29,7 +29,7 @@ class Leaf(NamedTuple):
 
 
 def plain(node: Any) -> Any:
-    """The data without the truth about it."""
+    """Return the data without its recorded origins."""
     if isinstance(node, Leaf):
         return node.value
     if isinstance(node, dict):
@@ -118,10 +118,10 @@ class History:
         self.committed = files
 
     def edit(self, which: int, what: int) -> None:
-        """Somebody changes something here; it is not committed yet.
+        """Make an uncommitted local change.
 
-        A new name has a commit of its own: what is renamed, moved and edited at once is not known
-        any more.
+        A rename gets its own commit, because a resource that is renamed, moved and edited at once
+        cannot be traced.
         """
         if what == 8:
             self.commit()

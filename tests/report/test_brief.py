@@ -19,7 +19,7 @@ from pkgupdate.package.tree import FileKind, FileState, MemoryTree
 from pkgupdate.paths import format_path, parse_pattern
 from pkgupdate.report.applied import applied_sections
 from pkgupdate.report.brief import short_name, short_place
-from pkgupdate.report.display import around
+from pkgupdate.report.display import cut_around_difference
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Item, PackageLine, Report, make_report, over_steps
 from pkgupdate.report.text import render_text
@@ -209,16 +209,21 @@ def test_ambiguous_resource_names_are_qualified() -> None:
 
 def test_difference_is_visible_despite_quotes_and_long_tags() -> None:
     text = "Welcome to the shop of the platform team, ask in the channel for help"
-    old, new = around(text, f'"{text} #shop"', 60)
+    old, new = cut_around_difference(text, f'"{text} #shop"', 60)
     assert (old[-5:], new[-6:]) == (" help", '#shop"')
     tag = "quay.io/minio/minio:RELEASE.2024-11-07T00-52-2"
-    assert [value[-3:] for value in around(f"{tag}0Z", f"{tag}1Z", 50)] == ["20Z", "21Z"]
+    assert [value[-3:] for value in cut_around_difference(f"{tag}0Z", f"{tag}1Z", 50)] == [
+        "20Z",
+        "21Z",
+    ]
 
 
 @pytest.mark.parametrize("room", [16, 30, 61])
 def test_long_values_are_cut_around_their_first_difference(room: int) -> None:
     for start, end in ((0, 200), (200, 0), (100, 100), (3, 5)):
-        old, new = around("x" * start + "1" + "y" * end, "x" * start + "2" + "y" * end, room)
+        old, new = cut_around_difference(
+            "x" * start + "1" + "y" * end, "x" * start + "2" + "y" * end, room
+        )
         assert old != new
         assert "1" in old and "2" in new
         assert len(old) + len(new) <= max(room, 2 * (start + end + 1 if start + end < 9 else 0))
@@ -235,18 +240,22 @@ def test_long_values_are_cut_around_their_first_difference(room: int) -> None:
 )
 def test_no_version_is_cut(text: str, versions: tuple[str, str], room: int) -> None:
     texts = [text.format(version) for version in versions]
-    for told, version, whole in zip(around(*texts, room), versions, texts, strict=True):
+    for told, version, whole in zip(
+        cut_around_difference(*texts, room), versions, texts, strict=True
+    ):
         assert version in told
         assert set(re.findall(r"[\w.-]*\d", told)) <= set(re.findall(r"[\w.-]*\d", whole))
 
 
 def test_image_from_another_registry_shows_its_versions() -> None:
     name = "a-team/with-a-long-name/web"
-    assert around(f"docker.io/{name}:1.2", f"ghcr.io/{name}:1.5", 32) == (
+    assert cut_around_difference(f"docker.io/{name}:1.2", f"ghcr.io/{name}:1.5", 32) == (
         "docker.i…web:1.2",
         "ghcr.io/…web:1.5",
     )
-    old, new = around(f"registry.example.com/a/{name}:1", f"registry.example.com/b/{name}:1", 32)
+    old, new = cut_around_difference(
+        f"registry.example.com/a/{name}:1", f"registry.example.com/b/{name}:1", 32
+    )
     assert old != new
 
 
@@ -421,7 +430,7 @@ def test_applied_changes_in_a_colliding_file_are_listed_and_counted() -> None:
 
 
 def collided(number: int) -> Report:
-    """As many collisions of numbers as that, in Deployments w1, w2, …: 0 | > n | -n."""
+    """Return this many numeric collisions, in Deployments w1, w2, …: 0 | > n | -n."""
     found = [
         decision(f"spec.{'ab'[n % 2]}", 0, n, f"apps/Deployment/w{n}")._replace(
             kind=Kind.COLLISION, local=from_plain(-n)

@@ -1,4 +1,4 @@
-"""Who counts what a report lists gets the numbers that it states, in every form."""
+"""In every format, the counts that a report states equal the entries that it lists."""
 
 import json
 import re
@@ -16,7 +16,7 @@ from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.report.applied import applied_sections
 from pkgupdate.report.as_json import render_json
-from pkgupdate.report.detail import in_detail
+from pkgupdate.report.detail import expand_to_fields
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Report, make_report
 from pkgupdate.report.text import render_text
@@ -83,7 +83,7 @@ def huge() -> Report:
 
 
 def section(text: str, title: str) -> tuple[int, list[str]]:
-    """The number that stands behind a title, and the lines below it."""
+    """Return the count after a section's title, and the section's lines."""
     found = re.search(rf"(?m)^(?:### )?{title} \((\d+)\).*\n((?:.+\n)*)", text)
     assert found
     return int(found[1]), found[2].splitlines()
@@ -210,6 +210,6 @@ def test_change_is_reported_once_if_another_document_was_replaced() -> None:
     )
     sides = ({name: text.encode() for name, text in side.items()} for side in (old, new, local))
     merged = merge_package(*sides)
-    told = in_detail(merged.decisions, merged.changes)
+    told = expand_to_fields(merged.decisions, merged.changes)
     arrived_here = [d for d in told if d.kind is Kind.APPLIED]
     assert sorted(d.path for d in arrived_here) == [("a",), ("x",)]

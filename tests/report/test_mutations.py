@@ -1,4 +1,4 @@
-"""The report by paths, the details of what was taken whole, and upstream's changelog."""
+"""The report by path, the details of replaced resources, and upstream's changelog."""
 
 from pkgupdate.merge.decisions import Choices
 from pkgupdate.merge.policy import Policy

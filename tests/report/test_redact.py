@@ -1,4 +1,4 @@
-"""Nothing secret in any report."""
+"""No report contains a secret."""
 
 import pytest
 

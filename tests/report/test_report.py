@@ -1,4 +1,4 @@
-"""Reports made from decisions and file changes by hand."""
+"""Reports built directly from decisions and file changes."""
 
 import json
 from collections.abc import Iterator
@@ -20,7 +20,7 @@ from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.paths import parse_pattern
 from pkgupdate.report.as_json import render_json
 from pkgupdate.report.brief import Names
-from pkgupdate.report.display import as_yaml, cut_alike, one_line, without_common_comment
+from pkgupdate.report.display import as_yaml, cut_at_same_offsets, one_line, without_common_comment
 from pkgupdate.report.fitting import COPIED, Page
 from pkgupdate.report.markdown import render_markdown
 from pkgupdate.report.report import Item, PackageLine, Report, make_report
@@ -542,7 +542,7 @@ def test_long_query_marks_only_the_difference() -> None:
     ],
 )
 def test_truncated_values_keep_both_ends(texts: list[str], shown: list[str]) -> None:
-    assert cut_alike(texts, [7] * len(texts)) == shown
+    assert cut_at_same_offsets(texts, [7] * len(texts)) == shown
 
 
 def test_values_without_a_common_word_are_not_marked() -> None:

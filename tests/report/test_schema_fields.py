@@ -1,4 +1,4 @@
-"""Fields of schemas are known by their paths, not by words that stand somewhere."""
+"""Schema fields are identified by path, not by words that occur in the text."""
 
 import textwrap
 from typing import Any

@@ -1,4 +1,4 @@
-"""What may be written in place of the sides of a collision."""
+"""Custom values that a user may enter instead of choosing a side."""
 
 import pytest
 

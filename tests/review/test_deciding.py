@@ -1,4 +1,4 @@
-"""Answers to an update of which only the first files are merged yet."""
+"""Answering collisions while only the first files of an update are merged."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""`--format html`: one file that needs no other, in which nothing of a package is markup."""
+"""`--format html` writes one self-contained file, in which all package content is escaped."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Versions of a text line beside line."""
+"""Aligning the versions of a text line by line."""
 
 import pytest
 from hypothesis import given, settings

@@ -1,4 +1,4 @@
-"""`pkgupdate review` in a real browser, and who may come in."""
+"""`pkgupdate review` in a real browser, and its access control."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def browser() -> Iterator[Browser]:
 
 
 def watched(browser: Browser, **options: Any) -> tuple[Page, list[str]]:
-    """A new page, and all that it complains about."""
+    """Open a new page, and collect its console errors."""
     page = browser.new_page(**options)
     page.set_default_timeout(20_000)
     faults: list[str] = []

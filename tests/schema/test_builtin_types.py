@@ -1,4 +1,4 @@
-"""What the built-in table says of well-known lists, fields and versions."""
+"""The built-in schema table, checked on well-known lists, fields and API versions."""
 
 from __future__ import annotations
 

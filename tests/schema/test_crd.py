@@ -1,4 +1,4 @@
-"""Schemas from CustomResourceDefinitions, sound and broken."""
+"""Schemas from valid and invalid CustomResourceDefinitions."""
 
 from __future__ import annotations
 

@@ -152,7 +152,7 @@ def kubectl_patch(folder: Path, resource: Any, patch: Any) -> subprocess.Complet
 
 
 def in_order(value: Any) -> Any:
-    """The value with every list sorted: where an added item goes is not the table's matter."""
+    """Sort every list in a value, because the table does not determine the order of items."""
     if isinstance(value, dict):
         return {key: in_order(item) for key, item in value.items()}
     if isinstance(value, list):

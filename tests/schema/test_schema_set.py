@@ -1,4 +1,4 @@
-"""How the sources of schemas add up: policy entries, CRDs, built-in types, and nothing at all."""
+"""The precedence of schema sources: policy entries, CRDs, built-in types, and none."""
 
 from __future__ import annotations
 

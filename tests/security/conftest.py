@@ -1,4 +1,4 @@
-"""Every test runs apart from the user's own folders, and a marker tells if a program ran."""
+"""Isolate every test from the user's folders. A marker file shows whether a program ran."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def work(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 @pytest.fixture
 def marker(tmp_path: Path) -> Iterator[Path]:
-    """A file that every hostile program of a test would make."""
+    """The file that a test's planted programs would create."""
     path = tmp_path / "a-program-ran"
     yield path
     assert not path.exists(), "code from the package was run"
@@ -56,7 +56,7 @@ def marker(tmp_path: Path) -> Iterator[Path]:
 
 @pytest.fixture
 def run(capsys: pytest.CaptureFixture[str]) -> Run:
-    """Run a command in this process; it must not stumble, and not write raw escapes or commands."""
+    """Run a command in this process. It must not crash, or print raw escapes or CI commands."""
 
     def call(*arguments: object) -> Outcome:
         capsys.readouterr()

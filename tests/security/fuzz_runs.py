@@ -218,7 +218,7 @@ CASES: dict[str, Callable[[Random, Path], None]] = {
 
 
 def find(kind: str, seed: int, keep: Path | None = None) -> str:
-    """Run the case of a seed; gives what is wrong, or nothing."""
+    """Run the case of a seed, and return its problem or an empty string."""
     root = Path(keep or tempfile.mkdtemp(prefix="fuzz-")).absolute()
     root.mkdir(exist_ok=True)
     try:

@@ -1,7 +1,7 @@
-"""A folder in which commands meet a hostile world, and what must hold whatever they meet there.
+"""A sandbox folder in which commands get hostile input, and the invariants that must hold.
 
-Each command runs in a process of its own, forked from this one, so that its time, its memory and
-what it leaves behind can be told.
+Each command runs in its own forked process, so that its time, its memory and the files that it
+leaves behind can be measured.
 """
 
 from __future__ import annotations
@@ -40,12 +40,12 @@ _SECRET = re.compile(r"pearl|cGVhcm|BlYXJs|wZWFyb")
 
 
 class Finding(Exception):
-    """Something that must never happen, did."""
+    """A violated invariant."""
 
 
 @dataclass(frozen=True)
 class Result:
-    """What a command gave back."""
+    """The result of a command."""
 
     code: int
     out: str
@@ -167,7 +167,7 @@ class World:
 
 
 def faults_of(shown: str, *, for_runner: bool = False) -> dict[str, bool]:
-    """What no text for people may hold, and whether this one does."""
+    """Return the characters and secrets in a text that no output may contain."""
     return {
         "wrote control characters": any(
             not char.isprintable() and char not in "\n\t"

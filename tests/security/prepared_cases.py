@@ -152,7 +152,7 @@ def plan_of(files: dict[str, bytes], up: Cached, ref: str, rng: Random) -> Plan 
 
 
 def carry_out(change: FileChange, files: dict[str, FileState]) -> None:
-    """Do in memory what would be done on disk."""
+    """Apply a plan's changes in memory."""
     parts = change.path.split("/")
     if {"", ".", "..", ".git"} & {part.lower() for part in parts} or "\0" in change.path:
         raise Finding(f"writes to {os.fsencode(change.path)!r}")
@@ -165,6 +165,6 @@ def carry_out(change: FileChange, files: dict[str, FileState]) -> None:
 
 
 def check_text(text: str) -> None:
-    """Raise a Finding for what no text for people may hold."""
+    """Raise a Finding if a text contains something that no output may contain."""
     if found := [what for what, is_so in faults_of(text).items() if is_so]:
         raise Finding(f"{', '.join(found)}\n{text[-3000:]}")

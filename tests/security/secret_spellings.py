@@ -1,4 +1,4 @@
-"""Files in which a value is secret, in every way to write that down."""
+"""Files that hold a secret value, in every syntax for it."""
 
 from __future__ import annotations
 
@@ -115,7 +115,7 @@ def _embedded(value: str) -> dict[str, str]:
 
 
 def _broken(value: str) -> dict[str, str]:
-    """What is no YAML."""
+    """Return files that are not valid YAML."""
     rest = f"data:\n  password:\n    {value}\n"
     return {
         "broken.yaml": f"kind: Secret\n{rest}  x: [\n",
@@ -149,7 +149,7 @@ def _addresses(value: str) -> dict[str, str]:
 
 
 def _made(value: str) -> dict[str, str]:
-    """What Secrets are made of."""
+    """Return the source files of generated Secrets."""
     head = "apiVersion: example.com/v1\nmetadata: {{name: {0}}}\nkind: {0}\nspec:\n"
     template = f"template:\n  metadata: {{name: x}}\n  data:\n    config: |\n      user {value}\n"
     target = f"target:\n  name: x\n{textwrap.indent(template, '  ')}"
@@ -163,7 +163,7 @@ def _made(value: str) -> dict[str, str]:
 
 
 def _named(value: str) -> dict[str, str]:
-    """Values whose names say what they are."""
+    """Return values whose names mark them as secret."""
     config = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {}\ndata:\n"
     variables = (
         f"DB_USER=x\nDB_PASSWORD={value}\nexport API_TOKEN='a {value}'\n[db]\npassword = {value}\n"

@@ -1,4 +1,4 @@
-"""Addresses, refs and directories that try to be something else."""
+"""Addresses, refs and directories that could be misread as options, commands or paths."""
 
 from __future__ import annotations
 

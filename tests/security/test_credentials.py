@@ -1,4 +1,4 @@
-"""Credentials in addresses are used, and stand nowhere afterwards."""
+"""Credentials in addresses are used, but never stored or shown."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""Contents that try to break, blow up or fool the YAML and merge layers.
+"""YAML that could crash, exhaust or mislead the parser and the merge.
 
-What they guard against would take hours: the limit that every test has stops it.
+Without the guards these inputs would take hours, so the per-test timeout catches a regression.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ Texts = tuple[str | bytes, str | bytes, str | bytes]
 
 
 def merged(texts: Texts, name: str = "a.yaml") -> PackageMerge:
-    """Merge one file in three versions; every decision can be told."""
+    """Merge three versions of one file, and check that every decision can be rendered."""
     trees = [MemoryTree({name: t if isinstance(t, bytes) else t.encode()}) for t in texts]
     result = merge_trees(Sides(*trees), policy=Policy())
     for decision in result.decisions:

@@ -1,4 +1,4 @@
-"""Every command in each of its forms, on a package of secrets and of characters that act."""
+"""Every command in every format, on a package full of secrets and control characters."""
 
 from __future__ import annotations
 
@@ -108,7 +108,7 @@ ELSEWHERE = {
 
 @pytest.fixture(scope="module", autouse=True)
 def _merged_once() -> Iterator[None]:
-    """The forms of a command tell one merge in different ways: it is made for the first."""
+    """Cache each merge, because all formats of a command report the same one."""
     merged = once(package_merge.merge_trees)
     with pytest.MonkeyPatch.context() as patch:
         for module in (package_merge, comparison, differences, replay, stepwise, upstream_steps):
@@ -213,7 +213,7 @@ def forms(run: Run, command: str) -> list[tuple[str, ...]]:
 
 
 def visited(address: str) -> Iterator[str]:
-    """What a browser gets of a review: some of its pages."""
+    """Return some pages of a review, as a browser would get them."""
     url = urlsplit(address)
     connection = http.client.HTTPConnection(url.netloc)
 

@@ -1,4 +1,4 @@
-"""The fuzzer's targets on random inputs, and on those that it once found a fault with."""
+"""The fuzzer's targets on random inputs, and on inputs that once revealed a bug."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A few cases of each kind that `fuzz_runs.py` makes, among them those that once found a fault."""
+"""A few cases of each kind from `fuzz_runs.py`, including those that once revealed a bug."""
 
 from __future__ import annotations
 

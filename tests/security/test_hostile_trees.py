@@ -1,4 +1,4 @@
-"""Trees that no honest Git would make: what must not be written is refused before anything is."""
+"""Malformed Git trees: an unsafe tree is refused before anything is written."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""No command shows what is secret, in whatever form, however the package spells it."""
+"""No command shows a secret, in any output format or input syntax."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from types import SimpleNamespace
 import pytest
 import yaml
 
-from pkgupdate.cli.ask import Dialog, ask, flip
+from pkgupdate.cli.ask import Dialog, ask, revise_decisions
 from pkgupdate.cli.crashlog import crash_text
 from pkgupdate.document.stream import Stream
 from pkgupdate.document.values import to_plain
@@ -22,7 +22,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import MemoryTree
-from pkgupdate.printable import harmless
+from pkgupdate.printable import escape_controls
 from pkgupdate.report.report import make_report
 from pkgupdate.report.text import render_text
 from pkgupdate.secrets import Mask, holds_secret
@@ -52,7 +52,7 @@ def package(side: str) -> dict[str, str]:
 
 @pytest.fixture
 def dest(up: RawRepo, work: Path, run: Run) -> Path:
-    """A package in which every value is another on both sides."""
+    """A package in which both sides changed every value."""
     subprocess.run(["git", "init", "-q", work], check=True)
     up.commit({"pkg": dict(package("original"))}, "v1")
     up.commit({"pkg": dict(package("upstream"))}, "v2")
@@ -109,7 +109,7 @@ def test_masking_handles_expensive_inputs() -> None:
         "-----BEGIN PRIVATE KEY-----  ",
     ):
         text = f"Secret kind: {piece * 50_000} @ ["
-        assert harmless(Mask().text(text))
+        assert escape_controls(Mask().text(text))
     assert process_time() - started < 10
 
 
@@ -177,7 +177,7 @@ def test_merges_and_prompts_show_no_secrets(run: Run, work: Path) -> None:
     merge = merge_trees(Sides(*trees), policy=Policy())
     shown: list[str] = []
     answers = iter(["1", "u", ""])
-    flip(lambda _: merge, Dialog(lambda _: next(answers), shown.append, lambda _: None))
+    revise_decisions(lambda _: merge, Dialog(lambda _: next(answers), shown.append, lambda _: None))
     ask(merge.decisions, Dialog(lambda _: "l", shown.append, lambda _: None))
     assert len(shown) > 2 * len(merge.decisions)
     assert not leaks("\n".join(shown))

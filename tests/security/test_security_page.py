@@ -1,4 +1,4 @@
-"""docs/security.md names the limits as they are, and tests that exist."""
+"""docs/security.md states the actual limits, and names only tests that exist."""
 
 from __future__ import annotations
 

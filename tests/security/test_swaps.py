@@ -1,4 +1,4 @@
-"""The package changes under a running update: no link is written through, nothing is lost."""
+"""If the package changes during an update, no symlink is written through and nothing is lost."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Nothing of a package reaches a terminal raw, and no value of a Secret is shown."""
+"""Package content is escaped before it reaches a terminal, and Secret values are hidden."""
 
 from __future__ import annotations
 

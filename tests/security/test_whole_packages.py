@@ -1,4 +1,4 @@
-"""Random packages with random edits on both sides: the laws of an update, on real repositories."""
+"""Invariants of an update, checked on random packages in real repositories."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ TREES: st.SearchStrategy[Any] = st.recursive(
 
 @st.composite
 def histories(draw: st.DrawFn) -> tuple[Any, Any, Any]:
-    """Original, and what upstream and the user made of it."""
+    """Draw an original tree, and its upstream and local edits."""
     original = draw(TREES)
     return original, edited(draw, original), edited(draw, original)
 

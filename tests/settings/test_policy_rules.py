@@ -97,13 +97,13 @@ def test_condition_error_hides_values(condition: str, why: str) -> None:
 
 def test_missing_cel_library_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(sys.modules, "cel_expr_python", None)
-    conditions._environment.cache_clear()
+    conditions._cel_environment.cache_clear()
     with pytest.raises(PolicyError, match="a library that is not installed"):
         rule_of("true", Then.LOCAL, "r")
 
 
 def decided(run: Run, *options: str) -> tuple[int, dict[str, Any]]:
-    """Exit code, and by their paths the decisions that a rule made."""
+    """Return the exit code, and the decisions that a rule made, by path."""
     outcome = run("update", "shop@v2", "--dry-run", "--format=json", *options)
     found = {d["path"] or d["file"]: d for d in json.loads(outcome.out)["decisions"]}
     return outcome.code, {path: d for path, d in found.items() if "policyRule" in d}

@@ -80,7 +80,7 @@ def web(tmp_path):
         yield server
 
 
-def test_update_in_a_shallow_clone_with_crlf(generated, pipe, tmp_path):
+def test_update_works_in_a_shallow_clone_with_crlf(generated, pipe, tmp_path):
     git(
         tmp_path,
         "clone",
@@ -100,7 +100,7 @@ def test_update_in_a_shallow_clone_with_crlf(generated, pipe, tmp_path):
     assert "Nothing to do" in generated.ok("update", f"{package}@v2", pipe(manifests("two")))
 
 
-def test_the_stored_format(generated):
+def test_stored_base_matches_the_recorded_format(generated):
     recorded = Path(__file__).parents[2] / "testdata/stored-base-1"
     written, old = parse_base(generated.read(BASE)), parse_base((recorded / BASE).read_text())
     files = Masker(written.salt).restore(written.files, DiskTree(generated.local / "p"))
@@ -109,7 +109,7 @@ def test_the_stored_format(generated):
     assert written.dump().decode() == generated.read(BASE)
 
 
-def test_commands(generated, pipe):
+def test_commands_work_on_a_generated_package(generated, pipe):
     fork = generated
     (status,) = checked(fork.ok("status", "p", "--format=json"))["packages"]
     assert status["localChanges"]["paths"] == 1 and status["behind"] is None
@@ -135,7 +135,7 @@ def test_commands(generated, pipe):
 
 
 @pytest.mark.parametrize("is_stored", [False, True])
-def test_review(generated, pipe, monkeypatch, is_stored):
+def test_review_works_on_a_generated_package(generated, pipe, monkeypatch, is_stored):
     monkeypatch.setattr(
         "pkgupdate.cli.commands.review.serve", lambda review, title, apply, *_, **__: apply()
     )
@@ -157,7 +157,7 @@ def test_review(generated, pipe, monkeypatch, is_stored):
         "blame p * --deep",
     ],
 )
-def test_commands_that_need_history(generated, words):
+def test_history_commands_refuse_a_generated_package(generated, words):
     assert "error[no-history]" in generated.run(*words.split()).err
 
 
@@ -208,7 +208,7 @@ def test_two_runs_keep_random_values(generated, tmp_path):
     assert documents(generated)[1]["stringData"]["pw"] == "hunter2-first"
 
 
-def test_adopt_split_output(fork, pipe):
+def test_adopt_accepts_output_split_over_files(fork, pipe):
     first, second = manifests().replace("small", "large").split("---\n")
     fork.edit({"a.yaml": first, "b.yaml": second, "own.yaml": config_map("own", a=1)})
     assert sorted(checked(fork.ok("adopt", "p", pipe(manifests()), "--format=json"))["files"]) == [
@@ -248,7 +248,7 @@ def test_bad_input_writes_nothing(generated, pipe, monkeypatch, case):
 
 
 @pytest.mark.parametrize(("old", "new"), [("small", "tiny"), ("]", "")])
-def test_a_damaged_base(generated, pipe, old, new):
+def test_damaged_base_is_detected_and_can_be_repaired(generated, pipe, old, new):
     change(generated, old, new, BASE)
     assert "base-damaged" in generated.run("update", "p@v2", pipe(manifests("two"))).err
     assert generated.run("check", "p").code == 1
@@ -291,7 +291,7 @@ def test_kpt_reads_the_package(generated, tmp_path):
 
 
 @pytest.mark.parametrize("pack", [None, tar, zipped])
-def test_url(fork, web, pack):
+def test_url_package_updates_and_verifies_its_digest(fork, web, pack):
     for version in ("v1", "v2"):
         text = manifests(version)
         files = {f"app-{version}/deploy/manifests.yaml": text, f"app-{version}/README": "x"}
@@ -340,7 +340,7 @@ def test_credentials_stay_with_their_server(fork, web, tmp_path, monkeypatch):
     assert "credential" in error and "s3cret" not in error
 
 
-def test_failed_downloads(fork, web):
+def test_failed_downloads_write_nothing(fork, web):
     web.answers["/cut.yaml"] = 200, {"Content-Length": "9999"}, manifests().encode()
     web.answers["/loop.yaml"] = 302, {"Location": "/loop.yaml"}, b""
     assert "truncated" in fork.run("get", f"{web.url}/cut.yaml", "p").err
@@ -351,7 +351,7 @@ def test_failed_downloads(fork, web):
     assert not Path("p").exists()
 
 
-def test_proxy(fork, web, tmp_path, monkeypatch):
+def test_downloads_use_the_http_proxy(fork, web, tmp_path, monkeypatch):
     with web_server(tmp_path / "proxy") as proxy:
         proxy.answers[f"{web.url}/a.yaml"] = 200, {}, manifests().encode()
         monkeypatch.setenv("http_proxy", proxy.url)
@@ -440,7 +440,7 @@ def test_all_includes_nested_sources(fork, web):
     assert "step: v2" in fork.read("inner/manifests.yaml")
 
 
-def test_all_latest_passes_over_generated_packages(generated):
+def test_all_latest_skips_generated_packages(generated):
     assert "--from" in generated.ok("update", "--all", "@latest")
 
 

@@ -11,7 +11,7 @@ import yaml
 from pkgupdate.credentials import credentials_in
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
 from pkgupdate.secrets import Mask
-from pkgupdate.sources.masking import Masker, placeholders
+from pkgupdate.sources.masking import Masker, find_placeholders
 from tests.support.example import git
 from tests.support.forks import config_map
 from tests.support.upstream_repo import write_files
@@ -96,7 +96,7 @@ def test_masking_hides_and_restores_every_secret(seed):
         assert not leaks(masked[path].content.decode(), secrets), path
     assert b"[db]" in masked["blocks.yaml"].content  # config files keep their other lines
     restored = Masker("salt").restore(masked, MemoryTree(states(files)))
-    assert not placeholders(restored)
+    assert not find_placeholders(restored)
     assert restored == states(files)
 
 

@@ -1,4 +1,4 @@
-"""Every test runs apart from the user's own folders and Git settings."""
+"""Fixtures for whole commands, isolated from the user's folders and Git settings."""
 
 import shutil
 import subprocess
@@ -14,7 +14,7 @@ from tests.support.program import Outcome, Run
 
 @pytest.fixture(autouse=True)
 def apart(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """The folder that has what the program remembers."""
+    """Redirect the cache, state and config to a temporary folder, and return it."""
     home = tmp_path_factory.mktemp("home")
     for name in ("CACHE", "STATE"):
         monkeypatch.setenv(f"PKGUPDATE_{name}_DIR", str(home / name.lower()))
@@ -44,7 +44,7 @@ def run(capsys: pytest.CaptureFixture[str]) -> Run:
 
 @pytest.fixture(scope="session")
 def made(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The example's repositories and what the program remembers of them, made by the first test."""
+    """A session-wide cache of the example's repositories and state, filled by the first test."""
     return tmp_path_factory.mktemp("made")
 
 

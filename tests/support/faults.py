@@ -63,8 +63,10 @@ def count(run: Callable[[], object]) -> list[str]:
 
 
 def states(calls: list[str]) -> list[int]:
-    """The calls before which the disk holds something new: not those after a sync, which changes
-    nothing that a killed process leaves."""
+    """Return the calls before which the disk has a new state.
+
+    Calls after a sync are skipped, because a sync does not change what a killed process leaves.
+    """
     return [i for i in range(len(calls)) if not i or calls[i - 1] != "fsync"]
 
 

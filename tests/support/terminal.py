@@ -11,9 +11,9 @@ import termios
 def at_a_terminal(
     arguments: list[str], answers: str = "", *, columns: int = 80, is_attended: bool = True
 ) -> tuple[int, str]:
-    """The exit code of a command, and all that it showed.
+    """Run a command in a terminal, and return its exit code and output.
 
-    is_attended: its input is the terminal, too.
+    is_attended: stdin is the terminal, too.
     """
     pid, terminal = pty.fork()
     if pid == 0:

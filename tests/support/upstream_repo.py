@@ -89,7 +89,7 @@ def config_map(name: str, **data: str) -> str:
 
 
 def update_package(root: Path, options: UpdateOptions | None = None) -> Plan:
-    """Recover an update that died, then plan and apply one, as the commands do."""
+    """Recover any interrupted update, then plan and apply an update, as the commands do."""
     with exclusive(root) as notes:
         plan = plan_update(root, options)
         plan.notes[:0] = notes

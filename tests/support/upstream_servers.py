@@ -48,7 +48,7 @@ def http_status(status: int) -> Iterator[int]:
 
 @contextlib.contextmanager
 def lying_http(kind: str) -> Iterator[int]:
-    """Answer every request with a lie of a kind; yields the port."""
+    """Answer every request with one kind of invalid response; yields the port."""
     listing = b"001e# service=git-upload-pack\n0000"
 
     class Handler(_Quiet):
@@ -174,7 +174,7 @@ def ssh_server(folder: Path) -> Iterator[tuple[int, str]]:
 
 
 def _wait_for(port: int) -> None:
-    """Wait until somebody listens."""
+    """Wait until the port accepts connections."""
     for _ in range(200):
         with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)):
             return

@@ -1,4 +1,4 @@
-"""Addresses: what is understood, and what is refused."""
+"""Which upstream addresses are accepted, and which are rejected."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Servers that refuse, vanish or break off; caches that are damaged, shared or locked."""
+"""Failing or stalling servers, and damaged, shared or locked caches."""
 
 from __future__ import annotations
 
@@ -156,7 +156,7 @@ def test_stalled_download_times_out(served: tuple[Repo, Proxy]) -> None:
 
 @contextlib.contextmanager
 def mute_server() -> Iterator[int]:
-    """Take every connection and say nothing; yields the port."""
+    """Accept every connection and never respond; yields the port."""
     with socket.create_server(("127.0.0.1", 0)) as listener:
         yield listener.getsockname()[1]
 
@@ -274,7 +274,7 @@ def flip_pack(repository: Path) -> None:
 
 
 def put(make: Callable[[Path], object], path: Path) -> None:
-    """Make something else at the place of a file or folder."""
+    """Replace a file or folder with something else."""
     shutil.rmtree(path) if path.is_dir() else path.unlink()
     make(path)
 

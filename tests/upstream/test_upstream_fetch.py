@@ -1,4 +1,4 @@
-"""What is fetched, by how many processes, and what happens when a server does not play along."""
+"""What is fetched, in how many Git processes, and from servers that lack features."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A server is reached as `git ls-remote` reaches it from the repository that one stands in."""
+"""A server is reached with the same Git config as `git ls-remote` in the current repository."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def server(up: Repo, tmp_path: Path) -> Iterator[str]:
 
 
 def reaches(url: str) -> bool:
-    """Does pkgupdate get there? Never says anything else than git does."""
+    """Return whether pkgupdate reaches the server, and check that Git agrees."""
     git = subprocess.run(["git", "ls-remote", url], capture_output=True).returncode == 0
     try:
         with Upstream(url) as upstream:
@@ -66,7 +66,7 @@ def of_checkout_with_a_file(here: Repo, server: str) -> None:
 
 
 def of_the_user(here: Repo, server: str) -> None:
-    """Sent once, though both see it."""
+    """Set the header in the user's config. It is sent once, although both repositories see it."""
     here.git("config", "--global", f"http.{server}/.extraheader", HEADER)
 
 

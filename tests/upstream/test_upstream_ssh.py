@@ -1,4 +1,4 @@
-"""A real ssh server on the loopback, and what becomes of a fetch when it fails."""
+"""Fetching from a real ssh server on loopback, and its failures."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from tests.upstream.upstream_repos import Repo
 
 @pytest.fixture
 def proxy(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Proxy]:
-    """What stands between Git and the server."""
+    """A proxy between Git and the server."""
     keys = tmp_path / "keys"
     keys.mkdir()
     with ssh_server(keys) as (port, ssh):

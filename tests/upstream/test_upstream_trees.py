@@ -1,4 +1,4 @@
-"""Listing and reading what lies in an upstream directory."""
+"""Listing and reading the entries of an upstream directory."""
 
 from __future__ import annotations
 

@@ -15,10 +15,15 @@ from pkgupdate.adoption.base import Candidate
 from pkgupdate.cli import console
 from pkgupdate.cli.options import load, update_settings
 from pkgupdate.cli.source_options import ChartOption, source_input
-from pkgupdate.inspect.differences import difference_data, difference_lines, extent, extent_text
+from pkgupdate.inspect.differences import (
+    count_differences,
+    difference_data,
+    difference_lines,
+    extent_text,
+)
 from pkgupdate.operations.adopt import adopt_package
 from pkgupdate.operations.adopt_copy import Adoption
-from pkgupdate.operations.next_steps import git_from_here
+from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.operations.source_input import source_address
 from pkgupdate.printable import printable
 from pkgupdate.report.as_json import API_VERSION
@@ -94,19 +99,21 @@ def _report_lines(found: Adoption, dry_run: bool) -> Iterator[str]:
     yield f"\n  base       {found.base}"
     yield from (f"  runner-up  {candidate}" for candidate in found.runners_up)
     yield from (f"  file       {printable(file)}" for file in found.files)
-    yield from (console.fitted(f"  note       {printable(note)}") for note in found.notes)
-    yield console.fitted(f"\n{_LEGEND}")
-    size = extent_text(extent(found.local_changes)) if found.local_changes else "none"
+    yield from (
+        console.wrap_for_terminal(f"  note       {printable(note)}") for note in found.notes
+    )
+    yield console.wrap_for_terminal(f"\n{_LEGEND}")
+    size = extent_text(count_differences(found.local_changes)) if found.local_changes else "none"
     yield "\n" + console.style(f"Local changes: {size}", "title")
     lines = list(difference_lines(found.local_changes, console.style))
     if len(lines) > _MAX_LINES and not console.is_verbose():
         lines[_MAX_LINES:] = [f"… {len(lines) - _MAX_LINES} more lines; `pkgupdate diff` shows all"]
-    yield from (console.fitted(f"  {line}") for line in lines)
+    yield from (console.wrap_for_terminal(f"  {line}") for line in lines)
     if dry_run:
         yield "\nNothing was written. To record this base, run the command without --dry-run."
         return
     yield ""
-    git, places = git_from_here([found.root])
+    git, places = git_prefix_and_paths([found.root])
     if git:
         paths = [*(change.path for change in found.changes), *found.files] if found.files else [""]
         names = printable(shlex.join(str(Path(places[found.root], path)) for path in paths))

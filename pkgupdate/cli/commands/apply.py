@@ -19,7 +19,7 @@ from pkgupdate.cli.options import (
     load,
     update_settings,
 )
-from pkgupdate.cli.output import conclude
+from pkgupdate.cli.output import print_outcome
 from pkgupdate.cli.plan_place import PLAN_FILE, PlanArgument
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.merge.decisions import Kind
@@ -90,7 +90,7 @@ def apply(
             command="apply",
             dry_run=is_open,
             next_steps=() if are_many else steps,
-            changelog=output.changelog(form, report.packages, update_settings(config)),
+            changelog=output.fetch_changelog(form, report.packages, update_settings(config)),
         )
         done.append(PackageReport(str(folder), report, error, policy))
-    return conclude(done, form, are_many=are_many, exit_code=False, next_steps=steps)
+    return print_outcome(done, form, are_many=are_many, exit_code=False, next_steps=steps)

@@ -13,7 +13,7 @@ from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import load, note_interruption, update_settings
 from pkgupdate.kptfile import KPTFILE
-from pkgupdate.operations.target import package_around
+from pkgupdate.operations.target import enclosing_package
 
 
 class BlameFormat(StrEnum):
@@ -49,7 +49,7 @@ def blame(
     upstream, a local commit, a setter or function, or an uncommitted edit. Inside the package, PKG
     is optional.
     """
-    around = package_around(Path())
+    around = enclosing_package(Path())
     words = place or []
     if not package.is_dir() and (around / KPTFILE).is_file():
         package, words = around, [str(package), *words]
@@ -61,11 +61,11 @@ def blame(
     settings = update_settings(load(context, package))
     if not target and form is BlameFormat.TEXT and not deep:
         files = blame_files(package, settings)
-        text = console.fitted(render_file_blame(files, style=console.style))
+        text = console.wrap_for_terminal(render_file_blame(files, style=console.style))
         console.result(text, paged=True)
         return
     from pkgupdate.planning.checkout import Checkout
-    from pkgupdate.planning.packages import readable
+    from pkgupdate.planning.packages import convert_read_errors
     from pkgupdate.provenance.history_cache import cached_output
 
     def render_output() -> tuple[str, bool]:
@@ -85,7 +85,7 @@ def blame(
         return forms.render_blame(found, style=console.style), found.is_complete
 
     question = (__version__, str(package), target, deep, form.value, console.style("x", "title"))
-    with readable(package):
+    with convert_read_errors(package):
         text = cached_output(package, question, Checkout(package).uncommitted, render_output)
-    text = console.fitted(text) if form is BlameFormat.TEXT else text
+    text = console.wrap_for_terminal(text) if form is BlameFormat.TEXT else text
     console.result(text, paged=form is not BlameFormat.JSON)

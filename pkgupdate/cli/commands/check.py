@@ -72,10 +72,10 @@ def check(
         if w.file not in broken
     ]
     write = {
-        CheckFormat.TEXT: findings.as_text,
-        CheckFormat.JSON: findings.as_json,
-        CheckFormat.GITHUB: findings.as_github,
-        CheckFormat.SARIF: findings.as_sarif,
+        CheckFormat.TEXT: findings.render_text,
+        CheckFormat.JSON: findings.render_json,
+        CheckFormat.GITHUB: findings.render_github,
+        CheckFormat.SARIF: findings.render_sarif,
     }[form]
     show = console.data if form is CheckFormat.GITHUB else console.result  # workflow commands
     show(write(found, warnings))

@@ -15,9 +15,9 @@ from pkgupdate.cli.terminal import read_local
 from pkgupdate.journal.journal import can_undo
 from pkgupdate.merge.decisions import DecisionKey
 from pkgupdate.merge.policy import Target
-from pkgupdate.operations.choose import amend, list_collisions
+from pkgupdate.operations.choose import amend_last_update, list_collisions
 from pkgupdate.operations.next_steps import next_steps
-from pkgupdate.operations.target import package_around
+from pkgupdate.operations.target import enclosing_package
 from pkgupdate.planning.last_update import LastUpdate
 from pkgupdate.planning.plan import exclusive
 from pkgupdate.report.report import make_report
@@ -39,7 +39,7 @@ def choose(
     Prompts for new answers, unless an option such as --on-conflict or --protect supplies them.
     Without a terminal or such an option, it only lists the collisions. Your later edits are kept.
     """
-    root = package_around(package)
+    root = enclosing_package(package)
     protected: dict[DecisionKey, Target] = {}
     flags = flags_of(context)
     is_asked = flags.get("on_conflict") in ("ask", "fail") or not flags
@@ -49,7 +49,7 @@ def choose(
             output.print_report(list_collisions(last, root), form)
             return
         if is_asked:
-            plan, answers = ask.flip(
+            plan, answers = ask.revise_decisions(
                 last.current_plan,
                 ask.terminal_dialog(),
                 protected,
@@ -63,7 +63,7 @@ def choose(
         if not answers:
             console.note("nothing was chosen" if is_asked else "these options change no decision")
             return
-        changes = amend(root, last.changes(answers), [*protected.values()])
+        changes = amend_last_update(root, last.changes(answers), [*protected.values()])
     steps = (
         next_steps({root: [*plan.changes, *changes]}, has_undo=can_undo(root)) if changes else ()
     )

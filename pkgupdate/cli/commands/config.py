@@ -14,7 +14,7 @@ from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.exit_codes import render_error
 from pkgupdate.cli.options import load
 from pkgupdate.errors import PkgUpdateError, UsageError
-from pkgupdate.operations.target import package_around
+from pkgupdate.operations.target import enclosing_package
 
 _KEY = 17
 
@@ -49,7 +49,7 @@ def show(
     from pkgupdate.settings.policy_file import policy_path
     from pkgupdate.settings.table import SETTINGS
 
-    package = package_around(package)
+    package = enclosing_package(package)
     config = load(context, package)
     rows = [(s.key, config.values[s.name]) for s in SETTINGS]
     scope_file = next((file for file in config.policies if file.scope), None)
@@ -84,7 +84,7 @@ def show(
     files = [file.path for file in config.policies] or [policy_path(package)]
     for name, path in (*(("policy file", file) for file in files), ("user config", user_file())):
         lines.append(f"{name:<{_KEY}} {path}" + ("" if path.exists() else " (not found)"))
-    console.result(console.fitted("\n".join(lines) + "\n"))
+    console.result(console.wrap_for_terminal("\n".join(lines) + "\n"))
 
 
 def validate(

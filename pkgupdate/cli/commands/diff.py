@@ -13,7 +13,7 @@ import typer
 from pkgupdate.cli import console
 from pkgupdate.cli.options import (
     AllOption,
-    check_form,
+    check_format_available,
     load,
     note_interruption,
     targets_argument,
@@ -68,7 +68,7 @@ def diff(  # noqa: C901
     ] = None,
     form: Annotated[
         DiffFormat | None,
-        typer.Option("--format", help="The output format.", callback=check_form),
+        typer.Option("--format", help="The output format.", callback=check_format_available),
     ] = None,
     diff_tool: Annotated[
         str | None,
@@ -158,7 +158,7 @@ def diff(  # noqa: C901
 
         console.data(render_pages(pages, "" if len(pages) == 1 else f"{len(pages)} packages"))
     elif not tool and wanted is DiffFormat.TEXT and console.is_quiet():
-        console.result(_in_one_line(list(found.values())))
+        console.result(_summary_line(list(found.values())))
     elif not tool:
         (first, *_) = found.values()
         alone = first.text if isinstance(first, FormattedDiff) and not targets.are_many else None
@@ -201,7 +201,7 @@ class FormattedDiff(NamedTuple):
     size: str = ""
 
 
-def _in_one_line(found: Sequence[FormattedDiff | PkgUpdateError]) -> str:
+def _summary_line(found: Sequence[FormattedDiff | PkgUpdateError]) -> str:
     """Summarize one package's differences, or count the packages that differ."""
     compared = [one for one in found if isinstance(one, FormattedDiff)]
     if len(found) == len(compared) == 1:
@@ -213,8 +213,8 @@ def _join_package_diffs(
     found: Mapping[str, FormattedDiff | PkgUpdateError], form: DiffFormat
 ) -> str:
     """Combine the output for several packages, adding a table to text and Markdown."""
-    from pkgupdate.report.display import columns
-    from pkgupdate.report.markdown import code, escape, table
+    from pkgupdate.report.display import align_columns
+    from pkgupdate.report.markdown import escape, inline_code, table
     from pkgupdate.report.several import heading, list_data
 
     if form is DiffFormat.JSON:
@@ -234,10 +234,10 @@ def _join_package_diffs(
         for name, one in found.items()
     ]
     if form is DiffFormat.MARKDOWN:
-        cells = ((code(name), escape(size)) for name, size in rows)
+        cells = ((inline_code(name), escape(size)) for name, size in rows)
         overview = "\n".join(table(("package", "differences"), cells)) + "\n"
         return "\n".join([overview, *(one.text for one in compared.values() if one.differs)])
-    head, *lines = columns(
+    head, *lines = align_columns(
         [("PACKAGE", "DIFFERENCES"), *((printable(name), size) for name, size in rows)]
     )
     parts = [
@@ -253,11 +253,11 @@ def _format_dropped_changes(
 ) -> FormattedDiff:
     """Format the upstream changes that `--keep-local` would drop."""
     from pkgupdate.inspect.compared_versions import DiffType
-    from pkgupdate.inspect.differences import dropped
+    from pkgupdate.inspect.differences import dropped_changes
     from pkgupdate.merge.sides import Sides
 
     trees = versions.trees
-    found = dropped(Sides(trees["original"], trees["upstream"], trees["local"]))
+    found = dropped_changes(Sides(trees["original"], trees["upstream"], trees["local"]))
     return _format_field_diff(
         versions, DiffType.REMOTE, form, {("original", "upstream"): found}, stat=stat
     )
@@ -268,7 +268,7 @@ def _format_field_diff(
 ) -> FormattedDiff:
     """Format field-level differences."""
     from pkgupdate.inspect.differences import (
-        extent,
+        count_differences,
         extent_text,
         render_json,
         render_markdown,
@@ -282,8 +282,8 @@ def _format_field_diff(
         text = render_markdown(versions, kind, changes)
     else:
         render = render_stat if stat else render_text
-        text = console.fitted(render(versions, kind, changes, style=console.style))
-    size = extent_text(extent(d for found in changes.values() for d in found))
+        text = console.wrap_for_terminal(render(versions, kind, changes, style=console.style))
+    size = extent_text(count_differences(d for found in changes.values() for d in found))
     return FormattedDiff(text, any(changes.values()), size)
 
 
@@ -318,7 +318,7 @@ def _compare_and_format(
         text = render_patches(found.patches, show_secrets=show_secrets)
         return FormattedDiff(text, bool(found.patches or found.others))
     from pkgupdate.inspect.text_trees import text_trees
-    from pkgupdate.report.unified import REFUSED, is_refused, painted, render_diff
+    from pkgupdate.report.unified import REFUSED, color_diff, is_refused, render_diff
     from pkgupdate.repository import place_in_repository
 
     texts = text_trees(versions.trees)
@@ -326,4 +326,4 @@ def _compare_and_format(
     text = render_diff(file_changes(texts[before], texts[after]), place)
     if is_refused(text):
         console.note(REFUSED)
-    return FormattedDiff(painted(text, console.style), bool(text))
+    return FormattedDiff(color_diff(text, console.style), bool(text))

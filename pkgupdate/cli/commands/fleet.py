@@ -18,24 +18,30 @@ from pkgupdate.cli import console
 from pkgupdate.cli.options import flags_of, load, update_settings
 from pkgupdate.cli.output import print_errors
 from pkgupdate.errors import ApplyError, Location, PkgUpdateError
-from pkgupdate.fleet.discover import with_repositories
+from pkgupdate.fleet.discover import add_to_inventory
 from pkgupdate.fleet.engine import Engine, open_engine
 from pkgupdate.fleet.inventory import Member, read_fleet
 from pkgupdate.fleet.orders import Detail
 from pkgupdate.fleet.outcome import PackageOutcome, exit_code, outcome_data, place_of
-from pkgupdate.fleet.overview import package_label, place, render_outcomes, short_names, summary
+from pkgupdate.fleet.overview import (
+    format_location,
+    package_label,
+    render_outcomes,
+    short_names,
+    summary,
+)
 from pkgupdate.fleet.rollout import Deletion, Rollout, delete_branches
-from pkgupdate.fleet.status import render_standing, standing_data, standing_of, standing_summary
+from pkgupdate.fleet.status import fleet_status, render_fleet_status, status_data, status_summary
 from pkgupdate.fleet.survey import Survey, survey
 from pkgupdate.fleet.targets import Package, find_packages_of, missing_packages
-from pkgupdate.git.commit import identity
+from pkgupdate.git.commit import author_and_committer
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.write_file import write_file
 from pkgupdate.printable import printable
 from pkgupdate.report.as_json import API_VERSION
-from pkgupdate.report.display import count, some
+from pkgupdate.report.display import abbreviate_names, count
 
 FleetOption = Annotated[
     Path, typer.Option("--fleet", metavar="FILE", help="The inventory of the fleet.")
@@ -96,7 +102,7 @@ def discover(
     with _start_engine(engine, workers) as (opened, expect):
         expect(len(members), "repositories")
         surveys = _survey_repositories(members, opened, flags_of(context))
-    text = with_repositories(before, surveys).encode()
+    text = add_to_inventory(before, surveys).encode()
     write_file(fleet, FileState.whole(FileKind.FILE, text))
     number = count(sum(len(survey.forks) for survey in surveys), "package")
     read = sum(survey.error is None for survey in surveys)
@@ -105,7 +111,9 @@ def discover(
     short = short_names(member.name for member in members)
     failed = [(survey.member.name, survey.error) for survey in surveys]
     failed += [
-        (place(s.member.name, f.directory, short), f.error) for s in surveys for f in s.forks
+        (format_location(s.member.name, f.directory, short), f.error)
+        for s in surveys
+        for f in s.forks
     ]
     return _print_errors(failed)
 
@@ -119,14 +127,14 @@ def status(
 ) -> int:
     """Count the forks at each version, and list those that are behind or have no upstream."""
     with _open_fleet_run(context, fleet, engine, workers) as run:
-        standing = standing_of(run.surveys, run.packages, run.repositories)
+        standing = fleet_status(run.surveys, run.packages, run.repositories)
     if form is TableFormat.JSON:
-        console.result(json.dumps(standing_data(standing), indent=2) + "\n")
+        console.result(json.dumps(status_data(standing), indent=2) + "\n")
     elif console.is_quiet():
-        console.result(f"{standing_summary(standing)}\n")
+        console.result(f"{status_summary(standing)}\n")
     else:
-        text = render_standing(standing, console.table_width(), verbose=console.is_verbose())
-        console.result(console.fitted(text), paged=True)
+        text = render_fleet_status(standing, console.table_width(), verbose=console.is_verbose())
+        console.result(console.wrap_for_terminal(text), paged=True)
     return _print_errors(standing.errors)
 
 
@@ -194,7 +202,7 @@ def report(
         found = [*rollout.outcomes.values(), *rollout.run(run.engine, dry_run=True)]
         outcomes = sorted(found, key=place_of)
         pages = {} if form is PageFormat.MARKDOWN else rollout.pages(run.engine)
-        standing = standing_of(run.surveys, run.packages, run.repositories)
+        standing = fleet_status(run.surveys, run.packages, run.repositories)
     failed = run.failures(outcomes)
     page = fleet_page(standing, outcomes, failed, run.short, pages)
     if form:
@@ -258,7 +266,7 @@ def _roll_out(
     else:
         width, verbose = console.table_width(), console.is_verbose()
         text = render_outcomes(outcomes, run.short, width, verbose=verbose)
-        console.result(console.fitted(text), paged=not interrupted)
+        console.result(console.wrap_for_terminal(text), paged=not interrupted)
     for note in rollout.notes.values():
         console.note(f"note: {note}")
     if interrupted:
@@ -296,7 +304,7 @@ class _FleetRun(NamedTuple):
         self, detail: Detail | None = None, *, again: bool = False, commits: bool = False
     ) -> Rollout:
         """Create a `Rollout`. commits: it needs the user's Git identity."""
-        package_label = identity() if commits else ("pkgupdate <> 0 +0000",) * 2
+        package_label = author_and_committer() if commits else ("pkgupdate <> 0 +0000",) * 2
         detail = detail or Detail.NOTHING
         rollout = Rollout(
             self.packages, self.repositories, self.options, self.flags, package_label, detail, again
@@ -347,13 +355,15 @@ def _delete_obsolete_branches(run: _FleetRun, rollout: Rollout) -> int:
         failed.append((deletion.member.name, error))
     console.note(f"deleted {count(number, 'branch', 'branches')} no longer needed")
     kept = {
-        place(survey.member.name, request.ref.removeprefix("refs/heads/"), run.short): None
+        format_location(
+            survey.member.name, request.ref.removeprefix("refs/heads/"), run.short
+        ): None
         for survey in run.surveys
         for request in chain.from_iterable(survey.requests.values())
         if request.is_branch and request.has_landed and not request.is_ours
     }
     if kept:
-        names = some(list(kept), everybody=console.is_verbose())
+        names = abbreviate_names(list(kept), everybody=console.is_verbose())
         console.note(f"kept merged branches that end in a manual commit: {names}")
     return _print_errors(failed)
 

@@ -29,9 +29,9 @@ def fn(
     1, with the items unchanged, if a result is an error.
     """
     if topic is HelpTopic.DOC:
-        from pkgupdate.krm.function_config import reference
+        from pkgupdate.krm.function_config import reference_text
 
-        console.result(reference())
+        console.result(reference_text())
         return 0
     from pkgupdate.krm.function import run_function
     from pkgupdate.limits import read_limited

@@ -11,7 +11,7 @@ from pkgupdate.cli import console, output
 from pkgupdate.cli.options import Format, FormatOption, Strategy, load, update_settings
 from pkgupdate.cli.source_options import ChartOption, source_input
 from pkgupdate.errors import UsageError
-from pkgupdate.operations.next_steps import after_get
+from pkgupdate.operations.next_steps import steps_after_get
 from pkgupdate.operations.source_input import source_address
 from pkgupdate.operations.target import split_at
 from pkgupdate.planning.get import get_package, get_snapshot
@@ -75,4 +75,4 @@ def get(
         in_git = parse_address(address or "")
         console.task(f"fetching {in_git.redacted()}")
         plan = get_package(in_git, dest, settings, where=where, for_deployment=for_deployment)
-    output.print_report(report_plan("get", plan, next_steps=list(after_get(plan))), form)
+    output.print_report(report_plan("get", plan, next_steps=list(steps_after_get(plan))), form)

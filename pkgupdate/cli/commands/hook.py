@@ -31,7 +31,7 @@ def run(
     ] = False,
 ) -> None:
     """Check the packages that the merge touches; exit 1 stops the commit."""
-    from pkgupdate.git.findings import as_text
+    from pkgupdate.git.findings import render_text
     from pkgupdate.git.hook_run import run_hook
 
     outcome = run_hook(fix=fix)
@@ -42,10 +42,10 @@ def run(
     for note in dict.fromkeys(outcome.notes):
         console.note(note)
     if outcome.warnings:
-        console.result(as_text([], outcome.warnings))
+        console.result(render_text([], outcome.warnings))
     if outcome.findings:
-        console.result(as_text(outcome.findings))
-        console.note(f"{hook.value}: {advice_on(outcome.findings)}")
+        console.result(render_text(outcome.findings))
+        console.note(f"{hook.value}: {completion_advice(outcome.findings)}")
         raise typer.Exit(1)
     if error := warning_refusal(outcome.warnings):
         error.hint = "fix the cause, ignore the check in the policy, or commit with --no-verify"
@@ -56,7 +56,7 @@ def run(
         raise typer.Exit(1)
 
 
-def advice_on(findings: Sequence[PackageProblem]) -> str:
+def completion_advice(findings: Sequence[PackageProblem]) -> str:
     """Suggest how to complete a merge with these findings."""
     from pkgupdate.git.findings import Code
 

@@ -24,10 +24,10 @@ from pkgupdate.patch.maker import PatchMaker
 from pkgupdate.printable import printable
 from pkgupdate.report.as_json import API_VERSION
 from pkgupdate.report.display import count
-from pkgupdate.report.markdown import code, escape, table
+from pkgupdate.report.markdown import escape, inline_code, table
 from pkgupdate.report.message import path_text
 from pkgupdate.schema import SchemaSet
-from pkgupdate.secrets import hidden
+from pkgupdate.secrets import hide_secrets
 
 _WIDTH = 60
 
@@ -136,7 +136,7 @@ def _change_data(m: Match, change: FieldChange, show_secrets: bool) -> dict[str,
 
 
 def _redact_unless_shown(m: Match, data: Data, path: Any, show_secrets: bool) -> Data:
-    return data if show_secrets else hidden(data, path, m.secrets)
+    return data if show_secrets else hide_secrets(data, path, m.secrets)
 
 
 def _render_text(found: list[Match], show_secrets: bool) -> str:
@@ -155,7 +155,7 @@ def _render_markdown(found: list[Match], show_secrets: bool) -> str:
     if not drifted:
         return f"## {count(len(found), 'resource')} in sync\n"
     rows = [
-        (code(str(m.identity)), m.state.value, escape(line))
+        (inline_code(str(m.identity)), m.state.value, escape(line))
         for m in drifted
         for line in [_format_change(m, change, show_secrets) for change in m.changes] or [""]
     ]

@@ -17,7 +17,7 @@ from pkgupdate.operations.three_sides import ThreeSides
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.planning.policy_guard import keep_local_policy
-from pkgupdate.planning.update import refusal
+from pkgupdate.planning.update import refusal_error
 from pkgupdate.report.report import make_report
 
 _ABSENT = " (default: empty)"
@@ -74,7 +74,7 @@ def merge(
         return keep_local_policy(merged, sides.trees.local, has_policy=bool(config.policies))
 
     merged = merge_with_answers(config, None, run)
-    refused = refusal(config, merged.decisions) or warning_refusal(merged.warnings)
+    refused = refusal_error(config, merged.decisions) or warning_refusal(merged.warnings)
     report = make_report(
         "merge",
         merged.decisions,

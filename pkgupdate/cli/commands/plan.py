@@ -42,7 +42,7 @@ def plan(
 
     The plan contains the new file contents, including Secrets.
     """
-    from pkgupdate.cli.output import conclude
+    from pkgupdate.cli.output import print_outcome
     from pkgupdate.cli.terminal import Terminal, edit_decisions
     from pkgupdate.operations.plan import plan_packages
 
@@ -57,7 +57,9 @@ def plan(
         moved=moved,
     )
     done, steps = plan_packages(ui, targets, output, edit_decisions if edit else None)
-    return conclude(done, form, are_many=targets.are_many, exit_code=exit_code, next_steps=steps)
+    return print_outcome(
+        done, form, are_many=targets.are_many, exit_code=exit_code, next_steps=steps
+    )
 
 
 def show(

@@ -11,7 +11,7 @@ from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import note_interruption
 from pkgupdate.errors import UsageError
-from pkgupdate.operations.target import package_around
+from pkgupdate.operations.target import enclosing_package
 
 PackageOption = Annotated[
     Path,
@@ -54,7 +54,7 @@ def protect(
         use_undeployed_policy,
     )
 
-    package = package_around(package)
+    package = enclosing_package(package)
     note_interruption(package)
     if show:
         lines = list_protections(package)
@@ -81,6 +81,6 @@ def unprotect(
     """Remove a protection."""
     from pkgupdate.operations.protect import remove_protection
 
-    package = package_around(package)
+    package = enclosing_package(package)
     note_interruption(package)
     remove_protection(package, words, console.note)

@@ -11,7 +11,7 @@ import typer
 
 from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
-from pkgupdate.operations.target import folders, package_around
+from pkgupdate.operations.target import enclosing_package, search_folders
 from pkgupdate.printable import printable
 
 Package = Annotated[
@@ -30,7 +30,7 @@ def recover(package: Package = Path()) -> None:
         Recovery.RESTORED: "restored: the package is as it was before the update",
         Recovery.FINISHED: "finished: the update was already fully written",
     }
-    package = package_around(package)
+    package = enclosing_package(package)
     outcome = recover(package)
     if outcome is None:
         check_package(package)
@@ -65,6 +65,6 @@ def undo(
         names = "".join(f"  {printable(path)}\n" for path in paths if console.is_verbose())
         console.result(f"{_display_name(package)}: {done}\n{names}")
 
-    named = folders(packages or (), everywhere=False)
+    named = search_folders(packages or (), everywhere=False)
     for package in [package for folder in named for package in updated_packages(folder)]:
         undo_package(package, partial(print_restored, package), console.note, whole_walk=walk)

@@ -13,7 +13,7 @@ from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load
 from pkgupdate.functions.kpt_render import RenderSettings, run_pipelines
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.operations.next_steps import next_steps
-from pkgupdate.operations.target import package_around
+from pkgupdate.operations.target import enclosing_package
 from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.plan import exclusive
 from pkgupdate.report.report import make_report
@@ -37,7 +37,7 @@ def render(
 
     Unchanged values keep their formatting. `undo` reverts the result.
     """
-    root = package_around(package)
+    root = enclosing_package(package)
     config = load(context, root)
     settings = RenderSettings.of(config, best_effort=best_effort)
     with exclusive(root) as notes:

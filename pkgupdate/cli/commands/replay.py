@@ -17,7 +17,7 @@ from pkgupdate.merge.decisions import Choices
 from pkgupdate.merge.warnings import warning_refusal
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.planning.plan import exclusive
-from pkgupdate.planning.update import refusal
+from pkgupdate.planning.update import refusal_error
 from pkgupdate.report.report import make_report
 
 
@@ -55,7 +55,7 @@ def replay(
 
     with exclusive(onto) as notes:
         done = merge_with_answers(config, None, merge)
-        if refused := refusal(config, done.decisions) or warning_refusal(done.warnings):
+        if refused := refusal_error(config, done.decisions) or warning_refusal(done.warnings):
             raise refused
         if not dry_run:
             apply_changes(onto, done.changes)

@@ -10,10 +10,10 @@ import typer
 
 from pkgupdate.cli import console
 from pkgupdate.cli.ask import ask, terminal_dialog
-from pkgupdate.cli.commands.hook import advice_on
-from pkgupdate.git.findings import as_text
+from pkgupdate.cli.commands.hook import completion_advice
+from pkgupdate.git.findings import render_text
 from pkgupdate.git.hook_run import run_hook
-from pkgupdate.git.merge_state import about_sides, how_to_go_on
+from pkgupdate.git.merge_state import continue_command, describe_sides
 from pkgupdate.git.open_files import open_files, resolve_files
 from pkgupdate.git.process import Git, top_level
 from pkgupdate.printable import printable
@@ -33,7 +33,7 @@ def resolve(
         return
     collisions = [decision for file in files for decision in file.collisions()]
     dialog = terminal_dialog()
-    console.note(about_sides(files[0].names))
+    console.note(describe_sides(files[0].names))
     by_path = {file.path: file for file in files}
     git = Git(directory)
     answers = ask(
@@ -56,8 +56,8 @@ def resolve(
         console.note("next: pkgupdate resolve")
     if broken:
         raise typer.Exit(1)
-    if not is_open and (command := how_to_go_on(git)):
+    if not is_open and (command := continue_command(git)):
         findings = run_hook(may_update=False, directory=directory).findings
         if findings:
-            console.result(as_text(findings))
-        console.note(advice_on(findings) if findings else f"next: {command}")
+            console.result(render_text(findings))
+        console.note(completion_advice(findings) if findings else f"next: {command}")

@@ -14,7 +14,7 @@ import typer
 from pkgupdate.cli import console
 from pkgupdate.cli.options import (
     Format,
-    check_form,
+    check_format_available,
     target_argument,
     update_settings,
 )
@@ -54,7 +54,7 @@ def review(
     from pkgupdate.cli.terminal import Terminal
     from pkgupdate.operations.review import read_single_plan, review_last, review_update
 
-    check_form("html")
+    check_format_available("html")
     plan = named_plan(Path(package))
     stored = read_single_plan(plan) if plan.is_file() else None
     root, ref = (
@@ -89,7 +89,7 @@ def mergetool(
     from pkgupdate.git.process import top_level
     from pkgupdate.operations.review import review_conflicts
 
-    check_form("html")
+    check_format_available("html")
     top = top_level(None)
     wanted = {file.resolve() for file in files or ()}
     found = [file for file in open_files(top) if not wanted or top / file.path in wanted]

@@ -13,7 +13,7 @@ import typer
 from pkgupdate.cli import console
 from pkgupdate.cli.completion import complete_package
 from pkgupdate.cli.options import AllOption, load, note_interruption, update_settings
-from pkgupdate.operations.target import folders
+from pkgupdate.operations.target import search_folders
 
 if TYPE_CHECKING:
     from pkgupdate.inspect.status import PackageStatus
@@ -63,7 +63,7 @@ def status(
     elif text is None:
         width = console.table_width()
         text = render_status(found, style=console.style, verbose=console.is_verbose(), width=width)
-        text = console.fitted(text)
+        text = console.wrap_for_terminal(text)
     console.result(text)
     return _exit_code(found, wanted=exit_code and any(s.is_behind or s.is_changed for s in found))
 
@@ -86,7 +86,7 @@ def outdated(
     found = [s for s in statuses if s.is_behind or s.error]
     text = _render_json_or_markdown(found, form)
     if text is None:
-        text = console.fitted(render_outdated(statuses, style=console.style))
+        text = console.wrap_for_terminal(render_outdated(statuses, style=console.style))
     console.result(text)
     if form is StatusFormat.TEXT and (behind := [s for s in found if s.is_behind]):
         console.note(f"next: {_suggest_update_command(behind)}")
@@ -111,7 +111,7 @@ def _collect_statuses(
     from pkgupdate.inspect.status import package_statuses
     from pkgupdate.planning.packages import find_packages
 
-    roots = find_packages(folders(paths or (), everywhere=everywhere))
+    roots = find_packages(search_folders(paths or (), everywhere=everywhere))
     settings = update_settings(load(context, None))
     return package_statuses(roots, settings, local=local)
 

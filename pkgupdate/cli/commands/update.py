@@ -14,7 +14,7 @@ from pkgupdate.cli.options import (
     Format,
     MovedOption,
     OriginalOption,
-    check_form,
+    check_format_available,
     load,
     targets_argument,
 )
@@ -52,7 +52,7 @@ def update(
     abort: Annotated[bool, typer.Option("--abort", help="Revert a stopped --walk.")] = False,
     form: Annotated[
         Format,
-        typer.Option("--format", "-o", help="The output format.", callback=check_form),
+        typer.Option("--format", "-o", help="The output format.", callback=check_format_available),
     ] = Format.TEXT,
     exit_code: ExitCodeOption = False,
     moved: MovedOption = None,
@@ -63,9 +63,9 @@ def update(
     The report compares the original (the version last fetched), upstream and local values.
     Afterwards, `choose` revisits collisions and `undo` reverts the update.
     """
-    from pkgupdate.cli.output import conclude
+    from pkgupdate.cli.output import print_outcome
     from pkgupdate.cli.terminal import Terminal
-    from pkgupdate.operations.next_steps import with_real_run
+    from pkgupdate.operations.next_steps import add_real_run_command
     from pkgupdate.operations.update import PackageUpdates
 
     load(context, None)  # invalid settings are reported before invalid targets
@@ -77,13 +77,15 @@ def update(
 
         targets = walk.with_stopped_walks(targets)
     if abort:
-        for text in walk.abort(targets):
+        for text in walk.abort_walks(targets):
             console.result(text)
         return 0
     ui = Terminal(context, form, original=original, accept_upstream=accept_upstream, moved=moved)
     updates = PackageUpdates(
         ui, targets, dry_run, commit or one_commit, one_commit, resume or skip, skip, max_commits
     )
-    done = with_real_run(updates.run(), context.obj or ()) if dry_run else updates.run()
+    done = add_real_run_command(updates.run(), context.obj or ()) if dry_run else updates.run()
     steps = updates.next_steps(everywhere=everywhere) if targets.are_many else ()
-    return conclude(done, form, are_many=targets.are_many, exit_code=exit_code, next_steps=steps)
+    return print_outcome(
+        done, form, are_many=targets.are_many, exit_code=exit_code, next_steps=steps
+    )

@@ -13,7 +13,7 @@ from pkgupdate.document.write.edits import Content, FromData, FromEntry
 from pkgupdate.document.write.intent import Intent
 
 
-def orphans(document: Document, intent: Intent) -> Iterator[tuple[Place, Content, str]]:
+def aliases_to_expand(document: Document, intent: Intent) -> Iterator[tuple[Place, Content, str]]:
     """Yield the location, content and new anchor name of each alias that must be expanded.
 
     When an anchored node is removed, its first alias takes over the value and the anchor, unless

@@ -65,7 +65,7 @@ class Anchors:
         """Return the node in this document that an incoming alias resolves to, if any."""
         if self._is_copied(alias.target, position):
             return None
-        node = self._known_as(alias.name, position)
+        node = self._node_for_anchor_name(alias.name, position)
         if source is self.document:
             return node if node is alias.target else None
         if node and (
@@ -76,14 +76,14 @@ class Anchors:
         renamed = self._anchors_by_path.get(_path_key(path))
         if (
             renamed
-            and self._known_as(renamed.anchor, position) is renamed
+            and self._node_for_anchor_name(renamed.anchor, position) is renamed
             and (renamed.data == alias.data or _is_keyed_path(path))
         ):
             return renamed
         place = None if node else self._find_unanchored_value(alias, source, position)
         return place[0].entries[place[1]].value if place else None
 
-    def _known_as(self, name: str, position: int) -> Node | None:
+    def _node_for_anchor_name(self, name: str, position: int) -> Node | None:
         """Return the node that an anchor name refers to at a position."""
         known = [node for node in self._remaining_anchors.get(name, ()) if node.start < position]
         return known[-1] if known and not self.has_moved(known[-1]) else None

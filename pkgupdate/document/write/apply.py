@@ -10,10 +10,10 @@ from collections.abc import Iterable
 
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.write.changeset import group_edits
-from pkgupdate.document.write.edits import Edit, SetDocumentComment, on_copy
+from pkgupdate.document.write.edits import Edit, SetDocumentComment, resolve_on_copy
 from pkgupdate.document.write.intent import Intent
-from pkgupdate.document.write.json_style import in_json
-from pkgupdate.document.write.splice import spliced
+from pkgupdate.document.write.json_style import convert_edits_to_json
+from pkgupdate.document.write.splice import try_splice
 from pkgupdate.document.write.verify import Expectation
 
 
@@ -23,7 +23,7 @@ def apply_edits(document: Document, edits: Iterable[Edit]) -> str:
     Raises DocumentError `edit-failed`, with file and line, if no writer gives a text that reads
     back as intended and keeps every comment outside of the edits.
     """
-    document, edits = on_copy(document, edits)
+    document, edits = resolve_on_copy(document, edits)
     document_comments = [edit for edit in edits if isinstance(edit, SetDocumentComment)]
     text = _apply_body_edits(
         document, [edit for edit in edits if not isinstance(edit, SetDocumentComment)]
@@ -37,8 +37,8 @@ def apply_edits(document: Document, edits: Iterable[Edit]) -> str:
 
 def reads_as_edited(document: Document, edits: Iterable[Edit], text: str) -> bool:
     """Return whether `text` (without BOM) has the data and comments that `edits` intend."""
-    document, edits = on_copy(document, edits)
-    changes = group_edits(in_json(document, edits))
+    document, edits = resolve_on_copy(document, edits)
+    changes = group_edits(convert_edits_to_json(document, edits))
     return Expectation(document, changes, Intent(document, changes)).holds(text)
 
 
@@ -46,12 +46,12 @@ def _apply_body_edits(document: Document, edits: list[Edit]) -> str:
     """Return the text with all edits but those of the document's own comments."""
     if not edits:
         return document.text
-    edits = list(in_json(document, edits))
+    edits = list(convert_edits_to_json(document, edits))
     changes = group_edits(edits)
     intent = Intent(document, changes)
     expectation = Expectation(document, changes, intent)
     if not document.has_odd_breaks:
-        text = spliced(document, changes, intent, expectation)
+        text = try_splice(document, changes, intent, expectation)
         if text is not None:
             return text
     from pkgupdate.document.write.fallback import write_with_fallback

@@ -10,7 +10,7 @@ from pkgupdate.document.write.changeset import Changes
 from pkgupdate.document.write.edits import InsertEntry
 from pkgupdate.document.write.fragment import Fragment, FragmentBuilder
 from pkgupdate.document.write.render import indented
-from pkgupdate.document.write.splices import Piece, Span, Splices, merged
+from pkgupdate.document.write.splices import Piece, Span, Splices, merge_ranges
 from pkgupdate.lines import bare_lines
 
 
@@ -36,7 +36,7 @@ class BlockEditor:
 
     def run(self) -> None:
         """Add the splices for deletes, inserts and the order."""
-        if self.changes.reordered or (self.compact and self._first_changes()):
+        if self.changes.reordered or (self.compact and self._changes_first_entry()):
             self._rewrite_all_entries()
             return
         self._delete()
@@ -44,12 +44,12 @@ class BlockEditor:
 
     def beside_dash(self) -> set[int]:
         """Return the entries that move onto a dash's line; `run` moves their head comments."""
-        if not self.compact or not (self.changes.reordered or self._first_changes()):
+        if not self.compact or not (self.changes.reordered or self._changes_first_entry()):
             return set()
         first = self.changes.slots()[:1]
         return {slot for slot in first if isinstance(slot, int)}
 
-    def _first_changes(self) -> bool:
+    def _changes_first_entry(self) -> bool:
         """Return whether a compact collection gets a different first entry."""
         slots = self.changes.slots()
         return not slots or slots[0] != 0
@@ -65,7 +65,7 @@ class BlockEditor:
             fragments = [self._build_fragment(insert) for insert in inserts]
             if not fragments:
                 continue
-            position, blanks_before, blanks_after = self._place_after(anchor, fragments)
+            position, blanks_before, blanks_after = self._insertion_position(anchor, fragments)
             lines = [""] * blanks_before
             for number, fragment in enumerate(fragments):
                 if number:
@@ -74,7 +74,7 @@ class BlockEditor:
             lines += [""] * blanks_after
             self.splices.put(position, position, self._join_lines(lines), depth=self.depth)
 
-    def _place_after(self, anchor: int, new: list[Fragment]) -> tuple[int, int, int]:
+    def _insertion_position(self, anchor: int, new: list[Fragment]) -> tuple[int, int, int]:
         """Return where new entries go, and how many blank lines they bring before and after them.
 
         anchor: the entry that they follow, -1 if they come first.
@@ -129,7 +129,7 @@ class BlockEditor:
                 ranges.append((end, after))
             ranges.append((start, end))
         # Gap and entry stay apart: an outer collection may insert something just between them.
-        for start, end in merged(sorted(ranges)):
+        for start, end in merge_ranges(sorted(ranges)):
             self.splices.put(start, end, depth=self.depth)
 
     def _rewrite_all_entries(self) -> None:

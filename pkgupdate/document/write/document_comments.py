@@ -28,27 +28,29 @@ _COMMENT_LINES = regex(r"^[ \t]*#.*(?:\n(?:[ \t]*\r?\n)*+[ \t]*#.*)*+\n?", re.M)
 def document_comment(document: Document, place: DocumentCommentPlace) -> tuple[str, ...]:
     """Return the lines of one of the comments; those between its first and last may be empty."""
     if place in ("opening", "closing"):
-        span = _beside_bracket(document, place)
+        span = _bracket_comment_span(document, place)
         return tuple(line.strip() for line in document.geometry.lines(*span)) if span else ()
-    first, last = _comment(document.geometry, *_range(document, place))
+    first, last = _comment_lines_range(document.geometry, *_comment_area(document, place))
     return tuple(line.strip() for line in document.geometry.lines(first, last))
 
 
-def has_room(document: Document, place: DocumentCommentPlace) -> bool:
+def can_hold_comment(document: Document, place: DocumentCommentPlace) -> bool:
     """Return whether the document has a line for this comment."""
-    return place in ("header", "end") or _beside_bracket(document, place) is not None
+    return place in ("header", "end") or _bracket_comment_span(document, place) is not None
 
 
-def _beside_bracket(document: Document, place: DocumentCommentPlace) -> tuple[int, int] | None:
+def _bracket_comment_span(
+    document: Document, place: DocumentCommentPlace
+) -> tuple[int, int] | None:
     if document.root is None or document.has_odd_breaks:
         return None
     return (opening_span if place == "opening" else closing_span)(document.geometry, document.root)
 
 
-def is_parted(document: Document, place: DocumentCommentPlace) -> bool:
+def is_separated_by_blank_line(document: Document, place: DocumentCommentPlace) -> bool:
     """Return whether a blank line separates the comment from the entries."""
-    start, end = _range(document, place)
-    first, last = _comment(document.geometry, start, end)
+    start, end = _comment_area(document, place)
+    first, last = _comment_lines_range(document.geometry, start, end)
     between = slice(start, first) if place == "end" else slice(last, end)
     return "\n" in document.geometry.text[between]
 
@@ -63,7 +65,7 @@ def owns_first_comment(document: Document) -> bool:
 
 def header_range(document: Document) -> tuple[int, int]:
     """Return the range of comment and blank lines that may hold the header."""
-    return _range(document, "header")
+    return _comment_area(document, "header")
 
 
 def set_document_comments(
@@ -78,7 +80,7 @@ def set_document_comments(
         document = Document(text)
         if edit.place == "header" and header_end is not None:
             document = document.with_heads({0: header_end})
-        new = _set(document, edit)
+        new = _set_comment(document, edit)
         if not text.endswith("\n"):
             new = new.removesuffix(document.newline)
         if not same_value(Document(new).data, document.data):
@@ -87,7 +89,7 @@ def set_document_comments(
     return text
 
 
-def _set(document: Document, edit: SetDocumentComment) -> str:
+def _set_comment(document: Document, edit: SetDocumentComment) -> str:
     geometry = document.geometry
     if edit.place in ("opening", "closing"):
         assert isinstance(document.root, Mapping | Sequence)
@@ -95,8 +97,8 @@ def _set(document: Document, edit: SetDocumentComment) -> str:
         CommentEditor(geometry, splices, document.root, 0).set_inside(edit.place, edit.lines)
         return splices.apply()
     text, newline = geometry.text, geometry.newline
-    start, end = _range(document, edit.place)
-    first, last = _comment(geometry, start, end)
+    start, end = _comment_area(document, edit.place)
+    first, last = _comment_lines_range(geometry, start, end)
     lines = "".join(line + newline for line in edit.lines)
     is_new = first == last
     if edit.place == "end":
@@ -112,17 +114,17 @@ def _set(document: Document, edit: SetDocumentComment) -> str:
     return text[:first] + (lines if edit.lines else "") + text[last:]
 
 
-def _range(document: Document, place: DocumentCommentPlace) -> tuple[int, int]:
+def _comment_area(document: Document, place: DocumentCommentPlace) -> tuple[int, int]:
     """Return the range of comment and blank lines that may hold the comment."""
     if document.root is None or document.has_odd_breaks:
         return 0, 0
     try:
-        return (_end if place == "end" else _header)(document.geometry, document.root)
+        return (_footer_range if place == "end" else _header_area)(document.geometry, document.root)
     except SpliceError:
         return 0, 0
 
 
-def _end(geometry: Geometry, root: Node) -> tuple[int, int]:
+def _footer_range(geometry: Geometry, root: Node) -> tuple[int, int]:
     if is_block(root):
         start = geometry.tail(root, len(root.entries) - 1)
     else:
@@ -130,7 +132,7 @@ def _end(geometry: Geometry, root: Node) -> tuple[int, int]:
     return start, max(start, geometry.end_marker())
 
 
-def _header(geometry: Geometry, root: Node) -> tuple[int, int]:
+def _header_area(geometry: Geometry, root: Node) -> tuple[int, int]:
     """Return the range above ``---`` if it has a comment, otherwise the range below."""
     body = geometry.heads.get(0, geometry.line_start(root.start))
     marker = _START_LINE.search(geometry.text, 0, root.start)
@@ -143,7 +145,7 @@ def _header(geometry: Geometry, root: Node) -> tuple[int, int]:
     return start, max(start, body)
 
 
-def _comment(geometry: Geometry, start: int, end: int) -> tuple[int, int]:
+def _comment_lines_range(geometry: Geometry, start: int, end: int) -> tuple[int, int]:
     """From the first to the last comment line of a range; an empty range if there is none."""
     match = _COMMENT_LINES.search(geometry.text, start, end)
     if match:

@@ -27,7 +27,7 @@ from pkgupdate.document.write.edits import (
     SetValue,
 )
 from pkgupdate.document.write.intent import Intent
-from pkgupdate.document.write.splice import spliced
+from pkgupdate.document.write.splice import try_splice
 from pkgupdate.document.write.splices import edit_failed
 from pkgupdate.document.write.verify import Expectation
 
@@ -69,13 +69,13 @@ def _rewrite_from_data(
             alone = group_edits([edit])
             own_intent = Intent(document, alone)
             if (
-                spliced(document, alone, own_intent, Expectation(document, alone, own_intent))
+                try_splice(document, alone, own_intent, Expectation(document, alone, own_intent))
                 is None
             ):
                 unfit.add(key)
     for chosen in (unfit, set(contents)):
         if chosen:
-            text = spliced(document, intent.changes, intent, expectation, frozenset(chosen))
+            text = try_splice(document, intent.changes, intent, expectation, frozenset(chosen))
             if text is not None:
                 return text
     return None
@@ -90,7 +90,7 @@ def _rewrite_enclosing_collection(
         place = intent.parents.get(id(collection))
         edit: Edit = SetValue(*place, content) if place else SetRoot(content)
         changes: ChangeSet = group_edits([edit])
-        text = spliced(document, changes, Intent(document, changes), expectation)
+        text = try_splice(document, changes, Intent(document, changes), expectation)
         if text is not None:
             return text
     return None

@@ -13,7 +13,7 @@ from pkgupdate.document.write.comment_edits import CommentEditor, with_gap
 from pkgupdate.document.write.edits import FromEntry, InsertEntry
 from pkgupdate.document.write.fragment import Fragment, FragmentBuilder
 from pkgupdate.document.write.json_style import colon_in, is_json
-from pkgupdate.document.write.render import flow_text, in_steps, spread_lines
+from pkgupdate.document.write.render import flow_text, indent_by_level, spread_lines
 from pkgupdate.document.write.splices import Piece, Span, Splices
 from pkgupdate.regex import regex
 
@@ -62,7 +62,7 @@ class FlowEditor:
         )  # `[a: 1]` holds a map
         if single_pair:
             self._add_splice(self._entry_start(0), self._entry_start(0), "{")
-        if not self.changes.live and not self.changes.inserts and self._is_spread_out():
+        if not self.changes.live and not self.changes.inserts and self._has_brackets_on_own_lines():
             self._delete_all_entries(keeps_comments)
         elif not self.changes.live:
             self._replace_all_entries(single_pair)
@@ -123,13 +123,13 @@ class FlowEditor:
         if self._key_separator == ":":  # it is minified
             is_rendered = is_collection and (new.spread or not new.is_own_text)
             lines = [flow_text(new.data, json_style=True, gap="") if is_rendered else new.flow]
-        elif is_collection and not new.is_own_text and not new.spread and self._is_spread():
+        elif is_collection and not new.is_own_text and not new.spread and self._is_multiline():
             json_style = is_json(self.builder.target, self.collection)
             lines = spread_lines(new.data, json_style, 2)
         if not lines[0]:
             raise SpliceError("content without a form for flow collections")
         if is_collection and len(lines) > 1:
-            lines = in_steps(lines, self._indent_step())
+            lines = indent_by_level(lines, self._indent_step())
         return geometry.newline.join(
             [lines[0], *(line and line_indent + line for line in lines[1:])]
         )
@@ -152,7 +152,7 @@ class FlowEditor:
             collection = parents[id(collection)][0]
         return ""
 
-    def _is_spread(self) -> bool:
+    def _is_multiline(self) -> bool:
         """Return whether nested collections, or else the entries, span several lines."""
         values = [entry.value for entry in self.collection.entries]
         inner = [v for v in values if isinstance(v, Mapping | Sequence) and v.entries]
@@ -196,7 +196,7 @@ class FlowEditor:
                 return between if re.fullmatch(r" *, *", between) else ", "
         return ", "
 
-    def _is_spread_out(self) -> bool:
+    def _has_brackets_on_own_lines(self) -> bool:
         """Return whether neither bracket shares a line with an entry."""
         ends = (opening_span, closing_span)
         return all(span(self.geometry, self.collection) is not None for span in ends)
@@ -217,7 +217,7 @@ class FlowEditor:
         """Replace all entries."""
         inserts = sorted(self.changes.inserts, key=lambda insert: insert.after)
         if self.collection.entries and inserts and self._has_line(0):
-            self._refill_lines(inserts)
+            self._replace_entries_by_line(inserts)
             return
         line_indent, separator = self._line_indent(self.collection.start), self._entry_separator()
         separator = ", " if "\n" in separator else separator
@@ -237,7 +237,7 @@ class FlowEditor:
                     text = f"{line_indent}  {text}" + self.geometry.newline
             self._add_splice(start, end, text)
 
-    def _refill_lines(self, inserts: list[InsertEntry]) -> None:
+    def _replace_entries_by_line(self, inserts: list[InsertEntry]) -> None:
         """Put new entries in the place of all that are there, with a line for each."""
         geometry, indent = self.geometry, self._indent()
         separator = self._entry_separator()
@@ -259,7 +259,7 @@ class FlowEditor:
         live = self.changes.live
         for anchor, inserts in self._insertions_by_index():
             if anchor < 0:
-                self._put_first(inserts, live[0])
+                self._insert_before(inserts, live[0])
                 continue
             text, line_indent, note = "", self._line_indent(self._entry_start(anchor)), ""
             for insert in inserts:
@@ -268,9 +268,9 @@ class FlowEditor:
                 text += _separator_with_comment(gap, note)
                 text += self._head_comments(insert, gap) + self._render_entry(insert, line_indent)
                 note = self._line_comment(insert, gap)
-            self._put_after(anchor, text, note)
+            self._insert_after(anchor, text, note)
 
-    def _put_first(self, inserts: list[InsertEntry], index: int) -> None:
+    def _insert_before(self, inserts: list[InsertEntry], index: int) -> None:
         """Insert entries before entry `index` and its head comments."""
         start = self._entry_start(index)
         line_indent = self._line_indent(start)
@@ -314,7 +314,7 @@ class FlowEditor:
         before = geometry.text[geometry.line_start(start) : start]
         return (before[len(before.rstrip()) :] or " ") + geometry.text[start:end].rstrip()
 
-    def _put_after(self, index: int, text: str, note: str) -> None:
+    def _insert_after(self, index: int, text: str, note: str) -> None:
         """Insert entries after entry `index`, below its comment if they start a new line.
 
         note: the line comment of the last new entry.

@@ -34,9 +34,9 @@ from pkgupdate.document.write.render import (
     flow_text,
     indented,
     inline_lines,
+    plain_scalar_text,
     reads_as_json,
     scalar_text,
-    unquoted,
 )
 from pkgupdate.document.write.texts import Written, changed_text
 from pkgupdate.regex import regex
@@ -128,7 +128,9 @@ class FragmentBuilder:
         """Return a new value for entry `index` of `collection`."""
         style, json_style = self.style_in(collection), is_json(self.target, collection)
         fragment = self._render_with_style(content, None, style, json_style)
-        if isinstance(content, FromEntry) and _is_cut_off(content.document, _content_node(content)):
+        if isinstance(content, FromEntry) and _lacks_final_newline(
+            content.document, _content_node(content)
+        ):
             self._copy_replaced_style(fragment, FromData(fragment.data, content), collection, index)
         elif isinstance(content, FromData):
             self._copy_replaced_style(fragment, content, collection, index)
@@ -197,7 +199,7 @@ class FragmentBuilder:
             if quote:
                 fragment.flow = scalar_text(data, quote)
             elif was_text and isinstance(data, str) and "\n" not in data:
-                text = unquoted(data, in_flow=collection.flow)
+                text = plain_scalar_text(data, in_flow=collection.flow)
                 fragment.flow = text or scalar_text(data, _quote_character(theirs))
                 fragment.inline = [fragment.flow]
             if isinstance(data, Typed) and old.tag == data.tag and is_block_scalar(old):
@@ -382,6 +384,6 @@ def _is_plain(node: Node) -> bool:
     return isinstance(node, Scalar) and not node.style
 
 
-def _is_cut_off(source: Document, node: Node) -> bool:
+def _lacks_final_newline(source: Document, node: Node) -> bool:
     """Return whether the node is a block scalar that ends the source without a newline."""
     return closing_indicator(source) is not None and node is last_block_scalar(source)

@@ -19,21 +19,28 @@ from pkgupdate.document.nodes import (
     Node,
     Scalar,
     Sequence,
-    as_key,
+    canonical_key,
     key_data,
     map_data,
-    tagged,
+    tagged_value,
     walk,
 )
 from pkgupdate.document.values import NULL, Value
 from pkgupdate.document.write.anchors import Anchors
 from pkgupdate.document.write.changeset import ChangeSet, group_edits, node_of
-from pkgupdate.document.write.edits import Content, Edit, FromData, FromEntry, InsertEntry, on_copy
+from pkgupdate.document.write.edits import (
+    Content,
+    Edit,
+    FromData,
+    FromEntry,
+    InsertEntry,
+    resolve_on_copy,
+)
 
 
 def apply_to_data(document: Document, edits: Iterable[Edit]) -> Value:
     """Return the canonical value that the edits of this document intend."""
-    document, edits = on_copy(document, edits)
+    document, edits = resolve_on_copy(document, edits)
     return Intent(document, group_edits(edits)).data()
 
 
@@ -95,7 +102,7 @@ class Intent:
                 else self.of(node.entries[slot].value)
                 for slot in slots
             ]
-            return tagged(node.tag, items)
+            return tagged_value(node.tag, items)
         pairs = []
         for slot in slots:
             if isinstance(slot, InsertEntry):
@@ -104,10 +111,12 @@ class Intent:
                 entry = node.entries[slot]
                 value = self.content(sets[slot]) if slot in sets else self.of(entry.value)
                 pairs.append((keys[slot] if slot in keys else self._entry_key(entry), value))
-        return tagged(node.tag, map_data(pairs))
+        return tagged_value(node.tag, map_data(pairs))
 
     def _entry_key(self, entry: Entry) -> Value:
-        return as_key(self.of(entry.key)) if isinstance(entry.key, Alias) else key_data(entry)
+        return (
+            canonical_key(self.of(entry.key)) if isinstance(entry.key, Alias) else key_data(entry)
+        )
 
     def _new_key(self, insert: InsertEntry) -> Value:
         """Return the key of a new entry; one that is an alias has the value that its anchor has
@@ -119,7 +128,7 @@ class Intent:
             entry = content.collection.entries[content.index]
             if isinstance(entry.key, Alias) and key_data(entry) == key:
                 landing = self.anchors.landing(content)
-                return as_key(self.arriving(entry.key, content.document, landing, {}))
+                return canonical_key(self.arriving(entry.key, content.document, landing, {}))
         return key
 
     def content(self, content: Content) -> Value:
@@ -153,22 +162,24 @@ class Intent:
             target = self.anchors.target(node, source, position)
             if target is None and not self.anchors.keeps_alias(node, source, position):
                 target = self.anchors.value_here(node, source, position)
-                target = None if target and self._may_need(target, position) else target
+                target = (
+                    None if target and self._may_need_later_anchor(target, position) else target
+                )
             if target is not None:
                 return self.of_target(target)
             return self.arriving(node.target, source, position, known)
         values = [self.arriving(entry.value, source, position, known) for entry in node.entries]
         if isinstance(node, Sequence):
-            return tagged(node.tag, values)
+            return tagged_value(node.tag, values)
         keys = [
-            as_key(self.arriving(entry.key, source, position, known))
+            canonical_key(self.arriving(entry.key, source, position, known))
             if isinstance(entry.key, Alias)
             else key_data(entry)
             for entry in node.entries
         ]
-        return tagged(node.tag, map_data(zip(keys, values, strict=True)))
+        return tagged_value(node.tag, map_data(zip(keys, values, strict=True)))
 
-    def _may_need(self, node: Node, position: int) -> bool:
+    def _may_need_later_anchor(self, node: Node, position: int) -> bool:
         """Return whether a node may refer to an anchor that encloses or follows `position`."""
         return node.start >= position and any(
             inner.target.end >= position + (id(inner.target) not in self.touched)

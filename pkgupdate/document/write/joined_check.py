@@ -44,23 +44,23 @@ def check_text(path: str, text: str, documents: Sequence[str]) -> None:
         found = _form_at_position(document, text, position, above, line_ends or ["\n"])
         if found is None:
             place = f"document {number}" if number else "the top of the file"
-            raise write_refused(path, f"{place} would differ from the merge result")
+            raise write_check_error(path, f"{place} would differ from the merge result")
         position += len(found)
-        above = _above_next(found, is_top=not number)
+        above = _classify_predecessor(found, is_top=not number)
     if position not in (end, len(text)):
-        raise write_refused(path, "it would hold more than its documents")
+        raise write_check_error(path, "it would hold more than its documents")
     last = documents[-1] if documents else ""
     if position > end and text[end - 1 : end] == "\n":
-        raise write_refused(path, "it would lose a line at its end")
+        raise write_check_error(path, "it would lose a line at its end")
     if last and last.endswith("\n") != (position <= end):
         has = "no newline" if position > end else "an unexpected newline"
-        raise write_refused(path, f"its last line would have {has}")
+        raise write_check_error(path, f"its last line would have {has}")
 
 
 def check_pieces(path: str, text: str, pieces: Iterable[str]) -> None:
     """Check that `text` is the concatenation of `pieces`. Raises WriteCheckError."""
     if text != "".join(pieces):
-        raise write_refused(path, "it would differ from the chosen lines and their context")
+        raise write_check_error(path, "it would differ from the chosen lines and their context")
 
 
 def documents_after(
@@ -110,9 +110,9 @@ class _Above(Enum):
     DOCUMENT = "a value: there has to be one"
 
 
-def _above_next(document: str, *, is_top: bool) -> _Above:
+def _classify_predecessor(document: str, *, is_top: bool) -> _Above:
     """Classify a document (or the header, if `is_top`) as the predecessor of the next."""
-    if _is_ended(document):
+    if _has_end_marker(document):
         return _Above.END
     if not _is_empty(document):
         return _Above.DOCUMENT
@@ -162,7 +162,7 @@ def _is_empty(document: str) -> bool:
     return _comments_end(bare) == len(bare)
 
 
-def _is_ended(document: str) -> bool:
+def _has_end_marker(document: str) -> bool:
     """Return whether the document ends with ``...``, ignoring comments and blank lines."""
     end = document.rfind("\n...")
     return end >= 0 and _comments_end(document, document.find("\n", end + 1) + 1) == len(document)
@@ -209,7 +209,7 @@ def _comments_end(text: str, start: int = 0) -> int:
     return start
 
 
-def write_refused(path: str, why: str) -> WriteCheckError:
+def write_check_error(path: str, why: str) -> WriteCheckError:
     """Return the error for a file whose new content is not what was decided."""
     return WriteCheckError(
         "write-check",

@@ -57,7 +57,7 @@ def _is_json(document: Document, collection: Collection) -> bool:
     return all(isinstance(text, Scalar) and text.style == '"' for text in texts)
 
 
-def in_json(document: Document, edits: Iterable[Edit]) -> Iterator[Edit]:
+def convert_edits_to_json(document: Document, edits: Iterable[Edit]) -> Iterator[Edit]:
     """Yield the edits, converting the keys and values that are inserted into JSON.
 
     Raises DocumentError `edit-failed` for a value that JSON has no form for.
@@ -75,16 +75,16 @@ def in_json(document: Document, edits: Iterable[Edit]) -> Iterator[Edit]:
         yield edit
 
 
-def as_json(value: Value, where: Location | None = None) -> Value:
+def to_json_value(value: Value, where: Location | None = None) -> Value:
     """Convert a value to its JSON equivalent.
 
     Dates and YAML 1.1 booleans and numbers become strings. Merge keys and tagged values are kept.
     Raises DocumentError `edit-failed` at `where` for infinity and NaN.
     """
     if isinstance(value, dict):
-        return {_to_json_key(key): as_json(item, where) for key, item in value.items()}
+        return {_to_json_key(key): to_json_value(item, where) for key, item in value.items()}
     if isinstance(value, list):
-        return [as_json(item, where) for item in value]
+        return [to_json_value(item, where) for item in value]
     if isinstance(value, Typed):
         if value.tag == "float" and isinstance(value.value, str):
             text = value.text or f".{value.value}".replace(".-", "-.")
@@ -108,7 +108,7 @@ def _to_json_key(key: Value) -> Value:
 def _content_in_json(content: Content, where: Location) -> Content:
     node = node_of(content)
     data = content.data if isinstance(content, FromData) else node.data if node else None
-    if data is None or (new := as_json(data, where)) == data:
+    if data is None or (new := to_json_value(data, where)) == data:
         return content
     return FromData(new)
 

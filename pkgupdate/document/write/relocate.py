@@ -14,7 +14,7 @@ from pkgupdate.document.geometry import SpliceError
 from pkgupdate.document.nodes import Collection, Node, Scalar, Sequence, is_block
 from pkgupdate.document.style import Style
 from pkgupdate.document.write.intent import Intent
-from pkgupdate.document.write.render import Loose, dedented, flow_text, in_steps, indented
+from pkgupdate.document.write.render import Loose, dedented, flow_text, indent_by_level, indented
 from pkgupdate.regex import regex
 
 _INDICATOR = regex(r"(?:[&!]\S*[ \t]+)*[|>][-+]?[1-9]")
@@ -174,7 +174,7 @@ class Relocation:
         if not old or not new or not widths or widths[0] != old or _INDICATOR.match(lines[0]):
             return lines
         if not isinstance(node, Scalar):
-            return in_steps(lines, " " * new)
+            return indent_by_level(lines, " " * new)
         move = indented if new > old else dedented
         return [lines[0], *move(lines[1:], abs(new - old))]
 

@@ -39,7 +39,7 @@ def scalar_text(value: Value, style: str = "") -> str:
     return double_quoted(value)
 
 
-def unquoted(text: str, *, in_flow: bool) -> str:
+def plain_scalar_text(text: str, *, in_flow: bool) -> str:
     """Return the text if it is valid without quotes, otherwise ''."""
     is_cut = in_flow and _ENDS_IN_FLOW.search(text)
     return text if not is_cut and _is_plain(text, _BARELY_PLAIN) else ""
@@ -208,7 +208,7 @@ def _dedent_line(line: str, width: int) -> str:
     return line[min(width, len(line) - len(line.lstrip(" \t"))) :]
 
 
-def in_steps(lines: list[str], width: str) -> list[str]:
+def indent_by_level(lines: list[str], width: str) -> list[str]:
     """Return the lines of a flow collection, each level indented by these blanks (if there are
     any).
     """

@@ -8,7 +8,7 @@ from pkgupdate.document.document import Document, indicator_end, last_block_scal
 from pkgupdate.document.entry_comments import closing_span, opening_span
 from pkgupdate.document.geometry import SpliceError
 from pkgupdate.document.nodes import Alias, Collection, Node, Scalar, Sequence, is_block
-from pkgupdate.document.write.aliases import orphans
+from pkgupdate.document.write.aliases import aliases_to_expand
 from pkgupdate.document.write.block_edits import BlockEditor, empty_text
 from pkgupdate.document.write.changeset import Changes, ChangeSet, node_of
 from pkgupdate.document.write.comment_edits import CommentEditor
@@ -24,7 +24,7 @@ from pkgupdate.document.write.verify import Expectation
 _DEEPEST = 1 << 30
 
 
-def spliced(
+def try_splice(
     document: Document,
     changes: ChangeSet,
     intent: Intent,
@@ -70,7 +70,7 @@ class Splicer:
             for changes in sorted(everything, key=lambda changes: bool(changes.collection.entries)):
                 if not self.intent.is_covered(changes.collection):
                     self._edit_collection(changes)
-            for alias_place, content, anchor in orphans(self.document, self.intent):
+            for alias_place, content, anchor in aliases_to_expand(self.document, self.intent):
                 self._expand_alias(*alias_place, content, anchor)
             for place, name in self.intent.anchors.added.values():
                 self._add_anchor(*place, name)

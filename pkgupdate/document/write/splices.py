@@ -107,7 +107,7 @@ def _is_within(splice: Splice, span: Span) -> bool:
     return True
 
 
-def merged(ranges: list[tuple[int, int]]) -> list[tuple[int, int]]:
+def merge_ranges(ranges: list[tuple[int, int]]) -> list[tuple[int, int]]:
     """Return the sorted ranges, overlapping ones joined."""
     merged: list[tuple[int, int]] = []
     for start, end in ranges:

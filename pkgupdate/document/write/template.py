@@ -199,7 +199,7 @@ class _Rebuild:
                     high - min(trivia, _count_leading_trivia(self.lines[low:high][::-1])), floor
                 )
             else:
-                low = self._below_children(hidden, low, high) if hidden.emits else low
+                low = self._move_below_new_children(hidden, low, high) if hidden.emits else low
                 trivia = _count_leading_trivia(self._old[: hidden.line][::-1])
                 position = floor = max(
                     low + min(trivia, _count_leading_trivia(self.lines[low:high])), floor
@@ -220,7 +220,7 @@ class _Rebuild:
         starts = (s.new_start for s in self._spans if s.start >= line)
         return max(ends, default=-1) + 1, min(starts, default=len(self.lines))
 
-    def _below_children(self, hidden: Hidden, low: int, high: int) -> int:
+    def _move_below_new_children(self, hidden: Hidden, low: int, high: int) -> int:
         """Move a line that renders entries below the new children of the entry before it."""
         above = hidden.line - 1 - _count_leading_trivia(self._old[: hidden.line][::-1])
         span = next((s for s in reversed(self._spans) if above in (s.start, s.end)), None)

@@ -101,7 +101,7 @@ def is_printable(text: str) -> bool:
     return _MUST_BE_ESCAPED.search(text) is None
 
 
-def _is_as_printable(text: str, old: str) -> bool:
+def _needs_no_new_escapes(text: str, old: str) -> bool:
     """Return whether `text` adds no characters to `old` that need escaping."""
     return set(_MUST_BE_ESCAPED.findall(text)) <= set(_MUST_BE_ESCAPED.findall(old))
 
@@ -128,13 +128,13 @@ def changed_text(text: str, old: Written, other: Written | None = None) -> list[
     """
     lines: list[str] | None = None  # a value that was on one line becomes a block scalar
     if old.style == '"':
-        lines = _in_double_quotes(text, old, other)
-    elif _is_as_printable(text, old.text) and (old.style in ("|", ">") or len(old.lines) > 1):
+        lines = _double_quoted_lines(text, old, other)
+    elif _needs_no_new_escapes(text, old.text) and (old.style in ("|", ">") or len(old.lines) > 1):
         lines = _lines_in_style(text, old, other)
-    return lines if lines and _reads_back(text, lines, old) else None
+    return lines if lines and _parses_to_same_text(text, lines, old) else None
 
 
-def _reads_back(text: str, lines: list[str], old: Written) -> bool:
+def _parses_to_same_text(text: str, lines: list[str], old: Written) -> bool:
     end = "" if _is_cut_off(old) and not text.endswith("\n") else "\n"
     try:
         roots = parse_tree(" " * old.column + "- " + "\n".join(lines) + end).roots
@@ -171,11 +171,11 @@ class _Parts(NamedTuple):
             return breaks
         if index == len(self.texts):
             return max(0, breaks - 1)
-        keeps_break = style == "|" or _stays_apart(style, *self.texts[index - 1 : index + 1])
+        keeps_break = style == "|" or _keeps_line_break(style, *self.texts[index - 1 : index + 1])
         return breaks - 1 if keeps_break else breaks
 
 
-def _stays_apart(style: str, above: str, below: str) -> bool:
+def _keeps_line_break(style: str, above: str, below: str) -> bool:
     """Return whether a folded scalar keeps this line break because of extra indentation."""
     return style == ">" and (above[:1] in (" ", "\t") or below[:1] in (" ", "\t"))
 
@@ -213,7 +213,7 @@ class _Layout(NamedTuple):
                 lines
                 and style != "|"
                 and not gaps[-1]
-                and not _stays_apart(style, lines[-1][-1], content)
+                and not _keeps_line_break(style, lines[-1][-1], content)
             ):
                 lines[-1].append(content)
             else:
@@ -332,7 +332,7 @@ def _is_cut_off(written: Written) -> bool:
     return bool(header and "-" not in header[0] and written.text[-1:] not in ("", "\n"))
 
 
-def _in_double_quotes(text: str, old: Written, other: Written | None) -> list[str]:
+def _double_quoted_lines(text: str, old: Written, other: Written | None) -> list[str]:
     """Return the lines of a text in double quotes, where a line of the text may end anywhere."""
     before, after = lines_of(old.text), lines_of(text)
     chunks = _split_quoted_source(old)

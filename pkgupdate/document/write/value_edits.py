@@ -86,7 +86,9 @@ class ValueEditor:
         lines = new.inline[1:]
         if not new.is_placed:
             column = geometry.column(geometry.start(collection, index))
-            lines = indented(lines, column + self._beyond_foot(collection, index, lines))
+            lines = indented(
+                lines, column + self._extra_indent_for_foot_comments(collection, index, lines)
+            )
         self._add_splice(below, geometry.content_end(collection, index), self._join_lines(lines))
 
     def _replace_lines(
@@ -129,7 +131,7 @@ class ValueEditor:
             end = below = geometry.tail(collection, index)
         if new.lines:
             if not is_block(value) and not foot:
-                below = self._below_shared_blanks(end, new)
+                below = self._block_value_offset(end, new)
             text = self._new_lines(collection, column, anchor, note, new) + self._join_lines(foot)
         else:
             first, *rest = _without_anchor(new.inline, anchor)
@@ -141,7 +143,7 @@ class ValueEditor:
             else:
                 first += note
             if new.is_block_scalar and not foot and not is_block(value):
-                rest = indented(rest, self._beyond_foot(collection, index, rest))
+                rest = indented(rest, self._extra_indent_for_foot_comments(collection, index, rest))
             text = self._join_lines([first, *indented(rest, column), *foot])
         if below > end:
             first, text = text.split(geometry.newline, 1)
@@ -149,7 +151,7 @@ class ValueEditor:
             text = first + geometry.newline
         self._add_splice(lead, end, text)
 
-    def _below_shared_blanks(self, position: int, new: Fragment) -> int:
+    def _block_value_offset(self, position: int, new: Fragment) -> int:
         """Return the offset for a block value, reusing existing blank lines below its key."""
         geometry = self.geometry
         end = geometry.blank_lines_end(position)
@@ -182,7 +184,9 @@ class ValueEditor:
             + self._join_lines(indented(new.lines, indent))
         )
 
-    def _beyond_foot(self, collection: Collection, index: int, lines: list[str]) -> int:
+    def _extra_indent_for_foot_comments(
+        self, collection: Collection, index: int, lines: list[str]
+    ) -> int:
         """Return how much further right a block scalar must be than comments that stay below it."""
         geometry = self.geometry
         begin = geometry.content_end(collection, index)

@@ -14,7 +14,7 @@ from pkgupdate.document.nodes import is_block
 from pkgupdate.document.values import Value
 from pkgupdate.document.write.changeset import Changes, ChangeSet
 from pkgupdate.document.write.intent import Intent
-from pkgupdate.document.write.splices import merged
+from pkgupdate.document.write.splices import merge_ranges
 from pkgupdate.errors import DocumentError
 
 
@@ -37,7 +37,7 @@ class Expectation:
         kept: Counter[str] = Counter()
         comments = self.document.all_comments
         if comments:
-            ranges = merged(sorted(self._edited_ranges()))
+            ranges = merge_ranges(sorted(self._edited_ranges()))
             starts = [start for start, _ in ranges]
             for position, text in comments:
                 k = bisect_right(starts, position) - 1

@@ -73,14 +73,14 @@ def located_comments(
         return []
     comments = [found for found in document.all_comments if MERGE_MARK not in found[1]]
     signatures = []
-    scalars = cache(_scalars)
+    scalars = cache(_count_scalars)
     key = ""
     pairs = zip_longest(comments, comments[1:], fillvalue=(-1, ""))
     for (at, text), (after, below) in reversed([*pairs]):
         is_above = after >= 0 and not document.text[at + len(text) : after].strip()
         key = _key_near(document.text, at, key if is_above else None)
         text += f"\n{below}" * is_above
-        signatures.append((at, (text, key, _path_to(document, at, scalars))))
+        signatures.append((at, (text, key, _path_at_offset(document, at, scalars))))
     return signatures[::-1]
 
 
@@ -97,11 +97,11 @@ def _key_near(text: str, offset: int, of_next: str | None) -> str:
     return beside.partition(":")[0] + beside[-1:] * beside.endswith(("[", "{"))
 
 
-def _scalars(items: Sequence) -> Counter[str | Typed]:
+def _count_scalars(items: Sequence) -> Counter[str | Typed]:
     return Counter(entry.value.data for entry in items.entries if isinstance(entry.value, Scalar))
 
 
-def _path_to(
+def _path_at_offset(
     document: Document, offset: int, scalars_in: Callable[[Sequence], Counter[str | Typed]]
 ) -> tuple[str, ...]:
     """Return the path of an offset. Items are named by first line, and duplicates are numbered."""
@@ -109,9 +109,9 @@ def _path_to(
     line = document.text.rfind("\n", 0, offset) + 1
     node = document.root
     while isinstance(node, Mapping | Sequence) and node.entries:
-        after = bisect_right(node.entries, offset, key=_start)
+        after = bisect_right(node.entries, offset, key=_entry_start)
         entry = node.entries[after - 1]
-        start = _start(entry)
+        start = _entry_start(entry)
         column = start - document.text.rfind("\n", 0, start) - (2 if entry.key is None else 1)
         if after == 0 or (entry.value.end <= line and offset - line <= column):
             break
@@ -127,7 +127,7 @@ def _possible_owners(root: Node, offset: int) -> Iterator[EntryId]:
     """Yield the entries before and after an offset, at every depth."""
     node = root
     while isinstance(node, Mapping | Sequence) and node.entries:
-        after = bisect_right(node.entries, offset, key=_start)
+        after = bisect_right(node.entries, offset, key=_entry_start)
         yield from ((id(node), i) for i in (after - 1, after))
         if isinstance(node, Sequence) and after < len(node.entries):
             yield from _possible_owners(node.entries[after].value, offset)  # its dash may be above
@@ -136,5 +136,5 @@ def _possible_owners(root: Node, offset: int) -> Iterator[EntryId]:
         node = node.entries[after - 1].value
 
 
-def _start(entry: Entry) -> int:
+def _entry_start(entry: Entry) -> int:
     return (entry.key or entry.value).start

@@ -20,7 +20,7 @@ from pkgupdate.document.values import Missing, Value
 from pkgupdate.errors import DocumentError
 from pkgupdate.lines import lines_of
 from pkgupdate.merge.comments.attachment import became_json
-from pkgupdate.merge.comments.examples import with_examples
+from pkgupdate.merge.comments.examples import apply_upstream_examples
 from pkgupdate.merge.comments.gaps import (
     COMMENT_LINE,
     content_lines,
@@ -81,7 +81,10 @@ def with_comments_by_lines(
     found = _merged_by_lines(texts, merged, decisions, policy, untouched)
     found = found or _with_lost_comments(texts, merged, decisions, untouched)
     text = "".join(found) if found else merged
-    if any(map(_constrains_comments, decisions)) or (full := with_examples(texts, text)) == text:
+    if (
+        any(map(_constrains_comments, decisions))
+        or (full := apply_upstream_examples(texts, text)) == text
+    ):
         return found
     own = line_counts(texts.local) - line_counts(texts.original)
     if any(line_counts(full)[line] < line_counts(text)[line] for line in own):

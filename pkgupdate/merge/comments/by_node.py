@@ -29,9 +29,9 @@ from pkgupdate.document.nodes import (
 )
 from pkgupdate.document.values import MISSING, MaybeValue, Missing
 from pkgupdate.document.write.document_comments import (
+    can_hold_comment,
     document_comment,
-    has_room,
-    is_parted,
+    is_separated_by_blank_line,
     owns_first_comment,
 )
 from pkgupdate.document.write.edits import (
@@ -102,12 +102,12 @@ def _merge_entry_comments(
     if _is_replaced(record, local, path):
         # Comments inside the brackets are replaced with the value.
         comments = comments.map(lambda entry: entry._replace(opening="", closing=()))
-    elif not all(map(_has_opening, sides)) and not _is_only_line_new(comments):
-        comments = comments.map(_on_first_line)
+    elif not all(map(_has_opening, sides)) and not _only_line_comment_changed(comments):
+        comments = comments.map(_bracket_comment_as_line_comment)
     for place, subject in _PLACES:
         lines = Sides(*(_comment_lines_at(entry, place) for entry in comments))
-        if _is_upstream_only(lines) and not _has_room(local, place):
-            _note_no_room(record, lines, path, subject)
+        if _is_upstream_only(lines) and not _can_hold_comment(local, place):
+            _note_unplaced_comment(record, lines, path, subject)
             continue
         is_opening = place == "line" and comments.local.line != beside
         edit = partial(SetComment, collection, position, "opening" if is_opening else place)
@@ -142,7 +142,7 @@ def _is_upstream_only(lines: Sides[tuple[str, ...]]) -> bool:
     return lines.original == lines.local != lines.upstream
 
 
-def _note_no_room(
+def _note_unplaced_comment(
     record: Record, lines: Sides[tuple[str, ...]], path: Path, subject: Subject
 ) -> None:
     case = record.case(path, lines.map(_lines_as_value), subject)
@@ -166,7 +166,7 @@ def _is_replaced(record: Record, local: Slot, path: Path) -> bool:
     )
 
 
-def _has_room(slot: Slot, place: CommentPlace) -> bool:
+def _can_hold_comment(slot: Slot, place: CommentPlace) -> bool:
     """Return whether a comment fits; entries of a flow collection may share one line."""
     if slot.collection is None or not (slot.collection.flow or place == "closing"):
         return True
@@ -191,13 +191,13 @@ def _has_opening(slot: Slot | Missing) -> bool:
     return opening_span(slot.document.geometry, slot.node) is not None
 
 
-def _is_only_line_new(comments: Sides[Comments]) -> bool:
+def _only_line_comment_changed(comments: Sides[Comments]) -> bool:
     """Return whether upstream changed the line comment but not the opening-bracket comment."""
     original, upstream, _ = comments
     return original.opening == upstream.opening and original.line != upstream.line
 
 
-def _on_first_line(comments: Comments) -> Comments:
+def _bracket_comment_as_line_comment(comments: Comments) -> Comments:
     """Treat an opening-bracket comment as the line comment, to compare flow and block styles."""
     return comments if comments.line else comments._replace(line=comments.opening, opening="")
 
@@ -219,8 +219,8 @@ def merge_document_comments(record: Record, documents: Sides[Document | None]) -
         return
     for place, subject in _DOCUMENT_COMMENTS:
         lines = Sides(*(document_comment(d, place) if d is not None else () for d in documents))
-        if _is_upstream_only(lines) and not has_room(local, place):
-            _note_no_room(record, lines, (), subject)
+        if _is_upstream_only(lines) and not can_hold_comment(local, place):
+            _note_unplaced_comment(record, lines, (), subject)
             continue
         parted = place in ("header", "end") and _is_separated(place, lines, documents)
         edit: Callable[[Lines[str]], Edit] = partial(SetDocumentComment, place, is_parted=parted)
@@ -231,11 +231,15 @@ def _is_separated(
     place: DocumentCommentPlace, lines: Sides[tuple[str, ...]], documents: Sides[Document | None]
 ) -> bool:
     """Return whether a blank line should separate the merged comment from the entries."""
-    original, upstream, local = (d is not None and is_parted(d, place) for d in documents)
+    original, upstream, local = (
+        d is not None and is_separated_by_blank_line(d, place) for d in documents
+    )
     return local if lines.local and local != original else upstream
 
 
-def no_room_note(content: FromEntry, document: Document | None, point: InsertionPoint) -> str:
+def unplaced_comments_note(
+    content: FromEntry, document: Document | None, point: InsertionPoint
+) -> str:
     """Describe the comments lost by inserting an entry into a single-line flow collection."""
     into = point.collection
     if document is None or not into.flow or "\n" in document.text[into.start : into.end]:

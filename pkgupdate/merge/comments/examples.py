@@ -33,7 +33,7 @@ _NONE: Final = Example(0)
 
 
 @lru_cache(maxsize=8)  # enough for the inputs and candidates of one file
-def examples(text: str) -> dict[Route, Example]:
+def find_examples(text: str) -> dict[Route, Example]:
     """Return the example below each entry that has a unique route."""
     found: dict[Route, Example] = {}
     seen: Counter[Route] = Counter()
@@ -67,15 +67,15 @@ def _indent(line: str) -> int:
     return len(line) - len(line.lstrip(" "))
 
 
-def with_examples(texts: Sides[str], text: str) -> str:
+def apply_upstream_examples(texts: Sides[str], text: str) -> str:
     """Apply upstream's new and edited examples that `text` lacks, unless local edited them."""
     now, known = line_counts(text), line_counts(texts.original)
     lost = line_counts(texts.upstream) - now
     if not any(map(is_comment, lost)):
         return text
-    original, upstream, local = texts.map(examples)
+    original, upstream, local = texts.map(find_examples)
     lines, newline = lines_of(text), newline_of(text)
-    present = examples(text)
+    present = find_examples(text)
     for route, (start, own) in sorted(
         present.items(), key=lambda item: item[1].above, reverse=True
     ):
@@ -98,8 +98,8 @@ def omitted_examples(texts: Sides[str], text: str) -> list[Sides[tuple[str, ...]
     now = {*line_counts(text), *line_counts(texts.original)}
     if not any(map(is_comment, line_counts(texts.upstream).keys() - now)):
         return []
-    present = examples(text).keys()
-    original, upstream, local = texts.map(examples)
+    present = find_examples(text).keys()
+    original, upstream, local = texts.map(find_examples)
     found = [
         Sides(*(side.get(route, _NONE).stripped for side in (original, upstream, local)))
         for route in upstream

@@ -12,7 +12,7 @@ from typing import NamedTuple
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_text
 from pkgupdate.matching.engine import Evidence
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Rule
-from pkgupdate.merge.match.item_names import by_identity, fields_of, profile
+from pkgupdate.merge.match.item_names import fields_of, key_by_identity, profile
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Row
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.sides import Sides
@@ -39,8 +39,8 @@ class Guesses(NamedTuple):
                 s for s in guessed if not self.is_allowed or _is_other_principal(old, new[s], path)
             ]
             if not refused:
-                side = max(guessed, key=lambda s: len({*describe(old, new[s])}))
-                found = matched_by(guessed[side], side, *describe(old, new[side]))
+                side = max(guessed, key=lambda s: len({*describe_versions(old, new[s])}))
+                found = matched_by(guessed[side], side, *describe_versions(old, new[side]))
                 score = round(similarity(old, new[side]), 2)
                 self.followed[*path, segment] = found._replace(score=score)
             elif row.upstream is None or row.local is None or len(refused) == 2:
@@ -76,7 +76,11 @@ class Guesses(NamedTuple):
         """Record an entry that one side moved between items, and return whether to follow it."""
         side = LOCAL if values.upstream is MISSING else UPSTREAM
         if self.is_allowed and not isinstance(entry := values[side], Missing):
-            name = describe(entry, entry)[0] if isinstance(entry, dict | list) else key_text(entry)
+            name = (
+                describe_versions(entry, entry)[0]
+                if isinstance(entry, dict | list)
+                else key_text(entry)
+            )
             self.followed[path] = matched_by(
                 Evidence("item-joined", "heuristic", 1.0), side, name, name
             )
@@ -86,7 +90,7 @@ class Guesses(NamedTuple):
         """Attach the innermost followed match around a decision."""
         for end in range(len(decision.path), 0, -1) if self.followed else ():
             if match := self.followed.get(decision.path[:end]):
-                return marked([decision], match._replace(path=decision.path[:end]))[0]
+                return attach_match([decision], match._replace(path=decision.path[:end]))[0]
         return decision
 
 
@@ -127,7 +131,7 @@ def matched_by(evidence: Evidence, side: int, old: str, new: str) -> MatchedBy:
     return MatchedBy(evidence.name, evidence.basis, score, Sides._fields[side], old, new)
 
 
-def marked(decisions: Iterable[Decision], match: MatchedBy) -> list[Decision]:
+def attach_match(decisions: Iterable[Decision], match: MatchedBy) -> list[Decision]:
     """Attach a match to the decisions that depend on it. An inner match takes precedence."""
     return [
         d if d.matched_by or d.kind is Kind.AGREED else d._replace(matched_by=match)
@@ -135,7 +139,7 @@ def marked(decisions: Iterable[Decision], match: MatchedBy) -> list[Decision]:
     ]
 
 
-def refused(decisions: Iterable[Decision], match: MatchedBy) -> list[Decision]:
+def note_refused_match(decisions: Iterable[Decision], match: MatchedBy) -> list[Decision]:
     """Name a refused match in the decisions about a file or resource.
 
     An upstream change that is withheld from a seemingly deleted one becomes a collision.
@@ -149,9 +153,9 @@ def refused(decisions: Iterable[Decision], match: MatchedBy) -> list[Decision]:
     ]
 
 
-def describe(old: Value, new: Value) -> tuple[str, str]:
+def describe_versions(old: Value, new: Value) -> tuple[str, str]:
     """Name two versions of an item by a label or string field, preferably one that differs."""
-    a, b = (dict((by_identity(item) or fields_of(item)).pairs) for item in (old, new))
+    a, b = (dict((key_by_identity(item) or fields_of(item)).pairs) for item in (old, new))
     fields = [f for f in (*profile("label"), *a) if f in a and f in b and "\n" not in a[f] + b[f]]
     if not fields:
         return "", ""

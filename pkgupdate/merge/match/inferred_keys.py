@@ -21,7 +21,7 @@ from typing import Final, NamedTuple, TypeAlias
 
 from pkgupdate import profiles
 from pkgupdate.document.values import NULL, Value, key_text
-from pkgupdate.matching.engine import T, unambiguous
+from pkgupdate.matching.engine import T, unambiguous_pairs
 from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.match.item_names import profile
 from pkgupdate.merge.match.same_item import is_distinctive
@@ -69,7 +69,7 @@ class InferredKey(NamedTuple):
                 for keys, free in left
             )
             links = {(a[k][0], b[k][0]) for k in a.keys() & b.keys() if len(a[k] + b[k]) == 2}
-            found |= {x: y for x, y in unambiguous(links).items() if not self.separates(x, y)}
+            found |= {x: y for x, y in unambiguous_pairs(links).items() if not self.separates(x, y)}
         return found
 
     def separates(self, x: int, y: int, *, in_place: bool = False) -> bool:

@@ -29,7 +29,7 @@ def fits_pattern(table: str, field: str) -> bool:
     return any(re.fullmatch(pattern, field) for pattern in profile(table))
 
 
-def by_rule(rule: ListRule) -> KeyOf:
+def key_by_rule(rule: ListRule) -> KeyOf:
     """Key items by a schema's merge keys, using its defaults for omitted keys."""
 
     def key_of(item: Value) -> Keyed | None:
@@ -49,7 +49,7 @@ def by_rule(rule: ListRule) -> KeyOf:
     return key_of
 
 
-def by_name(item: Value) -> Keyed | None:
+def key_by_name(item: Value) -> Keyed | None:
     """Key an item by its scalar `name`."""
     name = item.get("name", NULL) if isinstance(item, dict) else NULL
     if name == NULL or isinstance(name, dict | list):
@@ -57,12 +57,12 @@ def by_name(item: Value) -> Keyed | None:
     return Keyed((("name", key_text(name)),))
 
 
-def by_value(item: Value) -> Keyed | None:
+def key_by_value(item: Value) -> Keyed | None:
     """Key a scalar by its text."""
     return None if isinstance(item, dict | list) else Keyed((("=", key_text(item)),))
 
 
-def by_identity(item: Value) -> Keyed | None:
+def key_by_identity(item: Value) -> Keyed | None:
     """Key a resource inside a list by group, kind, namespace and name."""
     if not isinstance(item, dict) or not isinstance(metadata := item.get("metadata"), dict):
         return None
@@ -82,7 +82,7 @@ def segments_of(items: list[Value], schema: Schema) -> Sequence[Segment]:
     """Return the path segments of a list's items: unique keys if possible, else positions."""
     rule = schema.list_rule
     keyed = (rule is not None and rule.kind == "map") or not schema.is_known
-    keys = keys_of(items, by_name if rule is None else by_rule(rule)) if keyed else None
+    keys = keys_of(items, key_by_name if rule is None else key_by_rule(rule)) if keyed else None
     return keys if keys is not None and len(set(keys)) == len(keys) else range(len(items))
 
 

@@ -22,11 +22,11 @@ from pkgupdate.matching.thresholds import MAX_ITEM_PAIRS, SIMILAR_MOVED_ITEM
 from pkgupdate.merge.match.cli_flags import edited_flags
 from pkgupdate.merge.match.item_names import (
     KeyOf,
-    by_identity,
-    by_name,
-    by_rule,
-    by_value,
     fields_of,
+    key_by_identity,
+    key_by_name,
+    key_by_rule,
+    key_by_value,
     keys_of,
     profile,
 )
@@ -42,7 +42,14 @@ from pkgupdate.merge.match.same_item import (
 from pkgupdate.merge.match.similarity import similarity
 from pkgupdate.merge.policy import Refinements
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import Slot, SlotSides, collection_in, freeze, is_list, with_names
+from pkgupdate.merge.slots import (
+    Slot,
+    SlotSides,
+    collection_in,
+    freeze,
+    is_list,
+    value_with_alias_names,
+)
 from pkgupdate.paths import Keyed, Segment
 from pkgupdate.references.fields import get
 from pkgupdate.references.image_fields import overrides_image
@@ -91,7 +98,7 @@ def _content_without_tag(keys: Collection[str], item: Value) -> Hashable:
     return freeze({**rest, "image": image_name(image)}) if any(strings_in(rest)) else None
 
 
-def _by_image_suffix(m: RowMatcher) -> Pairs[Row]:
+def _match_by_image_suffix(m: RowMatcher) -> Pairs[Row]:
     """Match image overrides by the longest common end of their names, which a mirror keeps."""
     names = {
         row: tuple(image_name(name).split("/"))
@@ -113,13 +120,13 @@ def profile_key(row: profiles.Row, item: Value) -> Hashable:
     return freeze([get(item, f) or defaults.get(f, NULL) for f in (*row["names"], *row["with"])])
 
 
-def _by_profile_key(m: RowMatcher) -> Pairs[Row]:
+def _match_by_profile_key(m: RowMatcher) -> Pairs[Row]:
     """Propose items that agree in one of the keys of the profile, such as `id`."""
     rows = profiles.rows("matching", "key") if m.new else ()
     return dict.fromkeys(pair for row in rows for pair in m.by_unique(partial(profile_key, row)))
 
 
-def _by_only_key(m: RowMatcher) -> Pairs[Row]:
+def _match_by_only_key(m: RowMatcher) -> Pairs[Row]:
     """Propose items of a list of single-entry maps whose keys are all different names."""
     keys = [{k for v in side if isinstance(v, dict) and len(v) == 1 for k in v} for side in m.items]
     if len(keys[ORIGINAL]) < 2 or [*map(len, keys)] != [*map(len, m.items)]:
@@ -129,7 +136,7 @@ def _by_only_key(m: RowMatcher) -> Pairs[Row]:
     return m.by_item(lambda item: frozenset(item) if isinstance(item, dict) else None)
 
 
-def _by_similarity_to_deleted(m: RowMatcher) -> Pairs[Row]:
+def _match_deleted_by_similarity(m: RowMatcher) -> Pairs[Row]:
     """Propose a moved and edited item that the other side deleted, so that the two collide.
 
     Single words are left out: similar names or addresses are usually different things.
@@ -146,14 +153,14 @@ def _by_similarity_to_deleted(m: RowMatcher) -> Pairs[Row]:
                 yield a, b
 
 
-def _by_lone_port(m: RowMatcher) -> Pairs[Row]:
+def _match_single_port(m: RowMatcher) -> Pairs[Row]:
     is_lone = all(len(side) == 1 for side in m.items)
-    return m.by_item(lambda item: by_name(item) or ()) if is_lone else ()
+    return m.by_item(lambda item: key_by_name(item) or ()) if is_lone else ()
 
 
-def _by_renamed_namespace(m: RowMatcher) -> Pairs[Row]:
+def _match_by_renamed_namespace(m: RowMatcher) -> Pairs[Row]:
     def identity_fields(item: Value) -> dict[str, str]:
-        return {"namespace": "", **dict((by_identity(item) or Keyed(())).pairs)}
+        return {"namespace": "", **dict((key_by_identity(item) or Keyed(())).pairs)}
 
     def former_identity(item: Value) -> Hashable:
         namespace, *rest = identity_fields(item).values()
@@ -167,19 +174,19 @@ def _by_renamed_namespace(m: RowMatcher) -> Pairs[Row]:
     return m.by_item(former_identity)
 
 
-NAME: Final[RowPass] = Pass("item-name", "exact", lambda m: m.by_item(by_name))
+NAME: Final[RowPass] = Pass("item-name", "exact", lambda m: m.by_item(key_by_name))
 KEY_PASSES: Final[tuple[RowPass, ...]] = (
-    Pass("item-profile-key", "declared", _by_profile_key),
-    Pass("item-name", "exact", _by_only_key),
+    Pass("item-profile-key", "declared", _match_by_profile_key),
+    Pass("item-name", "exact", _match_by_only_key),
 )
-MOVED: Final[RowPass] = Pass("item-moved-similar", "heuristic", _by_similarity_to_deleted)
-REQUOTED: Final[RowPass] = Pass("item-requoted", "exact", lambda m: m.by_item(by_value))
-LONE_PORT: Final[RowPass] = Pass("item-lone-port", "heuristic", _by_lone_port)
-NAMESPACE: Final[RowPass] = Pass("item-namespace", "heuristic", _by_renamed_namespace)
+MOVED: Final[RowPass] = Pass("item-moved-similar", "heuristic", _match_deleted_by_similarity)
+REQUOTED: Final[RowPass] = Pass("item-requoted", "exact", lambda m: m.by_item(key_by_value))
+LONE_PORT: Final[RowPass] = Pass("item-lone-port", "heuristic", _match_single_port)
+NAMESPACE: Final[RowPass] = Pass("item-namespace", "heuristic", _match_by_renamed_namespace)
 RENAME_PASSES: Final[tuple[RowPass, ...]] = (
     Pass("item-content", "heuristic", lambda m: m.by_item(partial(_distinctive_content, m.keys))),
     Pass("item-content", "heuristic", lambda m: m.by_item(partial(_content_without_tag, m.keys))),
-    Pass("item-image-suffix", "heuristic", _by_image_suffix),
+    Pass("item-image-suffix", "heuristic", _match_by_image_suffix),
 )
 _CHANGED: Final = ((ORIGINAL, UPSTREAM), (ORIGINAL, LOCAL))
 _ADDED: Final = ((UPSTREAM, LOCAL),)
@@ -197,15 +204,15 @@ def match(
         return None
     key_of: KeyOf | None = None
     if rule is not None:
-        key_of = by_value if rule.kind == "set" else by_rule(rule)
+        key_of = key_by_value if rule.kind == "set" else key_by_rule(rule)
         if matching := match_by_key(items, key_of, "declared"):
             return _follow_changed_keys(matching, sides, rule, refinements, in_use)
     elif refinements.follows_contents and schema.type_name in profile("named_in_metadata"):
-        named = items.map(lambda side: [*map(_with_name_on_top, side)])
-        if matching := match_by_key(named, by_name):
+        named = items.map(lambda side: [*map(_hoist_metadata_name, side)])
+        if matching := match_by_key(named, key_by_name):
             return join_renamed(matching, named, sides, ["name"], in_use).by_position()
     elif schema.items().is_resource:
-        key_of = by_identity
+        key_of = key_by_identity
         if matching := match_resources(items):
             return matching
     elif not schema.is_known and (matching := _match_by_name(items)):
@@ -267,7 +274,7 @@ def _one_extends_other(items: Items) -> bool:
 
 def _match_by_name(items: Items) -> ListMatching | None:
     """Match by `name`, unless both sides added different instances, as of one Helm chart."""
-    matching = match_by_key(items, by_name)
+    matching = match_by_key(items, key_by_name)
     for original, j, k in matching.rows if matching else ():
         if original is None and j is not None and k is not None:
             a, b = (dict(fields_of(item).pairs) for item in (items.upstream[j], items.local[k]))
@@ -292,7 +299,7 @@ def match_by_key(items: Items, key_of: KeyOf, basis: Basis = "exact") -> ListMat
 
 def match_resources(items: Items) -> ListMatching | None:
     """Match resources by identity, following a renamed namespace."""
-    matching = match_by_key(items, by_identity)
+    matching = match_by_key(items, key_by_identity)
     return matching and join_rows(matching, items, [NAMESPACE])
 
 
@@ -368,7 +375,7 @@ def join_renamed(
     def is_unreferenced(row: Row, old: Value, new: Value) -> bool:
         assert isinstance(old, dict) and isinstance(new, dict)
         names = [key_text(old[key]) for key in keys if key in old and old[key] != new.get(key)]
-        return by_name(old) not in in_use and not any(
+        return key_by_name(old) not in in_use and not any(
             row[side] is not None and has_new_reference(name, sides[side], sides.original)
             for side, name in product((UPSTREAM, LOCAL), names)
         )
@@ -379,7 +386,7 @@ def join_renamed(
     return joined._replace(new_keys=frozenset(product(renamed, keys)))
 
 
-def _with_name_on_top(item: Value) -> Value:
+def _hoist_metadata_name(item: Value) -> Value:
     if not isinstance(item, dict) or not isinstance(metadata := item.get("metadata"), dict):
         return item
     rest = without_keys(metadata, ["name"])
@@ -398,7 +405,7 @@ def _anchor_names(slot: Slot | Missing, local: Slot | Missing) -> dict[int, Hash
         elif value.anchor:
             names[i] = f"&{value.anchor}"
         elif any(isinstance(node, Alias) for node in walk(value)):
-            names[i] = freeze(with_names(value))
+            names[i] = freeze(value_with_alias_names(value))
     return names
 
 

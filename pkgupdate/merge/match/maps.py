@@ -12,7 +12,7 @@ from pkgupdate.errors import DocumentError, Location
 from pkgupdate.merge.decisions import Place
 from pkgupdate.merge.match.order import insertion_points
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import InsertionPoint, Slot, SlotSides, child, collection_in, is_map
+from pkgupdate.merge.slots import InsertionPoint, Slot, SlotSides, child_slot, collection_in, is_map
 from pkgupdate.paths import Path, format_path
 
 if TYPE_CHECKING:
@@ -56,7 +56,7 @@ class Fields:
         """Return the three slots of a key."""
         return Sides(
             *(
-                child(slot, positions[key])
+                child_slot(slot, positions[key])
                 if key in positions and isinstance(slot, Slot)
                 else MISSING
                 for slot, positions in zip(self.sides, self._positions, strict=True)

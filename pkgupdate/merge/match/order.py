@@ -49,7 +49,7 @@ class Orders(NamedTuple, Generic[K]):
         return gaps
 
 
-def orders(sides: Sides[list[K]]) -> Orders[K]:
+def common_orders(sides: Sides[list[K]]) -> Orders[K]:
     """Return the order of the entries that all versions have. Entries must be unique."""
     common = set(sides.original) & set(sides.upstream) & set(sides.local)
     return Orders(sides.map(lambda keys: [key for key in keys if key in common]), sides.local)

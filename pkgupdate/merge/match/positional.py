@@ -16,10 +16,10 @@ from pkgupdate.document.alignment import align, align_most
 from pkgupdate.document.values import MISSING, Value, key_text
 from pkgupdate.matching import thresholds
 from pkgupdate.matching.engine import Evidence, Matcher, Pairs, Pass
-from pkgupdate.matching.scores import by_alignment
+from pkgupdate.matching.scores import match_by_alignment
 from pkgupdate.merge.match import cli_flags
 from pkgupdate.merge.match.inferred_keys import InferredKey, infer_key
-from pkgupdate.merge.match.item_names import by_identity, by_name, profile
+from pkgupdate.merge.match.item_names import key_by_identity, key_by_name, profile
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM, Items, ListMatching, Respelled, Row
 from pkgupdate.merge.match.same_item import extends_list, keeps_identity, resembles
 from pkgupdate.merge.match.similarity import are_unrelated, is_file, similarity
@@ -126,18 +126,20 @@ def _match_by_flag(m: SideMatcher) -> Pairs[int]:
 
 def _match_by_name(m: SideMatcher) -> Pairs[int]:
     """Propose items that keep a unique name or resource identity."""
-    names = ([by_identity(v) or by_name(v) or "" for v in side] for side in (m.before, m.after))
+    names = (
+        [key_by_identity(v) or key_by_name(v) or "" for v in side] for side in (m.before, m.after)
+    )
     return _match_unique_keys(m, *names)
 
 
-def _by_inferred_key(m: SideMatcher) -> Pairs[int]:
+def _match_by_inferred_key(m: SideMatcher) -> Pairs[int]:
     for x, y in m.key_pairs.items():
         if m.key and keeps_identity(m.before[x], m.after[y], has_key=m.key.is_name(x)):
             yield x, y
 
 
-def _by_profile_field(m: SideMatcher) -> Pairs[int]:
-    return (pair for pair in _by_inferred_key(m) if m.key and m.key.is_declared(*pair))
+def _match_by_profile_field(m: SideMatcher) -> Pairs[int]:
+    return (pair for pair in _match_by_inferred_key(m) if m.key and m.key.is_declared(*pair))
 
 
 def _match_by_similarity(m: SideMatcher) -> Pairs[int]:
@@ -163,7 +165,7 @@ def _align_gap(
     cells = len(olds) * len(news)
     least = thresholds.SIMILAR_LONE_ITEM if cells == 1 else thresholds.SIMILAR_ITEM
     pairs = dict(
-        by_alignment(olds, news, score, least) if cells <= thresholds.MAX_ITEM_PAIRS else ()
+        match_by_alignment(olds, news, score, least) if cells <= thresholds.MAX_ITEM_PAIRS else ()
     )
     if not pairs and len(olds) == len(news):
         for x, y in zip(olds, news, strict=True):
@@ -177,9 +179,9 @@ SIDE_PASSES: Final[tuple[Pass[SideMatcher, int], ...]] = (
     Pass("item-equal", "exact", lambda m: m.aligned),
     Pass("item-moved", "exact", lambda m: _match_unique_keys(m, *m.keys)),
     Pass("item-flag", "exact", _match_by_flag),
-    Pass("item-profile-key", "declared", _by_profile_field),
+    Pass("item-profile-key", "declared", _match_by_profile_field),
     Pass("item-name", "exact", _match_by_name),
-    Pass("item-inferred-key", "heuristic", _by_inferred_key),
+    Pass("item-inferred-key", "heuristic", _match_by_inferred_key),
     Pass("item-similar", "heuristic", _match_by_similarity),
 )
 SHARED_EDIT: Final[Pass[SideMatcher, int]] = Pass("item-shared-edit", "heuristic")

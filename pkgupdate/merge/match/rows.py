@@ -10,7 +10,7 @@ from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value
 from pkgupdate.matching.engine import Evidence
 from pkgupdate.merge.match.item_names import fits_pattern
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.slots import Slot, SlotSides, child, is_list
+from pkgupdate.merge.slots import Slot, SlotSides, child_slot, is_list
 from pkgupdate.paths import Foreign, Keyed, Path, Segment, format_path
 
 Row = Sides[int | None]
@@ -108,11 +108,11 @@ def slots_of(sides: SlotSides, row: Row) -> SlotSides:
     """Return the slots of a row's items."""
     pairs = zip(sides, row, strict=True)
     return Sides(
-        *(MISSING if i is None or isinstance(s, Missing) else child(s, i) for s, i in pairs)
+        *(MISSING if i is None or isinstance(s, Missing) else child_slot(s, i) for s, i in pairs)
     )
 
 
-def positions(rows: Sequence[Row]) -> Sides[list[int]]:
+def row_orders(rows: Sequence[Row]) -> Sides[list[int]]:
     """Return the row numbers in the order of each side."""
 
     def rows_in_order(side: int) -> list[int]:

@@ -11,7 +11,7 @@ from itertools import product
 from typing import Final, TypeAlias
 
 from pkgupdate.document.values import Typed, Value, key_text
-from pkgupdate.matching.engine import unambiguous
+from pkgupdate.matching.engine import unambiguous_pairs
 from pkgupdate.matching.thresholds import MAJORITY, SIMILAR_ITEM
 from pkgupdate.merge.match.cli_flags import assign_same_key
 from pkgupdate.merge.match.item_names import fits_pattern, profile
@@ -211,7 +211,7 @@ def renamed_namespaces(before: Set[tuple[str, Hashable]], after: Set[str]) -> Ma
     tenants = after - {*profile("system_namespace")}
     surviving = {name for namespace, name in before if namespace in tenants}
     is_clear = len(pairs) == 1 and len(vacated & surviving) < MAJORITY * len(vacated)
-    return unambiguous(pair for pair in pairs if is_clear or shares_words(*pair))
+    return unambiguous_pairs(pair for pair in pairs if is_clear or shares_words(*pair))
 
 
 def shares_words(one: str, other: str) -> bool:

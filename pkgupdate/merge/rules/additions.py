@@ -51,7 +51,7 @@ def report_near_duplicates(node: Node, matching: ListMatching, first: int) -> No
 
 
 def _difference(local: Value, upstream: Value, node: Node) -> str:
-    from pkgupdate.secrets import hidden
+    from pkgupdate.secrets import hide_secrets
 
     def shown(value: MaybeValue) -> str:
         if isinstance(value, dict | list) or (isinstance(value, str) and "\n" in value):
@@ -60,7 +60,7 @@ def _difference(local: Value, upstream: Value, node: Node) -> str:
             return "unset"
         return f'"{value}"' if isinstance(value, str) else key_text(value)
 
-    ours, theirs = (hidden(item, (*node.path, 0)) for item in (local, upstream))
+    ours, theirs = (hide_secrets(item, (*node.path, 0)) for item in (local, upstream))
     if not isinstance(local, dict) or not isinstance(upstream, dict):
         return f" is {shown(theirs)}, the local one {shown(ours)}"
     return " has " + ", ".join(

@@ -98,7 +98,7 @@ def expand_unsafe_aliases(
     expansions = [_Expansion(route, True) for route in routes if route in indexes.local.aliases]
     expansions += [_Expansion(route, False) for route in routes]
     wanted, unexpanded = try_merge(expansions), try_merge([])
-    places = {route: _named_prefix(_value_route(route)) for route in routes}
+    places = {route: _route_before_unnamed_item(_value_route(route)) for route in routes}
     changed = [s for s in expansions if unexpanded.differs(wanted, places[s.route])]
     others = [expansion for expansion in changed if not expansion.is_local]
     results = chain([unexpanded], map(try_merge, (others, changed)))
@@ -192,23 +192,23 @@ def _suspect_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
 def _mismerged_routes(indexes: Sides[AnchorIndex]) -> Iterator[Route]:
     """Yield the alias routes whose merged value differs from the only side that changed them.
 
-    If both sides changed a list of aliases to list items, check it with `_adds_up` instead.
+    If both sides changed a list of aliases to list items, `_reflects_both_sides` checks it.
     """
     original, upstream, local = indexes
     known: dict[Route, bool] = {}
     for route in {route for side in indexes for route in side.aliases}:
-        place = _named_prefix(_value_route(route))
+        place = _route_before_unnamed_item(_value_route(route))
         if place not in known:
             changed = [s for s in (upstream, local) if not s.has_same(place, original)]
             if len(changed) < 2:
                 known[place] = not (changed or [local])[0].matches_result(place)
             elif None in route and any(side.refers_to_items(route) for side in indexes):
-                known[place] = not _adds_up(indexes, place)
+                known[place] = not _reflects_both_sides(indexes, place)
         if known.get(place):
             yield route
 
 
-def _adds_up(indexes: Sides[AnchorIndex], place: Route) -> bool:
+def _reflects_both_sides(indexes: Sides[AnchorIndex], place: Route) -> bool:
     """Return whether the merged value reflects exactly both sides' additions and deletions."""
     original, upstream, local = (
         Counter(
@@ -283,7 +283,7 @@ def _value_route(route: Route) -> Route:
     return route[:-1] if route[-1] == MERGE_KEY else route
 
 
-def _named_prefix(place: Route) -> Route:
+def _route_before_unnamed_item(place: Route) -> Route:
     """Cut a route before its first unnamed item."""
     return place[: place.index(None)] if None in place else place
 

@@ -21,7 +21,7 @@ from pkgupdate.document.write.edits import (
     SetValue,
 )
 from pkgupdate.merge.match.item_names import item_names
-from pkgupdate.merge.slots import Slot, replace_aliases, with_names
+from pkgupdate.merge.slots import Slot, replace_aliases, value_with_alias_names
 from pkgupdate.paths import Path
 
 Route: TypeAlias = "tuple[Value | None, ...]"
@@ -98,7 +98,9 @@ class AnchorIndex:
     def has_same(self, place: Route, original: AnchorIndex) -> bool:
         """Return whether a route has the same value and aliases as in the original."""
         after, before = (side.nodes.get(place, ()) for side in (self, original))
-        return [(n.data, with_names(n)) for n in after] == [(n.data, with_names(n)) for n in before]
+        return [(n.data, value_with_alias_names(n)) for n in after] == [
+            (n.data, value_with_alias_names(n)) for n in before
+        ]
 
     def refers_to_items(self, route: Route) -> bool:
         """Return whether an alias at the route points into a list."""

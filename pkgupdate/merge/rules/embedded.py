@@ -22,10 +22,10 @@ from pkgupdate.merge.comments.headers import with_common_headers
 from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Place, Rule, Subject
 from pkgupdate.merge.duplicates import duplicates_in
 from pkgupdate.merge.judge import Case, applied_parts, judge
-from pkgupdate.merge.match.guesses import Guesses, marked
+from pkgupdate.merge.match.guesses import Guesses, attach_match
 from pkgupdate.merge.match.lists import match_resources
-from pkgupdate.merge.match.order import insertion_points, orders
-from pkgupdate.merge.match.rows import Row, positions
+from pkgupdate.merge.match.order import common_orders, insertion_points
+from pkgupdate.merge.match.rows import Row, row_orders
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.sides import Sides
@@ -192,7 +192,7 @@ def _combine_yaml(texts: Sides[str], policy: Policy, merge_data: MergeData) -> C
             return None
         decisions, changed = _merge_rows(rows, documents, policy, merge_data)
         only = guesses.followed.get((0,)) if len(documents.local) == 1 else None  # has no index
-        decisions = marked(decisions, only) if only else [*map(guesses.mark, decisions)]
+        decisions = attach_match(decisions, only) if only else [*map(guesses.mark, decisions)]
         added = [*_added_documents(rows, streams.upstream)]
         merged = streams.local.render(changed, added)
         parts = [part.text for part in streams.local.parts]
@@ -264,7 +264,7 @@ def _match_documents(documents: Sides[list[Document]], guesses: Guesses) -> list
     have_new = (any(r.original is None and r[side] is not None for r in rows) for side in (1, 2))
     if not matching and both_deleted and all(have_new):
         return None  # both sides replaced the same document
-    if len({tuple(side) for side in orders(positions(rows)).common}) > 1:
+    if len({tuple(side) for side in common_orders(row_orders(rows)).common}) > 1:
         return None
     return None if any(_is_deleted_and_edited(row, documents) for row in rows) else rows
 
@@ -282,7 +282,7 @@ def _data_and_comments(document: Document) -> tuple[Value, list[str]]:
 
 def _added_documents(rows: list[Row], upstream: Stream) -> Iterator[tuple[int, str]]:
     """Yield each new upstream document with the index of its local predecessor, or -1."""
-    places = positions(rows)
+    places = row_orders(rows)
     for number, neighbour in insertion_points(places, places.local).items():
         row = rows[number]
         if row.original is None and row.upstream is not None:

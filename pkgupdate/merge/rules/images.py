@@ -132,20 +132,24 @@ def _field_groups(
     about = names.upstream if fallback and name not in maps.local and all_differ else ""
     is_split = len(fields) > 1 or (fallback and len({name in side for side in maps}) > 1)
     if not is_split and merged is not None:
-        return (_from_one_side(maps, version),)
+        return (_image_field_group(maps, version),)
     if merged and with_registry.original == with_registry.local != with_registry.upstream:
-        group = ImageFields(fields, "upstream", about, _split_like(merged, name, maps.upstream))
+        group = ImageFields(
+            fields, "upstream", about, _split_image_into_fields(merged, name, maps.upstream)
+        )
     elif merged in (names.upstream, names.local):
         group = ImageFields(fields, "local" if merged == names.local else "upstream", about)
     elif merged == f"{maps.local.get(REGISTRY)}/{maps.upstream.get(name)}":
         group = ImageFields(frozenset({REGISTRY}), "local")
     else:
         fields -= {REGISTRY} if _only_registry_changed(maps, name) else set()
-        return (_from_one_side(maps, (*fields, *version), about),)
-    return group, _from_one_side(maps, version)
+        return (_image_field_group(maps, (*fields, *version), about),)
+    return group, _image_field_group(maps, version)
 
 
-def _split_like(image: str, name: str, like: dict[Value, Value]) -> Mapping[Value, Value]:
+def _split_image_into_fields(
+    image: str, name: str, like: dict[Value, Value]
+) -> Mapping[Value, Value]:
     """Split an image name into the fields that `like` uses."""
     registry, _, rest = full_name(image).partition("/")
     if REGISTRY not in like:
@@ -153,7 +157,7 @@ def _split_like(image: str, name: str, like: dict[Value, Value]) -> Mapping[Valu
     return {REGISTRY: registry, name: rest} if like[REGISTRY] else {REGISTRY: "", name: image}
 
 
-def _from_one_side(
+def _image_field_group(
     maps: Sides[dict[Value, Value]], names: Iterable[str], about: str = ""
 ) -> ImageFields:
     """Group the fields, treating an empty digest as absent."""
@@ -184,14 +188,17 @@ def _only_registry_changed(maps: Sides[dict[Value, Value]], name: str) -> bool:
     )
 
 
-def unmirrored(original: MaybeValue, local: Value, key: object = "") -> Value:
+def revert_registry_changes(original: MaybeValue, local: Value, key: object = "") -> Value:
     """Revert registry-only changes in the local value, which is stored under `key`."""
     if isinstance(original, dict) and isinstance(local, dict):
         if REPOSITORY in local and REGISTRY in original and REGISTRY in local:
             local = {**local, REGISTRY: original[REGISTRY]}
-        return {k: unmirrored(original.get(k, MISSING), value, k) for k, value in local.items()}
+        return {
+            k: revert_registry_changes(original.get(k, MISSING), value, k)
+            for k, value in local.items()
+        }
     if isinstance(original, list) and isinstance(local, list) and len(original) == len(local):
-        return [unmirrored(*pair) for pair in zip(original, local, strict=True)]
+        return [revert_registry_changes(*pair) for pair in zip(original, local, strict=True)]
     if isinstance(original, str) and isinstance(local, str):
         bare = _without_registry if key in image_keys() else _without_registries
         return original if bare(original) == bare(local) else local

@@ -11,7 +11,7 @@ from typing import Final
 
 from pkgupdate import profiles
 from pkgupdate.document.values import NULL, MaybeValue, Missing, key_text
-from pkgupdate.merge.match.item_names import by_name
+from pkgupdate.merge.match.item_names import key_by_name
 from pkgupdate.merge.match.rows import items_of
 from pkgupdate.merge.slots import Slot, SlotSides, data_of
 from pkgupdate.paths import Keyed, Path
@@ -33,7 +33,7 @@ def why_mounted(sides: SlotSides, in_use: Collection[Keyed]) -> str:
     assert isinstance(other, Slot)
     volumes = items_of(original) or [original.node.data]
     claims = [volume.get("metadata", NULL) for volume in volumes if isinstance(volume, dict)]
-    names = {by_name(volume) for volume in (*volumes, *claims)} - {None}
+    names = {key_by_name(volume) for volume in (*volumes, *claims)} - {None}
     new = Counter(mounts_in(other.document.data)) - Counter(mounts_in(original.document.data))
     if not names.isdisjoint(new):
         return "the other side added a mount of it"
@@ -43,7 +43,7 @@ def why_mounted(sides: SlotSides, in_use: Collection[Keyed]) -> str:
 def mounts_in(value: MaybeValue) -> Iterator[Keyed]:
     """Yield the volume name of every mount."""
     keys = profiles.names("item_references", "mount_path")
-    return filter(None, (by_name(fields) for fields in maps_in(value) if fields.keys() & keys))
+    return filter(None, (key_by_name(fields) for fields in maps_in(value) if fields.keys() & keys))
 
 
 def why_port_used(sides: SlotSides, path: Path) -> str:

@@ -19,7 +19,7 @@ from pkgupdate.document.write.apply import apply_edits
 from pkgupdate.document.write.edits import Content, DeleteEntry, Edit, FromData, FromEntry, SetValue
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.match.maps import Fields, fields_of
-from pkgupdate.merge.match.rows import ListMatching, positions, slots_of
+from pkgupdate.merge.match.rows import ListMatching, row_orders, slots_of
 from pkgupdate.merge.record import Record
 from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.rules.setters import edited_by_upstream
@@ -40,7 +40,7 @@ from pkgupdate.paths import Path, Segment
 
 
 @cache
-def merged_last(type_name: str) -> tuple[str, ...]:
+def fields_merged_last(type_name: str) -> tuple[str, ...]:
     """Return the fields of a type whose merge depends on the decisions about its other fields."""
     rows = profiles.rows("merge_rules", "merged_last")
     return tuple(name for row in rows if type_name in row["types"] for name in row["names"])
@@ -51,7 +51,7 @@ def _is_open_map(node: Node) -> bool:
     return bool(node.path) and node.path[-1] in names and node.schema.shape != "struct"
 
 
-def is_deleted_and_grown(node: Node) -> bool:
+def is_deleted_and_added_to(node: Node) -> bool:
     """Return whether one side deleted an open map or keyed list that the other side added to."""
     original, upstream, local = node.sides
     deleted, grown = (local, upstream) if data_of(local) in (MISSING, NULL) else (upstream, local)
@@ -172,7 +172,7 @@ def _collection_entries(value: MaybeValue) -> list[Value]:
     return value if isinstance(value, list) else []
 
 
-def report_as_open(record: Record, first: int) -> None:
+def relabel_as_free_keys(record: Record, first: int) -> None:
     """Relabel upstream's deletions, from decision `first` on, with the rule `free-keys`."""
     for i, decision in enumerate(record.decisions[first:], first):
         if decision.rule is Rule.UPSTREAM_ONLY:
@@ -217,7 +217,7 @@ def _entries(
     else:
         found = [
             (matching.segments[number], slots_of(sides, matching.rows[number]))
-            for number in positions(matching.rows).upstream
+            for number in row_orders(matching.rows).upstream
         ]
     for name, (old, new, _) in found:
         assert isinstance(new, Slot)

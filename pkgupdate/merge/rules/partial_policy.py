@@ -36,7 +36,7 @@ def added(part: Value) -> Sides[MaybeValue]:
     return Sides(MISSING, part, MISSING)
 
 
-def deleted(part: Value) -> Sides[MaybeValue]:
+def deletion_sides(part: Value) -> Sides[MaybeValue]:
     """Return the versions of a part that upstream deletes."""
     return Sides(part, MISSING, part)
 
@@ -92,7 +92,7 @@ def deletes_withheld_field(node: Node, outcome: Outcome) -> bool:
     """Return whether upstream deleted a map containing a field that it may not change."""
     if node.values.upstream is not MISSING or not is_map(node.sides.local):
         return False
-    part_of = deleted if outcome.kind is Kind.APPLIED else lambda _: node.values
+    part_of = deletion_sides if outcome.kind is Kind.APPLIED else lambda _: node.values
     return bool(allowed_part(node.record, node.values.local, node.path, node.schema, part_of)[1])
 
 
@@ -101,7 +101,7 @@ def take_allowed_part(node: Node, outcome: Outcome) -> bool:
     (record, *_), sides, values, path, schema, insertion_point = node
     case = record.case(path, values)
     collides = outcome.kind is Kind.COLLISION
-    old, new = (lambda _: values, lambda _: values) if collides else (deleted, added)
+    old, new = (lambda _: values, lambda _: values) if collides else (deletion_sides, added)
     _, withheld_local = allowed_part(record, values.local, path, schema, old)
     part, withheld = allowed_part(record, values.upstream, path, schema, new)
     if not withheld and not withheld_local:

@@ -25,7 +25,7 @@ from pkgupdate.merge.rules.images import (
     combine_qualified_images,
     has_moved,
     is_image_override,
-    unmirrored,
+    revert_registry_changes,
 )
 from pkgupdate.merge.rules.setter_patterns import pattern_of
 from pkgupdate.merge.rules.setters import (
@@ -33,9 +33,9 @@ from pkgupdate.merge.rules.setters import (
     edited_by_upstream,
     has_new_pattern,
     resubstitute,
-    unsubstituted,
+    revert_setter_changes,
 )
-from pkgupdate.merge.slots import Slot, SlotSides, data_of, written
+from pkgupdate.merge.slots import Slot, SlotSides, data_of, string_formatting
 from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.three_way import Outcome, contested
@@ -233,7 +233,11 @@ def _is_image_field(sides: SlotSides, path: Path) -> bool:
 
 def _combine_folded(sides: SlotSides) -> Combined | None:
     """Merge folded scalars by their source lines; None if any line collides."""
-    texts = [text for slot in sides if isinstance(data_of(slot), str) and (text := written(slot))]
+    texts = [
+        text
+        for slot in sides
+        if isinstance(data_of(slot), str) and (text := string_formatting(slot))
+    ]
     lines = [text.folds() for text in texts]
     if len(texts) < len(sides) or not all(lines) or len({text.style for text in texts}) > 1:
         return None
@@ -253,7 +257,7 @@ def _mechanical_edit_rule(node: Node) -> Rule | None:
     (original, _, local), path, record, setters = node.sides, node.path, node.record, node.setters
     if isinstance(original, Missing) or isinstance(local, Missing):
         return None
-    before, now = original.node.data, unsubstituted(original, local, setters)
+    before, now = original.node.data, revert_setter_changes(original, local, setters)
     if now == before:
         return Rule.DERIVED if setters else None
     key = path[-1] if path else ""
@@ -261,7 +265,10 @@ def _mechanical_edit_rule(node: Node) -> Rule | None:
         now = record.ignoring(before, now)
         if now == before:
             return Rule.UPSTREAM_ONLY
-    if not record.policy.refinements.splits_images or unmirrored(before, now, key) != before:
+    if (
+        not record.policy.refinements.splits_images
+        or revert_registry_changes(before, now, key) != before
+    ):
         return None
     if is_image_override(before, key):
         return None

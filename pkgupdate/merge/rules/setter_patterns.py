@@ -17,7 +17,7 @@ from pkgupdate.document.values import (
     resolve_plain,
 )
 from pkgupdate.errors import DocumentError
-from pkgupdate.merge.slots import Slot, child, collection_in, is_list, is_map, root_slot
+from pkgupdate.merge.slots import Slot, child_slot, collection_in, is_list, is_map, root_slot
 from pkgupdate.regex import regex
 
 if TYPE_CHECKING:
@@ -48,7 +48,7 @@ def pattern_at(document: Document, *path: str) -> str:
         if isinstance(slot, Missing) or not isinstance(slot.node, nodes.Mapping):
             return ""
         index = slot.node.index(key)
-        slot = child(slot, index) if index >= 0 else MISSING
+        slot = child_slot(slot, index) if index >= 0 else MISSING
     return pattern_of(slot)
 
 
@@ -102,7 +102,7 @@ def contains_values(pattern: str, values: Mapping[str, str], text: Value) -> boo
     return isinstance(text, str) and fnmatchcase(text, wanted)
 
 
-def fillable(
+def substitutable_slots(
     document: Document, values: Mapping[str, str]
 ) -> Iterator[tuple[Slot, MaybeValue, list[str]]]:
     """Yield each slot that uses these setters, its substituted value and its undefined setters."""
@@ -122,10 +122,10 @@ def fillable(
         elif isinstance(slot.node, nodes.Mapping):
             for index, entry in reversed(list(enumerate(slot.node.entries))):
                 key = key_text(entry.key.data) if entry.key else ""
-                pending.append((child(slot, index), (keys[1], key)))
+                pending.append((child_slot(slot, index), (keys[1], key)))
         elif is_list(slot):
             count = len(collection_in(slot).entries)
-            pending += ((child(slot, index), keys) for index in reversed(range(count)))
+            pending += ((child_slot(slot, index), keys) for index in reversed(range(count)))
 
 
 def _infer_placeholder_type(value: MaybeValue, slot: Slot, parent: str, key: str) -> MaybeValue:

@@ -38,17 +38,17 @@ from pkgupdate.merge.match.maps import Fields
 from pkgupdate.merge.rules.setter_patterns import (
     MARK,
     contains_values,
-    fillable,
     names_in,
     parts_in,
     pattern_of,
+    substitutable_slots,
     substitute,
 )
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import (
     Slot,
     SlotSides,
-    child,
+    child_slot,
     collection_in,
     data_of,
     is_list,
@@ -231,7 +231,7 @@ def _substitute_in_document(
         return document
     edits = [
         SetValue(slot.collection, slot.position, FromData(value))
-        for slot, value, undefined in fillable(document, values)
+        for slot, value, undefined in substitutable_slots(document, values)
         if slot.collection and not undefined and not unchanged(pattern_of(slot))
         if not isinstance(value, Missing) and value != slot.node.data
     ]
@@ -255,7 +255,7 @@ class Substitution:
     def lists(self, sides: SlotSides) -> tuple[SlotSides, SlotSides]:
         """Return the lists with merged setters and with placeholders, so that item keys match."""
         found = [slot for slot in sides if isinstance(slot, Slot)]
-        has_setters = any(_is_marked(s.document, s.node.start, s.node.end) for s in found)
+        has_setters = any(_has_setter_comment(s.document, s.node.start, s.node.end) for s in found)
         if not self._runs or not has_setters or any(map(pattern_of, sides)):
             return sides, sides
 
@@ -378,10 +378,10 @@ def _has_setters(content: FromEntry | FromRoot) -> bool:
     if isinstance(content, FromRoot):
         return MARK in content.document.text
     entry = content.collection.entries[content.index]
-    return _is_marked(content.document, (entry.key or entry.value).start, entry.value.end)
+    return _has_setter_comment(content.document, (entry.key or entry.value).start, entry.value.end)
 
 
-def _is_marked(document: Document, start: int, end: int) -> bool:
+def _has_setter_comment(document: Document, start: int, end: int) -> bool:
     """Return whether a setter comment is in the text range or on its last line."""
     return document.text.find(MARK, start, document.geometry.line_end(end)) >= 0
 
@@ -408,7 +408,7 @@ def is_substituted(original: Slot | Missing, local: Slot, runs: Sequence[Setters
     return any(substitute(pattern, values.local, data, parts) == data for values in runs)
 
 
-def unsubstituted(original: Slot | Missing, local: Slot, runs: Sequence[Setters]) -> Value:
+def revert_setter_changes(original: Slot | Missing, local: Slot, runs: Sequence[Setters]) -> Value:
     """Revert the local changes that setters explain. A changed pattern remains an edit."""
     data = local.node.data
     if isinstance(original, Missing) or original.node.data == data or not runs:
@@ -419,20 +419,23 @@ def unsubstituted(original: Slot | Missing, local: Slot, runs: Sequence[Setters]
         fields = Fields(Sides(original, MISSING, local))
         places = [(key, fields.slots(key)) for key in fields.data.local]
         return {
-            key: unsubstituted(one, other, runs)
+            key: revert_setter_changes(one, other, runs)
             for key, (one, _, other) in places
             if isinstance(other, Slot)
         }
     if is_list(original) and is_list(local):
         count = len(collection_in(local).entries)
         if count == len(collection_in(original).entries):
-            return [unsubstituted(child(original, i), child(local, i), runs) for i in range(count)]
+            return [
+                revert_setter_changes(child_slot(original, i), child_slot(local, i), runs)
+                for i in range(count)
+            ]
     return data
 
 
 def edited_by_upstream(original: Slot | Missing, upstream: Slot, runs: Sequence[Setters]) -> Value:
     """Revert the upstream changes that upstream's setters explain."""
-    return unsubstituted(original, upstream, upstream_setters(runs))
+    return revert_setter_changes(original, upstream, upstream_setters(runs))
 
 
 def upstream_setters(runs: Sequence[Setters]) -> list[Setters]:

@@ -37,14 +37,14 @@ class Shape(NamedTuple):
 _SKIP, _ATOMIC, _FIELDS = Shape("skip"), Shape("atomic"), Shape("fields")
 
 
-def _shared_alias(node: Node) -> Shape | None:
+def _shared_alias_shape(node: Node) -> Shape | None:
     """Skip an alias that all sides have; its value is merged at the anchor."""
     local = node.sides.local
     is_shared = is_alias(local) and all(is_alias(s) and same_value(s, local) for s in node.sides)
     return _SKIP if is_shared else None
 
 
-def _sealed_secret(node: Node) -> Shape | None:
+def _sealed_secret_shape(node: Node) -> Shape | None:
     return _ATOMIC if is_resealed(node.values, node.path) else None
 
 
@@ -78,10 +78,10 @@ def _emptied_collection_shape(node: Node) -> Shape | None:
     return (_entrywise_shape(node) or _SKIP) if applies else None
 
 
-def _open_collection(node: Node) -> Shape | None:
+def _open_collection_shape(node: Node) -> Shape | None:
     """Treat a deleted open map or keyed list as empty if the other side added entries."""
     _, upstream, local = node.sides
-    if not maps.is_deleted_and_grown(node):
+    if not maps.is_deleted_and_added_to(node):
         return None
     is_allowed = node.record.restriction_at(node.path, is_leaf=False).allowed is Allowed.ALL
     if not (is_map(upstream) or is_list(local) or is_allowed):
@@ -91,7 +91,7 @@ def _open_collection(node: Node) -> Shape | None:
     return Shape("restore", node.match_items() if is_list(upstream) else None)
 
 
-def _kpt_remnant(node: Node) -> Shape | None:
+def _kpt_deleted_map_shape(node: Node) -> Shape | None:
     """Like kpt, keep only the local additions to a map that upstream deleted."""
     policy = node.record.policy
     like_kpt = not policy.refinements.spares_edits and policy.on_conflict is OnConflict.RULES
@@ -112,14 +112,14 @@ def _entrywise_shape(node: Node) -> Shape | None:
 
 
 SHAPE_RULES: Final[tuple[tuple[Callable[[Node], Shape | None], str | None], ...]] = (
-    (_shared_alias, None),
-    (_sealed_secret, None),
+    (_shared_alias_shape, None),
+    (_sealed_secret_shape, None),
     (_atomic_selector_shape, "frees_keys"),
     (_map_shape, None),
     (_list_shape, None),
     (_emptied_collection_shape, None),
-    (_open_collection, "frees_keys"),
-    (_kpt_remnant, None),
+    (_open_collection_shape, "frees_keys"),
+    (_kpt_deleted_map_shape, None),
 )
 """Each rule, with the field of `Refinements` that enables it. The first answer wins."""
 

@@ -31,7 +31,7 @@ from pkgupdate.merge.rules.images import function_image_fields, image_field_grou
 from pkgupdate.merge.rules.partial_policy import allowed_part
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, collection_in
-from pkgupdate.merge.three_way import Outcome, Winner, contested, decide, includes
+from pkgupdate.merge.three_way import Outcome, Winner, contested, decide, includes_changes
 from pkgupdate.paths import Path
 from pkgupdate.references.image_ref import parse_image
 from pkgupdate.schema import Schema
@@ -202,7 +202,7 @@ def _one_side_subsumes(parts: Sides[dict[Value, Value]]) -> bool:
     keys = {key for part in parts for key in part}
     original, upstream, local = parts.map(lambda part: [part.get(key, MISSING) for key in keys])
     return bool(parts.upstream and parts.local) and (
-        includes(original, upstream, local) or includes(original, local, upstream)
+        includes_changes(original, upstream, local) or includes_changes(original, local, upstream)
     )
 
 

@@ -8,7 +8,11 @@ from typing import Final
 from pkgupdate import profiles
 from pkgupdate.document.values import MISSING, NULL, Missing, with_nulls_of
 from pkgupdate.document.write.edits import Content, FromData, FromEntry
-from pkgupdate.merge.comments.by_node import lost_local_note, lost_upstream_note, no_room_note
+from pkgupdate.merge.comments.by_node import (
+    lost_local_note,
+    lost_upstream_note,
+    unplaced_comments_note,
+)
 from pkgupdate.merge.decisions import Decision, FreeValue, Kind, Rule
 from pkgupdate.merge.judge import PROTECTED, Restriction, Verdict
 from pkgupdate.merge.rules import expressions, scalars
@@ -24,7 +28,7 @@ from pkgupdate.merge.slots import (
     in_local_style,
     is_alias,
     same_value,
-    with_aliases,
+    value_with_aliases,
 )
 from pkgupdate.merge.three_way import Outcome, contested, decide
 from pkgupdate.references.image_ref import image_name
@@ -57,7 +61,7 @@ def _emptied_collection_rule(node: Node, proposal: Proposal) -> Proposal | None:
     return Proposal(contested(proposal.rule, "local")) if is_emptied else None
 
 
-def _renamed_item(node: Node, proposal: Proposal) -> Proposal | None:
+def _report_renamed_item(node: Node, proposal: Proposal) -> Proposal | None:
     """Report a changed merge key as a rename."""
     outcome = proposal.outcome if node.path in node.context.renamed_keys else None
     if outcome and outcome.kind in (Kind.APPLIED, Kind.KEPT):
@@ -65,13 +69,13 @@ def _renamed_item(node: Node, proposal: Proposal) -> Proposal | None:
     return None
 
 
-def _lost_setter(node: Node, _: Proposal) -> Proposal | None:
+def _collide_on_lost_setter(node: Node, _: Proposal) -> Proposal | None:
     """Collide if upstream drops a setter that has a local value."""
     is_lost = loses_setter(node.sides, node.setters)
     return Proposal(contested(Rule.EDIT_EDIT, "local")) if is_lost else None
 
 
-def _hardcoded_name(node: Node, proposal: Proposal) -> Proposal | None:
+def _collide_on_hardcoded_name(node: Node, proposal: Proposal) -> Proposal | None:
     """Collide if upstream removes the setter from a name that is rendered differently locally.
 
     Upstream's references, in any file, then use its literal name and would dangle.
@@ -85,7 +89,7 @@ def _hardcoded_name(node: Node, proposal: Proposal) -> Proposal | None:
     return Proposal(contested(Rule.EDIT_EDIT, "local"), note=note)
 
 
-def _contested_item(node: Node, proposal: Proposal) -> Proposal | None:
+def _collide_on_contested_item(node: Node, proposal: Proposal) -> Proposal | None:
     """Collide if matching found that the other side changed a deleted item indirectly."""
     return _propose_collision(node, proposal, node.context.contested.get(node.path, ""))
 
@@ -123,7 +127,7 @@ def _undone_by_setter(node: Node, proposal: Proposal) -> Proposal | None:
 
 VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str | None], ...]] = (
     (_emptied_collection_rule, None),
-    (_renamed_item, None),
+    (_report_renamed_item, None),
     (scalars.new_setter_pattern, None),
     (scalars.deleted_locally, None),
     (scalars.deleted_upstream, None),
@@ -132,16 +136,16 @@ VALUE_RULES: Final[tuple[tuple[Callable[[Node, Proposal], Proposal | None], str 
     (expressions.retyped_expression, None),
     (expressions.templated_image_name, "splits_images"),
     (scalars.shared_words, "marks_words"),
-    (_lost_setter, None),
-    (_hardcoded_name, "fills_setters"),
-    (_contested_item, None),
+    (_collide_on_lost_setter, None),
+    (_collide_on_hardcoded_name, "fills_setters"),
+    (_collide_on_contested_item, None),
     (_collide_if_in_use, "follows_contents"),
     (_undone_by_setter, None),
 )
 """Each rule, with the field of `Refinements` that enables it. Each sees the previous proposal."""
 
 
-def propose(node: Node, collision: Rule) -> Proposal:
+def propose_outcome(node: Node, collision: Rule) -> Proposal:
     """Run the value rules. `collision` is the rule to report if both sides edited the value."""
     proposal = Proposal(_compare(node))
     if proposal.outcome is None and not node.setters:
@@ -159,7 +163,7 @@ def record_value(node: Node, proposal: Proposal, restriction: Restriction) -> bo
     """Judge a proposal and record the decision. Return False if the local value is deleted."""
     (outcome, combined, note), sides, record = proposal, node.sides, node.record
     assert outcome is not None
-    case = record.case(node.path, sides.map(with_aliases))
+    case = record.case(node.path, sides.map(value_with_aliases))
     if record.policy.prefer_newer:  # a note means that the collision has a further cause
         case = case._replace(is_comparable=bool(combined or not note) and _has_same_owner(node))
     if proposal.rule is not Rule.KEYS and record.protects_key(node.path, node.values):
@@ -217,7 +221,7 @@ def _comment_note(node: Node, verdict: Verdict, content: Content | None, *, is_k
         elif isinstance(local, Slot) and not is_manual and (content is None or node.has_parts):
             note = lost_local_note(original, local, is_deleted=content is None)
     if not note and node.insertion_point is not None and isinstance(content, FromEntry):
-        return no_room_note(content, node.record.documents.local, node.insertion_point)
+        return unplaced_comments_note(content, node.record.documents.local, node.insertion_point)
     return note
 
 

@@ -29,7 +29,7 @@ from pkgupdate.merge.text.diff import (
     slides_over,
     split_edit,
 )
-from pkgupdate.merge.three_way import Winner, decide, includes
+from pkgupdate.merge.three_way import Winner, decide, includes_changes
 from pkgupdate.regex import regex
 
 if TYPE_CHECKING:
@@ -360,7 +360,7 @@ def _includes_change(
 ) -> bool:
     """Return whether `other` makes the same change as `one`, and possibly more."""
     if len(original) == len(one) == len(other):
-        return includes(original, one, other)
+        return includes_changes(original, one, other)
     return 0 < len(one) >= len(original) and other[: len(one)] == one
 
 

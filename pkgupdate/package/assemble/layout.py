@@ -15,7 +15,7 @@ from itertools import dropwhile
 from typing import Final, NamedTuple
 
 from pkgupdate.document.document import BOM
-from pkgupdate.document.merge_comment import read_merge_comment, without_mark
+from pkgupdate.document.merge_comment import read_merge_comment, strip_merge_comment
 from pkgupdate.document.stream import Stream, below_header, without_marker
 from pkgupdate.document.write.joined_check import check_text, documents_after
 from pkgupdate.document.write.render import reads_as_json
@@ -41,7 +41,7 @@ from pkgupdate.package.model.sources import PackageVersions
 from pkgupdate.regex import regex
 
 
-def with_documents(stream: Stream, texts: Mapping[int, str]) -> bytes:
+def replace_documents(stream: Stream, texts: Mapping[int, str]) -> bytes:
     """Return a file's content with some documents replaced. Raises WriteCheckError."""
     text = stream.render(dict(texts))
     documents = [texts.get(index, part.text) for index, part in enumerate(stream.parts)]
@@ -119,7 +119,7 @@ def lay_out(
         if local is not None:
             joined = _changed_file(path, local, items, sources)
         elif upstream := sources.upstream.body(path):
-            joined = _new_file(path, _with_own_line_ends(path, upstream, items), items)
+            joined = _new_file(path, _with_local_line_endings(path, upstream, items), items)
         if joined:
             joined = _prepend_header(path, joined, items, sources, policy)
             joined = _with_upstream_layout(path, joined, items, sources)
@@ -209,7 +209,7 @@ def _has_new_comments(unit: Unit) -> bool:
 
 def _content_lines(document: str) -> list[str]:
     """Return a document's lines without separators, merge comment and trailing whitespace."""
-    text = without_mark(without_marker(document.removeprefix(BOM)))
+    text = strip_merge_comment(without_marker(document.removeprefix(BOM)))
     return [line.rstrip() for line in lines_of(text.strip())]
 
 
@@ -245,7 +245,7 @@ def _prepend_header(
     """Prepend the merged header to a file."""
     first, places = _header_paths(path, items, sources)
     headers = Sides(*(source.header(at) for source, at in zip(sources, places, strict=True)))
-    if _has_lost_subject(path, items, sources):
+    if _header_lost_its_document(path, items, sources):
         headers = headers.map(_without_first_document_comments)
     before, upstream_text = sources.original.text(places[0]), sources.upstream.text(places[1])
     is_json = path not in sources.local.paths and route_of(path) is Route.JSON
@@ -278,7 +278,7 @@ def _header_paths(
 ) -> tuple[Unit, list[str]]:
     """Return a file's first resource, and the file that holds its header in each version."""
     none: Unit = Sides(None, None, None)
-    first = next((i.unit for i in items if _is_first(i.unit, path)), none)
+    first = next((i.unit for i in items if _is_first_in_file(i.unit, path)), none)
     return first, [
         resource.path if path not in source.paths and resource and resource.index == 0 else path
         for source, resource in zip(sources, first, strict=True)
@@ -300,7 +300,7 @@ def _render_header(result: Sequence[str], headers: Sides[str], body: str) -> str
     return text.replace("\r\n", "\n").replace("\n", newline_of(texts.local or body))
 
 
-def _has_lost_subject(path: str, items: list[Merged], sources: PackageVersions) -> bool:
+def _header_lost_its_document(path: str, items: list[Merged], sources: PackageVersions) -> bool:
     """Return whether the header describes the file's only document, which has left the file.
 
     Heuristic: it does not if it is a licence, also heads other files, or was edited.
@@ -340,7 +340,7 @@ def _without_first_document_comments(header: str) -> str:
     return "".join(lines)
 
 
-def _is_first(unit: Unit, path: str) -> bool:
+def _is_first_in_file(unit: Unit, path: str) -> bool:
     return any(r is not None and r.path == path and r.index == 0 for r in unit[1:])
 
 
@@ -435,7 +435,7 @@ def _upstream_index(item: Merged) -> int:
     return item.unit.upstream.index if item.unit.upstream else -1
 
 
-def _with_own_line_ends(path: str, stream: Stream, items: list[Merged]) -> Stream:
+def _with_local_line_endings(path: str, stream: Stream, items: list[Merged]) -> Stream:
     """Give a new file the line endings that local chose for documents that move into it."""
     moved = (item.unit for item in items if item.path == path and item.text)
     for original, _, local in moved:

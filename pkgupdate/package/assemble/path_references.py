@@ -24,7 +24,7 @@ from pkgupdate.merge.judge import Case, judge, note_decision
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome
-from pkgupdate.package.assemble.layout import with_documents
+from pkgupdate.package.assemble.layout import replace_documents
 from pkgupdate.package.combine.apply import apply_decisions
 from pkgupdate.package.combine.kustomizations import RenamedEntries
 from pkgupdate.package.combine.stage import Draft
@@ -109,7 +109,7 @@ def follow_path_references(loaded: Loaded, matched: Matched, draft: Draft) -> It
                 yield from found
         if texts:
             check_write(path, state)
-            results[path] = FileState.whole(state.kind, with_documents(stream, texts))
+            results[path] = FileState.whole(state.kind, replace_documents(stream, texts))
 
 
 class _Targets:

@@ -13,8 +13,8 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.combine.files import FileMerger
 from pkgupdate.package.combine.stage import Draft
 from pkgupdate.package.load.stage import Loaded
-from pkgupdate.package.match.directories import find_left_behind, guess_around
-from pkgupdate.package.match.files import judge_move, refusal
+from pkgupdate.package.match.directories import enclosing_directory_guess, find_additions_to_move
+from pkgupdate.package.match.files import judge_move, refused_rename_collision
 from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.model.file_types import (
     NotMergeable,
@@ -50,7 +50,9 @@ def assemble(loaded: Loaded, matched: Matched, draft: Draft) -> Draft:
             draft.files, local, draft.decisions, policy.choices
         )
     for i, d in enumerate(draft.decisions if loaded.options.guesses else ()):
-        if not d.matched_by and (guess := guess_around(d.file, loaded.options.guesses)):
+        if not d.matched_by and (
+            guess := enclosing_directory_guess(d.file, loaded.options.guesses)
+        ):
             draft.decisions[i] = d._replace(matched_by=guess)
     return draft
 
@@ -123,13 +125,13 @@ def _json_error(content: bytes) -> str:
 def _follow_directories(loaded: Loaded, draft: Draft) -> None:
     """Move locally added files along with a directory that upstream renamed."""
     local, files = loaded.sources.local, draft.files
-    for move in find_left_behind(loaded):
+    for move in find_additions_to_move(loaded):
         old, new = move.paths.local, move.path
         state = files.get(old, local.state(old))
         if state is None or files.get(new) or new in local.paths or new in loaded.blocked:
             continue
         if move.guess and not loaded.policy.guesses:
-            draft.decisions.extend(refusal(old, move.guess))
+            draft.decisions.extend(refused_rename_collision(old, move.guess))
             continue
         verdict = judge_move(move.paths, Rule.MOVED, loaded.policy)
         if is_followed := verdict.winner == "upstream":
@@ -140,7 +142,7 @@ def _follow_directories(loaded: Loaded, draft: Draft) -> None:
 
 def _merge_moved_setters(kptfile: str, loaded: Loaded, draft: Draft) -> None:
     """Apply one side's setter edits where the other side moved the setters."""
-    from pkgupdate.package.load.setters import carry_over, moved_setters
+    from pkgupdate.package.load.setters import merge_moved_setter_edits, moved_setters
 
     moved = moved_setters(kptfile, loaded.sources, loaded.policy)
     if moved is None:
@@ -151,7 +153,7 @@ def _merge_moved_setters(kptfile: str, loaded: Loaded, draft: Draft) -> None:
         return
     check_write(path, state)
     document = Document(lenient_text(state.content), name=path)
-    if decisions := carry_over(moved, document, loaded.policy):
+    if decisions := merge_moved_setter_edits(moved, document, loaded.policy):
         from pkgupdate.package.combine.apply import apply_decisions
 
         text, decisions = apply_decisions(Sides(None, None, document), decisions)

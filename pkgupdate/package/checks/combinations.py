@@ -14,9 +14,9 @@ from pkgupdate.package.checks.context import CheckContext, Finding, place_of
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.paths import Path
 from pkgupdate.profiles import Row
-from pkgupdate.references.fields import get, holds, paths_of, select, values
+from pkgupdate.references.fields import condition_holds, get, paths_of, select, values
 from pkgupdate.references.index import Manifest, labels_at
-from pkgupdate.schema.quantity import quantity
+from pkgupdate.schema.quantity import parse_quantity
 
 
 def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
@@ -65,20 +65,22 @@ def _find_violations(manifest: Manifest, rows: Sequence[Row]) -> Iterator[tuple[
         else:
             continue
         for path, data in found:
-            if isinstance(data, dict) and all(holds(data, c) for c in row.get("when", ())):
+            if isinstance(data, dict) and all(
+                condition_holds(data, c) for c in row.get("when", ())
+            ):
                 types.setdefault(row.get("type", ""), []).append((path, data))
                 yield from ((path, message) for message in _apply(row, data))
 
 
 def _apply(row: Row, data: Any) -> Iterator[str]:
     for group in (*row.get("unions", ()), *row.get("choices", ())):
-        present = [field for field in group if holds(data, field)]
+        present = [field for field in group if condition_holds(data, field)]
         if len(present) > 1:
             yield f"{' and '.join(map(_quote_path, present))} exclude each other"
         elif not present and group in row.get("choices", ()):
             yield f"one of {', '.join(map(_quote_path, group))} is required"
     for group in row.get("forbidden", ()):
-        if all(holds(data, condition) for condition in group):
+        if all(condition_holds(data, condition) for condition in group):
             context = () if "type" in row else row.get("when", ())
             facts = dict.fromkeys(
                 _describe_condition(data, condition) for condition in (*group, *context)
@@ -108,7 +110,7 @@ def _describe_condition(data: Any, condition: str) -> str:
 
 
 def _quantity_exceeds(low: Any, high: Any) -> bool:
-    one, other = quantity(low), quantity(high)
+    one, other = parse_quantity(low), parse_quantity(high)
     return one is not None and other is not None and one > other
 
 
@@ -162,13 +164,15 @@ def _pod_resources(pod: Any) -> Iterator[str]:
     for name in ("cpu", "memory") if "resources" in pod else ():
         limit, request = f"resources.limits.{name}", f"resources.requests.{name}"
         yield from _check_order(pod, (f"containers.*.{limit}", limit))
-        total = sum(quantity(amount) or 0 for amount in values(pod, f"containers.*.{request}"))
-        if total > (quantity(get(pod, request)) or total):
+        total = sum(
+            parse_quantity(amount) or 0 for amount in values(pod, f"containers.*.{request}")
+        )
+        if total > (parse_quantity(get(pod, request)) or total):
             yield f"the containers request more {name} than the pod"
 
 
 def _host_network(pod: Any) -> Iterator[str]:
-    if not holds(pod, "hostNetwork"):
+    if not condition_holds(pod, "hostNetwork"):
         return
     for port in values(pod, "containers.*.ports.*"):
         if (host := get(port, "hostPort")) and host != get(port, "containerPort"):
@@ -178,7 +182,9 @@ def _host_network(pod: Any) -> Iterator[str]:
 def _check_sysctls(pod: Any) -> Iterator[str]:
     for name in values(pod, "securityContext.sysctls.*.name"):
         for row in profiles.rows("validation", "sysctls"):
-            if str(name).startswith(tuple(row["prefixes"])) and holds(pod, row["not_with"]):
+            if str(name).startswith(tuple(row["prefixes"])) and condition_holds(
+                pod, row["not_with"]
+            ):
                 yield f"the sysctl {name} is not allowed with `{row['not_with']}`"
 
 

@@ -13,7 +13,12 @@ from typing import TYPE_CHECKING, NamedTuple
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.merge.decisions import Decision, Place
-from pkgupdate.package.checks.excerpts import abridged, essence, excerpt, list_items
+from pkgupdate.package.checks.excerpts import (
+    abridge_manifest,
+    excerpt,
+    list_items,
+    without_routine_fields,
+)
 from pkgupdate.package.checks.resources import ResourceChanges, resource_changes
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.identity import identity_of_part
@@ -74,7 +79,10 @@ class CheckContext:
     reported: set[tuple[Detector, str]] = field(default_factory=set)
 
     def __post_init__(self) -> None:
-        abridge, documents = cache(abridged), cache(split)  # versions share most of their files
+        abridge, documents = (
+            cache(abridge_manifest),
+            cache(split),
+        )  # versions share most of their files
 
         def make_index(paths: Set[str], read: Callable[[str], str | None]) -> ReferenceIndex:
             return ReferenceIndex(paths, cache(lambda path: abridge(read(path) or "")), documents)
@@ -126,7 +134,7 @@ class CheckContext:
         return [
             (old, new)
             for old, new in self.resources.written
-            if not old or essence(old.text) != essence(new.text)
+            if not old or without_routine_fields(old.text) != without_routine_fields(new.text)
         ]
 
     @cached_property
@@ -140,7 +148,10 @@ class CheckContext:
         for old, new in self.restructured:
             if new.file in combined:
                 sides = in_upstream(new)
-                if all(essence(side.text) != essence(new.text) for side in sides):
+                if all(
+                    without_routine_fields(side.text) != without_routine_fields(new.text)
+                    for side in sides
+                ):
                     found.append((new, sides + ([old] if old else in_local(new))))
         return found
 
@@ -191,7 +202,7 @@ def split(path: str, text: str) -> Sequence[Manifest]:
     return found
 
 
-def kustomizations(index: ReferenceIndex) -> ReferenceIndex:
+def kustomization_index(index: ReferenceIndex) -> ReferenceIndex:
     """Restrict an index to kustomization files."""
     return index.only(filter(is_kustomization, index.paths))
 

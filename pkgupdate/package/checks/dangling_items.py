@@ -78,7 +78,7 @@ def _checked_items() -> tuple[Set[str], re.Pattern[str]]:
     return {row["kind"] for row in rows}, re.compile(pattern)
 
 
-def containers(ctx: CheckContext) -> Iterator[Finding]:
+def dangling_container_references(ctx: CheckContext) -> Iterator[Finding]:
     """Report local patches and autoscalers whose container the update removes or renames."""
     if not ctx.removes(_NAME, (p for p in ctx.changed if _MENTIONS_CONTAINER in ctx.local.text(p))):
         return

@@ -120,7 +120,7 @@ def _added_references(
     )
 
 
-def variables(ctx: CheckContext) -> Iterator[Finding]:
+def unexpanded_variables(ctx: CheckContext) -> Iterator[Finding]:
     """Report a `$(VAR)` that expands on every side that has it, but not in the result."""
     for new, sides in ctx.blended:
         if sides and "$(" in new.text and not new.is_opaque:

@@ -34,7 +34,11 @@ def excerpt(text: str, path: str) -> str:
         return text
     text = f"\n{text}"
     for key in parse_pattern(path):
-        if not isinstance(key, str) or not key.isalnum() or (block := _block(text, key)) is None:
+        if (
+            not isinstance(key, str)
+            or not key.isalnum()
+            or (block := _text_below_key(text, key)) is None
+        ):
             break
         text = block
     return text
@@ -46,7 +50,7 @@ def _is_indirect(text: str) -> bool:
 
 
 @lru_cache(maxsize=16)
-def _block(text: str, key: str) -> str | None:
+def _text_below_key(text: str, key: str) -> str | None:
     """Return the text below a key; None if the text is not a block map."""
     if not (first := _FIRST_KEY.match(text)):
         return None
@@ -63,16 +67,16 @@ def list_items(text: str) -> list[str] | None:
     return [item.replace(f"\n{first[1]}  ", "\n") + "\n" for item in items]
 
 
-def abridged(text: str) -> str:
+def abridge_manifest(text: str) -> str:
     """Drop CRD schemas and replace long embedded JSON files with a hash.
 
     They are most of the text of many packages, and no check looks into them.
     """
     text = _replace_blocks(text, "openAPIV3Schema:", lambda _: "")
-    return _replace_blocks(text, ".json:", _hashed)
+    return _replace_blocks(text, ".json:", _hash_long_json)
 
 
-def _hashed(block: str) -> str:
+def _hash_long_json(block: str) -> str:
     return f" {hash(block)}" if len(block) > MAX_EMBEDDED_JSON and block[:2] == " |" else block
 
 
@@ -87,7 +91,7 @@ def _replace_blocks(text: str, key_end: str, replace: Callable[[str], str]) -> s
     return "".join(kept) + text[position:]
 
 
-def essence(text: str) -> str:
+def without_routine_fields(text: str) -> str:
     """Remove what no cross-field rule depends on: top-level metadata, images and replicas."""
     head, _, rest = text.partition("\nmetadata:")
     if not _SIGNIFICANT_METADATA.search(rest, 0, end := _block_end(rest, 0, 0)):

@@ -10,10 +10,10 @@ from pkgupdate.document.document import Document
 from pkgupdate.errors import DocumentError
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.merge.decisions import Place
-from pkgupdate.merge.rules.setter_patterns import MARK, fillable
+from pkgupdate.merge.rules.setter_patterns import MARK, substitutable_slots
 from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split
-from pkgupdate.package.load.setters import FUNCTION, setters_given
+from pkgupdate.package.load.setters import FUNCTION, function_config_values
 from pkgupdate.package.model.sources import below, folders_of, path_in
 from pkgupdate.references.fields import get, select
 from pkgupdate.references.index import ReferenceIndex
@@ -50,14 +50,14 @@ def _count_pending(document: Document, setters: Setters) -> int:
     """Count the values that match the old setters but not the new ones."""
     substituted = {
         (id(slot.collection), slot.position)
-        for slot, value, _ in fillable(document, setters.local)
+        for slot, value, _ in substitutable_slots(document, setters.local)
         if value == slot.node.data
     }
     return sum(
         not missing
         and value != slot.node.data
         and (id(slot.collection), slot.position) in substituted
-        for slot, value, missing in fillable(document, setters.merged)
+        for slot, value, missing in substitutable_slots(document, setters.merged)
     )
 
 
@@ -111,7 +111,7 @@ def _pipeline_problems(index: ReferenceIndex, folder: str) -> set[str]:
 
 
 def _target_namespace(index: ReferenceIndex, folder: str) -> str:
-    config = setters_given(
+    config = function_config_values(
         lambda path: index.text(path_in(folder, path)).encode() or None, _SET_NAMESPACE
     )
     return config.get("namespace") or config.get("name", "")

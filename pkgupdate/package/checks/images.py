@@ -10,7 +10,7 @@ from typing import Any, Final, NamedTuple, Self
 from pkgupdate.document.template_tags import without_template_suffix
 from pkgupdate.document.values import Missing
 from pkgupdate.merge.decisions import Decision, Kind, Place
-from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations, place_of
+from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index, place_of
 from pkgupdate.package.model.file_types import Route, is_kustomization, route_of
 from pkgupdate.paths import Keyed
 from pkgupdate.references.fields import values
@@ -28,7 +28,7 @@ _ROUTES: Final = (Route.RESOURCES, Route.KPTFILE)
 
 def stale_overrides(ctx: CheckContext) -> Iterator[Finding]:
     """Report kustomize `images` entries of one side whose image the other side renamed."""
-    paths = kustomizations(ctx.result).paths
+    paths = kustomization_index(ctx.result).paths
     if not paths:
         return
     removed = _workload_images(ctx.local.only(ctx.changed)) - _workload_images(
@@ -87,7 +87,7 @@ def _image_overrides(index: ReferenceIndex) -> Mapping[tuple[Place, str], Any]:
     """Return the `images` entries of all kustomizations, by location and image name."""
     return {
         (place_of(manifest), name): entry
-        for manifest in kustomizations(index).manifests
+        for manifest in kustomization_index(index).manifests
         if "images" in manifest.text
         for entry in values(manifest.value, "images.*")
         if overrides_image(entry) and isinstance(name := entry.get("name"), str)

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Place
-from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations, place_of
+from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index, place_of
 from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.package.checks.unlisted import newly_unlisted
 from pkgupdate.package.model.file_types import is_kustomization
@@ -22,7 +22,7 @@ def selector_labels(ctx: CheckContext) -> Iterator[Finding]:
     kinds = {
         kind for row in rows if "spec.selector" in row.get("settable", ()) for kind in row["kinds"]
     }
-    for path in sorted(kustomizations(ctx.local.only(ctx.changed)).paths & ctx.result.paths):
+    for path in sorted(kustomization_index(ctx.local.only(ctx.changed)).paths & ctx.result.paths):
         if _common_labels(ctx.local, path) == _common_labels(ctx.result, path):
             continue
         before, after = (
@@ -48,7 +48,7 @@ def unlisted_resources(ctx: CheckContext) -> Iterator[Finding]:
     for old, _ in _included_resources(ctx.local, sorted(newly_unlisted(ctx))):
         if old.kind in effects and old.is_built_in and not is_patch(old, ctx.local):
             files = {m.file for m in ctx.result.named(old.kind, old.name, old.namespace)}
-            edited = kustomizations(ctx.result.only(ctx.changed)).paths
+            edited = kustomization_index(ctx.result.only(ctx.changed)).paths
             if files == {old.file} and all(
                 m.file != old.file for m, _ in _included_resources(ctx.result, edited)
             ):
@@ -72,7 +72,7 @@ def _included_resources(
     index: ReferenceIndex, roots: Iterable[str]
 ) -> Iterator[tuple[Manifest, dict[str, str]]]:
     """Yield the resources that files or folders include, with the selector labels that they get."""
-    owners = {posixpath.dirname(path) or ".": path for path in kustomizations(index).paths}
+    owners = {posixpath.dirname(path) or ".": path for path in kustomization_index(index).paths}
     pending: list[tuple[str, dict[str, str]]] = [(root, {}) for root in roots]
     seen = set()
     while pending:

@@ -13,9 +13,9 @@ from pkgupdate.package.checks.patches import is_patch
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.paths import Path, covers, parse_pattern
 from pkgupdate.profiles import Row
-from pkgupdate.references.fields import get, holds, select, values
+from pkgupdate.references.fields import condition_holds, get, select, values
 from pkgupdate.references.index import Manifest
-from pkgupdate.schema.quantity import quantity
+from pkgupdate.schema.quantity import parse_quantity
 
 MAX_EXPIRED_TTL: Final = 3600
 """Heuristic: a Job with at most this `ttlSecondsAfterFinished` is gone by the next update."""
@@ -36,7 +36,9 @@ def _is_recreated(ctx: CheckContext, old: Manifest, new: Manifest) -> bool:
     """Return whether the next rollout creates a new object instead of changing the old one."""
 
     def has_listed_condition(table: str) -> bool:
-        return any(holds(new.data, condition) for condition in profiles.names("lifecycle", table))
+        return any(
+            condition_holds(new.data, condition) for condition in profiles.names("lifecycle", table)
+        )
 
     ttl = get(old.data, "spec.ttlSecondsAfterFinished") if old.kind == "Job" else None
     if has_listed_condition("recreated") or (isinstance(ttl, int) and ttl <= MAX_EXPIRED_TTL):
@@ -77,15 +79,17 @@ def _immutable_field_changes(old: Manifest, new: Manifest, row: Row) -> Iterator
 def _row_applies(old: Manifest, new: Manifest, row: Row) -> bool:
     return (
         bool(old.data and new.data)
-        and all(holds(old.data, condition) for condition in row.get("when", ()))
-        and all(holds(new.data, condition) for condition in row.get("becomes", ()))
-        and not any(holds(side.data, c) for side in (old, new) for c in row.get("unless", ()))
+        and all(condition_holds(old.data, condition) for condition in row.get("when", ()))
+        and all(condition_holds(new.data, condition) for condition in row.get("becomes", ()))
+        and not any(
+            condition_holds(side.data, c) for side in (old, new) for c in row.get("unless", ())
+        )
     )
 
 
 def _describe_field_change(mode: str, before: Any, after: Any) -> str:
     if mode == "grow_only":
-        old, new = quantity(before), quantity(after)
+        old, new = parse_quantity(before), parse_quantity(after)
         return (
             "the update lowers this value, which can only grow" if old and new and new < old else ""
         )
@@ -121,7 +125,7 @@ def _remove_defaults(value: Any, path: Path, row: Row) -> Any:
 
 def _normalized_map(value: dict[str, Any], path: Path, row: Row) -> dict[str, Any]:
     if path[-1] in profiles.names("lifecycle", "quantities"):
-        return {name: quantity(amount) or amount for name, amount in value.items()}
+        return {name: parse_quantity(amount) or amount for name, amount in value.items()}
     fields = {key: _remove_defaults(child, (*path, key), row) for key, child in value.items()}
     tag = str(value.get("image")).rpartition("/")[2].partition(":")[2]
     if fields.get("imagePullPolicy") == ("Always" if tag in ("", "latest") else "IfNotPresent"):

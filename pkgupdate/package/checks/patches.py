@@ -9,7 +9,7 @@ from typing import Any, Final
 
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Place
-from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations, split
+from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index, split
 from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.references.fields import get, values
 from pkgupdate.references.index import Manifest, ReferenceIndex
@@ -23,7 +23,7 @@ def patches_in(
     index: ReferenceIndex, owners: ReferenceIndex | None = None
 ) -> Iterator[tuple[Manifest, Any]]:
     """Yield each patch, inline or in a file, with the `target` of its entry."""
-    for owner in kustomizations(owners or index).manifests:
+    for owner in kustomization_index(owners or index).manifests:
         for entry in values(owner.data, *_FIELDS) if "patches" in owner.text else ():
             text = str(get(entry, "patch") or get(entry, "path") or entry)
             if get(entry, "patch") or "\n" in text:
@@ -82,7 +82,7 @@ def replica_counts(ctx: CheckContext) -> Iterator[Finding]:
     """Report kustomize `replicas` entries whose workload the update removes or renames."""
     kinds = profiles.names("lifecycle", "scaled")
     removed = {old.name: old.kind for old in ctx.resources.removed if old.kind in kinds}
-    for owner in kustomizations(ctx.result).mentioning(removed.keys()).manifests:
+    for owner in kustomization_index(ctx.result).mentioning(removed.keys()).manifests:
         for name in map(str, values(owner.data, "replicas.*.name")):
             if name in removed and not any(ctx.result.named(kind, name) for kind in kinds):
                 message = f"references {removed[name]} `{name}`, which this update removes"

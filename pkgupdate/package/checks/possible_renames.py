@@ -8,7 +8,7 @@ from functools import cache, partial
 from typing import Final
 
 from pkgupdate.matching.engine import Matcher
-from pkgupdate.matching.scores import Features, by_score, similarity
+from pkgupdate.matching.scores import Features, match_by_score, similarity
 from pkgupdate.matching.thresholds import SIMILAR_CONTENT
 from pkgupdate.merge.decisions import Place, Rule
 from pkgupdate.merge.match.same_item import shares_words
@@ -181,7 +181,11 @@ def renamed_on_both_sides(ctx: CheckContext) -> Iterator[Finding]:
         own = [resource for resource in local[kind] if resource.identity not in known]
         others = [resource.features for resource in local[kind] if resource.identity in known]
         ours, theirs = (
-            dict(by_score(Matcher(gone[kind], side), gone[kind], side, _resource_features, others))
+            dict(
+                match_by_score(
+                    Matcher(gone[kind], side), gone[kind], side, _resource_features, others
+                )
+            )
             for side in (own, new[kind])
         )
         for old in gone[kind]:

@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Kind, Rule
-from pkgupdate.package.checks.context import CheckContext, kustomizations
+from pkgupdate.package.checks.context import CheckContext, kustomization_index
 from pkgupdate.package.checks.excerpts import excerpt
 
 Precondition = Callable[[CheckContext], bool]
@@ -41,7 +41,9 @@ def edits(*kinds: str) -> Precondition:
 
 def kustomizes(word: str) -> Precondition:
     """Require a local kustomization that contains the word."""
-    return lambda ctx: any(word in ctx.local.text(path) for path in kustomizations(ctx.local).paths)
+    return lambda ctx: any(
+        word in ctx.local.text(path) for path in kustomization_index(ctx.local).paths
+    )
 
 
 def changes_files(ctx: CheckContext) -> bool:
@@ -87,7 +89,7 @@ def touches_values(ctx: CheckContext) -> bool:
 
 def changes_kustomization(ctx: CheckContext) -> bool:
     """Require a changed kustomization."""
-    return bool(kustomizations(ctx.local.only(ctx.changed)).paths)
+    return bool(kustomization_index(ctx.local.only(ctx.changed)).paths)
 
 
 def merges_resources(ctx: CheckContext) -> bool:

@@ -37,9 +37,11 @@ def oversized_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Report the first resources that need server-side apply. Later ones are no news."""
     paths = [c.path for c in ctx.changes if c.path.endswith((".yaml", ".yml", ".json"))]
     large = [p for p in paths if _may_exceed(ctx.full_text(p)) and not ctx.is_ignored(p)]
-    before = (m for p in paths if large for m in oversized(p, ctx.sources.local.text(p) or ""))
+    before = (
+        m for p in paths if large for m in oversized_in_file(p, ctx.sources.local.text(p) or "")
+    )
     if not any(before):
-        for resource in (m for path in large for m in oversized(path, ctx.full_text(path))):
+        for resource in (m for path in large for m in oversized_in_file(path, ctx.full_text(path))):
             message = f"exceeds the {MAX_ANNOTATIONS:,} bytes that client-side apply can record"
             yield Finding(place_of(resource), message)
 
@@ -48,7 +50,7 @@ def _may_exceed(text: str) -> bool:
     return len(text) > MAX_ANNOTATIONS * 0.6  # quotes and escapes make JSON longer than YAML
 
 
-def oversized(path: str, text: str) -> Iterator[Manifest]:
+def oversized_in_file(path: str, text: str) -> Iterator[Manifest]:
     """Yield the resources of a file that are too large for client-side apply."""
     for resource in split(path, text) if _may_exceed(text) else ():
         if not resource.name or "ServerSideApply=true" in resource.text:

@@ -82,11 +82,15 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
     "dangling-reference": [
         Probe(dangling.ports_and_selectors, when.changes("spec"), _DANGLING),
         Probe(dangling_items.items, when.combines_files, _DANGLING),
-        Probe(dangling_items.containers, when.changes("container", "Container"), _DANGLING),
+        Probe(
+            dangling_items.dangling_container_references,
+            when.changes("container", "Container"),
+            _DANGLING,
+        ),
         Probe(dangling_names.removed_resources, when.removes_resources_or_generators),
         Probe(dangling_names.removed_keys, when.edits("ConfigMap", "Secret")),
         Probe(dangling_names.new_references, when.restructures),
-        Probe(dangling_names.variables, when.blends),
+        Probe(dangling_names.unexpanded_variables, when.blends),
         Probe(functions.invalid_pipelines, when.may_break_pipeline),
         Probe(functions.removed_configs, when.has_config_refs),
     ],
@@ -119,7 +123,7 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
     "possible-rename": [
         Probe(possible_renames.renamed_on_both_sides, when.has_unmatched_resources, _RENAME),
         Probe(possible_renames.possible_successors, when.has_unmatched_resources),
-        Probe(successors.superseded, when.has_deleted_edits),
+        Probe(successors.superseded_resources, when.has_deleted_edits),
     ],
     "possible-duplicate": [],  # the merge itself reports these
     "stale-copy": [Probe(files.stale_copies, when.has_local_files, _COPY)],

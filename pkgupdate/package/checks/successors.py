@@ -28,7 +28,7 @@ MIN_SHARE_IF_RELATED: Final = 0.25
 _LOCATION: Final = ((), ("",), ("metadata",))
 
 
-def superseded(ctx: CheckContext) -> Iterator[Finding]:
+def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
     """Name each successor of a resource, or of a part of one, that the other side edited."""
     added = cache(partial(new_resources, ctx))
     conflicts = [

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Set
 from typing import Final
 
 from pkgupdate.merge.decisions import Place
-from pkgupdate.package.checks.context import CheckContext, Finding, kustomizations
+from pkgupdate.package.checks.context import CheckContext, Finding, kustomization_index
 from pkgupdate.package.checks.resources import is_deployed
 from pkgupdate.package.model.file_types import Route, is_kustomization, route_of
 from pkgupdate.package.model.sources import ancestors
@@ -19,7 +19,9 @@ NOT_LISTED: Final = "no local kustomization lists the new file {}, so it is not 
 
 def listed_by(index: ReferenceIndex) -> set[str]:
     """Return the paths that the kustomizations of an index reference."""
-    return {name for p in kustomizations(index).paths for name in files_named_in(p, index.text(p))}
+    return {
+        name for p in kustomization_index(index).paths for name in files_named_in(p, index.text(p))
+    }
 
 
 def newly_unlisted(ctx: CheckContext) -> set[str]:
@@ -40,11 +42,11 @@ def unlisted_files(ctx: CheckContext) -> Iterator[Finding]:
 
 def unlisted_additions(ctx: CheckContext) -> Iterator[Finding]:
     """Report upstream's new files that kustomizations of the fork do not list."""
-    own = kustomizations(ctx.result).paths - ctx.upstream.paths
+    own = kustomization_index(ctx.result).paths - ctx.upstream.paths
     if not own:
         return
     listed, upstreams = listed_by(ctx.result.only(own)), listed_by(ctx.upstream)
-    managed = {posixpath.dirname(path) for path in kustomizations(ctx.upstream).paths}
+    managed = {posixpath.dirname(path) for path in kustomization_index(ctx.upstream).paths}
     added = [
         path
         for path in sorted(ctx.result.paths - ctx.local.paths - listed)
@@ -58,7 +60,7 @@ def unlisted_additions(ctx: CheckContext) -> Iterator[Finding]:
 def left_out_by_upstream(ctx: CheckContext) -> Iterator[Finding]:
     """Report local manifests in a folder that gets its first kustomization from upstream."""
     old, new = (
-        {posixpath.dirname(path) for path in kustomizations(side).paths}
+        {posixpath.dirname(path) for path in kustomization_index(side).paths}
         for side in (ctx.local, ctx.result)
     )
     own = ctx.local.paths & ctx.result.paths - ctx.original.paths - ctx.upstream.paths

@@ -17,7 +17,7 @@ from pkgupdate.merge.walk import merge_documents
 from pkgupdate.package.tree import fingerprint
 from pkgupdate.paths import Path
 from pkgupdate.schema import Schema
-from pkgupdate.secrets import hidden
+from pkgupdate.secrets import hide_secrets
 
 
 def merge_config_file(texts: Sides[str], file: Case, policy: Policy) -> KeyMerge | None:
@@ -50,4 +50,4 @@ def merge_config_file(texts: Sides[str], file: Case, policy: Policy) -> KeyMerge
 def _is_secret(decision: Decision) -> bool:
     """Check the file name, and the dotted key, which reports see only in segments."""
     key = ".".join(map(str, decision.path))
-    return "secret" in decision.file.lower() or hidden("value", (key,), {}) != "value"
+    return "secret" in decision.file.lower() or hide_secrets("value", (key,), {}) != "value"

@@ -18,7 +18,7 @@ from pkgupdate.merge.judge import Allowed, Case, Restriction, Verdict, applied_p
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import Outcome, contested, decide
-from pkgupdate.package.load.normalize import is_file_unchanged, is_marked
+from pkgupdate.package.load.normalize import has_fetch_metadata, is_file_unchanged
 from pkgupdate.package.model.file_types import Content, Route, content_of, route_of
 from pkgupdate.package.model.sources import PackageVersions
 from pkgupdate.package.tree import FileEntry, FileKind, FileState, fingerprint
@@ -103,7 +103,11 @@ class FileMerger:
         if route_of(file.path) is not Route.RESOURCES:
             return False
         text = decode(self._sources.local.read(file.path))
-        return text is not None and is_marked(text) and is_file_unchanged(file.path, self._sources)
+        return (
+            text is not None
+            and has_fetch_metadata(text)
+            and is_file_unchanged(file.path, self._sources)
+        )
 
     def choose(self, path: str, outcome: Outcome, note: str = "") -> FileMerge:
         """Take one side's whole file, given the three-way outcome."""

@@ -13,7 +13,7 @@ from pkgupdate.kptfile.rewrite import with_fields_of
 from pkgupdate.merge.comments.by_line import with_comments_by_lines
 from pkgupdate.merge.comments.reconcile import confirmed_decisions, line_merge_decisions
 from pkgupdate.merge.decisions import Place, Rule
-from pkgupdate.merge.judge import takes_whole
+from pkgupdate.merge.judge import can_replace_whole
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import contested, decide
@@ -48,7 +48,7 @@ def merge_kptfile(
     is_taken_whole = (
         entries.local == entries.original
         and not is_root
-        and takes_whole(policy, Place(path))
+        and can_replace_whole(policy, Place(path))
         and not (is_fork and any("inventory:" in (s.text(path) or "") for s in sources))
     )
     if is_taken_whole or entries.upstream is None or local is None:

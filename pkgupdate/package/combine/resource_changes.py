@@ -23,7 +23,7 @@ def name_of(resource: Resource) -> str:
     return str(resource.identity or "")
 
 
-def with_names(policy: Policy, unit: Unit) -> Policy:
+def extend_targets(policy: Policy, unit: Unit) -> Policy:
     """Extend the policy's targets to a local resource that they name in another version."""
     original, upstream, local = unit
     if local is None or not (policy.protected or policy.scope):
@@ -56,7 +56,7 @@ def place_of(resource: Resource, policy: Policy) -> Place:
     return Place(resource.path, name_of(resource), texts)
 
 
-def outcome_of(unit: Unit) -> Outcome:
+def resource_outcome(unit: Unit) -> Outcome:
     """Return the three-way outcome of a resource that at least one side changed."""
     _, upstream, _ = unit
 
@@ -82,7 +82,7 @@ def rule_of_move(unit: Unit) -> Rule:
     return Rule.MOVED if any(r and r.identity for r in unit) else Rule.FILE_MOVED
 
 
-def case_of(unit: Unit, policy: Policy) -> Case:
+def resource_case(unit: Unit, policy: Policy) -> Case:
     """Return the case for a whole resource, or for the file if it is non-KRM YAML."""
     known = unit.local or unit.upstream or unit.original
     assert known is not None

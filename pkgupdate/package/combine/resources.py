@@ -33,14 +33,14 @@ from pkgupdate.merge.decisions import Choice, Decision, DecisionKey, Kind, Match
 from pkgupdate.merge.judge import (
     Allowed,
     Verdict,
+    can_replace_whole,
     judge,
     note_decision,
     restriction_at,
-    takes_whole,
 )
-from pkgupdate.merge.match.guesses import refused
+from pkgupdate.merge.match.guesses import note_refused_match
 from pkgupdate.merge.policy import OnConflict, Policy
-from pkgupdate.merge.rules.images import has_moved, unmirrored
+from pkgupdate.merge.rules.images import has_moved, revert_registry_changes
 from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.rules.setters import SUBSTITUTED, upstream_setters
 from pkgupdate.merge.sides import Sides
@@ -49,25 +49,25 @@ from pkgupdate.merge.three_way import Outcome, contested, decide
 from pkgupdate.merge.walk import DocumentMerge
 from pkgupdate.package.combine.apply import apply_decisions
 from pkgupdate.package.combine.resource_changes import (
-    case_of,
+    extend_targets,
     is_renamed_file,
     name_of,
-    outcome_of,
     place_of,
+    resource_case,
+    resource_outcome,
     rule_of_move,
-    with_names,
 )
 from pkgupdate.package.load.document_text import core_text, cut_metadata, with_local_margins
 from pkgupdate.package.load.headers import own_comments_on_top
 from pkgupdate.package.load.normalize import (
-    fetch_marks,
+    find_fetch_metadata,
     follow_identifier,
+    has_fetch_metadata,
     has_same_data,
-    is_fetch_mark,
-    is_marked,
+    is_kept_fetch_annotation,
     is_unchanged,
     note_on_deleted_comments,
-    without_fetch_marks,
+    without_fetch_metadata,
 )
 from pkgupdate.package.load.pipeline_edits import without_edits
 from pkgupdate.package.load.resource import Resource
@@ -115,12 +115,12 @@ class UnitMerger:
 
     def merge(self, unit: Unit) -> Merged:
         """Merge one unit, then drop its parse trees to save memory. Raises NotMergeable."""
-        merger, policy = self, with_names(self._policy, unit)
+        merger, policy = self, extend_targets(self._policy, unit)
         if policy is not self._policy:
             merger = copy(self)
             merger._policy = policy
         try:
-            return merger._merged(unit)
+            return merger._merge_by_presence(unit)
         finally:
             for resource in unit:
                 if resource:
@@ -130,21 +130,21 @@ class UnitMerger:
         """Replace a result that depends on a refused match by a collision of the whole resource."""
         _, upstream, local = unit = merged.unit
         if not (upstream and local):
-            return replace(merged, decisions=refused(merged.decisions, match))
-        policy = with_names(self._policy, unit)
-        case = case_of(unit, policy)
+            return replace(merged, decisions=note_refused_match(merged.decisions, match))
+        policy = extend_targets(self._policy, unit)
+        case = resource_case(unit, policy)
         at = restriction_at(policy, case.place, ())
         at = at._replace(allowed=Allowed.NOTHING) if at.allowed is Allowed.PART else at
         verdict = judge(contested(Rule.AMBIGUOUS, "local"), policy, case, at)
         text = (upstream if verdict.winner == "upstream" else local).part.text
-        return Merged(unit, text, local.path, refused([verdict.decision()], match))
+        return Merged(unit, text, local.path, note_refused_match([verdict.decision()], match))
 
     def place(self, unit: Unit) -> str | None:
         """Return the final path of a unit's local resource, or None if it is deleted."""
         _, upstream, local = unit
         assert local
         if upstream:
-            return self._place(unit, upstream, local)[0]
+            return self._resolve_path(unit, upstream, local)[0]
         return None if self._deleted_upstream(unit, local).text is None else local.path
 
     def has_to_parse(self, unit: Unit) -> bool:
@@ -156,28 +156,32 @@ class UnitMerger:
             return True
         if original.core == upstream.core:
             return False
-        return not self._takes_whole(original, upstream, local)
+        return not self._can_take_upstream_text(original, upstream, local)
 
-    def _merged(self, unit: Unit) -> Merged:
+    def _merge_by_presence(self, unit: Unit) -> Merged:
         original, upstream, local = unit
         if local is None:
             if upstream is None:
                 return Merged(unit, None, "")
-            return self._added(unit, upstream) if original is None else self._deleted_locally(unit)
+            return (
+                self._merge_addition(unit, upstream)
+                if original is None
+                else self._deleted_locally(unit)
+            )
         if upstream is None:
             if original is None:
                 return Merged(unit, local.part.text, local.path)
             return self._deleted_upstream(unit, local)
-        return self._on_all_sides(unit, upstream, local)
+        return self._merge_shared_resource(unit, upstream, local)
 
-    def _added(self, unit: Unit, upstream: Resource) -> Merged:
+    def _merge_addition(self, unit: Unit, upstream: Resource) -> Merged:
         if upstream.path in self._loaded.blocked:
             return Merged(unit, None, "")
-        merged = self._add(unit, upstream, self._judge(unit))
+        merged = self._add_if_upstream_wins(unit, upstream, self._judge_whole_resource(unit))
         is_blank = merged.text is not None and not upstream.core.strip()
         return replace(merged, decisions=[]) if is_blank else merged
 
-    def _add(self, unit: Unit, upstream: Resource, verdict: Verdict) -> Merged:
+    def _add_if_upstream_wins(self, unit: Unit, upstream: Resource, verdict: Verdict) -> Merged:
         """Add a resource that is absent locally, if upstream wins."""
         if verdict.winner != "upstream":
             return Merged(unit, None, "", [verdict.decision()])
@@ -202,16 +206,16 @@ class UnitMerger:
             return Merged(unit, None, "")
         if self._changes_only_moved_setters(original, upstream):
             return Merged(unit, None, "")
-        verdict = self._judge(unit)
+        verdict = self._judge_whole_resource(unit)
         if upstream.path in self._loaded.blocked:
             verdict = verdict._replace(kind=Kind.WITHHELD, winner="local")
-        return self._add(unit, upstream, verdict)
+        return self._add_if_upstream_wins(unit, upstream, verdict)
 
     def _changes_only_moved_setters(self, original: Resource, side: Resource) -> bool:
         """Return whether a side changed only setter values, which are merged in another file."""
         if not self._loaded.setters.have_left(side.path):
             return False
-        before, now = (without_fetch_marks(r.part.document.data) for r in (original, side))
+        before, now = (without_fetch_metadata(r.part.document.data) for r in (original, side))
         if not isinstance(before, dict) or not isinstance(now, dict):
             return False
         return {**before, "data": NULL} == {**now, "data": NULL}
@@ -222,16 +226,18 @@ class UnitMerger:
         return bool(runs) and has_same_data(original.part, upstream.part, runs)
 
     def _deleted_upstream(self, unit: Unit, local: Resource) -> Merged:
-        outcome = outcome_of(unit)
-        if outcome.rule is Rule.DELETE_EDIT and (own := self._rule_of_edits(unit.original, local)):
+        outcome = resource_outcome(unit)
+        if outcome.rule is Rule.DELETE_EDIT and (
+            own := self._rule_explaining_edits(unit.original, local)
+        ):
             outcome = Outcome(Kind.APPLIED, own, "upstream")
-        verdict = judge(outcome, self._policy, case_of(unit, self._policy))
+        verdict = judge(outcome, self._policy, resource_case(unit, self._policy))
         if verdict.winner != "upstream":
             return Merged(unit, local.part.text, local.path, [verdict.decision()])
         note = note_on_deleted_comments([(unit.original.part, local.part)]) if unit.original else ""
         return Merged(unit, None, local.path, [verdict.decision(note=note)])
 
-    def _rule_of_edits(self, original: Resource | None, local: Resource) -> Rule | None:
+    def _rule_explaining_edits(self, original: Resource | None, local: Resource) -> Rule | None:
         """Return the rule that explains all local edits, so that they do not block a deletion."""
         if original is None or is_renamed_file(original, local):
             return None
@@ -243,16 +249,16 @@ class UnitMerger:
             return Rule.UPSTREAM_ONLY
         if self._changes_only_moved_setters(original, local):
             return Rule.DERIVED
-        is_mirrored = has_same_data(*parts, setters, [*rendered, unmirrored])
+        is_mirrored = has_same_data(*parts, setters, [*rendered, revert_registry_changes])
         if not is_mirrored or not self._policy.refinements.splits_images:
             return None
-        return None if has_moved(original.part.text, *self._images) else Rule.IMAGE_PARTS
+        return None if has_moved(original.part.text, *self._image_counts) else Rule.IMAGE_PARTS
 
     def _without_pipeline_edits(self, path: str, original: MaybeValue, local: Value) -> Value:
         return without_edits(self._loaded.pipeline_edits(path), original, local)
 
     @cached_property
-    def _images(self) -> tuple[Counter[str], Counter[str]]:
+    def _image_counts(self) -> tuple[Counter[str], Counter[str]]:
         """The images in the package, originally and upstream."""
         original, upstream, _ = zip(*self._siblings, strict=True)
         before, after = (
@@ -260,69 +266,73 @@ class UnitMerger:
         )
         return before, after
 
-    def _on_all_sides(self, unit: Unit, upstream: Resource, local: Resource) -> Merged:
+    def _merge_shared_resource(self, unit: Unit, upstream: Resource, local: Resource) -> Merged:
         """Merge a resource that both sides have, with or without an original."""
         original = unit.original
-        path, moves = self._place(unit, upstream, local)
+        path, moves = self._resolve_path(unit, upstream, local)
         is_unchanged = original is not None and original.core == upstream.core
         if is_unchanged and (upstream.core == local.core or not self._policy.takes_back):
             is_upstreams = path != local.path and original and original.part.text == local.part.text
             text, decisions = (upstream if is_upstreams else local).part.text, []
         elif upstream.core == local.core:
-            text, decisions = local.part.text, [self._judge(unit).decision()]
+            text, decisions = local.part.text, [self._judge_whole_resource(unit).decision()]
         elif any(r.part.is_empty for r in unit if r):
-            text, decisions = self._as_lines(unit, upstream, local)
-        elif not original or not self._takes_whole(original, upstream, local):
-            text, decisions = self._as_data(unit, local)
+            text, decisions = self._merge_as_lines(unit, upstream, local)
+        elif not original or not self._can_take_upstream_text(original, upstream, local):
+            text, decisions = self._merge_as_data(unit, local)
         elif original.core == local.core:
-            text, decisions = self._taken_whole(unit, upstream, local)
+            text, decisions = self._take_upstream_text(unit, upstream, local)
         else:
-            text, decisions = self._taken_below_marks(unit, upstream, local)
+            text, decisions = self._take_upstream_keeping_metadata(unit, upstream, local)
         return Merged(unit, _follow_rename(text, unit), path, moves + decisions)
 
-    def _takes_whole(self, original: Resource, upstream: Resource, local: Resource) -> bool:
+    def _can_take_upstream_text(
+        self, original: Resource, upstream: Resource, local: Resource
+    ) -> bool:
         """Return whether upstream's text can replace an unedited local resource."""
-        if original.core != local.core and not _differs_in_marks_alone(original, local):
+        if original.core != local.core and not _differs_only_in_fetch_metadata(original, local):
             return False
         if upstream.as_filled(self._setters.get(local.path, ())) is not upstream:
             return False
-        if self._why_not_into_json(original, upstream, local):
+        if self._why_cannot_move_to_json(original, upstream, local):
             return False
-        return takes_whole(self._policy, Place(local.path, name_of(local)))
+        return can_replace_whole(self._policy, Place(local.path, name_of(local)))
 
-    def _taken_whole(
+    def _take_upstream_text(
         self, unit: Unit, upstream: Resource, local: Resource
     ) -> tuple[str, list[Decision]]:
         """Take upstream's text, unless the user chose the local version."""
-        verdict = self._judge(unit)
+        verdict = self._judge_whole_resource(unit)
         if verdict.winner != "upstream":
             return local.part.text, [verdict.decision()]
         assert unit.original
         text = upstream.part.text
-        if not _is_json_elsewhere(upstream, local):
+        if not _is_moved_to_json(upstream, local):
             text = with_local_margins(text, unit.original.part.text, local.part.text)
         comment = read_merge_comment(local.part.text)
         before = read_merge_comment(unit.original.part.text)
         text = add_merge_comment(text, *comment) if comment and comment != before else text
         return text, [verdict.decision()]
 
-    def _taken_below_marks(
+    def _take_upstream_keeping_metadata(
         self, unit: Unit, upstream: Resource, local: Resource
     ) -> tuple[str, list[Decision]]:
         """Take upstream's text but merge the metadata, which holds kpt's fetch marks."""
         outcome = Outcome(Kind.APPLIED, Rule.UPSTREAM_ONLY, "upstream")
-        verdict = judge(outcome, self._policy, case_of(unit, self._policy))
+        verdict = judge(outcome, self._policy, resource_case(unit, self._policy))
         if verdict.winner != "upstream":
             return local.part.text, [verdict.decision()]
-        heads = unit.map(lambda resource: resource and _head(resource))
+        heads = unit.map(lambda resource: resource and _up_to_metadata_end(resource))
         assert unit.original and heads.local
-        text, _ = self._as_data(heads, heads.local)
+        text, _ = self._merge_as_data(heads, heads.local)
         old, new, own = (
             cut_metadata(resource.part.text)[1] for resource in (unit.original, upstream, local)
         )
         return text + with_local_margins(new, old, own), [verdict.decision()]
 
-    def _place(self, unit: Unit, upstream: Resource, local: Resource) -> tuple[str, list[Decision]]:
+    def _resolve_path(
+        self, unit: Unit, upstream: Resource, local: Resource
+    ) -> tuple[str, list[Decision]]:
         """Return the resource's final path, and the decision if upstream moved it."""
         original = unit.original
         if original is None or upstream.path in (original.path, local.path, *self._loaded.blocked):
@@ -332,22 +342,24 @@ class UnitMerger:
         assert outcome is not None
         if outcome.kind is Kind.COLLISION:
             outcome = outcome._replace(winner="local")
-        case = case_of(unit, self._policy)._replace(values=Sides(*paths))
+        case = resource_case(unit, self._policy)._replace(values=Sides(*paths))
         verdict = judge(outcome._replace(rule=rule_of_move(unit)), self._policy, case)
-        note = self._why_not_into_json(original, upstream, local)
+        note = self._why_cannot_move_to_json(original, upstream, local)
         if verdict.winner == "upstream" and note:
             return local.path, [
-                note_decision(case_of(unit, self._policy), rule_of_move(unit), note)
+                note_decision(resource_case(unit, self._policy), rule_of_move(unit), note)
             ]
         if verdict.winner == "upstream":
             return upstream.path, [verdict.decision(new_path=upstream.path)]
         return local.path, [verdict.decision(note=unfollowed_move_note(upstream.path))]
 
-    def _why_not_into_json(self, original: Resource, upstream: Resource, local: Resource) -> str:
+    def _why_cannot_move_to_json(
+        self, original: Resource, upstream: Resource, local: Resource
+    ) -> str:
         """Explain why a resource cannot move into a JSON file (one document, no comments)."""
-        if not _is_json_elsewhere(upstream, local):
+        if not _is_moved_to_json(upstream, local):
             return ""
-        if upstream.path in self._occupied:
+        if upstream.path in self._files_with_local_documents:
             return f"upstream has it in {upstream.path} now, where local has a different document"
         text = without_marker(local.part.text.removeprefix(BOM))
         is_edited = original.core != local.core and not reads_as_json(text)
@@ -359,7 +371,7 @@ class UnitMerger:
         return f"{moved}; it was changed locally and stays YAML"
 
     @cached_property
-    def _occupied(self) -> Set[str]:
+    def _files_with_local_documents(self) -> Set[str]:
         """The local files that keep a document which upstream does not have."""
         return {
             local.path
@@ -367,47 +379,47 @@ class UnitMerger:
             if local and not upstream and (not original or original.core != local.core)
         }
 
-    def _as_lines(
+    def _merge_as_lines(
         self, unit: Unit, upstream: Resource, local: Resource
     ) -> tuple[str, list[Decision]]:
         """Merge by lines a document that has only comments on some side."""
         before = unit.original.part.text if unit.original else ""
         texts = Sides(before, upstream.part.text, local.part.text)
-        outcome = outcome_of(unit)._replace(rule=Rule.TEXT, winner="local")
+        outcome = resource_outcome(unit)._replace(rule=Rule.TEXT, winner="local")
         if not merge_lines(*texts).collisions:
             outcome = outcome._replace(kind=Kind.APPLIED, winner="upstream")
-        verdict = judge(outcome, self._policy, case_of(unit, self._policy))
+        verdict = judge(outcome, self._policy, resource_case(unit, self._policy))
         if verdict.kind is Kind.WITHHELD:
             return local.part.text, [verdict.decision()]
         winner = OnConflict.UPSTREAM if verdict.winner == "upstream" else OnConflict.LOCAL
         text = merge_lines(*texts, on_conflict=winner).text
         return text, [verdict.decision(result=fingerprint(core_text(text)))]
 
-    def _judge(self, unit: Unit) -> Verdict:
+    def _judge_whole_resource(self, unit: Unit) -> Verdict:
         """Decide the whole resource."""
-        return judge(outcome_of(unit), self._policy, case_of(unit, self._policy))
+        return judge(resource_outcome(unit), self._policy, resource_case(unit, self._policy))
 
-    def _as_encrypted(self, unit: Unit, local: Resource) -> tuple[str, list[Decision]]:
+    def _merge_encrypted(self, unit: Unit, local: Resource) -> tuple[str, list[Decision]]:
         """Take one side's whole text. A partial protection withholds all of it."""
         assert unit.upstream
-        case = case_of(unit, self._policy)._replace(is_secret=True)
+        case = resource_case(unit, self._policy)._replace(is_secret=True)
         at = restriction_at(self._policy, case.place, ())
         if at.allowed is Allowed.PART:
             at = at._replace(allowed=Allowed.NOTHING)
-        verdict = judge(outcome_of(unit), self._policy, case, at)
+        verdict = judge(resource_outcome(unit), self._policy, case, at)
         winner = unit.upstream if verdict.winner == "upstream" else local
         return winner.part.text, [verdict.decision(note="it is encrypted as a whole")]
 
-    def _as_data(self, unit: Unit, local: Resource) -> tuple[str, list[Decision]]:
+    def _merge_as_data(self, unit: Unit, local: Resource) -> tuple[str, list[Decision]]:
         if any(resource and is_encrypted(resource.part.text) for resource in unit):
-            return self._as_encrypted(unit, local)
-        documents = _documents(unit, self._policy)
+            return self._merge_encrypted(unit, local)
+        documents = _parse_versions(unit, self._policy)
         assert documents.upstream and documents.local
         data = documents.upstream.data
-        api_version, kind = _type_of(data)
+        api_version, kind = _api_version_and_kind(data)
         schemas = self._loaded.schemas.for_resource(api_version, kind)
         original = documents.original
-        marks = fetch_marks(original.data if original else MISSING, documents.local.data)
+        marks = find_fetch_metadata(original.data if original else MISSING, documents.local.data)
         place, policy = place_of(local, self._policy), self._policy
         if policy.choices:  # a merge looks for them more than once
             policy = replace(policy, choices=self._choices.get(place[:2], {}))
@@ -425,34 +437,34 @@ class UnitMerger:
         )
         try:
             found = walk.run(schemas.for_resource(api_version, kind))
-            decisions = [decision for decision in found if not is_fetch_mark(decision)]
+            decisions = [decision for decision in found if not is_kept_fetch_annotation(decision)]
             if not any(decision.edits for decision in decisions):
                 return local.part.text, decisions
             if not self._loaded.options.writes:
                 return local.part.text, [decision._replace(edits=()) for decision in decisions]
             return apply_decisions(documents, decisions)
         except DocumentError as e:
-            raise _not_mergeable(unit, Reason.of(e, as_text=False)) from e
+            raise _not_mergeable_error(unit, Reason.of(e, as_text=False)) from e
 
 
-def _differs_in_marks_alone(original: Resource, local: Resource) -> bool:
+def _differs_only_in_fetch_metadata(original: Resource, local: Resource) -> bool:
     """Return whether a local resource differs only by fetch marks in its metadata."""
     if (
-        not is_marked(local.part.text)
+        not has_fetch_metadata(local.part.text)
         or cut_metadata(original.core)[1] != cut_metadata(local.core)[1]
     ):
         return False
-    return is_unchanged(_head(original).part, _head(local).part)
+    return is_unchanged(_up_to_metadata_end(original).part, _up_to_metadata_end(local).part)
 
 
-def _head(resource: Resource) -> Resource:
+def _up_to_metadata_end(resource: Resource) -> Resource:
     """Return the resource up to the end of its metadata."""
     part = resource.part
     head = Part(cut_metadata(part.text)[0], part.name, part.first_line)
     return Resource(resource.path, resource.index, head)
 
 
-def _documents(unit: Unit, policy: Policy) -> Sides[Document | None]:
+def _parse_versions(unit: Unit, policy: Policy) -> Sides[Document | None]:
     """Parse each version. Raises NotMergeable, or DocumentError `too-large`."""
 
     original = unit.original
@@ -467,7 +479,7 @@ def _documents(unit: Unit, policy: Policy) -> Sides[Document | None]:
         except DocumentError as e:
             if e.code == "too-large":  # as lines it would take even longer
                 raise
-            raise _not_mergeable(unit, Reason.of_part(e, resource.part)) from e
+            raise _not_mergeable_error(unit, Reason.of_part(e, resource.part)) from e
 
     documents = unit.map(parse)
     # A duplicate key means a line merge, but that cannot enforce a policy.
@@ -475,15 +487,15 @@ def _documents(unit: Unit, policy: Policy) -> Sides[Document | None]:
     if not (needs_fields and duplicates_are_unchanged([d] for d in documents if d)):
         for key, line in (key for d in documents if d for key in d.duplicate_keys):
             note = f"the key {key!r} is given twice in one map, at line {line}"
-            raise _not_mergeable(unit, Reason(note))
+            raise _not_mergeable_error(unit, Reason(note))
     return with_common_headers(documents)
 
 
-def _not_mergeable(unit: Unit, reason: Reason) -> NotMergeable:
+def _not_mergeable_error(unit: Unit, reason: Reason) -> NotMergeable:
     return NotMergeable({resource.path: reason for resource in unit if resource})
 
 
-def _type_of(data: MaybeValue) -> tuple[str, str]:
+def _api_version_and_kind(data: MaybeValue) -> tuple[str, str]:
     if not isinstance(data, dict):
         return "", ""
     api_version, kind = data.get("apiVersion"), data.get("kind")
@@ -492,7 +504,7 @@ def _type_of(data: MaybeValue) -> tuple[str, str]:
     )
 
 
-def _is_json_elsewhere(upstream: Resource, local: Resource) -> bool:
+def _is_moved_to_json(upstream: Resource, local: Resource) -> bool:
     """Return whether upstream has the resource in a different, JSON file."""
     return upstream.path != local.path and route_of(upstream.path) is Route.JSON
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
 from pkgupdate.merge.decisions import Decision, Kind, Rule
-from pkgupdate.merge.match.guesses import marked, refused
+from pkgupdate.merge.match.guesses import attach_match, note_refused_match
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import contested
 from pkgupdate.package.combine.files import FileMerge, FileMerger
@@ -43,7 +43,7 @@ def combine(loaded: Loaded, matched: Matched) -> Draft:
         draft.files[merge.path] = merge.state
         match, review = (
             matched.file_guesses.get(merge.path),
-            marked if loaded.policy.guesses else refused,
+            attach_match if loaded.policy.guesses else note_refused_match,
         )
         draft.decisions.extend(review(merge.decisions, match) if match else merge.decisions)
     if matched.units:
@@ -68,7 +68,7 @@ def _merge_resources(loaded: Loaded, matched: Matched, draft: Draft) -> list[Mer
     results = merge_units(units, merger, loaded.schemas)
     for i, match in matched.unit_guesses.items():
         if loaded.policy.guesses:
-            results[i] = replace(results[i], decisions=marked(results[i].decisions, match))
+            results[i] = replace(results[i], decisions=attach_match(results[i].decisions, match))
         else:
             results[i] = merger.collide(results[i], match)
     return results

@@ -6,7 +6,7 @@ import re
 from typing import NamedTuple
 
 from pkgupdate.document.document import BOM, Document
-from pkgupdate.document.merge_comment import without_mark
+from pkgupdate.document.merge_comment import strip_merge_comment
 from pkgupdate.document.stream import has_marker, without_marker
 from pkgupdate.errors import DocumentError
 from pkgupdate.lines import with_line_ends_of
@@ -19,12 +19,12 @@ _TOP = regex(r"(?:\r?\n)*+(?:---[ \t]*\r?\n)?(?:\r?\n)*+")
 
 def core_text(text: str) -> str:
     """Strip separators, byte order mark, CRs, outer blank lines and the merge comment."""
-    core = without_mark(text.removeprefix(BOM))
+    core = strip_merge_comment(text.removeprefix(BOM))
     core = core.replace("\r\n", "\n") if "\r" in core else core
     core = without_marker(core).lstrip("\n")
     if len(core) != len(core.rstrip("\n")) + 1 and _BLOCK_SCALAR.search(core):
         return core  # trailing newlines may belong to a block scalar
-    return _without_end(core) + "\n"
+    return _strip_document_end(core) + "\n"
 
 
 def with_local_margins(text: str, original: str, local: str) -> str:
@@ -32,7 +32,7 @@ def with_local_margins(text: str, original: str, local: str) -> str:
     text, original = (with_line_ends_of(local, other) for other in (text, original))
     if original == local:
         return text
-    (top, end), before, now = map(_margins, (text, original, local))
+    (top, end), before, now = map(_document_margins, (text, original, local))
     if now.top != before.top and not has_marker(text[len(top) :]):
         text = now.top + text[len(top) :]
     if now.end != before.end:
@@ -43,7 +43,7 @@ def with_local_margins(text: str, original: str, local: str) -> str:
 
 def has_own_margins(original: str, local: str) -> bool:
     """Return whether local changed a document's margins or line endings."""
-    return _margins(original) != _margins(local)
+    return _document_margins(original) != _document_margins(local)
 
 
 class _Margins(NamedTuple):
@@ -53,12 +53,12 @@ class _Margins(NamedTuple):
     end: str
 
 
-def _margins(text: str) -> _Margins:
+def _document_margins(text: str) -> _Margins:
     top = _TOP.match(text)
-    return _Margins(top[0] if top else "", text[len(_without_end(text)) :])
+    return _Margins(top[0] if top else "", text[len(_strip_document_end(text)) :])
 
 
-def _without_end(text: str) -> str:
+def _strip_document_end(text: str) -> str:
     """Strip trailing line breaks and `...`."""
     return text.rstrip("\r\n").removesuffix("\n...").rstrip("\r\n")
 

@@ -34,7 +34,7 @@ def protections_in(path: str, content: bytes, policy: Policy) -> Iterator[str]:
             yield rule.name
 
 
-def why_no_fields(path: str, sources: PackageVersions) -> str:
+def why_fields_unreadable(path: str, sources: PackageVersions) -> str:
     """Return why some version of a file cannot be read field by field; empty if all can."""
     versions = []
     for source in (source for source in sources if path in source.paths):

@@ -54,7 +54,7 @@ def keep_links_inside(sides: Sides[Tree]) -> tuple[Sides[Tree], list[Decision]]:
     return Sides(*map(_exclude_paths, sides, hidden)), decisions
 
 
-def as_made(fetched: Tree, local: Tree) -> Tree:
+def without_uncreated_links(fetched: Tree, local: Tree) -> Tree:
     """Return a fetched tree without the outside links that the fetch did not create."""
     return _exclude_paths(fetched, _external_links(fetched) - local.entries.keys())
 

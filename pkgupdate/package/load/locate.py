@@ -5,8 +5,8 @@ from __future__ import annotations
 from pkgupdate.document.document import Document
 from pkgupdate.document.nodes import Entry, Mapping, Node, Sequence, key_data
 from pkgupdate.document.values import Value, key_text
-from pkgupdate.kptfile.function_identity import by_image
-from pkgupdate.merge.match.item_names import by_identity, by_value
+from pkgupdate.kptfile.function_identity import key_by_image
+from pkgupdate.merge.match.item_names import key_by_identity, key_by_value
 from pkgupdate.merge.slots import Slot
 from pkgupdate.paths import Keyed, Path, Segment
 
@@ -46,8 +46,8 @@ def place_of(items: list[Value], segment: Segment) -> int | None:
     if not isinstance(segment, Keyed):
         return None
     for place, item in enumerate(items):
-        identity = by_identity(item)
-        if segment in (identity, by_value(item), by_image(item)):
+        identity = key_by_identity(item)
+        if segment in (identity, key_by_value(item), key_by_image(item)):
             return place
         if identity:  # resources match by identity only
             continue

@@ -29,7 +29,7 @@ from pkgupdate.kptfile.kptfile import STATUS, without_fields
 from pkgupdate.merge.comments.by_node import removed_comments_note
 from pkgupdate.merge.decisions import Decision, Kind
 from pkgupdate.merge.record import EditFilter
-from pkgupdate.merge.rules.setters import Setters, unsubstituted
+from pkgupdate.merge.rules.setters import Setters, revert_setter_changes
 from pkgupdate.merge.slots import Slot, root_slot
 from pkgupdate.package.load.document_text import core_text
 from pkgupdate.package.model.file_types import Route, route_of
@@ -66,13 +66,15 @@ class FetchMarks(NamedTuple):
     lacks_nulls: bool = False
 
 
-def fetch_marks(original: MaybeValue, local: MaybeValue) -> FetchMarks:
+def find_fetch_metadata(original: MaybeValue, local: MaybeValue) -> FetchMarks:
     """Find the fetch marks in which a local resource differs from the original."""
     before, now = _annotations_map(original), _annotations_map(local)
     marks = {key for key in FETCH_ANNOTATIONS if key in now and now[key] != before.get(key)}
     if not marks:
         return FetchMarks(lacks_nulls=IDENTIFIER in now)
-    is_blueprint = _before_fetch(now.get(_BLUEPRINT)) == _before_fetch(before.get(_BLUEPRINT))
+    is_blueprint = _value_before_fetch(now.get(_BLUEPRINT)) == _value_before_fetch(
+        before.get(_BLUEPRINT)
+    )
     return FetchMarks(
         frozenset({(*_ANNOTATIONS, IDENTIFIER)} if IDENTIFIER in marks else ()),
         frozenset({(*_ANNOTATIONS, _BLUEPRINT)} if is_blueprint else ()),
@@ -88,12 +90,12 @@ def follow_identifier(text: str, before: Identity, after: Identity) -> str:
     return re.sub(pattern, lambda match: match[1] + after.identifier, text, count=1)
 
 
-def is_marked(text: str) -> bool:
+def has_fetch_metadata(text: str) -> bool:
     """Return whether a text contains fetch marks."""
     return any(mark in text for mark in (MERGE_MARK, *FETCH_ANNOTATIONS))
 
 
-def as_kpt_writes(text: str) -> str:
+def drop_comments_lost_by_kpt(text: str) -> str:
     """Drop the comments that `kpt pkg get` loses: above `---`, and in empty documents."""
     stream = Stream(text)
     notes = [i for i, part in enumerate(stream.parts) if part.is_empty]
@@ -133,7 +135,7 @@ def has_same_data(
     except DocumentError:
         return False
     before, after = root_slot(one), root_slot(other)
-    data = unsubstituted(before, after, setters) if isinstance(after, Slot) else other.data
+    data = revert_setter_changes(before, after, setters) if isinstance(after, Slot) else other.data
     for without in ignoring:
         data = without(one.data, data)
     return _is_same(one.data, data)
@@ -141,7 +143,7 @@ def has_same_data(
 
 def _is_same(original: MaybeValue, local: MaybeValue) -> bool:
     """Compare data, ignoring what kpt added or dropped."""
-    before, now = without_fetch_marks(original), without_fetch_marks(local)
+    before, now = without_fetch_metadata(original), without_fetch_metadata(local)
     return before == (with_nulls_of(before, now) if IDENTIFIER in _annotations_map(local) else now)
 
 
@@ -197,12 +199,12 @@ def _is_same_kptfile(original: Part, local: Part) -> bool:
     return without_fields(one.data, [STATUS]) == without_fields(other.data, [STATUS])
 
 
-def without_fetch_marks(data: MaybeValue) -> MaybeValue:
+def without_fetch_metadata(data: MaybeValue) -> MaybeValue:
     """Remove kpt's fetch annotations from a resource's data."""
     if not isinstance(data, dict) or not isinstance(metadata := data.get("metadata"), dict):
         return data
     annotations = metadata.get("annotations", MISSING)
-    kept = unmarked(annotations, _ANNOTATIONS)
+    kept = strip_fetch_annotations(annotations, _ANNOTATIONS)
     if kept == annotations:
         return data
     rest = {key: value for key, value in metadata.items() if key != "annotations"}
@@ -211,7 +213,7 @@ def without_fetch_marks(data: MaybeValue) -> MaybeValue:
     return {**data, "metadata": rest}
 
 
-def unmarked(value: MaybeValue, path: Path) -> MaybeValue:
+def strip_fetch_annotations(value: MaybeValue, path: Path) -> MaybeValue:
     """Remove kpt's fetch annotations from the value at a path.
 
     Empty annotations count as missing: after a fetch, the two cannot be distinguished.
@@ -233,10 +235,10 @@ def _annotation_before_fetch(key: object, value: MaybeValue) -> MaybeValue:
     """Return one annotation as it was before the fetch."""
     if key == IDENTIFIER:
         return MISSING
-    return _before_fetch(value) if key == _BLUEPRINT else value
+    return _value_before_fetch(value) if key == _BLUEPRINT else value
 
 
-def _before_fetch(blueprint: MaybeValue | None) -> MaybeValue:
+def _value_before_fetch(blueprint: MaybeValue | None) -> MaybeValue:
     if isinstance(blueprint, str):
         return _KPT.sub("", blueprint) or MISSING
     return MISSING if blueprint is None else blueprint
@@ -248,17 +250,17 @@ def _annotations_map(data: MaybeValue) -> dict[Value, Value]:
     return found if isinstance(found, dict) else {}
 
 
-def is_fetch_mark(decision: Decision) -> bool:
+def is_kept_fetch_annotation(decision: Decision) -> bool:
     """Return whether a decision only keeps a fetch annotation."""
     sides = (decision.original, decision.local)
-    original, local = (unmarked(value, decision.path) for value in sides)
+    original, local = (strip_fetch_annotations(value, decision.path) for value in sides)
     return decision.kind is Kind.KEPT and original == local and (original, local) != sides
 
 
-def is_new_mark(decision: Decision) -> bool:
+def changes_only_fetch_annotations(decision: Decision) -> bool:
     """Return whether upstream's change is only in fetch annotations."""
     sides = (decision.original, decision.upstream)
-    original, upstream = (unmarked(value, decision.path) for value in sides)
+    original, upstream = (strip_fetch_annotations(value, decision.path) for value in sides)
     return original == upstream and (original, upstream) != sides
 
 

@@ -13,7 +13,7 @@ from pkgupdate.matching.scores import Feature, Features
 from pkgupdate.merge.rules.setter_patterns import MARK, pattern_at
 from pkgupdate.merge.rules.setters import Setters, substitute_incoming
 from pkgupdate.package.load.document_text import core_text
-from pkgupdate.package.load.normalize import without_fetch_marks
+from pkgupdate.package.load.normalize import without_fetch_metadata
 from pkgupdate.package.model.identity import Identity, identity_of_part, identity_when_fetched
 from pkgupdate.package.similarity import FILE, line_features, string_features, value_features
 from pkgupdate.regex import regex
@@ -110,7 +110,7 @@ class Resource:
     def features(self) -> Features:
         """The values to compare, plus a resource's file name and directory."""
         try:
-            features = value_features(without_fetch_marks(self.part.document.data))
+            features = value_features(without_fetch_metadata(self.part.document.data))
         except DocumentError:
             features = line_features(self.part.text)
         if self.identity:

@@ -30,29 +30,34 @@ def align_lists(sources: PackageVersions, paths: Iterable[str]) -> None:
     original, upstream, local = sources
     for path in paths:
         with suppress(DocumentError):
-            items = (item for s in sources for part in _parts(s, path) for item in _items(part))
+            items = (
+                item
+                for s in sources
+                for part in _nonempty_documents(s, path)
+                for item in _list_items(part)
+            )
             files = _files_with(sources, {*map(identity_of, items)} - {None})
             if not files or all(original.entry(p) == local.entry(p) for p in (path, *files)):
                 continue
             if all(original.entry(p) == upstream.entry(p) for p in (path, *files)):
                 continue
-            own = _parts(local, path)
-            if files == {path} and len(own) == 1 and _items(own[0]):
+            own = _nonempty_documents(local, path)
+            if files == {path} and len(own) == 1 and _list_items(own[0]):
                 for source in (original, upstream):
-                    _wrap(source, path, own[0])
+                    _wrap_in_list(source, path, own[0])
             else:
-                texts = [(source, _unwrapped(source, path)) for source in sources]
+                texts = [(source, _unwrap_lists(source, path)) for source in sources]
                 for source, text in texts if all(t is not None for _, t in texts) else ():
                     if text:
                         source.replace_text(path, text)
 
 
-def _parts(source: PackageVersion, path: str) -> list[Part]:
+def _nonempty_documents(source: PackageVersion, path: str) -> list[Part]:
     stream = source.stream(path)
     return [part for part in stream.parts if not part.is_empty] if stream else []
 
 
-def _items(part: Part) -> list[Value]:
+def _list_items(part: Part) -> list[Value]:
     """Return the items of a List, or none for any other document."""
     identity = identity_of_part(part)
     if not identity or identity.is_named or not identity.kind.endswith("List"):
@@ -67,28 +72,30 @@ def _files_with(sources: PackageVersions, identities: set[Identity | None]) -> s
     found = set()
     for path in set().union(*(source.paths for source in sources)) if identities else ():
         if route_of(path) is Route.RESOURCES and len({s.entry(path) for s in sources}) > 1:
-            a, b, c = (identities & {*map(identity_of_part, _parts(s, path))} for s in sources)
+            a, b, c = (
+                identities & {*map(identity_of_part, _nonempty_documents(s, path))} for s in sources
+            )
             if not a == b == c:
                 found.add(path)
     return found
 
 
-def _terminated(text: str) -> str:
+def _with_final_newline(text: str) -> str:
     return text if text.endswith("\n") else text + "\n"
 
 
-def _wrap(source: PackageVersion, path: str, model: Part) -> None:
+def _wrap_in_list(source: PackageVersion, path: str, model: Part) -> None:
     """Put a file's documents into a List that is laid out like `model`."""
-    parts, frame = _parts(source, path), _terminated(cut_header(model.text)[1])
-    if not parts or any(map(_items, parts)) or not (block := _ITEMS.search(frame)):
+    parts, frame = _nonempty_documents(source, path), _with_final_newline(cut_header(model.text)[1])
+    if not parts or any(map(_list_items, parts)) or not (block := _ITEMS.search(frame)):
         return
     header, first = cut_header(parts[0].text)
     dash, items = block[2], ""
     for text in (first, *(part.text for part in parts[1:])):
-        comments, body = cut_header(without_marker(_terminated(text)))
+        comments, body = cut_header(without_marker(_with_final_newline(text)))
         items += _indent(comments, dash.index("-")) + dash + _indent(body, len(dash)).lstrip(" ")
     text = header + frame[: block.start(1)] + items + frame[block.end(1) :]
-    if _items(Stream(text).parts[0]) == [part.document.data for part in parts]:
+    if _list_items(Stream(text).parts[0]) == [part.document.data for part in parts]:
         source.replace_text(path, text)
 
 
@@ -96,19 +103,23 @@ def _indent(text: str, width: int) -> str:
     return re.sub(r"(?m)^(?=[^\r\n])", " " * width, text)
 
 
-def _unwrapped(source: PackageVersion, path: str) -> str | None:
+def _unwrap_lists(source: PackageVersion, path: str) -> str | None:
     """Return a file's text with each List replaced by its items, or None if that fails."""
     stream = source.stream(path)
     parts = stream.parts if stream else []
-    text = "".join(_as_documents(part) if _items(part) else part.text for part in parts)
-    expected = [v for part in _parts(source, path) for v in _items(part) or [part.document.data]]
+    text = "".join(_split_list(part) if _list_items(part) else part.text for part in parts)
+    expected = [
+        v
+        for part in _nonempty_documents(source, path)
+        for v in _list_items(part) or [part.document.data]
+    ]
     found = [part.document.data for part in Stream(text).parts if not part.is_empty]
     return text if found == expected else None
 
 
-def _as_documents(part: Part) -> str:
+def _split_list(part: Part) -> str:
     """Split a List. Comments on its own fields move to the top."""
-    text = _terminated(part.text)
+    text = _with_final_newline(part.text)
     if not (block := _ITEMS.search(text)):
         return text
     header, frame = cut_header(text[: block.start()])

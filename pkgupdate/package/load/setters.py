@@ -23,7 +23,7 @@ from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.functions import functions_of, is_referenced, owner_of
 from pkgupdate.merge.decisions import Decision, Kind, Place
 from pkgupdate.merge.judge import Case, Verdict, judge
-from pkgupdate.merge.match.item_names import by_name
+from pkgupdate.merge.match.item_names import key_by_name
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.rules.setter_patterns import MARK
 from pkgupdate.merge.rules.setters import Setters
@@ -131,9 +131,9 @@ def _locate_setters(source: PackageVersion, kptfile: str) -> _Location | None:
     if function is None:
         return None
     if not _has_reference(function):
-        from pkgupdate.kptfile.function_identity import by_image
+        from pkgupdate.kptfile.function_identity import key_by_image
 
-        key = by_name(function) or by_image(function)
+        key = key_by_name(function) or key_by_image(function)
         assert key
         path = ("pipeline", "mutators", key, "configMap")
         return _Location(function, Place(kptfile), path, function.get("configMap"))
@@ -169,7 +169,7 @@ def _referenced_configs(
     ]
 
 
-def carry_over(moved: Moved, document: Document, policy: Policy) -> list[Decision]:
+def merge_moved_setter_edits(moved: Moved, document: Document, policy: Policy) -> list[Decision]:
     """Merge the other side's edits of moved setters into `document`, their new location."""
     setters = _map_of_setters(document)
     if setters is None:  # the policy kept them where they were
@@ -208,7 +208,7 @@ def _map_of_setters(document: Document) -> nodes.Mapping | None:
     return node if isinstance(node, nodes.Mapping) else None
 
 
-def setters_given(
+def function_config_values(
     read: Callable[[str], bytes | None], function: str = FUNCTION
 ) -> Mapping[str, str]:
     """Return the config of a package's function; empty if it is absent or ambiguous.

@@ -164,7 +164,9 @@ def load(trees: Sides[Tree], policy: Policy, options: MergeOptions) -> Loaded:
 
         align_lists(sources, converted)
     align_headers(sources, (p for p in loaded.changed if sources.local.route(p) is Route.RESOURCES))
-    loaded.merge_as_text({path: why for path in loaded.changed if (why := _why_text(path, loaded))})
+    loaded.merge_as_text(
+        {path: why for path in loaded.changed if (why := _reasons_to_treat_as_text(path, loaded))}
+    )
     return loaded
 
 
@@ -200,13 +202,13 @@ def _may_have_converted_list(path: str, loaded: Loaded) -> bool:
     return len(counts) > 1 and loaded.route(path) is Route.RESOURCES
 
 
-def _why_text(path: str, loaded: Loaded) -> Reason | None:
+def _reasons_to_treat_as_text(path: str, loaded: Loaded) -> Reason | None:
     """Find files that the fast paths, which skip the parser, must not split into documents."""
     sources = loaded.sources
     if loaded.protections(path):
-        from pkgupdate.package.load.enforcement import why_no_fields
+        from pkgupdate.package.load.enforcement import why_fields_unreadable
 
-        if why := why_no_fields(path, sources):
+        if why := why_fields_unreadable(path, sources):
             return Reason(why)
     entries = {source.entry(path) for source in sources} - {None}
     if len(entries) < len(sources) or loaded.route(path) is not Route.RESOURCES:

@@ -96,11 +96,11 @@ def _decide_subpackage(
     if not was_package and kptfile in files.upstream and kptfile in files.local:
         return _added_twice(directory, sources, policy)
     if len({source.entry(kptfile) for source in sources} - {None}) == len(sources):
-        return _repinned_twice(directory, files, sources, policy)
+        return _decide_repinned_by_both(directory, files, sources, policy)
     return None
 
 
-def _repinned_twice(
+def _decide_repinned_by_both(
     directory: str, files: Sides[set[str]], sources: PackageVersions, policy: Policy
 ) -> _Decided | None:
     """Take ref and contents from one side if both changed the subpackage's own upstream."""
@@ -138,7 +138,7 @@ def _deleted_upstream(
         is_file_unchanged(path, sources, with_comments=False, ignoring=ignoring[path])
         for path in edited
     )
-    if not is_as_fetched and _is_dissolved(files.original, sources):
+    if not is_as_fetched and _is_split_into_other_packages(files.original, sources):
         return None
     outcome = decide(True, MISSING, is_as_fetched)
     assert outcome is not None
@@ -157,7 +157,7 @@ def _pair_documents(paths: Set[str], sources: PackageVersions) -> Iterator[tuple
             yield from zip(before.parts, after.parts, strict=False)
 
 
-def _is_dissolved(package: Set[str], sources: PackageVersions) -> bool:
+def _is_split_into_other_packages(package: Set[str], sources: PackageVersions) -> bool:
     """Return whether upstream moved a deleted package's resources into other packages.
 
     Heuristic: a cluster object reappears or, if it has none, a function config reappears once.

@@ -30,7 +30,7 @@ from pkgupdate.regex import regex
 _WORD: Final = regex(r"[\w./-]+")
 
 
-def find_left_behind(loaded: Loaded) -> list[Move]:
+def find_additions_to_move(loaded: Loaded) -> list[Move]:
     """Move local additions along with upstream's renames; from the root, only referenced files."""
     original, upstream, local = loaded.sources
     added = sorted(local.paths - original.paths - upstream.paths)
@@ -43,10 +43,13 @@ def find_left_behind(loaded: Loaded) -> list[Move]:
         named = {word.removeprefix("./") for text in in_root for word in _WORD.findall(text or "")}
         added = [path for path in added if not named.isdisjoint((path, *ancestors(path)))]
     moves = [(path, new) for path in added if (new := new_path(path, renamed)) != path]
-    return [Move(Sides(old, new, old), new, guess_around(new, side.guesses)) for old, new in moves]
+    return [
+        Move(Sides(old, new, old), new, enclosing_directory_guess(new, side.guesses))
+        for old, new in moves
+    ]
 
 
-def guess_around(path: str, guesses: Mapping[str, MatchedBy]) -> MatchedBy | None:
+def enclosing_directory_guess(path: str, guesses: Mapping[str, MatchedBy]) -> MatchedBy | None:
     """Return the heuristic match of the innermost directory around a path that has one."""
     return next((guesses[d] for d in ancestors(path) if d in guesses), None)
 

@@ -8,12 +8,12 @@ from itertools import chain, islice
 from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import decode
-from pkgupdate.matching.engine import Matcher, Pairs, Pass, unambiguous
-from pkgupdate.matching.scores import Features, by_score
+from pkgupdate.matching.engine import Matcher, Pairs, Pass, unambiguous_pairs
+from pkgupdate.matching.scores import Features, match_by_score
 from pkgupdate.matching.thresholds import MAX_CANDIDATES
 from pkgupdate.merge.decisions import Decision, Kind, MatchedBy, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, Verdict, judge, note_decision
-from pkgupdate.merge.match.guesses import matched_by, refused
+from pkgupdate.merge.match.guesses import matched_by, note_refused_match
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -100,11 +100,15 @@ def guess_of(m: Matcher[str], old: str, side: int) -> MatchedBy | None:
     )
 
 
-def refusal(path: str, guess: MatchedBy, subject: Subject = Subject.FILE) -> list[Decision]:
+def refused_rename_collision(
+    path: str, guess: MatchedBy, subject: Subject = Subject.FILE
+) -> list[Decision]:
     """Return the collision for a rename that exact matching does not follow. It edits nothing."""
     paths = Sides(guess.old, guess.new if guess.side == "upstream" else guess.old, path)
     case = Case(Place(path), subject=subject, values=Sides(*paths))
-    return refused([judge(contested(Rule.AMBIGUOUS, "local"), Policy(), case).decision()], guess)
+    return note_refused_match(
+        [judge(contested(Rule.AMBIGUOUS, "local"), Policy(), case).decision()], guess
+    )
 
 
 class FileMatcher(Matcher[str]):
@@ -121,7 +125,9 @@ class FileMatcher(Matcher[str]):
         super().__init__(old, new)
         self.sources = original, other
         self.edited = set(old) if edited is None else edited
-        self.related = unambiguous([*in_moved_folders(old, new), *in_renamed_folders(old, new)])
+        self.related = unambiguous_pairs(
+            [*in_moved_folders(old, new), *in_renamed_folders(old, new)]
+        )
         """The likely new path of each file, judging by directory names alone."""
         self.variants: list[tuple[str, str]] = []
         self._source = dict.fromkeys(old, original)
@@ -190,7 +196,7 @@ def _similar_lines(m: FileMatcher) -> Pairs[str]:
         if directory_and_suffix(p) in kinds
     )
     siblings = islice(chain(sorted({*m.old} - {*olds}), kept), MAX_CANDIDATES)
-    pairs = [*by_score(m, olds, m.added(), m.features, map(m.features, siblings))]
+    pairs = [*match_by_score(m, olds, m.added(), m.features, map(m.features, siblings))]
     m.variants = [pair for pair in pairs if are_variants(*pair, *m.sources)]
     return (pair for pair in pairs if pair not in m.variants)
 

@@ -16,7 +16,9 @@ from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.resources import ResourceMatching, Unit
 
 
-def review(matching: ResourceMatching, loaded: Loaded) -> Iterator[tuple[Unit, MatchedBy | None]]:
+def units_with_guesses(
+    matching: ResourceMatching, loaded: Loaded
+) -> Iterator[tuple[Unit, MatchedBy | None]]:
     """Yield each unit with the heuristic match that it depends on, if any.
 
     Exact matching splits such a unit into a removal and an addition, if both results can coexist.

@@ -19,7 +19,7 @@ _WORD = regex(r"(?<![^\W_])(?!v?[0-9]+(?![^\W_]))[^\W_]+")
 """A word of a file name that is not a number or version."""
 
 
-def suffixes(path: str) -> Iterator[str]:
+def path_suffixes(path: str) -> Iterator[str]:
     """Yield the path without 0, 1, 2… of its leading directories."""
     yield path
     while "/" in path:
@@ -31,7 +31,7 @@ def in_moved_folders(before: Collection[str], after: Collection[str]) -> Iterato
     """Propose paths that gained or lost leading directories: `dev/a` and `envs/dev/a`."""
     for paths, others, is_reversed in ((before, after, False), (after, before, True)):
         for path in others:
-            for end in suffixes(path):
+            for end in path_suffixes(path):
                 if end in paths and end != path and "/" in end:
                     yield (path, end) if is_reversed else (end, path)
 
@@ -103,7 +103,7 @@ def _moved_with_directory(
 
     Kustomizations and files with copies elsewhere do not count, because variants share them.
     """
-    end = next((end for end in suffixes(path) if other.endswith(f"/{end}")), "")
+    end = next((end for end in path_suffixes(path) if other.endswith(f"/{end}")), "")
     old, new = (name.removesuffix(f"/{end}") for name in (path, other))
     if not end or old in folders_of(after.paths) or new in folders_of(before.paths):
         return False

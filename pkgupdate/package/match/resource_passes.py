@@ -12,7 +12,7 @@ from typing import Final, Literal, Self, TypeAlias
 
 from pkgupdate.matching import thresholds
 from pkgupdate.matching.engine import Key, Matcher, Pairs, Pass
-from pkgupdate.matching.scores import Features, by_score, distinctive_similarity, similarity
+from pkgupdate.matching.scores import Features, distinctive_similarity, match_by_score, similarity
 from pkgupdate.merge.match.item_names import profile
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match import paths
@@ -359,7 +359,7 @@ def _similar_unnamed(
         is_strict = by_lines or (is_krm and scope is _package_scope)
         least = thresholds.SIMILAR_UNNAMED if is_strict else thresholds.SIMILAR_CONTENT
         siblings = map(features_of, m.around.siblings(olds, news))
-        for old, new in by_score(m, olds, news, features_of, siblings, least):
+        for old, new in match_by_score(m, olds, news, features_of, siblings, least):
             if (is_krm or m.may_be_one_file(old, new)) and not m.around.left_its_neighbours(
                 old, new
             ):

@@ -12,7 +12,7 @@ from pkgupdate.package.load.resource_index import resources_of, unnamed_in
 from pkgupdate.package.load.stage import Loaded, load
 from pkgupdate.package.load.templates import suffixed_files
 from pkgupdate.package.match.directories import Successors, find_local_renames
-from pkgupdate.package.match.files import Move, find_moves, refusal
+from pkgupdate.package.match.files import Move, find_moves, refused_rename_collision
 from pkgupdate.package.match.subpackages import (
     RenamedTree,
     find_renamed,
@@ -70,9 +70,9 @@ def match(loaded: Loaded) -> Matched:
         )
         units = matching.units
         if matching.guesses:
-            from pkgupdate.package.match.guesses import review
+            from pkgupdate.package.match.guesses import units_with_guesses
 
-            reviewed = [*review(matching, loaded)]
+            reviewed = [*units_with_guesses(matching, loaded)]
             units = [unit for unit, _ in reviewed]
             unit_guesses = {i: guess for i, (_, guess) in enumerate(reviewed) if guess}
         notes += matching.notes
@@ -93,7 +93,7 @@ def _moved_files(loaded: Loaded) -> tuple[list[Move], list[Decision], dict[str, 
         if loaded.policy.guesses or not move.guess:
             moves.append(move)
         elif len({*move.paths}) == len(move.paths):  # no deletion collides with an edit here
-            notes += refusal(move.path, move.guess)
+            notes += refused_rename_collision(move.path, move.guess)
     return moves, notes, guesses
 
 
@@ -134,7 +134,7 @@ def align_subpackages(
         if guess := found[paths]:
             if not policy.guesses:
                 decisions += (
-                    refusal(paths.local, guess, Subject.PACKAGE)
+                    refused_rename_collision(paths.local, guess, Subject.PACKAGE)
                     if paths.local != paths.original
                     else []
                 )
@@ -160,7 +160,9 @@ def align_directories(loaded: Loaded) -> Loaded:
         return loaded
     folders, guesses = find_local_renames(loaded)
     if guesses and not policy.guesses:
-        loaded.decisions += (d for path, guess in guesses.items() for d in refusal(path, guess))
+        loaded.decisions += (
+            d for path, guess in guesses.items() for d in refused_rename_collision(path, guess)
+        )
         return loaded
     folders = {**folders, **suffixed_files(loaded.sources, folders)}
     if not folders:

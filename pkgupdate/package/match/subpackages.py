@@ -24,7 +24,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.three_way import decide
 from pkgupdate.package.changes import FileChange, PackageMerge
 from pkgupdate.package.match.files import guess_of
-from pkgupdate.package.match.paths import suffixes
+from pkgupdate.package.match.paths import path_suffixes
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.package.model.sources import ancestors, files_of, folders_of, new_path
@@ -165,7 +165,7 @@ def _name_features(tree: Tree, directories: list[str]) -> _Features:
 def _path_suffixes(tree: Tree, directories: list[str]) -> _Features:
     """Distinguish packages with one name by the end of their path: `dev/db` in `envs/dev/db`."""
     return {
-        directory: {(name, end) for name in names for end in suffixes(directory)}
+        directory: {(name, end) for name in names for end in path_suffixes(directory)}
         for directory, names in _name_features(tree, directories).items()
     }
 

@@ -75,14 +75,16 @@ def identity_of(data: MaybeValue) -> Identity | None:
         return None
     metadata = data.get("metadata")
     fields = metadata if isinstance(metadata, dict) else {}
-    name = _text(fields.get("name", NULL)) or _text(fields.get("generateName", NULL))
+    name = _name_as_string(fields.get("name", NULL)) or _name_as_string(
+        fields.get("generateName", NULL)
+    )
     group = api_version.rpartition("/")[0]
-    return Identity(group, kind, _text(fields.get("namespace", NULL)), name)
+    return Identity(group, kind, _name_as_string(fields.get("namespace", NULL)), name)
 
 
 def identity_of_part(part: Part) -> Identity | None:
     """Return a document's identity, or None if it is not a valid resource."""
-    scanned = _scan(part.text)
+    scanned = _scan_identity(part.text)
     if isinstance(scanned, Identity):
         return scanned
     if not scanned:
@@ -120,14 +122,14 @@ def _occur_in_order(text: str, words: Sequence[str]) -> bool:
     return True
 
 
-def _scan(text: str) -> Identity | bool:
+def _scan_identity(text: str) -> Identity | bool:
     """Scan for the identity. Return False if there is none, or True if parsing is needed."""
     top: dict[str, str] = {}
     lines = f"\n{text}\n"  # searching for line feeds is much faster than `^`
     for match in _TOP.finditer(lines):
         if match["key"] in top:
             return True
-        top[match["key"]] = _value(match)
+        top[match["key"]] = _matched_value(match)
     if not top:
         keys = ("apiVersion", ":", "kind", ":")
         return _occur_in_order(text, keys) or _occur_in_order(text, keys[2:] + keys[:2])
@@ -161,7 +163,7 @@ def _naming_fields(body: str) -> Mapping[str, str] | None:
         field = _FIELD.match(content)
         if field is None or field["key"] in found or _is_typed(field):
             return None
-        found[field["key"]] = _value(field)
+        found[field["key"]] = _matched_value(field)
     return found
 
 
@@ -175,11 +177,11 @@ def _is_typed(match: re.Match[str]) -> bool:
     return not isinstance(resolve_plain(match["v_p"] or "a"), str)
 
 
-def _value(match: re.Match[str]) -> str:
+def _matched_value(match: re.Match[str]) -> str:
     return match["v_d"] or match["v_s"] or match["v_p"] or ""
 
 
-def _text(value: MaybeValue) -> str:
+def _name_as_string(value: MaybeValue) -> str:
     """Return a name as a string, even if YAML reads it as a number or boolean."""
     if isinstance(value, str):
         return value

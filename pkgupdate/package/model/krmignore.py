@@ -66,7 +66,7 @@ class IgnorePattern(NamedTuple):
         reached = {0}
         for part in parts:
             after: set[int] = set()
-            for position in _past_any_depth(reached, self.segments):
+            for position in _skip_double_stars(reached, self.segments):
                 if position == end:
                     continue
                 segment = self.segments[position]
@@ -126,7 +126,7 @@ def parse_rule(line: str) -> IgnorePattern | None:
     return IgnorePattern(segments, excludes, only_directories)
 
 
-def _past_any_depth(
+def _skip_double_stars(
     positions: set[int], segments: tuple[re.Pattern[str] | None, ...]
 ) -> Iterable[int]:
     """Add the positions reached when `**` matches no segment."""

@@ -1,4 +1,4 @@
-"""Comments of a file whose lines merge: each stays between the lines that it stood between."""
+"""In a file that merges by line, each comment stays between the same two lines."""
 
 from __future__ import annotations
 

@@ -491,7 +491,7 @@ def test_deleted_volume_collides_with_a_new_mount(rest: str) -> None:
 
 
 def web(port: str = "http", probe: str = "", number: int = 80) -> str:
-    """A pod with one port, and maybe a probe that names one."""
+    """Return a Pod with one port, and optionally a probe that references a port."""
     ports = f"    ports: [{{containerPort: {number}, name: {port}}}]\n" if port else ""
     probe = probe and f"    readinessProbe: {{httpGet: {{path: /, port: {probe}}}}}\n"
     head = "apiVersion: v1\nkind: Pod\nspec:\n  containers:\n  - name: web\n    image: web\n"

@@ -20,7 +20,7 @@ def written(rules: Rules) -> str:
 
 
 def regrouped(rules: Rules, random: Random) -> Rules:
-    """The same with two rules for one backend joined, or one taken apart."""
+    """Return the rules with two rules for one backend joined, or one rule split."""
     rules = [(backend, [*paths]) for backend, paths in rules]
     first = random.randrange(len(rules))
     backend, paths = rules[first]
@@ -36,7 +36,7 @@ def regrouped(rules: Rules, random: Random) -> Rules:
 
 
 def cut(rules: Rules, random: Random) -> Rules:
-    """The same without a rule, or without a path."""
+    """Return the rules without one rule, or without one path."""
     rules = [(backend, [*paths]) for backend, paths in rules]
     place = random.randrange(len(rules))
     if random.random() < 0.5 and len(rules[place][1]) > 1:

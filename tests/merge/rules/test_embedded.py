@@ -1,4 +1,4 @@
-"""Which texts merge by their fields, and which go by their lines."""
+"""Which embedded strings merge by field, and which by line."""
 
 from __future__ import annotations
 

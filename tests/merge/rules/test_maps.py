@@ -1,4 +1,4 @@
-"""Labels and other maps of free keys: absent, they mean the same as empty."""
+"""Labels and other maps with user-defined keys, for which absent and empty are equivalent."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Values that setters own: filled in as kpt's `apply-setters` does it."""
+"""Values that setters control are substituted as by kpt's `apply-setters`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The comments at the top of a file: never lost, never there twice."""
+"""A file's header comment is never lost or duplicated."""
 
 from __future__ import annotations
 

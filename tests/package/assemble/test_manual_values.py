@@ -1,4 +1,4 @@
-"""What a person writes in place of a value stands in the file as it was written."""
+"""A custom value is written to the file exactly as the user typed it."""
 
 from textwrap import indent
 
@@ -11,7 +11,7 @@ from pkgupdate.package.assemble.manual_values import written_at
 from pkgupdate.package.changes import PackageMerge
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import MemoryTree
-from pkgupdate.review.answers import draft, read_value
+from pkgupdate.review.answers import initial_draft, read_value
 
 HEAD = "apiVersion: v1\nkind: Odd\nmetadata:\n  name: a\nspec:\n"
 MAP = """\
@@ -101,7 +101,7 @@ def test_custom_value_is_written_verbatim(name: str) -> None:
         if decision.kind is Kind.COLLISION
         for question in decision.questions
     )
-    shown = written_at(texts[2], decision, draft(decision))
+    shown = written_at(texts[2], decision, initial_draft(decision))
     assert old in shown
     answer = read_value(shown.replace(old, new), decision, known=shown)
     assert not isinstance(answer, str)

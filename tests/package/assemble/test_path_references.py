@@ -1,4 +1,4 @@
-"""Kustomizations go on naming what the other side moved, by the name that it has now."""
+"""Paths in kustomizations follow files and folders that the other side moved."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ DATA = "host: shop\nport: 80\nlog: info\ntag: v1\ncolor: blue\n"
 
 
 class Names(NamedTuple):
-    """What the folders and files of the package are called."""
+    """The names of the package's folders and files."""
 
     base: str = "base"
     dev: str = "dev"

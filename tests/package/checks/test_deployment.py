@@ -47,7 +47,7 @@ def test_every_check_has_a_hint():
 @pytest.mark.parametrize(
     "case", sorted((CASES.parent / "warnings").iterdir()), ids=lambda p: p.name
 )
-def test_case(case):
+def test_recorded_case_gives_its_warning(case):
     if (case / "local").is_dir():
         result = merge_package(*(case / side for side in SIDES))
     else:
@@ -71,7 +71,7 @@ SELECTOR = of("Deployment", body="spec:\n  selector:\n\n# why\n    matchLabels:\
     ],
 )
 @pytest.mark.parametrize("kpt_compat", [False, True])
-def test_immutable_field_in_any_style(text, kpt_compat):
+def test_immutable_field_change_is_reported_in_any_style(text, kpt_compat):
     (warning,) = warned(
         text, {"b.yaml": text.replace("old", "new")}, policy=Policy(kpt_compat=kpt_compat)
     )
@@ -89,7 +89,7 @@ def test_immutable_field_in_any_style(text, kpt_compat):
         of("ConfigMap", body="data: {immutable: old}"),
     ],
 )
-def test_mutable_lookalikes(text):
+def test_similar_mutable_fields_are_not_reported(text):
     assert not warned(text, text.replace("old", "new"))
 
 
@@ -109,7 +109,7 @@ def test_secret_values_are_not_shown():
 
 
 @pytest.mark.parametrize("kind", ["Namespace", "StatefulSet", "PersistentVolumeClaim"])
-def test_destructive_removal(kind):
+def test_destructive_removal_is_reported(kind):
     for upstream in ({}, of(kind, "web-2")):
         assert [w for w in warned(of(kind), upstream) if f"destructive-removal {kind}/web:" in w]
     assert not warned(of(kind), {"moved.yaml": of(kind)})
@@ -150,7 +150,7 @@ def test_fields_of_the_wrong_type_break_no_check():
     assert {"immutable-field", "invalid-combination"} <= checks
 
 
-def test_dropped_crd_version():
+def test_dropped_crd_version_is_reported():
     body = "spec:\n  versions:\n  - name: v1\n    schema:\n      openAPIV3Schema:\n        a: b\n"
     crd = of("CustomResourceDefinition", body=body + "    served: true")
     assert "v1 is no longer served" in warned(crd, crd.replace("true", "false"))[0]
@@ -177,7 +177,7 @@ VOLUME = pod("volumes: [{name: v, configMap: {name: web}}]")
         ),
     ],
 )
-def test_reference_to_a_removed_resource(kind, user):
+def test_reference_to_a_removed_resource_is_reported(kind, user):
     original = {"a.yaml": of(kind)}
     using = original | {"own.yaml": user}
     for sides in (({}, using), (of(kind, "shop"), using), (using, {})):
@@ -193,12 +193,12 @@ def test_reference_to_a_removed_resource(kind, user):
         ({}, VOLUME.replace("own", "own\n  namespace: other")),
     ],
 )
-def test_references_that_do_not_dangle(upstream, user):
+def test_valid_references_are_not_reported(upstream, user):
     original = {"a.yaml": of("ConfigMap", body="  namespace: shop")}
     assert not warned(original, upstream, original | {"own.yaml": user})
 
 
-def test_reference_to_a_removed_key():
+def test_reference_to_a_removed_key_is_reported():
     text = of("ConfigMap", body="data:\n  old: x\n  other: y")
     local = {"a.yaml": text, "own.yaml": VOLUME.replace("web", "web, items: [{key: old}]")}
     assert "the key `old`" in warned(text, text.replace("old", "new"), local)[0]
@@ -214,7 +214,7 @@ def test_reference_to_a_removed_key():
         ("-a, -b=2, -c", ""),
     ],
 )
-def test_patch_by_index(args, expected):
+def test_patch_by_index_is_reported_when_its_item_moves(args, expected):
     text = of("Widget", body="args: [-a, -b=1]")
     local = {
         "a.yaml": text,
@@ -229,7 +229,7 @@ def test_patch_by_index(args, expected):
 @pytest.mark.parametrize(
     ("use", "is_stale"), [("web.count", True), ("web", False), ("web.size", False)]
 )
-def test_helm_override_of_a_removed_value(use, is_stale):
+def test_helm_override_of_a_removed_value_is_reported(use, is_stale):
     original = {"values.yaml": "web: {size: 1}\n", "templates/a.tpl": "{{ .Values.web.size }}\n"}
     upstream = {"values.yaml": "web: {count: 1}\n", "templates/a.tpl": f"{{{{ .Values.{use} }}}}\n"}
     found = warned(original, upstream, original | {"values-prod.yaml": "web: {size: 3}\n"})
@@ -248,12 +248,12 @@ def test_helm_override_of_a_removed_value(use, is_stale):
         ("{{ if a }}\n{{ end }}\n", "{{/* {{ if a }} */}}\n", ""),
     ],
 )
-def test_broken_file(before, after, expected):
+def test_file_broken_by_the_update_is_reported(before, after, expected):
     found = "".join(warned(before, after))
     assert expected in found if expected else not found
 
 
-def test_rows_from_the_policy():
+def test_policy_can_add_check_rules():
     rows = """references: [{kind: Backup, path: spec.login, to: Secret}]
 unions: [{kind: Backup, path: spec, fields: [s3, gcs]}]
 immutable: [{kind: Backup, path: spec.region}]

@@ -11,7 +11,7 @@ RBAC = "rbac.authorization.k8s.io/v1"
 
 
 def reported(*sides: list[tuple[str, str]]) -> list[str]:
-    """The remarks on a role with these rules (verbs, and what they are allowed on)."""
+    """Return the warnings for a role with these rules (verbs and resources)."""
     files = [
         {
             "role.yaml": resource(

@@ -1,4 +1,4 @@
-"""A value that no writer can put into the local text holds up nothing but itself."""
+"""A value that no writer can put into the local text does not block other edits."""
 
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.report.message import winner_of

@@ -1,4 +1,4 @@
-"""What is encrypted as a whole, for other readers on each side."""
+"""Encrypted files are atomic, because each side encrypts them for different recipients."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Files that are no resources."""
+"""Merging files that are not KRM resources."""
 
 from __future__ import annotations
 

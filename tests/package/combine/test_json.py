@@ -1,4 +1,4 @@
-"""What comes into JSON is JSON, in the layout of what is there."""
+"""Values merged into JSON are written as JSON, in the existing layout."""
 
 import json
 

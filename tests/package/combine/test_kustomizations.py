@@ -1,4 +1,4 @@
-"""Kustomizations go on naming the files that are there, whoever renamed them."""
+"""Kustomizations keep referencing existing files, whichever side renamed them."""
 
 from __future__ import annotations
 

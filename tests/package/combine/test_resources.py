@@ -1,4 +1,4 @@
-"""Which resources are one, whether they are there afterwards, and where."""
+"""Resource identity, additions, deletions, moves and renames."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What `kpt pkg get` writes into resources is no local change, and is not reported as one."""
+"""The metadata that `kpt pkg get` adds is not a local change, and is not reported as one."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.package.comparison import differences
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
-from pkgupdate.report.detail import in_detail
+from pkgupdate.report.detail import expand_to_fields
 from tests.package.support import collisions, merge, texts
 
 RESOURCE = """\
@@ -239,7 +239,7 @@ def test_rename_is_reported_without_its_metadata_changes() -> None:
         "a.yaml": _bucket("new-old", " # kpt-merge: /new-old", identifier=_mark("new-old")) + more
     }
     assert texts(mine, result) == new
-    told = in_detail(result.decisions, result.changes)
+    told = expand_to_fields(result.decisions, result.changes)
     assert [(d.path, d.upstream) for d in told] == [(("metadata", "name"), "new-old")]
 
 

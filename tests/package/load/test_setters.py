@@ -1,4 +1,4 @@
-"""Which setters fill in the values of a file, and how they come out of the merge."""
+"""Which setters apply to a file, and how the setters themselves are merged."""
 
 from __future__ import annotations
 

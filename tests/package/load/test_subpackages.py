@@ -1,4 +1,4 @@
-"""Packages inside a package that come and go."""
+"""Subpackages that are added, deleted, moved or renamed."""
 
 from __future__ import annotations
 

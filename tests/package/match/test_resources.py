@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from pkgupdate.matching.engine import Matcher
-from pkgupdate.matching.scores import Features, by_score, similarity
+from pkgupdate.matching.scores import Features, match_by_score, similarity
 from pkgupdate.merge.decisions import Rule
 from pkgupdate.package.similarity import MAX_CANDIDATES, line_features
 from tests.package.support import Files, collisions, merge, resource, texts
@@ -605,7 +605,7 @@ def test_similarity_scores_resource_features(
 
 def pair_similar(old, new, *options):
     matcher = Matcher(old, new)
-    return [*by_score(matcher, old, new, *options)], [*matcher.ambiguous.items()]
+    return [*match_by_score(matcher, old, new, *options)], [*matcher.ambiguous.items()]
 
 
 def ten(same: int, mark: str = "x") -> Features:
@@ -614,7 +614,7 @@ def ten(same: int, mark: str = "x") -> Features:
 
 
 def halves(first: int, second: int) -> Features:
-    """Like `ten(10)` in some of its places, in the first half or the second one."""
+    """Like `ten(10)` in some features, in either the first or the second half."""
     same = {*range(first), *range(10 - second, 10)}
     return marks(**{f"k{i}": "s" if i in same else f"{first}" for i in range(10)})
 
