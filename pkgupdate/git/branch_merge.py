@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from pkgupdate.kptfile.lock import IsAncestor
 
 NO_POLICY = Policy()
-FILE_CHECKS = ("permissions", "possible-rename")
+FILE_CHECKS = ("permissions", "possible-rename", "possible-duplicate")
 """The checks that run on a single file. The hooks run the others on the package."""
 _COMMENTS_AND_ORDER = (
     Subject.ORDER,

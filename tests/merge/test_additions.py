@@ -11,6 +11,7 @@ import pytest
 import yaml
 
 from pkgupdate import Policy, merge_package, merge_yaml
+from pkgupdate.git import driver
 
 CASES = sorted((Path(__file__).parents[2] / "testdata/cases/additions").iterdir())
 SIDES = ("original", "upstream", "local")
@@ -349,3 +350,14 @@ def test_comment_stays_above_an_uncommented_setting(is_local: bool, comment: str
     sides = [form % (comment, ";url = a"), form % ("# Old\n", "url = b")]
     merged = Result("a.ini", original, *(sides if is_local else sides[::-1]))
     assert merged.text == form % (comment, "url = b")
+
+
+def test_warning_names_both_items_in_the_merge_driver(tmp_path, monkeypatch, capsys) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("base").write_text("sources:\n- path: a\n- path: b\n")
+    Path("ours").write_text(f"sources:\n- {SOURCE % 'v1'}\n- path: a\n- path: b\n")
+    Path("theirs").write_text(f"sources:\n- path: a\n- path: b\n- {SOURCE % 'v2'}\n")
+    assert driver.main(["base", "ours", "theirs", "app.yaml"]) == driver.CLEAN
+    output = capsys.readouterr().err
+    assert "possible-duplicate" in output
+    assert '`sources[+2]` has `targetRevision` "v2" (local: "v1")' in output
