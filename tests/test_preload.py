@@ -15,7 +15,7 @@ Made = list[str]
 
 
 @pytest.fixture
-def made(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Made]:
+def importable_modules(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Made]:
     """Create importable modules `first`, `second` and `third`, and list those that get imported."""
     loaded: Made = []
     sys.modules["preload_log"] = type(sys)("preload_log")
@@ -34,23 +34,23 @@ def made(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Made]:
         del sys.modules[name]
 
 
-def test_last_requested_module_is_loaded_first(made: Made) -> None:
+def test_last_requested_module_is_loaded_first(importable_modules: Made) -> None:
     preload("report")
     preload("merge")
-    assert made == []
+    assert importable_modules == []
     import_until(lambda: False)
-    assert made == ["preloaded_first", "preloaded_second", "preloaded_third"]
+    assert importable_modules == ["preloaded_first", "preloaded_second", "preloaded_third"]
 
 
-def test_preloading_pauses_and_resumes_between_waits(made: Made) -> None:
+def test_preloading_pauses_and_resumes_between_waits(importable_modules: Made) -> None:
     preload("report")
     preload("merge")
-    import_until(lambda: len(made) == 1)
-    assert made == ["preloaded_first"]
+    import_until(lambda: len(importable_modules) == 1)
+    assert importable_modules == ["preloaded_first"]
     import_until(lambda: True)
-    assert made == ["preloaded_first"]
+    assert importable_modules == ["preloaded_first"]
     import_until(lambda: False)
-    assert made == ["preloaded_first", "preloaded_second", "preloaded_third"]
+    assert importable_modules == ["preloaded_first", "preloaded_second", "preloaded_third"]
 
 
 @pytest.mark.parametrize("name", [name for names in MODULES.values() for name in names])
@@ -58,7 +58,7 @@ def test_every_preloaded_module_exists(name: str) -> None:
     import_module(name)
 
 
-def test_another_thread_may_take_the_last_module(made: Made) -> None:
+def test_another_thread_may_take_the_last_module(importable_modules: Made) -> None:
     preload("report")
     import_until(lambda: import_until(lambda: False) is not None)
-    assert made == ["preloaded_third"]
+    assert importable_modules == ["preloaded_third"]

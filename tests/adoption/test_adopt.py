@@ -9,7 +9,7 @@ import yaml
 
 import pkgupdate
 from pkgupdate.upstream.address import parse_address
-from tests.cli.test_schemas import checked
+from tests.cli.test_schemas import validated_json
 from tests.support.adoption import resource
 from tests.support.example import git
 from tests.support.forks import config_map
@@ -42,7 +42,7 @@ LAYOUTS = {
 @pytest.mark.parametrize("layout", LAYOUTS)
 def test_adopted_copy_can_be_updated(fork, base, layout, path):
     fork.edit(LAYOUTS[layout])
-    report = checked(fork.ok("adopt", "p", fork.address + path, "--format", "json"))
+    report = validated_json(fork.ok("adopt", "p", fork.address + path, "--format", "json"))
     assert (report["base"]["commit"], report["base"]["nearestTag"]) == (base, "v1.0.0")
     assert git(fork.local, "status", "--short").strip() == "?? p/Kptfile"
     fork.edit({})

@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 import pkgupdate
-from tests.cli.test_schemas import checked
+from tests.cli.test_schemas import validated_json
 from tests.support.adoption import annotations, resource
 from tests.support.example import git
 
@@ -30,7 +30,7 @@ def catalog(fork):
 def test_only_copied_files_are_tracked(catalog):
     mine = resource("b", step="two", b0="mine")
     catalog.edit({"a.yaml": resource("a", step="two"), "ours.yaml": mine, "own.yaml": POD})
-    report = checked(catalog.ok("adopt", "p", catalog.address, "--format", "json"))
+    report = validated_json(catalog.ok("adopt", "p", catalog.address, "--format", "json"))
     assert (report["base"]["tag"], report["files"]) == ("v2", ["a.yaml", "ours.yaml"])
     assert "2 of the folder's 8 files" in report["notes"][0]
     catalog.edit({})

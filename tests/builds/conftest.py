@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.command_fixtures import apart, run
+from tests.support.command_fixtures import isolated_home, run
 from tests.support.conda_programs import program
 from tests.support.upstream_repo import Repo
 
-__all__ = ["apart", "run"]
+__all__ = ["isolated_home", "run"]
 
 
 class Site:

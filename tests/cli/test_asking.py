@@ -664,7 +664,7 @@ def test_custom_value_is_edited_with_its_comments(
         assert web.read_text() == updated.replace("1Gi", value)
 
 
-def unpainted(text: str) -> str:
+def strip_colors(text: str) -> str:
     return re.sub(r"\x1b\[[0-9;]*m", "", text)
 
 
@@ -677,13 +677,13 @@ def test_prompts_work_in_a_real_terminal(tmp_path: Path, monkeypatch: pytest.Mon
     arguments = ["merge", *sides, f"--output={output}", "--on-conflict=ask"]
     code, shown = at_a_terminal(arguments, "q\n")
     assert code == 3
-    assert "error[stopped]" in unpainted(shown)
+    assert "error[stopped]" in strip_colors(shown)
     assert not output.exists()
     monkeypatch.setenv("VISUAL", "no-such-editor")  # no reason to lose the answers
     code, shown = at_a_terminal(arguments, "e\n7\n")
-    assert "no-such-editor cannot be started" in unpainted(shown)
+    assert "no-such-editor cannot be started" in strip_colors(shown)
     assert code == 0
-    assert "> upstream  2" in unpainted(shown)
+    assert "> upstream  2" in strip_colors(shown)
     assert output.read_text() == CONFIG.format("a", 7, 1)
     assert at_a_terminal(arguments, "e\nq\nl\n")[0] == 0
     assert output.read_text() == CONFIG.format("a", 3, 1)

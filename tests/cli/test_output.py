@@ -17,7 +17,7 @@ from tests.support.terminal import at_a_terminal
 UPDATE = ("update", "shop@v2", "--dry-run")
 
 
-def _told(report: str) -> str:
+def _report_without_next_command(report: str) -> str:
     """Return the report without the suggested next command, which repeats the options."""
     return report.partition("next: ")[0]
 
@@ -59,14 +59,16 @@ def test_verbose_explains_and_very_verbose_logs_git_commands(run: Run, shop: Pat
     assert place in once.out and "[edit-edit]" in once.out
     assert "  M web.yaml\n" in once.out
     assert once.err == ""
-    assert _told(once.out) == _told(twice.out)
+    assert _report_without_next_command(once.out) == _report_without_next_command(twice.out)
     assert re.search(r"^git fetch file:\S+ refs.* \(\d+\.\d\d s\)$", twice.err, re.MULTILINE)
 
 
 def test_output_options_work_before_and_after_the_command(run: Run, shop: Path) -> None:
     painted = run("--color", "always", *UPDATE).out
     assert "\x1b[" in painted
-    assert _told(painted) == _told(run(*UPDATE, "--color=always").out)
+    assert _report_without_next_command(painted) == _report_without_next_command(
+        run(*UPDATE, "--color=always").out
+    )
     assert "\x1b[" not in run("--color", "always", *UPDATE, "--color", "never").out
     assert "\x1b[" not in run(*UPDATE).out
 

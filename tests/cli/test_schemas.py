@@ -20,7 +20,7 @@ SCHEMAS = {
 }
 
 
-def checked(text: str) -> dict[str, Any]:
+def validated_json(text: str) -> dict[str, Any]:
     """Parse JSON output and validate it against its schema."""
     data: dict[str, Any] = json.loads(text)
     jsonschema.Draft202012Validator(SCHEMAS[data["kind"]]).validate(data)
@@ -65,11 +65,11 @@ def test_command_json_matches_its_schema(kind: str, command: str, run: Run, shop
     git(shop, "commit", "-qm", "broken")
     outcome = run(*command.split(), "--format", "json")
     assert outcome.code in (0, 1), outcome.err
-    assert checked(outcome.out)["kind"] == kind
+    assert validated_json(outcome.out)["kind"] == kind
 
 
 def test_get_json_matches_its_schema(run: Run, upstream: str, tmp_path: Path) -> None:
-    report = checked(run("get", f"{upstream}@v1", tmp_path / "new", "--format=json").out)
+    report = validated_json(run("get", f"{upstream}@v1", tmp_path / "new", "--format=json").out)
     assert report["command"] == "get"
     assert report["packages"][0]["from"] is None
 
@@ -78,7 +78,7 @@ def test_json_of_an_unknown_status_matches_its_schema(run: Run, shop: Path, tmp_
     (shop.parents[1] / "upstream").rename(tmp_path / "elsewhere")
     outcome = run("status", "shop", "--format=json")
     assert outcome.code == 3
-    assert checked(outcome.out)["packages"][0]["error"]["code"]
+    assert validated_json(outcome.out)["packages"][0]["error"]["code"]
 
 
 def test_stored_plan_matches_its_schema(run: Run, shop: Path, tmp_path: Path) -> None:
@@ -87,15 +87,15 @@ def test_stored_plan_matches_its_schema(run: Run, shop: Path, tmp_path: Path) ->
     git(shop, "commit", "-qm", "binary")
     plan = tmp_path / "plan.json"
     assert run("plan", "shop@v2", "-o", plan).code == 0
-    assert checked(plan.read_text())["kind"] == "UpdatePlan"
-    assert checked(run("apply", plan, "--format=json").out)["command"] == "apply"
+    assert validated_json(plan.read_text())["kind"] == "UpdatePlan"
+    assert validated_json(run("apply", plan, "--format=json").out)["command"] == "apply"
 
 
 def test_merge_json_matches_its_schema(run: Run, tmp_path: Path) -> None:
     for name, value in (("original", 1), ("upstream", 2), ("local", 3)):
         (tmp_path / f"{name}.yaml").write_text(f"a: {value}\nb: [1, {value}]\n")
     sides = [f"--{n}={tmp_path / n}.yaml" for n in ("original", "upstream", "local")]
-    report = checked(run("merge", *sides, "--output=-", "--format=json").out)
+    report = validated_json(run("merge", *sides, "--output=-", "--format=json").out)
     assert report["output"] == "a: 2\nb: [1, 2]\n"
     assert report["decisions"][0]["changedBy"] == ["upstream", "local"]
 
@@ -105,5 +105,7 @@ def test_match_json_matches_its_schema(run: Run, tmp_path: Path) -> None:
     (tmp_path / "a.yaml").write_text(text)
     live = tmp_path / "live"
     live.write_text(text.replace("k: v", "k: w, l: x"))
-    report = checked(run("match", "--desired", tmp_path, "--live", live, "--format=json").out)
+    report = validated_json(
+        run("match", "--desired", tmp_path, "--live", live, "--format=json").out
+    )
     assert report["kind"] == "MatchReport"

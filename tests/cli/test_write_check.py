@@ -36,7 +36,7 @@ LOCAL = CONFIG.replace("c: '1'", "c: '3'")
 KPTFILE = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: p\n"
 
 
-def spoiled(text: str) -> str:
+def corrupt(text: str) -> str:
     """Corrupt a text by removing a line break from one of its documents."""
     return text.replace("metadata:\n", "metadata: ", 1)
 
@@ -47,8 +47,8 @@ def broken(monkeypatch: pytest.MonkeyPatch) -> Callable[[], None]:
     render, resolved = Stream.render, OpenFile.resolved
 
     def start() -> None:
-        monkeypatch.setattr(Stream, "render", lambda *given: spoiled(render(*given)))
-        monkeypatch.setattr(OpenFile, "resolved", lambda *given: spoiled(resolved(*given)))
+        monkeypatch.setattr(Stream, "render", lambda *given: corrupt(render(*given)))
+        monkeypatch.setattr(OpenFile, "resolved", lambda *given: corrupt(resolved(*given)))
 
     return start
 
@@ -225,7 +225,7 @@ WRITERS = {
 
 
 def writes(node: ast.AST) -> bool:
-    """Does this change files: a method, a file opened for it, or Git's import of commits?"""
+    """Return whether a node writes files: by a method, `open` or `git fast-import`."""
     if isinstance(node, ast.Call):
         name = ast.unparse(node.func).rpartition(".")[2]
         modes = [a.value for a in node.args if isinstance(a, ast.Constant)]
@@ -252,7 +252,7 @@ def test_policy_file_is_verified_before_protect_writes_it(
 ) -> None:
     """A policy file is one document, and its text is read again before it is written."""
     apply = Splices.apply
-    monkeypatch.setattr(Splices, "apply", lambda splices: spoiled(apply(splices)))
+    monkeypatch.setattr(Splices, "apply", lambda splices: corrupt(apply(splices)))
     for path in ("spec.a", "spec.b"):
         run("protect", "-p", shop, "*", path, "--anyway")
         policy = yaml.safe_load((shop / "pkgupdate.yaml").read_text())

@@ -10,10 +10,10 @@ import yaml
 from pkgupdate.sources.helm_chart import served_apis
 from tests.sources.test_charts_and_artifacts import programs
 from tests.sources.test_generators_and_urls import change, documents
-from tests.support.command_fixtures import apart, fork, run
+from tests.support.command_fixtures import fork, isolated_home, run
 from tests.support.helm_repository import helm_repository
 
-__all__ = ["apart", "fork", "programs", "run"]
+__all__ = ["fork", "isolated_home", "programs", "run"]
 pytestmark = pytest.mark.slow
 
 JOB = """\

@@ -88,7 +88,7 @@ def run(steps: list[Step], home: Path) -> list[str]:
     return [output.replace(str(home), "/home/you") for output in outputs[:-1]]
 
 
-def fits(shown: str, output: str) -> bool:
+def output_matches(shown: str, output: str) -> bool:
     """Return whether the output matches the output that the page shows."""
     parts = re.split(rf"^{ELLIPSIS}\n", shown, flags=re.MULTILINE)
     return bool(re.fullmatch(".*".join(map(re.escape, parts)), output, re.DOTALL))
@@ -161,12 +161,12 @@ def rewrite(file: Path) -> None:
     with tempfile.TemporaryDirectory() as home:
         outputs = run(steps, Path(home).resolve())
     for step, output in reversed(list(zip(steps, outputs, strict=True))):
-        if step.shown is not None and not fits(step.shown, output):
+        if step.shown is not None and not output_matches(step.shown, output):
             page = page[: step.span[0]] + output + page[step.span[1] :]
     file.write_text(page)
 
 
-def greet(steps: list[Step]) -> str:
+def print_instructions(steps: list[Step]) -> str:
     """Print instructions for a person who enters the sandbox."""
     lines = [
         "You are in a repository of your own. Upstream there is",
@@ -195,7 +195,7 @@ def main(words: list[str]) -> None:
     if steps and steps[0].shown is None:
         with (home / ".bashrc").open("a") as file:
             file.write("prepare >/dev/null 2>&1\n")
-    print(greet(steps), end="")
+    print(print_instructions(steps), end="")
 
 
 if __name__ == "__main__":

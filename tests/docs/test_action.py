@@ -89,15 +89,15 @@ class Job:
 
 
 @pytest.fixture(scope="module")
-def made(tmp_path_factory: pytest.TempPathFactory) -> tuple[Job, Path]:
+def job_template(tmp_path_factory: pytest.TempPathFactory) -> tuple[Job, Path]:
     """A job, and a copy of its initial home directory."""
     job = Job(tmp_path_factory.mktemp("job").resolve())
     return job, shutil.copytree(job.home, tmp_path_factory.mktemp("made") / "home", symlinks=True)
 
 
 @pytest.fixture
-def job(made: tuple[Job, Path]) -> Job:
-    job, home = made
+def job(job_template: tuple[Job, Path]) -> Job:
+    job, home = job_template
     shutil.rmtree(job.home)
     shutil.copytree(home, job.home, symlinks=True)
     return job

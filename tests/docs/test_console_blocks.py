@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.console_blocks import ROOT, fits, main, run, steps_of
+from tests.docs.console_blocks import ROOT, main, output_matches, run, steps_of
 
 PAGES = [
     page
@@ -26,7 +26,7 @@ def test_commands_print_what_the_page_shows(page: Path, tmp_path: Path) -> None:
     if any(word in step.command for step in steps for word in ("--where", "when:")):
         pytest.importorskip("cel_expr_python")
     for step, output in zip(steps, run(steps, tmp_path.resolve()), strict=True):
-        if step.shown is not None and not fits(step.shown, output):
+        if step.shown is not None and not output_matches(step.shown, output):
             assert output == step.shown, f"$ {step.command}"
 
 
@@ -68,4 +68,4 @@ def test_docs_contain_console_blocks() -> None:
     ],
 )
 def test_ellipsis_matches_any_lines(shown: str, output: str, expected: bool) -> None:
-    assert fits(shown, output) is expected
+    assert output_matches(shown, output) is expected

@@ -51,7 +51,7 @@ def order(*path: str | int, to: tuple[int, ...]) -> Make:
     return lambda d: [Reorder(inside(d, *path), to)]
 
 
-def remark(*path: str | int, place: str, lines: tuple[str, ...] = ()) -> Make:
+def comment(*path: str | int, place: str, lines: tuple[str, ...] = ()) -> Make:
     return lambda d: [SetComment(*at(d, *path), place, lines)]  # type: ignore[arg-type]
 
 
@@ -188,29 +188,29 @@ ORDERS = [
 ]  # fmt: skip
 
 COMMENTS = [
-    ("a: 1\n", remark("a", place="line", lines=("# c",)), "a: 1 # c\n"),
-    ("a: 1    # c\n", remark("a", place="line", lines=("# d",)), "a: 1    # d\n"),
-    ("a: 1    # c\n", remark("a", place="line"), "a: 1\n"),
-    ("a:\n  b: 1\n", remark("a", place="line", lines=("# c",)), "a: # c\n  b: 1\n"),
-    ("a: # c\n  b: 1\n", remark("a", place="line"), "a:\n  b: 1\n"),
-    ("a: |\n  t\n", remark("a", place="line", lines=("# c",)), "a: | # c\n  t\n"),
-    ("a: | # c\n  t\n", remark("a", place="line"), "a: |\n  t\n"),
-    ("- a\n", remark(0, place="line", lines=("# c",)), "- a # c\n"),
-    ("- a: 1\n", remark(0, place="line", lines=("# c",)), "# c\n- a: 1\n"),
-    ("- a: 1\n", remark(0, "a", place="line", lines=("# c",)), "- a: 1 # c\n"),
-    ("a: 1\nb: 2\n", remark("b", place="head", lines=("# x", "# y")), "a: 1\n# x\n# y\nb: 2\n"),
-    ("a: 1\n# x\nb: 2\n", remark("b", place="head"), "a: 1\nb: 2\n"),
-    ("m:\n  - a\n", remark("m", 0, place="head", lines=("# x",)), "m:\n  # x\n  - a\n"),
-    ("m:\n  a: 1\n", remark("m", place="foot", lines=("# x",)), "m:\n  a: 1\n  # x\n"),
-    ("m:\n  a: 1\n  # x\nn: 1\n", remark("m", place="foot"), "m:\n  a: 1\nn: 1\n"),
-    ("a: [x,\n  y]\n", remark("a", place="line", lines=("# c",)), "a: [x,\n  y] # c\n"),
-    ("a: 1", remark("a", place="line", lines=("# c",)), "a: 1 # c"),
-    ("a: 1\r\n", remark("a", place="line", lines=("# c",)), "a: 1 # c\r\n"),
-    ("a: 'x'  # c\n", both(remark("a", place="line", lines=("# d",)), put("a", value="longer")),
+    ("a: 1\n", comment("a", place="line", lines=("# c",)), "a: 1 # c\n"),
+    ("a: 1    # c\n", comment("a", place="line", lines=("# d",)), "a: 1    # d\n"),
+    ("a: 1    # c\n", comment("a", place="line"), "a: 1\n"),
+    ("a:\n  b: 1\n", comment("a", place="line", lines=("# c",)), "a: # c\n  b: 1\n"),
+    ("a: # c\n  b: 1\n", comment("a", place="line"), "a:\n  b: 1\n"),
+    ("a: |\n  t\n", comment("a", place="line", lines=("# c",)), "a: | # c\n  t\n"),
+    ("a: | # c\n  t\n", comment("a", place="line"), "a: |\n  t\n"),
+    ("- a\n", comment(0, place="line", lines=("# c",)), "- a # c\n"),
+    ("- a: 1\n", comment(0, place="line", lines=("# c",)), "# c\n- a: 1\n"),
+    ("- a: 1\n", comment(0, "a", place="line", lines=("# c",)), "- a: 1 # c\n"),
+    ("a: 1\nb: 2\n", comment("b", place="head", lines=("# x", "# y")), "a: 1\n# x\n# y\nb: 2\n"),
+    ("a: 1\n# x\nb: 2\n", comment("b", place="head"), "a: 1\nb: 2\n"),
+    ("m:\n  - a\n", comment("m", 0, place="head", lines=("# x",)), "m:\n  # x\n  - a\n"),
+    ("m:\n  a: 1\n", comment("m", place="foot", lines=("# x",)), "m:\n  a: 1\n  # x\n"),
+    ("m:\n  a: 1\n  # x\nn: 1\n", comment("m", place="foot"), "m:\n  a: 1\nn: 1\n"),
+    ("a: [x,\n  y]\n", comment("a", place="line", lines=("# c",)), "a: [x,\n  y] # c\n"),
+    ("a: 1", comment("a", place="line", lines=("# c",)), "a: 1 # c"),
+    ("a: 1\r\n", comment("a", place="line", lines=("# c",)), "a: 1 # c\r\n"),
+    ("a: 'x'  # c\n", both(comment("a", place="line", lines=("# d",)), put("a", value="longer")),
      "a: 'longer'  # d\n"),
-    ("a: x # c\n", both(remark("a", place="line", lines=("# d",)), put("a", value={"k": 1})),
+    ("a: x # c\n", both(comment("a", place="line", lines=("# d",)), put("a", value={"k": 1})),
      "a: # d\n  k: 1\n"),
-    ("# header\na: 1\n", remark("a", place="head", lines=("# new",)), "# new\na: 1\n"),
+    ("# header\na: 1\n", comment("a", place="head", lines=("# new",)), "# new\na: 1\n"),
 ]  # fmt: skip
 
 

@@ -63,7 +63,7 @@ def donors() -> list[Document]:
     return [Document(text) for text in documents()]
 
 
-def dressed(text: str, choice: int) -> Document | None:
+def reformatted(text: str, choice: int) -> Document | None:
     """Return a reformatted copy of a text, or None if that is not valid YAML."""
     variants = mutations(text)
     try:
@@ -111,7 +111,7 @@ def entry_range(document: Document, edit: Edit) -> tuple[int, int]:
 @pytest.mark.slow
 def test_a_single_edit_changes_one_place(data: st.DataObject) -> None:
     text = data.draw(st.sampled_from(documents()))
-    document = dressed(text, data.draw(st.integers(0, 5)))
+    document = reformatted(text, data.draw(st.integers(0, 5)))
     kind = data.draw(st.sampled_from(sorted(KINDS)))
     rng = Random(data.draw(st.integers(0, 2**32)))
     if document is None:
@@ -137,7 +137,7 @@ def test_a_single_edit_changes_one_place(data: st.DataObject) -> None:
 @given(st.data())
 def test_several_edits_at_once_give_the_intended_value(data: st.DataObject) -> None:
     text = data.draw(st.sampled_from(documents()))
-    document = dressed(text, data.draw(st.integers(0, 5)))
+    document = reformatted(text, data.draw(st.integers(0, 5)))
     rng = Random(data.draw(st.integers(0, 2**32)))
     if document is None:
         return
@@ -169,7 +169,7 @@ def test_few_edits_need_a_fallback_writer(monkeypatch: pytest.MonkeyPatch) -> No
     total = 0
     for number, text in enumerate(documents()):
         for choice in range(number % 2, 6, 2):
-            document = dressed(text, choice)
+            document = reformatted(text, choice)
             for kind in sorted(KINDS) if document else ():
                 assert document is not None
                 edits = KINDS[kind](rng, document, donors())

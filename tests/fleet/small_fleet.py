@@ -13,7 +13,7 @@ import jsonschema
 BASE = "https://git.example.com"
 
 
-def checked(text: str) -> dict[str, Any]:
+def validated_json(text: str) -> dict[str, Any]:
     """Parse JSON output and validate it against its schema."""
     data: dict[str, Any] = json.loads(text)
     schema = files("pkgupdate.report.schemas").joinpath(f"{data['kind']}.json").read_text()

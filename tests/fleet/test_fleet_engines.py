@@ -22,7 +22,7 @@ from tests.support.program import Run
 pytestmark = pytest.mark.slow
 
 
-def once(flag: Path, number: int) -> int:
+def die_once(flag: Path, number: int) -> int:
     """Die the first time that the third item is worked on."""
     with report_task(str(number)):
         if number == 2 and not flag.exists():
@@ -31,7 +31,7 @@ def once(flag: Path, number: int) -> int:
         return number * number
 
 
-def always(number: int) -> int:
+def die_always(number: int) -> int:
     if number == 2:
         os.kill(os.getpid(), signal.SIGKILL)
     return number
@@ -40,7 +40,7 @@ def always(number: int) -> int:
 def test_work_of_a_killed_worker_is_retried(tmp_path: Path) -> None:
     heard: list[tuple[str, bool]] = []
     with open_engine("local", 2, lambda *event: heard.append(event)) as engine:
-        found = dict(engine.each(partial(once, tmp_path / "flag"), range(5)))
+        found = dict(engine.each(partial(die_once, tmp_path / "flag"), range(5)))
     assert found == {number: number * number for number in range(5)}
     assert ("4", True) in heard and ("4", False) in heard
 
@@ -60,7 +60,7 @@ def test_read_only_work_is_cancelled_immediately() -> None:
     assert time.monotonic() - began < 50
 
 
-def talk(number: int) -> int:
+def report_progress(number: int) -> int:
     for _ in range(3000):
         with report_task("one of very many packages with a long name"):
             number += 1
@@ -69,12 +69,12 @@ def talk(number: int) -> int:
 
 def test_workers_do_not_block_on_unread_progress_messages() -> None:
     with open_engine("local", 1) as engine:
-        assert list(engine.each(talk, [0])) == [(0, 3000)]
+        assert list(engine.each(report_progress, [0])) == [(0, 3000)]
 
 
 def test_item_that_kills_every_worker_is_abandoned() -> None:
     with open_engine("local", 1) as engine:
-        found = dict(engine.each(always, [2]))
+        found = dict(engine.each(die_always, [2]))
     assert isinstance(found[2], PkgUpdateError) and found[2].code == "worker-lost"
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from pkgupdate.cli import output
-from tests.fleet.small_fleet import BASE, Fleet, checked
+from tests.fleet.small_fleet import BASE, Fleet, validated_json
 from tests.support.program import Run
 
 PLAIN = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: plain\n"
@@ -41,7 +41,7 @@ def test_status_counts_forks_by_upstream_and_version(fleet: Fleet, run: Run) -> 
     assert plain.split() == ["no", "upstream", "-", "1", "-", "team-0:own"] and not blank
     assert end == "6 forks, 6 behind, 1 error."
     assert "error[kptfile-broken]" in outcome.err and "in: team-1:broken" in outcome.err
-    data = checked(run("status", "--format", "json").out)
+    data = validated_json(run("status", "--format", "json").out)
     assert [version["commitsBehind"] for version in data["versions"]] == [1, 1]
 
 
@@ -105,7 +105,7 @@ def test_groups_set_the_target_version_of_their_packages(fleet: Fleet, run: Run)
     outcome = run("plan", "--format", "json")
     found = {
         (package["repository"], package["directory"]): package["state"]
-        for package in checked(outcome.out)["packages"]
+        for package in validated_json(outcome.out)["packages"]
     }
     assert found == {(f"{BASE}/team-{n}.git", "apps/shop-1"): "up to date" for n in range(3)} | {
         (f"{BASE}/team-0.git", "apps/shop"): "to hand in"

@@ -11,7 +11,7 @@ from pkgupdate.fleet.engine import Engine
 from pkgupdate.fleet.outcome import PackageOutcome
 from pkgupdate.fleet.rollout import Rollout
 from pkgupdate.upstream.downstream import Downstream, RefChange
-from tests.fleet.small_fleet import BASE, Fleet, checked
+from tests.fleet.small_fleet import BASE, Fleet, validated_json
 from tests.support.program import Run
 
 SHOP = "apps/shop-v1.1.0"
@@ -59,7 +59,7 @@ def test_pull_request_command_is_retried_until_it_succeeds(
     (tmp_path / "ready").touch()
     Path("asked").unlink()
     outcome = run("update", "--format", "json")
-    packages = checked(outcome.out)["packages"]
+    packages = validated_json(outcome.out)["packages"]
     assert [(p["state"], p["answer"]) for p in packages] == [
         ("handed in", f"{BASE}/team-{n}.git/1") for n in range(3)
     ]

@@ -118,7 +118,7 @@ def start(connection: socket.socket, own: dict[str, str]) -> int:
         if not child:
             try:
                 os.setpgid(0, group)
-                place(given, wanted)
+                restore_descriptors(given, wanted)
                 os.chdir(folder)
                 os.umask(umask)
                 os.environ.clear()
@@ -138,7 +138,7 @@ def start(connection: socket.socket, own: dict[str, str]) -> int:
             os.close(number)
 
 
-def place(given: list[int], wanted: list[int]) -> None:
+def restore_descriptors(given: list[int], wanted: list[int]) -> None:
     """Give the received file descriptors their original numbers, and close all others."""
     high = 1 + max([0, *given, *wanted])
     for index, number in enumerate(given):

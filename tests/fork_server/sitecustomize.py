@@ -7,7 +7,7 @@ import os
 import sys
 
 
-def _pass_on(server: str) -> None:  # noqa: C901
+def _forward_to_server(server: str) -> None:  # noqa: C901
     """Run this process's command in the server, and exit with its status."""
     words = sys.orig_argv[1:]
     if words[:1] == ["-P"]:
@@ -62,4 +62,4 @@ def _pass_on(server: str) -> None:  # noqa: C901
 
 
 if "TESTS_FORK_SERVER" in os.environ:
-    _pass_on(os.environ["TESTS_FORK_SERVER"])
+    _forward_to_server(os.environ["TESTS_FORK_SERVER"])

@@ -3,10 +3,10 @@
 import pytest
 
 from tests.builds.conftest import Site
-from tests.support.command_fixtures import apart, run
+from tests.support.command_fixtures import isolated_home, run
 from tests.support.upstream_repo import config_map, kptfile
 
-__all__ = ["apart", "run"]
+__all__ = ["isolated_home", "run"]
 
 PIPELINE = "pipeline:\n  mutators:\n  - {image: set-annotations:v0.1.4, configMap: {team: a}}\n"
 

@@ -51,7 +51,7 @@ def merging(repository: Repository) -> Repository:
     return repository
 
 
-def merge_and_spoil(repository: Repository, files: dict[str, str | bytes]) -> list[tuple[str, str]]:
+def merge_and_stage(repository: Repository, files: dict[str, str | bytes]) -> list[tuple[str, str]]:
     """Merge without committing, stage these files, and return the hook's findings."""
     repository.run("git", "merge", "--no-commit", "--no-ff", "theirs")
     repository.write(files)
@@ -60,7 +60,7 @@ def merge_and_spoil(repository: Repository, files: dict[str, str | bytes]) -> li
 
 
 def test_correctly_merged_package_passes(merging: Repository) -> None:
-    assert merge_and_spoil(merging, {}) == []
+    assert merge_and_stage(merging, {}) == []
 
 
 SPOILED = {
@@ -103,7 +103,7 @@ SPOILED = {
 def test_hook_rejects_a_badly_merged_package(
     merging: Repository, files: dict[str, str | bytes], expected: tuple[str, str]
 ) -> None:
-    assert merge_and_spoil(merging, files) == [expected]
+    assert merge_and_stage(merging, files) == [expected]
 
 
 def test_lock_mixed_from_two_branches_is_rejected(repository: Repository) -> None:
@@ -113,8 +113,8 @@ def test_lock_mixed_from_two_branches_is_rejected(repository: Repository) -> Non
     repository.git("checkout", "-q", "main")
     repository.commit("ours", {"Kptfile": HEAD + lock("v3", "3" * 40)})
     mixed = {"Kptfile": HEAD + lock("v3", "2" * 40)}
-    assert merge_and_spoil(repository, mixed) == [("lock-mismatch", "Kptfile")]
-    assert merge_and_spoil(repository, {"Kptfile": HEAD + lock("v3", "3" * 40)}) == []
+    assert merge_and_stage(repository, mixed) == [("lock-mismatch", "Kptfile")]
+    assert merge_and_stage(repository, {"Kptfile": HEAD + lock("v3", "3" * 40)}) == []
 
 
 def test_existing_problems_do_not_block_a_merge(repository: Repository) -> None:
@@ -124,18 +124,18 @@ def test_existing_problems_do_not_block_a_merge(repository: Repository) -> None:
     repository.commit("theirs", {"shop/Kptfile": HEAD + lock() + functions("a", "b", "c")})
     repository.git("checkout", "-q", "main")
     repository.commit("ours", {"shop/new.txt": "x"})
-    assert merge_and_spoil(repository, {}) == []
+    assert merge_and_stage(repository, {}) == []
 
 
 def test_a_removed_function_is_not_lost(merging: Repository) -> None:
     merging.commit("remove b", {"shop/Kptfile": HEAD + lock() + functions("a")})
     spoiled = {"shop/Kptfile": HEAD + lock() + functions("a", "theirs")}
-    assert merge_and_spoil(merging, spoiled) == []
+    assert merge_and_stage(merging, spoiled) == []
 
 
 def test_nested_packages_are_checked_separately(merging: Repository) -> None:
     inner = {"shop/inner/Kptfile": HEAD, "shop/inner/cm.yaml": CM}
-    assert merge_and_spoil(merging, dict(inner)) == []
+    assert merge_and_stage(merging, dict(inner)) == []
 
 
 def test_templates_and_ignored_files_are_not_parsed_as_yaml(merging: Repository) -> None:
@@ -144,7 +144,7 @@ def test_templates_and_ignored_files_are_not_parsed_as_yaml(merging: Repository)
         "shop/.krmignore": "raw/\n",
         "shop/raw/x.yaml": "a: [\n",
     }
-    assert merge_and_spoil(merging, dict(files)) == []
+    assert merge_and_stage(merging, dict(files)) == []
 
 
 def test_outside_of_merges_nothing_is_checked(repository: Repository) -> None:
@@ -197,7 +197,7 @@ def test_the_hook_runs_after_conflicts_and_picks(merging: Repository) -> None:
 
 def test_fix_merges_again_and_stages(merging: Repository) -> None:
     merging.commit("ours", {"shop/Kptfile": HEAD + lock() + functions("a", "b", "ours")})
-    assert merge_and_spoil(merging, {"shop/Kptfile": HEAD + lock() + functions("a", "b")})
+    assert merge_and_stage(merging, {"shop/Kptfile": HEAD + lock() + functions("a", "b")})
     outcome = run_hook(fix=True, directory=merging.path)
     assert outcome.findings == [] and outcome.fixed == ["shop"]
     both = HEAD + lock() + functions("a", "b", "ours", "theirs")
@@ -241,7 +241,7 @@ def test_fix_leaves_collisions_unresolved(merging: Repository) -> None:
     merging.git("checkout", "-q", "theirs")
     merging.commit("more", {"shop/cm.yaml": CM.replace("k: v", "k: x")})
     merging.git("checkout", "-q", "main")
-    merge_and_spoil(merging, {"shop/cm.yaml": "<<<<<<< a\nk: 1\n=======\nk: 2\n>>>>>>> b\n"})
+    merge_and_stage(merging, {"shop/cm.yaml": "<<<<<<< a\nk: 1\n=======\nk: 2\n>>>>>>> b\n"})
     outcome = run_hook(fix=True, directory=merging.path)
     assert [f.code.value for f in outcome.findings] == ["conflict-markers"]
     assert "<<<<<<< ours\n  k: w\n=======\n  k: x\n>>>>>>> theirs\n" in merging.read("shop/cm.yaml")

@@ -33,7 +33,7 @@ def program(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def fill(repository: Repository, paths: list[str] = FILES) -> None:
-    """Branches `theirs`, beside the lines of main, and `far`, apart from them."""
+    """Create `theirs`, with edits next to main's, and `far`, with edits of distant lines."""
     repository.commit("base", dict.fromkeys(paths, BASE))
     setup.enable("local", repository.path, with_hooks=False)
     repository.commit("attributes")

@@ -46,7 +46,7 @@ class Person:
         return Dialog(lambda _: self.answers.pop(0), self.shown.append, lambda _: self.value)
 
 
-def go_through(repository: Repository, person: Person) -> list[str]:
+def resolve_with(repository: Repository, person: Person) -> list[str]:
     files = open_files(repository.path)
     collisions = [decision for file in files for decision in file.collisions()]
     return resolve_files(files, ask(collisions, person.dialog(), are_lines=True), repository.path)
@@ -61,7 +61,7 @@ def test_resolve_handles_conflict_blocks_and_whole_files(conflicted: Repository)
         ("x.yaml", 2),
     ]
     person = Person("u", "l", "u", "u", "l")
-    assert go_through(conflicted, person) == []
+    assert resolve_with(conflicted, person) == []
     assert conflicted.read("x.yaml") == "a: 3\nb: 1\nc: 2\n"
     assert conflicted.read("gone.yaml") == BASE + "d: 1\n"
     assert conflicted.read("kept.yaml") == BASE + "e: 1\n"
@@ -72,14 +72,14 @@ def test_resolve_handles_conflict_blocks_and_whole_files(conflicted: Repository)
 
 
 def test_deletions_can_be_chosen(conflicted: Repository) -> None:
-    assert go_through(conflicted, Person("l", "u", "l", "l", "l")) == []
+    assert resolve_with(conflicted, Person("l", "u", "l", "l", "l")) == []
     assert not (conflicted.path / "gone.yaml").exists()
     assert not (conflicted.path / "kept.yaml").exists()
     assert conflicted.unmerged() == {}
 
 
 def test_custom_value_can_be_entered(conflicted: Repository) -> None:
-    assert go_through(conflicted, Person("l", "l", "l", "e", "l", value="a: 9")) == []
+    assert resolve_with(conflicted, Person("l", "l", "l", "e", "l", value="a: 9")) == []
     assert conflicted.read("x.yaml") == "a: 9\nb: 1\nc: 2\n"
 
 
@@ -90,7 +90,7 @@ def test_a_question_shows_all_that_a_side_deletes(repository: Repository) -> Non
         repository.commit("a change", {"web.yaml": f"a: 1\n{text}"})
     assert repository.run("git", "merge", "theirs").returncode
     person = Person("u")
-    assert go_through(repository, person) == []
+    assert resolve_with(repository, person) == []
     assert repository.read("web.yaml") == "a: 1\n"
     assert sum("path: /h" in line for line in person.shown) == 2
 
@@ -104,7 +104,7 @@ def test_only_the_values_of_a_secret_are_hidden(repository: Repository) -> None:
         )
     assert repository.run("git", "merge", "theirs").returncode
     person = Person("d", "l", "d", "u")
-    assert go_through(repository, person) == []
+    assert resolve_with(repository, person) == []
     first, second = "\n".join(person.shown).split("2 of 2")
     assert all(f"a: {value}" in first for value in (1, 2, 3))
     assert "hidden" in second and "Secret values are hidden" in second
@@ -115,7 +115,7 @@ def test_only_the_values_of_a_secret_are_hidden(repository: Repository) -> None:
 def test_stopping_changes_nothing(conflicted: Repository) -> None:
     before = conflicted.git("status", "--porcelain")
     with pytest.raises(PkgUpdateError):
-        go_through(conflicted, Person("u", "l", "q"))
+        resolve_with(conflicted, Person("u", "l", "q"))
     assert conflicted.git("status", "--porcelain") == before
 
 
@@ -129,7 +129,7 @@ def test_committed_conflict_markers_can_be_resolved(repository: Repository) -> N
     text = "kind: Secret\ndata:\n<<<<<<< a\n  k: c2VjcmV0\n=======\n  k: b3RoZXI=\n>>>>>>> b\n"
     repository.commit("oops", {"x.yaml": text})
     person = Person("u")
-    assert go_through(repository, person) == []
+    assert resolve_with(repository, person) == []
     assert repository.read("x.yaml") == "kind: Secret\ndata:\n  k: b3RoZXI=\n"
     assert not any("c2VjcmV0" in line or "b3RoZXI" in line for line in person.shown)
 
@@ -137,7 +137,7 @@ def test_committed_conflict_markers_can_be_resolved(repository: Repository) -> N
 def test_invalid_yaml_result_is_not_staged(repository: Repository) -> None:
     text = "a:\n<<<<<<< a\n  - 1\n=======\n  b: [\n>>>>>>> b\n"
     repository.commit("oops", {"x.yaml": text})
-    assert go_through(repository, Person("u")) == ["x.yaml"]
+    assert resolve_with(repository, Person("u")) == ["x.yaml"]
     assert repository.git("status", "--porcelain") == " M x.yaml\n"
 
 
@@ -202,7 +202,7 @@ def test_suggested_commands_complete_the_merge(in_a_deployment: Repository) -> N
     assert advice in run("hook", "run", "pre-commit", "--fix").stderr
     in_a_deployment.git("add", "--all")
     assert advice in run("hook", "run", "pre-commit", "--fix").stderr
-    assert go_through(in_a_deployment, Person("l")) == []
+    assert resolve_with(in_a_deployment, Person("l")) == []
     assert continue_command(Git(in_a_deployment.path)) == "git commit --no-edit"
     assert run("hook", "run", "pre-commit").returncode == 0
 
@@ -210,10 +210,10 @@ def test_suggested_commands_complete_the_merge(in_a_deployment: Repository) -> N
 def test_answer_of_the_wrong_type_is_refused(in_a_deployment: Repository) -> None:
     """`3500Mi` would replace `memory: …`, and still be YAML."""
     person = Person("e", "s", value="3500Mi")
-    assert go_through(in_a_deployment, person) == ["web.yaml"]
+    assert resolve_with(in_a_deployment, person) == ["web.yaml"]
     assert any("this is a single value, but the field needs a map" in line for line in person.shown)
     assert "<<<<<<<" in in_a_deployment.read("web.yaml")
-    assert go_through(in_a_deployment, Person("e", value="memory: 3500Mi # enough\n")) == []
+    assert resolve_with(in_a_deployment, Person("e", value="memory: 3500Mi # enough\n")) == []
     assert in_a_deployment.read("web.yaml") == DEPLOYMENT.format("3500Mi # enough")
 
 
@@ -252,7 +252,7 @@ def test_local_side_is_the_users_own_commit(
     assert seen["local"].read("web.yaml") == BASE.replace("b: 1", "b: 50").encode()
     assert "secret.yaml" not in seen["upstream"].entries
     person = Person("l", "l")
-    assert go_through(feature, person) == []
+    assert resolve_with(feature, person) == []
     assert any("deleted upstream, changed locally" in line for line in person.shown)
     assert not any("before" in line or "mine" in line for line in person.shown)
     feature.git(*continue_command(Git(feature.path)).split()[1:], GIT_EDITOR="true")
@@ -268,7 +268,7 @@ def test_local_side_is_the_branch_that_receives_the_commits(
     feature.write({".git/mail": feature.git("format-patch", "--stdout", "-1", "feature")})
     feature.git("checkout", "-q", "main")
     feature.run("git", *command.replace("am mail", "am -3 .git/mail").split())
-    assert go_through(feature, Person("l", "u")) == []
+    assert resolve_with(feature, Person("l", "u")) == []
     assert not (feature.path / "secret.yaml").exists()
     assert feature.read("web.yaml") == BASE.replace("b: 1", "b: 50")
 
@@ -279,6 +279,6 @@ def test_cherry_pick_during_a_paused_rebase_is_treated_as_a_cherry_pick(
     feature.commit("next", {"more.yaml": BASE})
     feature.git("rebase", "-q", "-i", "HEAD~1", GIT_SEQUENCE_EDITOR="sed -i s/^pick/edit/")
     assert feature.run("git", "cherry-pick", "main").returncode
-    assert go_through(feature, Person("l", "l")) == []
+    assert resolve_with(feature, Person("l", "l")) == []
     assert feature.read("web.yaml") == BASE.replace("b: 1", "b: 50")
     assert feature.read("secret.yaml") == secret("mine")

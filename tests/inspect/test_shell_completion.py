@@ -24,7 +24,7 @@ def web(up: Monorepo, work: Path, run: Run) -> Path:
     return work / "web"
 
 
-def offered(*words: str, imports: bool = False) -> list[str]:
+def completions(*words: str, imports: bool = False) -> list[str]:
     """Return bash's completions for the last word."""
     done = subprocess.run(
         [sys.executable, *(("-X", "importtime") if imports else ()), "-m", "pkgupdate"],
@@ -43,30 +43,30 @@ def offered(*words: str, imports: bool = False) -> list[str]:
 
 @pytest.mark.parametrize("command", ["diff", "status", "log", "tree", "update", "plan", "undo"])
 def test_completion_offers_packages(web: Path, command: str) -> None:
-    assert offered(command, "w") == ["web"]
-    assert offered(command, "./apps/") == ["./apps/db"]
+    assert completions(command, "w") == ["web"]
+    assert completions(command, "./apps/") == ["./apps/db"]
 
 
 def test_refs_come_from_the_cache_newest_first(
     web: Path, up: Monorepo, run: Run, tmp_path: Path
 ) -> None:
-    assert offered("diff", "web@") == ["web@v1.0.0"]  # all that was asked for until now
+    assert completions("diff", "web@") == ["web@v1.0.0"]  # all that was asked for until now
     assert run("status").code == 0
     shutil.rmtree(up.path)  # nothing may be asked of the upstream
-    assert offered("diff", "web@") == [
+    assert completions("diff", "web@") == [
         "web@v1.1.0",
         "web@v1.0.0",
         "web@web/v10.0.0",
         "web@web/v2.0.0",
         "web@main",
     ]
-    assert offered("log", "web@v1.1") == ["web@v1.1.0"]
+    assert completions("log", "web@v1.1") == ["web@v1.1.0"]
     shutil.rmtree(tmp_path / "cache")
-    assert offered("diff", "web@") == []
-    assert offered("diff", "apps/db@") == offered("diff", "none@") == []
+    assert completions("diff", "web@") == []
+    assert completions("diff", "apps/db@") == completions("diff", "none@") == []
 
 
 def test_completion_imports_few_modules(web: Path) -> None:
-    imported = set(offered("diff", "web@", imports=True))
+    imported = set(completions("diff", "web@", imports=True))
     assert "pkgupdate.cli.completion" in imported
     assert imported.isdisjoint({"git", "rich", "ruamel.yaml", "pkgupdate.merge.walk"})

@@ -103,13 +103,13 @@ def test_packages_of_one_repository_share_one_request(tmp_path: Path, work: Path
         "p4": 0,
     }
     assert {p["newest"]["ref"] for p in found.values()} == {"v1.1.0"}
-    assert [git for git in asked(outcome) if git != "fetch"] == ["ls-remote"]
-    assert asked(outcome).count("fetch") <= 2  # the history of all, then the files of all
-    assert asked(run("status", "-vv")) == ["ls-remote"]
-    assert asked(run("status", "-vv", "--offline")) == []
+    assert [git for git in remote_commands(outcome) if git != "fetch"] == ["ls-remote"]
+    assert remote_commands(outcome).count("fetch") <= 2  # the history of all, then the files of all
+    assert remote_commands(run("status", "-vv")) == ["ls-remote"]
+    assert remote_commands(run("status", "-vv", "--offline")) == []
 
 
-def asked(outcome: Outcome) -> list[str]:
+def remote_commands(outcome: Outcome) -> list[str]:
     """Record the Git commands that contact upstream."""
     words = [line.split() for line in outcome.err.splitlines()]
     return [w[1] for w in words if w[0] == "git" and w[1] in ("ls-remote", "fetch")]

@@ -53,7 +53,7 @@ def top(work: Path) -> Path:
 
 
 def as_kpt_names(text: str) -> list[str]:
-    """Kpt names a directory by its last part alone, and leaves blanks where there is no name."""
+    """Normalize as kpt prints: final path components, and blanks for missing names."""
     short = re.sub(
         r"(?<=Package \")[^\"]+/|(?<=── )[^\[\"]+/(?=[^/\[\"]+$)", "", text, flags=re.MULTILINE
     )

@@ -43,7 +43,7 @@ def edits() -> list[FileChange]:
     ]
 
 
-def break_off(root: Path, at: str = "rename", which: int = 2) -> None:
+def kill_update(root: Path, at: str = "rename", which: int = 2) -> None:
     """Kill the update at the named system call, after some files were replaced."""
     before = {p: p.read_bytes() for p in root.rglob("*") if p.is_file()}
     calls = count(lambda: apply_changes(root, edits()))
@@ -127,7 +127,7 @@ def test_next_update_recovers_automatically(up: Repo, use: Repo) -> None:
 
 
 def test_recovery_does_not_overwrite_later_edits(root: Path) -> None:
-    break_off(root)
+    kill_update(root)
     write_files(root, {"a.yaml": "edited after the crash\n"})
     now = snapshot(root)
     with pytest.raises(ApplyError) as caught:
@@ -140,7 +140,7 @@ def test_recovery_does_not_overwrite_later_edits(root: Path) -> None:
 
 
 def test_corrupt_journal_is_reported(root: Path) -> None:
-    break_off(root)
+    kill_update(root)
     journal = state_directory(root) / "pending"
     data = journal.read_bytes()
     journal.write_bytes(data[:-3] + b"xyz")
@@ -154,7 +154,7 @@ def test_corrupt_journal_is_reported(root: Path) -> None:
 def test_nobody_else_can_read_the_journal(root: Path, tmp_path: Path) -> None:
     previous = os.umask(0)
     try:
-        break_off(root)
+        kill_update(root)
     finally:
         os.umask(previous)
     entries = [tmp_path / "state", *(tmp_path / "state").rglob("*")]

@@ -305,7 +305,7 @@ def test_root_package_keeps_its_identity_silently() -> None:
     original, upstream, local = ((IDENTITY + UPSTREAM).format(x, y) for x, y in ("a1", "b2", "c1"))
     merged = merge_kptfile(original, upstream, local)
     assert merged.text == local.replace("l: 1", "l: 2")
-    assert merged.told == ["applied upstream-only metadata.labels.l"]
+    assert merged.summaries == ["applied upstream-only metadata.labels.l"]
 
 
 def test_root_package_takes_no_upstream_section() -> None:

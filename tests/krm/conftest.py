@@ -8,7 +8,7 @@ from tests.krm.krm_package import GIT_ENVIRONMENT, Shop
 
 
 @pytest.fixture(autouse=True)
-def apart(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def isolated_home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     for name in ("STATE", "CACHE"):
         monkeypatch.setenv(f"PKGUPDATE_{name}_DIR", str(tmp_path / name.lower()))
     monkeypatch.setenv("PKGUPDATE_CONFIG", str(tmp_path / "config.yaml"))

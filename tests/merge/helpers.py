@@ -51,12 +51,12 @@ class Merged:
         return [d for d in self.decisions if d.kind is Kind.COLLISION]
 
     @property
-    def told(self) -> list[str]:
+    def summaries(self) -> list[str]:
         """The decisions as `kind rule path [subject]`, in order."""
-        return [tell(decision) for decision in self.decisions]
+        return [summarize(decision) for decision in self.decisions]
 
 
-def tell(decision: Decision) -> str:
+def summarize(decision: Decision) -> str:
     words = [decision.kind.value, decision.rule.value, format_path(decision.path) or "."]
     if decision.subject != "value":
         words.append(decision.subject.value)

@@ -61,20 +61,20 @@ def _update(folder: Path, cases: dict[str, tuple[str, str, str]]) -> list[Value]
     write(work / "pkg", 2)
     run(work, "kpt", "pkg", "update", "pkg@v2")
     texts = [(work / "pkg" / name).read_text() for name in cases]
-    return [without_traces(Document(text).data) for text in texts]
+    return [without_kpt_changes(Document(text).data) for text in texts]
 
 
-def without_traces(value: Value) -> Value:
+def without_kpt_changes(value: Value) -> Value:
     """Return the value without kpt's annotation, and without the nulls that kpt drops."""
     if isinstance(value, list):
-        return [without_traces(item) for item in value]
+        return [without_kpt_changes(item) for item in value]
     if not isinstance(value, dict):
         return value
     kept: dict[Value, Value] = {}
     for key, item in value.items():
         if key == _IDENTIFIER or item == NULL:
             continue
-        kept[key] = without_traces(item)
+        kept[key] = without_kpt_changes(item)
         if key == "annotations" and not kept[key]:
             del kept[key]
     return kept

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from tests.merge.helpers import merge, merge_kptfile
-from tests.merge.kpt import kpt_merge, kpt_merge_kptfiles, needs_kpt, without_traces
+from tests.merge.kpt import kpt_merge, kpt_merge_kptfiles, needs_kpt, without_kpt_changes
 from tests.merge.trees import text, unordered
 
 pytestmark = needs_kpt
@@ -158,14 +158,14 @@ def test_merged_values_equal_those_of_kpt_without_collisions(tmp_path: Path) -> 
     for sides, expected in zip(cases, kpt_merge(tmp_path, cases), strict=True):
         merged = merge(*sides)
         assert not merged.collisions
-        assert unordered(without_traces(merged.data)) == unordered(expected)
+        assert unordered(without_kpt_changes(merged.data)) == unordered(expected)
 
 
 def test_compatible_mode_equals_kpt_where_both_sides_changed(tmp_path: Path) -> None:
     cases = [case(number, collide=True) for number in range(100, 130)]
     for sides, expected in zip(cases, kpt_merge(tmp_path, cases), strict=True):
         merged = merge(*sides, kpt_compat=True)
-        assert without_traces(merged.data) == expected
+        assert without_kpt_changes(merged.data) == expected
 
 
 def test_kpt_compat_keeps_additions_to_a_deleted_map(tmp_path: Path) -> None:
@@ -178,7 +178,7 @@ def test_kpt_compat_keeps_additions_to_a_deleted_map(tmp_path: Path) -> None:
             add(local, draw)
         cases.append((text(original), text(upstream), text(local)))
     for sides, expected in zip(cases, kpt_merge(tmp_path, cases), strict=True):
-        assert without_traces(merge(*sides, kpt_compat=True).data) == expected
+        assert without_kpt_changes(merge(*sides, kpt_compat=True).data) == expected
 
 
 _LIST = '"type":"array","x-kubernetes-patch-strategy":"merge","x-kubernetes-patch-merge-key"'
@@ -221,7 +221,7 @@ def test_lists_merge_by_the_keys_that_kpt_knows(tmp_path: Path) -> None:
         LISTS.items(), cases, kpt_merge(tmp_path, cases), strict=True
     ):
         merged = merge(*sides, kpt_compat=True)
-        assert unordered(without_traces(merged.data)) == unordered(expected), name
+        assert unordered(without_kpt_changes(merged.data)) == unordered(expected), name
         assert ("l\n" in merged.text) is row[3], name
 
 

@@ -75,7 +75,7 @@ def test_bug_report_case_gives_the_expected_result(case: Case) -> None:
         assert text in expected
     else:
         data = [[Document(part).data for part in documents_of(whole)] for whole in expected]
-        assert_same_but_for_order([Document(part).data for part in documents_of(text)], data)
+        assert_same_ignoring_order([Document(part).data for part in documents_of(text)], data)
     collisions = [decision for m in merged for decision in m.collisions]
     assert len(collisions) == case.settings["expected_conflicts"]
     told = [report_line(d) for m in merged for d in m.decisions if d.kind not in QUIET]
@@ -93,7 +93,7 @@ def report_line(decision) -> str:
     return f"{path}: {decision.note}"
 
 
-def assert_same_but_for_order(data: Any, expected: list[Any]) -> None:
+def assert_same_ignoring_order(data: Any, expected: list[Any]) -> None:
     """Compare documents, allowing two additions to appear in either order."""
     assert [unordered(d) for d in data] in [[unordered(e) for e in one] for one in expected]
 

@@ -76,7 +76,7 @@ def test_kpt_compat_gives_the_result_of_kpt(name: str) -> None:
 
 def test_kpt_compat_still_reports_collisions() -> None:
     merged = merge("l: [1]\n", "l: [2]\n", "l: [3]\n", kpt_compat=True)
-    assert merged.told == ["collision edit-edit l"]
+    assert merged.summaries == ["collision edit-edit l"]
 
 
 def test_registry_ports_are_part_of_the_name() -> None:
@@ -186,7 +186,7 @@ Files = dict[str, bytes]
 WEB = "apiVersion: x.io/v1\nkind: Web\nmetadata: {name: web}\n"
 
 
-def told(sides: list[Files], *, kpt_compat: bool = False) -> list[tuple[str, object]]:
+def package_outcome(sides: list[Files], *, kpt_compat: bool = False) -> list[tuple[str, object]]:
     """Return the rule and file of each decision about a package, and the resulting files."""
     merged = merge_package(*sides, policy=Policy(kpt_compat=kpt_compat))
     after = [("", (c.path, c.after and c.after.content)) for c in merged.changes]
@@ -217,15 +217,15 @@ def test_each_refinement_can_be_disabled(name: str, monkeypatch: pytest.MonkeyPa
         rule, *texts = REFINED[name]
         file = "Kptfile" if "Kptfile" in texts[0] else "a.yaml"
         sides = [{file: text.encode()} for text in texts]
-    with_it = told(sides)
+    with_it = package_outcome(sides)
     monkeypatch.setattr(policy, "_REFINED", Refinements(**{name: False}))
-    without_it = told(sides)
+    without_it = package_outcome(sides)
     assert with_it != without_it
     if rule:
         for found, is_there in (
             (with_it, True),
             (without_it, False),
-            (told(sides, kpt_compat=True), False),
+            (package_outcome(sides, kpt_compat=True), False),
         ):
             assert (rule in dict(found)) == is_there
 

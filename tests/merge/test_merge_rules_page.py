@@ -13,7 +13,7 @@ from pkgupdate.merge.decisions import Rule
 from pkgupdate.merge.policy import Policy, Target
 from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.paths import parse_pattern
-from tests.merge.helpers import PLACE, merge, merge_kptfile, tell
+from tests.merge.helpers import PLACE, merge, merge_kptfile, summarize
 
 PAGE = (Path(__file__).parents[2] / "docs" / "merge-rules.md").read_text()
 MORE = (Path(__file__).parents[2] / "testdata/cases/rules/examples.md").read_text()
@@ -62,13 +62,13 @@ def test_documented_example_gives_the_documented_result(
         package = merge_package(*trees)
         after = {c.path: c.after.content.decode() for c in package.changes if c.after}
         assert after == {path: example["merged"]}
-        told = [tell(decision) for decision in package.decisions]
+        told = [summarize(decision) for decision in package.decisions]
     else:
         merge_one = merge_kptfile if "kind: Kptfile" in example["local"] else merge
         options = {} if merge_one is merge_kptfile else {"setters": setters_of(section)}
         merged = merge_one(*sides, policy_of(section), **options)
         assert merged.text == example["merged"]
-        told = merged.told
+        told = merged.summaries
     assert told == example["decisions"].splitlines()
 
 

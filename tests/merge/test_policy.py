@@ -107,7 +107,7 @@ def test_protection_overrides_on_conflict_without_a_collision() -> None:
     merged = merge(
         "a: 1\n", "a: 2\n", "a: 3\n", on_conflict=OnConflict.UPSTREAM, protected=target("a")
     )
-    assert (merged.text, merged.told) == ("a: 3\n", ["withheld protected a"])
+    assert (merged.text, merged.summaries) == ("a: 3\n", ["withheld protected a"])
 
 
 def test_protection_of_another_resource_has_no_effect() -> None:
@@ -119,7 +119,7 @@ def test_protected_text_is_not_merged_by_lines() -> None:
     original = "a: |\n  1\n  2\n  3\n"
     local = original.replace("3", "l")
     merged = merge(original, original.replace("1", "u"), local, protected=target("a"))
-    assert (merged.text, merged.told) == (local, ["withheld protected a"])
+    assert (merged.text, merged.summaries) == (local, ["withheld protected a"])
 
 
 def test_protection_withholds_mutually_exclusive_fields_together() -> None:
@@ -166,7 +166,7 @@ def test_choice_wins_over_everything(choice, expected) -> None:
         choices={(PLACE.file, PLACE.resource, "a", "value"): choice},
     )
     merged = merge("a: 1\nb: 1\n", "a: 2\nb: 1\n", "a: 3\nb: 1\n", policy)
-    assert (merged.text, merged.told) == (expected, ["collision choice a"])
+    assert (merged.text, merged.summaries) == (expected, ["collision choice a"])
 
 
 def test_choices_are_looked_up_by_decision_key() -> None:
@@ -198,7 +198,7 @@ def test_a_choice_within_a_string_settles_only_the_collision(
         "json": json.format(chosen_json, 2, 3),
         "lines": lines.format(chosen_lines, "up", "here"),
     }
-    assert merged.told == ["collision json json", "collision text lines"]
+    assert merged.summaries == ["collision json json", "collision text lines"]
 
 
 ABC = "a: {}\nb: {}\nc: {}\n"

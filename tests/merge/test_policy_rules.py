@@ -63,7 +63,7 @@ def rule(then: str, *paths: str, holds: bool = True) -> PolicyRule:
 )
 def test_each_rule_action_gives_its_result(then: str, text: str, told: list[str]) -> None:
     merged = merge(BASE, UPSTREAM, LOCAL, rules=(rule(then, ""),))
-    assert (merged.text, merged.told) == (text, told)
+    assert (merged.text, merged.summaries) == (text, told)
     ruled = [d.ruling for d in merged.decisions if d.rule == "policy-rule"]
     assert ruled == [Ruling("r", Then(then))] * len(ruled)
 

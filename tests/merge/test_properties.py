@@ -41,14 +41,14 @@ def test_no_change_is_a_no_op(one: str) -> None:
     assert (merged.text, merged.decisions) == (one, [])
 
 
-def upstream_change_alone_arrives_whole(three: Three) -> None:
+def upstream_only_change_is_applied(three: Three) -> None:
     original, upstream, _ = three
     merged = merge(original, upstream, original)
     assert parse(merged.text).data == parse(upstream).data
     assert not merged.collisions
 
 
-def local_change_alone_stays_byte_for_byte(three: Three) -> None:
+def local_only_change_keeps_its_bytes(three: Three) -> None:
     original, _, local = three
     merged = merge(original, original, local)
     assert merged.text == local
@@ -76,7 +76,7 @@ def second_merge_changes_nothing(three: Three) -> None:
     assert merge(original, upstream, first).text == first
 
 
-def nothing_is_lost_in_silence(three: Three) -> None:
+def nothing_is_lost_silently(three: Three) -> None:
     original, upstream, local = three
     for who in OnConflict:
         merged = merge(original, upstream, local, on_conflict=who)
@@ -105,26 +105,26 @@ def decisions_are_where_something_differs(three: Three) -> None:
 @pytest.mark.slow
 def test_merge_invariants_hold_for_random_documents(three: Three) -> None:
     """All at once: to make up the versions takes longer than to merge them."""
-    upstream_change_alone_arrives_whole(three)
-    local_change_alone_stays_byte_for_byte(three)
+    upstream_only_change_is_applied(three)
+    local_only_change_keeps_its_bytes(three)
     equal_changes_agree(three)
     swapped_sides_under_the_swapped_policy(three)
     second_merge_changes_nothing(three)
-    nothing_is_lost_in_silence(three)
+    nothing_is_lost_silently(three)
     text_and_intended_value_are_the_same(three)
     decisions_are_where_something_differs(three)
 
 
-def places(value: Value, schema: Schema, path: Path = ()) -> Iterator[tuple[Path, Value]]:
+def stable_paths(value: Value, schema: Schema, path: Path = ()) -> Iterator[tuple[Path, Value]]:
     """Yield every value with a stable path, which excludes lists whose items have no key."""
     yield path, value
     if isinstance(value, dict):
         for key, item in value.items():
-            yield from places(item, schema.field(key_text(key)), (*path, key_text(key)))
+            yield from stable_paths(item, schema.field(key_text(key)), (*path, key_text(key)))
     elif isinstance(value, list):
         for segment, item in zip(segments_of(value, schema), value, strict=True):
             if isinstance(segment, Keyed):
-                yield from places(item, schema.items(), (*path, segment))
+                yield from stable_paths(item, schema.items(), (*path, segment))
 
 
 @FAST
@@ -133,7 +133,7 @@ def places(value: Value, schema: Schema, path: Path = ()) -> Iterator[tuple[Path
 def test_a_protected_item_keeps_its_name(three: Three, chance: Random) -> None:
     local = parse(three[2])
     schema = schema_of(local)
-    found = dict(places(local.data, schema))
+    found = dict(stable_paths(local.data, schema))
     path = chance.choice([*found])
     merged = merge(*three, protected=(Target("*", path),))
     at = mark_at(merged.data, 0, path)
@@ -168,7 +168,7 @@ BY_RULE: dict[str, st.SearchStrategy[str]] = {
 beside their other ones.)"""
 
 
-def held(merged: Merged) -> Any:
+def comparable_data(merged: Merged) -> Any:
     """Return the data, including embedded YAML, ignoring the order of items and documents.
 
     Empty labels equal absent labels.
@@ -199,7 +199,7 @@ def test_merge_invariants_hold_for_each_rule(rule: str) -> None:
         assert merge(local, local, local).decisions == []
         one = merge(original, upstream, local, on_conflict=OnConflict.UPSTREAM)
         other = merge(original, local, upstream, on_conflict=OnConflict.LOCAL)
-        assert held(one) == held(other)
+        assert comparable_data(one) == comparable_data(other)
         decisions = (*one.decisions, *other.decisions)
         if not any(d.kind is Kind.KEPT and d.original != d.upstream for d in decisions):
             assert remarks(one) == remarks(other)
@@ -209,7 +209,7 @@ def test_merge_invariants_hold_for_each_rule(rule: str) -> None:
 
 
 @st.composite
-def renamed_here_edited_there(draw: st.DrawFn) -> tuple[Items, Items, Items, Items]:
+def renamed_and_edited_steps(draw: st.DrawFn) -> tuple[Items, Items, Items, Items]:
     """A list of steps, one with new names, one with edits, and one with both."""
     number = draw(st.integers(1, 4))
     steps = [{"name": f"step-{i}", "run": f"make part-{i}", "retries": 1} for i in range(number)]
@@ -229,7 +229,7 @@ def by_name(items: Items) -> dict[str, Any]:
 
 
 @FAST
-@given(renamed_here_edited_there(), st.sampled_from([list, by_name]))
+@given(renamed_and_edited_steps(), st.sampled_from([list, by_name]))
 def test_merge_invariants_hold_for_renamed_items(
     versions: tuple[Items, Items, Items, Items], form: Callable[[Items], Any]
 ) -> None:

@@ -294,7 +294,7 @@ def test_an_untouched_flow_collection_gets_the_layout_of_upstream() -> None:
     upstream = "k: [a, # on a\n  b,\n  c # on c\n]\n"
     merged = merge("k: [a, b]\nx: 1\n", f"{upstream}x: 1\n", "k: [a, b]\nx: 2\n")
     assert merged.text == f"{upstream}x: 2\n"
-    assert merged.told == [
+    assert merged.summaries == [
         "applied comment k[0] comment-line",
         "applied upstream-only k[+2]",
         "kept local-only x",

@@ -205,7 +205,7 @@ def test_one_side_wins_every_collision(who, upstream, local, expected) -> None:
 
 def test_exclusive_fields_name_the_alternatives() -> None:
     merged = merge(*(POD + member for member in UNIONS))
-    assert merged.told == ["collision exclusive spec.volumes[name=t]"]
+    assert merged.summaries == ["collision exclusive spec.volumes[name=t]"]
     assert merged.decisions[0].note == "emptyDir vs hostPath vs secret"
 
 
@@ -299,7 +299,7 @@ def test_upstream_placeholder_does_not_replace_a_secret_value() -> None:
         **yaml.safe_load(sides[2]),
         "stringData": {"q": "xxx"},
     }
-    assert "withheld secret stringData.p" in merged.told
+    assert "withheld secret stringData.p" in merged.summaries
     assert yaml.safe_load(merge(*sides, keep_secrets=False).text)["stringData"]["p"] == "xxx"
     unedited = merge(sides[0], sides[1], sides[0])
     assert yaml.safe_load(unedited.text) == yaml.safe_load(sides[1])
@@ -356,7 +356,7 @@ TYPES = {  # original, upstream, local, merged, decision
 def test_type_change_merges_with_a_value_change(name: str) -> None:
     *versions, merged, decision = TYPES[name]
     result = merge(*(f"a: {value}\n" for value in versions))
-    assert (result.text, result.told) == (f"a: {merged}\n", [f"{decision} a"])
+    assert (result.text, result.summaries) == (f"a: {merged}\n", [f"{decision} a"])
 
 
 SPELLED = ("", "~", '""', "true", '"true"', "no", "1", '"1"', "1.10", '"1.10"', "22:22")
@@ -373,6 +373,6 @@ def test_no_value_is_invented_except_by_quoting() -> None:
         merged = result.text.removeprefix("a:").strip()
         if read(merged) not in map(read, versions):
             requoted = {side.strip('"') for side in (upstream, local) if side != original}
-            assert result.told == ["applied type a"], versions
+            assert result.summaries == ["applied type a"], versions
             assert requoted == {original.strip('"'), merged.strip('"')}, versions
             assert not {"null", "~", ""} & {*versions}, versions

@@ -13,14 +13,14 @@ from pkgupdate.inspect.status import package_statuses, render_status
 from pkgupdate.package import workers
 from pkgupdate.package.workers import shared_out
 from pkgupdate.planning.update_options import UpdateOptions
-from tests.cli.test_schemas import checked
+from tests.cli.test_schemas import validated_json
 from tests.support.example import git
 from tests.support.program import Run
 
 
 @pytest.fixture
 def fork(shop: Path) -> Path:
-    """A repository with three forks of one package, of which `two` was edited; `plain` is own."""
+    """A repository with three forks of a package (`two` is edited) and a local one, `plain`."""
     top = shop.parent
     (top / "apps").mkdir()
     git(top, "reset", "-q", "--hard", "HEAD~1")
@@ -156,13 +156,13 @@ def test_rejected_combined_commit_reverts_all_packages(fork: Path, run: Run) -> 
 
 def test_one_plan_covers_many_packages(fork: Path, run: Run, tmp_path: Path) -> None:
     file = tmp_path / "plan.json"
-    report = checked(run("plan", "apps@v2", "-o", file, "--format", "json").out)
+    report = validated_json(run("plan", "apps@v2", "-o", file, "--format", "json").out)
     assert [package["folder"] for package in report["packages"]] == [
         "apps/one",
         "apps/three",
         "apps/two",
     ]
-    assert len(checked(file.read_text())["plans"]) == 3
+    assert len(validated_json(file.read_text())["plans"]) == 3
     assert git(fork, "status", "--porcelain") == ""
     assert "3 packages: 3 updated; 24 files changed" in run("apply", file).out
     assert "384Mi" in (fork / "apps" / "two" / "web.yaml").read_text()
@@ -199,7 +199,7 @@ def test_diff_covers_many_packages(fork: Path, run: Run) -> None:
         "apps/three  no differences\n"
         "apps/two    1 difference in 1 resource\n"
     )
-    found = checked(run("diff", "apps", "--format", "json").out)["packages"]
+    found = validated_json(run("diff", "apps", "--format", "json").out)["packages"]
     assert [len(package["report"]["differences"]) for package in found] == [0, 0, 1]
 
 

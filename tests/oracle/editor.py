@@ -49,7 +49,8 @@ class Editor:
             return True
         root = document.root
         kinds: list[Callable[[Place, Side, Maker], bool]] = [
-            self._value, self._value, self._value, self._remark, self._above, self._add, self._add,
+            self._value, self._value, self._value, self._edit_line_comment,
+            self._above, self._add, self._add,
             self._delete, self._respell,
         ]  # fmt: skip
         places = list(_places(root, ()))
@@ -57,7 +58,7 @@ class Editor:
             place = self.rng.choice(places)
             below = root.entries[_index(root.entries, place.around[0][1]) :]
             self.makers[number].is_above_base = any(entry.anchor for entry in below)
-            if self._is_apart(place, side) and self.rng.choice(kinds)(
+            if self._is_separate(place, side) and self.rng.choice(kinds)(
                 place, side, self.makers[number]
             ):
                 for collection, item in place.around:
@@ -109,7 +110,7 @@ class Editor:
         self.makers.insert(position, maker)
         return True
 
-    def _is_apart(self, place: Place, side: Side) -> bool:
+    def _is_separate(self, place: Place, side: Side) -> bool:
         """Is it outside of whole edits and, in lists without keys, apart from the other's edits?"""
         for collection, item in place.around:
             if item.added or item.deleted:
@@ -124,8 +125,10 @@ class Editor:
         return True
 
     @staticmethod
-    def _is_told(collection: Collection, position: int, is_other: Callable[[Any], Any]) -> bool:
-        """Can a new item be told from an edited one? Not side by side, and without keys."""
+    def _is_distinguishable(
+        collection: Collection, position: int, is_other: Callable[[Any], Any]
+    ) -> bool:
+        """Return whether a new item can be distinguished from an edited one."""
         if isinstance(collection, Text) or _has_keys(collection):
             return True
         return not any(map(is_other, collection.entries[max(0, position - 1) :][:3]))
@@ -139,7 +142,9 @@ class Editor:
             return False
         if item.is_fixed and (isinstance(item, TextLine) or not (item.anchor or item.key == "<<")):
             return False
-        if not self._is_told(inside, _index(_items(inside), item), lambda item: item.added):
+        if not self._is_distinguishable(
+            inside, _index(_items(inside), item), lambda item: item.added
+        ):
             return False
         if isinstance(inside, Text):
             new = maker.text_line(inside)
@@ -180,7 +185,7 @@ class Editor:
         self.edited.add(id(text))
         return True
 
-    def _remark(self, place: Place, side: Side, maker: Maker) -> bool:
+    def _edit_line_comment(self, place: Place, side: Side, maker: Maker) -> bool:
         item, inside = place.item, place.around[-1][0]
         if not _has_comments(inside) or item.remark.edits:
             return False
@@ -218,10 +223,10 @@ class Editor:
         position = _beside_others(items, position, side)
         if any(item.deleted for item in items[max(0, position - 1) :][:2]):
             return False  # whose blank lines part the new one from its neighbours is left open
-        if not self._is_told(collection, position, lambda item: id(item) in self.edited):
+        if not self._is_distinguishable(collection, position, lambda item: id(item) in self.edited):
             return False
         new = maker.like(collection, len(place.around))
-        if any(_is_alike(item, new) for item in items[max(0, position - 1) :][:2]):
+        if any(_is_same_scalar(item, new) for item in items[max(0, position - 1) :][:2]):
             return False  # which of them is new, and whose the blank lines are, is left open
         if any(_shares_comment(item, new) for item in items[max(0, position - 1) :][:2]):
             return False  # it would stand once, above both
@@ -306,7 +311,7 @@ def _index(items: list[Any], item: Any) -> int:
     return next(i for i, other in enumerate(items) if other is item)
 
 
-def _is_alike(item: Any, new: Any) -> bool:
+def _is_same_scalar(item: Any, new: Any) -> bool:
     """Are two items of a list the same scalar?"""
     if isinstance(new, TextLine) or new.key:
         return False

@@ -69,5 +69,5 @@ def collisions(result: PackageMerge) -> list[Decision]:
     return [decision for decision in result.decisions if decision.kind is Kind.COLLISION]
 
 
-def said(decision: Decision) -> str:
+def decision_text(decision: Decision) -> str:
     return f"{decision.file} {decision.resource} {decision.note}"

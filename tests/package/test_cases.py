@@ -13,7 +13,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.package_merge import merge_trees
 from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree
-from tests.package.support import CASES, after, collisions, said
+from tests.package.support import CASES, after, collisions, decision_text
 
 LINKS = {"current.yaml", "mine.yaml", "was-link.txt"}
 """In the links case, links are stored as files that hold the target, without a line end."""
@@ -45,7 +45,7 @@ def test_bug_report_package_gives_the_expected_result(folder: Path) -> None:
         assert got == want
     assert len(collisions(result)) == case["expected_conflicts"]
     quiet = (Kind.APPLIED, Kind.AGREED)
-    reported = "\n".join(said(d) for d in result.decisions if d.kind not in quiet)
+    reported = "\n".join(decision_text(d) for d in result.decisions if d.kind not in quiet)
     for text in case["must_report"]:
         assert text in reported
 

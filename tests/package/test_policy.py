@@ -166,7 +166,7 @@ def test_package_with_a_protected_part_is_not_deleted(target: str) -> None:
     assert texts(files, merge(files, {}, files, Policy(protected=(Target("sub/b.txt"),)))) == {}
 
 
-def told(decisions: list[Decision]) -> set[str]:
+def kinds_and_rules(decisions: list[Decision]) -> set[str]:
     return {f"{d.kind} {d.rule}" for d in decisions if d.subject is not Subject.MODE}
 
 
@@ -184,10 +184,10 @@ def test_locally_deleted_content_stays_deleted_without_a_collision(name: str) ->
     for policy in (Policy(), Policy(on_conflict=OnConflict.LOCAL)):
         result = merge(original, upstream, {}, policy)
         assert texts({}, result) == {}
-        assert told(result.decisions) == {"withheld edit-delete"}
+        assert kinds_and_rules(result.decisions) == {"withheld edit-delete"}
     result = merge(original, upstream, {}, Policy(on_conflict=OnConflict.UPSTREAM))
     assert texts({}, result) == upstream
-    assert "collision edit-delete" in told(result.decisions)
+    assert "collision edit-delete" in kinds_and_rules(result.decisions)
 
 
 def test_root_kptfile_that_cannot_be_merged_keeps_its_own_fields() -> None:

@@ -112,9 +112,7 @@ def packages(draw: st.DrawFn) -> Package:
 relaxed = settings(max_examples=60, deadline=None, suppress_health_check=[HealthCheck.too_slow])
 
 
-def any_package_merges_alike_twice(
-    package: Package, on_conflict: OnConflict, merge_comments: bool
-) -> None:
+def merge_is_deterministic(package: Package, on_conflict: OnConflict, merge_comments: bool) -> None:
     original, upstream, local = package
     policy = Policy(on_conflict=on_conflict)
     result = merge(original, upstream, local, policy, merge_comments=merge_comments)
@@ -124,7 +122,7 @@ def any_package_merges_alike_twice(
     assert [d.key for d in again.decisions] == [d.key for d in result.decisions]
 
 
-def no_local_edit_is_lost_in_silence(package: Package) -> None:
+def no_local_edit_is_lost_silently(package: Package) -> None:
     original, upstream, local = package
     result = merge(original, upstream, local)
     kept = b"\n".join(file.content for file in after(local, result).values())
@@ -134,7 +132,7 @@ def no_local_edit_is_lost_in_silence(package: Package) -> None:
 
 
 @st.composite
-def moved_here_edited_there(draw: st.DrawFn) -> tuple[Files, Files, Files, Files]:
+def moved_and_edited_files(draw: st.DrawFn) -> tuple[Files, Files, Files, Files]:
     """Files without resources: as they were, moved, edited, and both."""
     names = draw(st.lists(st.sampled_from(["a.yaml", "b.yaml", "c.txt"]), min_size=1, unique=True))
     moved = draw(st.sets(st.sampled_from(names)))
@@ -158,7 +156,7 @@ def moved_here_edited_there(draw: st.DrawFn) -> tuple[Files, Files, Files, Files
 
 
 @relaxed
-@given(moved_here_edited_there())
+@given(moved_and_edited_files())
 def test_merge_invariants_hold_for_moved_files(versions: tuple[Files, Files, Files, Files]) -> None:
     original, moved, edited, expected = versions
     for upstream, local in ((moved, edited), (edited, moved)):
@@ -218,8 +216,8 @@ def test_merge_invariants_hold_for_random_packages(
     package: Package, on_conflict: OnConflict, merge_comments: bool
 ) -> None:
     """All at once: to make up a package takes longer than to merge it."""
-    any_package_merges_alike_twice(package, on_conflict, merge_comments)
-    no_local_edit_is_lost_in_silence(package)
+    merge_is_deterministic(package, on_conflict, merge_comments)
+    no_local_edit_is_lost_silently(package)
     nothing_changes_without_upstream(package)
     an_untouched_package_becomes_upstreams(package)
     agreed_packages_stay(package)

@@ -104,7 +104,7 @@ def added_between(count: int) -> Versions:
     return in_one_file(joined(names_of(count)), joined(upstream), local)
 
 
-def gathered_here(count: int) -> Versions:
+def gathered_locally(count: int) -> Versions:
     """Local moved all resources into a file that already held as many."""
     others = {"all.yaml": joined(names_of(count, "other"))}
     original = package(count) | others
@@ -113,7 +113,7 @@ def gathered_here(count: int) -> Versions:
     return original, upstream | others, local
 
 
-def deleted_here(count: int) -> Versions:
+def deleted_locally(count: int) -> Versions:
     """Local has different resources, each in its own directory."""
     original = {f"{name}/a.yaml": resource(name) for name in names_of(count)}
     upstream = {f"{n}/a.yaml": resource(n, "data: {A: b}\n") for n in names_of(count)}
@@ -121,7 +121,7 @@ def deleted_here(count: int) -> Versions:
     return original, upstream, local
 
 
-def of_one_name(count: int) -> Versions:
+def with_duplicate_identity(count: int) -> Versions:
     """A file repeats one identity, a different number of times on each side."""
     original = [resource("r", f"data:\n  A: {i}\n  B: b\n") for i in range(count)]
     upstream = [text.replace("B: b", "B: new") for text in original]
@@ -162,9 +162,9 @@ def replaced_packages(count: int) -> Versions:
     "sides_of",
     [
         added_between,
-        gathered_here,
-        deleted_here,
-        of_one_name,
+        gathered_locally,
+        deleted_locally,
+        with_duplicate_identity,
         anchored,
         renamed_packages,
         replaced_packages,

@@ -31,12 +31,12 @@ pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="this system can
 PROGRAM = os.getpid()
 
 
-def in_copy() -> bool:
+def in_worker() -> bool:
     return os.getpid() != PROGRAM
 
 
 @pytest.fixture(autouse=True)
-def copies(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[int]]:
+def worker_pids(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[int]]:
     """Collect the process IDs of all workers, and check that no worker or open file is left."""
     global PROGRAM
     PROGRAM = os.getpid()
@@ -57,7 +57,7 @@ def copies(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[int]]:
 
 
 @contextmanager
-def shared(number: int = 2) -> Iterator[None]:
+def with_workers(number: int = 2) -> Iterator[None]:
     """Merge in that many processes, however small the package."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(units, "MIN_PARALLEL_CHARACTERS", 0)
@@ -146,51 +146,51 @@ def test_workers_give_the_same_result_for_random_packages(
     package: tuple[Files, Files, Files],
 ) -> None:
     alone = merge(*package)
-    with shared():
+    with with_workers():
         assert_same(merge(*package), alone)
 
 
 @pytest.mark.parametrize("number", [2, 4])
 @pytest.mark.slow
-def test_workers_merge_a_package_edited_throughout(copies: list[int], number: int) -> None:
+def test_workers_merge_a_package_edited_throughout(worker_pids: list[int], number: int) -> None:
     package = edited(300)
     alone = merge(*package)
     assert alone.stats.documents_parsed == 900
-    with shared(number):
+    with with_workers(number):
         assert_same(merge(*package), alone)
-    assert len(copies) == number - 1
+    assert len(worker_pids) == number - 1
 
 
-def test_workers_handle_unmergeable_files(copies: list[int]) -> None:
+def test_workers_handle_unmergeable_files(worker_pids: list[int]) -> None:
     versions = edited(20)
     for number, files in enumerate(versions):
         files["twice.yaml"] = resource("twice", f"data:\n  a: '{number}'\n  a: '{number}'\n")
         files["broken.yaml"] = resource("broken", f"data: [{number}\n")
     alone = merge(*versions)
     assert sum("twice" in d.note for d in alone.decisions) == 1
-    with shared():
+    with with_workers():
         assert_same(merge(*versions), alone)
-    assert len(copies) == 2  # the files make the merge begin again
+    assert len(worker_pids) == 2  # the files make the merge begin again
 
 
 @pytest.mark.parametrize("first_has_list", [True, False])
 def test_package_crds_apply_in_workers(first_has_list: bool) -> None:
     package = widgets(20, first_has_list)
     alone = merge(*package)
-    with shared():
+    with with_workers():
         assert_same(merge(*package), alone)
     (text,) = (c.after.content for c in alone.changes if c.path == "007.yaml" and c.after)
     assert b"parts: [{id: b, size: 3}, {id: a, size: 2}]" in text
 
 
 @contextmanager
-def slow_program(seconds: float) -> Iterator[list[str]]:
+def slow_parent(seconds: float) -> Iterator[list[str]]:
     """Let workers do most of the work, and yield the files that the parent merges."""
     merged: list[str] = []
     original = UnitMerger.merge
 
     def merge_slowly(self: UnitMerger, unit: units.Unit) -> Merged:
-        if not in_copy():
+        if not in_worker():
             assert unit.local
             merged.append(unit.local.path)
             time.sleep(seconds)
@@ -202,7 +202,7 @@ def slow_program(seconds: float) -> Iterator[list[str]]:
 
 
 def test_crds_are_loaded_before_workers_start() -> None:
-    with shared(), slow_program(0.02) as merged:
+    with with_workers(), slow_parent(0.02) as merged:
         merge(*widgets(60))
     assert len(merged) < 40  # most were merged by the copy, and not again here
 
@@ -216,7 +216,7 @@ def test_crd_needed_by_a_worker_is_loaded_by_the_parent() -> None:
                 files[path] = text.split("  parts")[0] + "  long: " + "x" * 200 + "\n"
     alone = merge(*package)
     assert alone.stats.documents_parsed == 61
-    with shared(), slow_program(0.1) as merged:
+    with with_workers(), slow_parent(0.1) as merged:
         assert_same(merge(*package), alone)
     assert merged[-1] == "007.yaml"
     assert len(merged) < 15
@@ -224,21 +224,21 @@ def test_crd_needed_by_a_worker_is_loaded_by_the_parent() -> None:
 
 @pytest.mark.slow
 def test_small_packages_are_merged_by_one_process(
-    copies: list[int], monkeypatch: pytest.MonkeyPatch
+    worker_pids: list[int], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(workers, "processes", lambda: 2)
     merge(*edited(100))
-    assert not copies
+    assert not worker_pids
     merge(*edited(1000))
-    assert len(copies) == 1
+    assert len(worker_pids) == 1
 
 
-def test_work_without_parsing_starts_no_workers(copies: list[int]) -> None:
+def test_work_without_parsing_starts_no_workers(worker_pids: list[int]) -> None:
     original, upstream, _ = edited(20)
     for one, other in ((upstream, original), (original, upstream), (upstream, upstream)):
-        with shared():
+        with with_workers():
             merge(original, one, other)
-        assert not copies
+        assert not worker_pids
 
 
 def test_no_workers_start_while_other_threads_run(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -277,7 +277,7 @@ def test_every_process_works_and_every_item_is_done_once() -> None:
 
 def test_killed_worker_delivers_nothing() -> None:
     def work(item: int) -> int:
-        if in_copy() and item > 20:
+        if in_worker() and item > 20:
             os.kill(os.getpid(), signal.SIGKILL)
         return slowly(item)
 
@@ -288,7 +288,7 @@ def test_killed_worker_delivers_nothing() -> None:
 
 def test_results_sent_before_a_worker_is_killed_stay_intact() -> None:
     def work(item: int) -> bytes:
-        if in_copy():
+        if in_worker():
             signal.signal(signal.SIGALRM, signal.SIG_DFL)
             signal.setitimer(signal.ITIMER_REAL, 0.2)
             time.sleep(0.001)
@@ -302,21 +302,21 @@ def test_results_sent_before_a_worker_is_killed_stay_intact() -> None:
 
 
 def test_killed_worker_does_not_change_the_result(
-    copies: list[int], monkeypatch: pytest.MonkeyPatch
+    worker_pids: list[int], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     package = edited(100)
     alone = merge(*package)
     original = UnitMerger.merge
 
     def merge_or_die(self: UnitMerger, unit: units.Unit) -> Merged:
-        if in_copy() and unit.local and unit.local.path > "050.yaml":
+        if in_worker() and unit.local and unit.local.path > "050.yaml":
             os.kill(os.getpid(), signal.SIGKILL)
         return original(self, unit)
 
     monkeypatch.setattr(UnitMerger, "merge", merge_or_die)
-    with shared(3):
+    with with_workers(3):
         assert_same(merge(*package), alone)
-    assert len(copies) == 2
+    assert len(worker_pids) == 2
 
 
 @pytest.mark.parametrize("fault", [OSError, MemoryError, RecursionError, SystemExit])
@@ -328,12 +328,12 @@ def test_work_that_fails_only_in_workers_is_redone_by_the_parent(
     original = UnitMerger.merge
 
     def merge_here(self: UnitMerger, unit: units.Unit) -> Merged:
-        if in_copy():
+        if in_worker():
             raise fault("only in a copy")
         return original(self, unit)
 
     monkeypatch.setattr(UnitMerger, "merge", merge_here)
-    with shared():
+    with with_workers():
         assert_same(merge(*package), alone)
 
 
@@ -347,7 +347,7 @@ def test_first_failing_item_determines_the_error(monkeypatch: pytest.MonkeyPatch
         return original(self, unit)
 
     monkeypatch.setattr(UnitMerger, "merge", merge_some)
-    with shared(3), pytest.raises(OSError, match=r"^021.yaml$"):
+    with with_workers(3), pytest.raises(OSError, match=r"^021.yaml$"):
         merge(*edited(60))
 
 
@@ -358,7 +358,7 @@ def test_unpicklable_results_are_missing() -> None:
 
 def test_interrupt_stops_the_workers_immediately() -> None:
     def work(item: int) -> None:
-        if in_copy():
+        if in_worker():
             time.sleep(60)
         time.sleep(0.05)
         raise KeyboardInterrupt

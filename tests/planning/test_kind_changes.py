@@ -101,7 +101,7 @@ def is_named(path: str, decisions: list[Decision]) -> bool:
 
 
 @pytest.fixture(autouse=True)
-def no_waiting_for_the_disk(monkeypatch: pytest.MonkeyPatch) -> None:
+def skip_fsync(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(system_calls, "fsync", lambda fd: None)
 
 

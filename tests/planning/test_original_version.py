@@ -31,7 +31,7 @@ def update(root: Path, ref: str | None = "v2", **options: object) -> Plan:
     return update_package(root, UpdateOptions(ref=ref, allow_dirty=True, **options))  # type: ignore[arg-type]
 
 
-def spoil(root: Path, how: str) -> None:
+def corrupt_lock(root: Path, how: str) -> None:
     """Make the lock empty or wrong."""
     text = (root / "Kptfile").read_text()
     head, _, lock = text.partition("upstreamLock:\n")
@@ -57,7 +57,7 @@ SPOILT = {
 
 @pytest.mark.parametrize("how", SPOILT)
 def test_nothing_is_merged_without_a_base(root: Path, how: str) -> None:
-    spoil(root, how)
+    corrupt_lock(root, how)
     before = snapshot(root)
     with pytest.raises(PkgUpdateError) as caught:
         update(root)
@@ -69,7 +69,7 @@ def test_nothing_is_merged_without_a_base(root: Path, how: str) -> None:
 
 @pytest.mark.parametrize("how", SPOILT)
 def test_original_option_supplies_the_base(root: Path, how: str) -> None:
-    spoil(root, how)
+    corrupt_lock(root, how)
     plan = update(root, original="v1")
     assert not plan.collisions
     assert (root / "cm.yaml").read_text() == config_map("cm", A="2", B="mine")
@@ -80,7 +80,7 @@ def test_original_option_supplies_the_base(root: Path, how: str) -> None:
 
 @pytest.mark.parametrize("how", SPOILT)
 def test_accepting_upstream_works_without_a_base(root: Path, how: str) -> None:
-    spoil(root, how)
+    corrupt_lock(root, how)
     plan = update(root, accept_upstream=True)
     assert (root / "cm.yaml").read_text() == config_map("cm", A="2", B="1")
     assert [d.local for d in plan.collisions] == ["1", "mine"]
@@ -93,7 +93,7 @@ def test_accepting_upstream_changes_nothing_where_the_base_is_known(root: Path) 
 
 
 def test_original_equal_to_the_target_only_writes_the_lock(root: Path) -> None:
-    spoil(root, "missing")
+    corrupt_lock(root, "missing")
     plan = update(root, ref="v1", original="v1")
     assert [change.path for change in plan.changes] == ["Kptfile"]
     assert "upstreamLock:" in (root / "Kptfile").read_text()
@@ -113,7 +113,7 @@ def test_lock_counts_only_for_the_tracked_repository(root: Path, up: Repo, tmp_p
 def test_a_subpackage_without_a_lock_is_named(root: Path, up: Repo) -> None:
     up.commit({"db/Kptfile": kptfile("db"), "db/cm.yaml": config_map("db", A="1")}, "v3")
     get_package(parse_address(f"{up.path}.git/db@v3"), root / "inner")
-    spoil(root / "inner", "missing")
+    corrupt_lock(root / "inner", "missing")
     with pytest.raises(PackageError) as caught:
         update(root, original="v1")
     assert (caught.value.code, caught.value.where.file) == ("lock-missing", "inner/Kptfile")

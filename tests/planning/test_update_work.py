@@ -154,7 +154,7 @@ def test_every_written_file_is_synced_once(up: Repo, use: Repo, changed: int) ->
 
 
 def modules(*arguments: str, own: int = 145) -> set[str]:
-    """Which heavy modules a run of the program loads; of its `own` ones fewer than that."""
+    """Return the heavy modules that a run loads. `own` limits pkgupdate's modules."""
     code = (
         "import sys; from pkgupdate.cli import main\n"
         f"code = main({list(arguments)!r})\n"

@@ -170,7 +170,7 @@ def version_of(number: int) -> dict[str, str | bytes | None]:
     }
 
 
-def without_marks(data: dict) -> dict:
+def without_kpt_metadata(data: dict) -> dict:
     annotations = data["metadata"].get("annotations", {})
     annotations.pop("internal.kpt.dev/upstream-identifier", None)
     if blueprint := annotations.pop("cnrm.cloud.google.com/blueprint", ""):
@@ -207,7 +207,9 @@ def test_tools_can_alternate_at_every_update(up: Repo, use: Repo, ours: int) -> 
             if name != "Kptfile" and text:
                 wanted = yaml.safe_load_all(text.replace(*edits.get(name, ("", ""))))
                 local = yaml.safe_load_all((root / name).read_text())
-                assert [*map(without_marks, local)] == [*map(without_marks, wanted)], (number, name)
+                assert [*map(without_kpt_metadata, local)] == [
+                    *map(without_kpt_metadata, wanted)
+                ], (number, name)
         pipeline = yaml.safe_load((root / "Kptfile").read_text())["pipeline"]
         functions = ["fn/ours:v1", f"fn/labels:v{number}"]
         assert [each["image"] for each in pipeline["mutators"]] == functions
@@ -298,4 +300,4 @@ def test_package_fetched_by_kpt_counts_as_unedited(
         if path.endswith(".yaml") and text != listed:
             local = yaml.safe_load_all(files[path.removeprefix("shop/")])
             wanted = yaml.safe_load_all(text)
-            assert [*map(without_marks, local)] == [*map(without_marks, wanted)], path
+            assert [*map(without_kpt_metadata, local)] == [*map(without_kpt_metadata, wanted)], path

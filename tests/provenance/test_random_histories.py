@@ -161,7 +161,7 @@ class History:
         holder[key] = value
 
     def update(self) -> None:
-        """What upstream changed arrives where nobody changed it here; it is not committed yet."""
+        """Apply upstream's changes to values without local edits, but do not commit."""
         made = ("upstream", str(len(self.steps)))
         for which, key, before, after in self.news:
             ours = self.local[which]
@@ -173,7 +173,7 @@ class History:
         self.lock = self.release()
 
     def traced(self, cut: int) -> dict[str, list[Made]]:
-        """What the trace says of each workload, by its name; taken in two parts, the first kept."""
+        """Return each workload's trace by name, computed in two parts with the first cached."""
 
         def read(oids: Sequence[str]) -> list[bytes]:
             return [self.blobs[oid] for oid in oids]

@@ -180,7 +180,7 @@ def with_setter(setter: int, replicas: int, paused: str) -> Files:
     return {"Kptfile": KPTFILE.format(setter), "web.yaml": DEPLOYMENT.format(paused, replicas)}
 
 
-def told_in(text: str, *titles: str) -> Iterator[str]:
+def reported_in(text: str, *titles: str) -> Iterator[str]:
     for title in titles:
         yield "\n".join(section(text, title)[1])
 
@@ -192,7 +192,7 @@ def test_change_withheld_by_a_setter_is_not_reported_as_applied(rendered: int) -
     report = reported(*sides, policy=Policy(on_conflict=OnConflict.LOCAL))
     (change,) = report.changes
     assert change.after and change.after.content.decode() == DEPLOYMENT.format("true", rendered)
-    there, kept_out = told_in(render_text(report), "Applied", "Not taken from upstream")
+    there, kept_out = reported_in(render_text(report), "Applied", "Not taken from upstream")
     assert "paused" in there and "replicas" not in there
     assert f"replicas: upstream's 5 withheld, local {rendered} kept" in kept_out
 

@@ -18,7 +18,7 @@ COMMAND = re.compile(r"^\s*::\w[^\n]*::|##\w*\[", re.MULTILINE)
 
 
 @pytest.fixture(autouse=True)
-def apart(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def isolated_home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     for name in ("CACHE", "STATE"):
         monkeypatch.setenv(f"PKGUPDATE_{name}_DIR", str(tmp_path / "own" / name.lower()))
     monkeypatch.setenv("PKGUPDATE_CONFIG", str(tmp_path / "own" / "config.yaml"))

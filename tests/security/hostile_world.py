@@ -107,7 +107,7 @@ class World:
             f"took {mebibytes} MiB": mebibytes > MEBIBYTES,
             "showed a traceback": "Traceback" in out + err,
             "failed without a word": code in (2, 3) and not (out + err).strip(),
-            **faults_of(out + err, for_runner="github" in texts),
+            **output_problems(out + err, for_runner="github" in texts),
             "ran a program of the package": self.marker.exists(),
             "wrote outside": self._around() != around,
             "left temporary files": any((self.own / "tmp").iterdir()),
@@ -166,7 +166,7 @@ class World:
             os._exit(code)
 
 
-def faults_of(shown: str, *, for_runner: bool = False) -> dict[str, bool]:
+def output_problems(shown: str, *, for_runner: bool = False) -> dict[str, bool]:
     """Return the characters and secrets in a text that no output may contain."""
     return {
         "wrote control characters": any(

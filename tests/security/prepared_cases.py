@@ -35,7 +35,7 @@ from tests.security.hostile_content import (
     package,
 )
 from tests.security.hostile_repo import KPTFILE, Node, RawRepo, config_map
-from tests.security.hostile_world import ENDS, Finding, damage, faults_of
+from tests.security.hostile_world import ENDS, Finding, damage, output_problems
 
 REPO = "https://example.org/up"
 FORMS = (Format.TEXT, Format.JSON, Format.MARKDOWN, Format.DIFF, Format.MUTATIONS)
@@ -139,7 +139,7 @@ def plan_of(files: dict[str, bytes], up: Cached, ref: str, rng: Random) -> Plan 
         form = rng.choice(FORMS)
         check_text(rendered(report_plan("update", plan), form, options.policy))
         for change in plan.changes:
-            carry_out(change, states)
+            apply_in_memory(change, states)
         again = plan_tree(MemoryTree(states), options)
     except PkgUpdateError as error:
         ENDS[error.code] += 1
@@ -151,7 +151,7 @@ def plan_of(files: dict[str, bytes], up: Cached, ref: str, rng: Random) -> Plan 
     return plan
 
 
-def carry_out(change: FileChange, files: dict[str, FileState]) -> None:
+def apply_in_memory(change: FileChange, files: dict[str, FileState]) -> None:
     """Apply a plan's changes in memory."""
     parts = change.path.split("/")
     if {"", ".", "..", ".git"} & {part.lower() for part in parts} or "\0" in change.path:
@@ -166,5 +166,5 @@ def carry_out(change: FileChange, files: dict[str, FileState]) -> None:
 
 def check_text(text: str) -> None:
     """Raise a Finding if a text contains something that no output may contain."""
-    if found := [what for what, is_so in faults_of(text).items() if is_so]:
+    if found := [what for what, is_so in output_problems(text).items() if is_so]:
         raise Finding(f"{', '.join(found)}\n{text[-3000:]}")

@@ -53,7 +53,7 @@ def secret_files(value: str) -> dict[str, str]:
         f"data-{name}.yaml": _secret(f"data-{name}", _KINDS["plain"], data, value)
         for name, data in _DATA.items()
     }
-    for more in (_json_files, _embedded, _broken, _addresses, _made, _named):
+    for more in (_json_files, _embedded, _broken, _addresses, _secret_sources, _named):
         files |= more(value)
     return files
 
@@ -148,7 +148,7 @@ def _addresses(value: str) -> dict[str, str]:
     }
 
 
-def _made(value: str) -> dict[str, str]:
+def _secret_sources(value: str) -> dict[str, str]:
     """Return the source files of generated Secrets."""
     head = "apiVersion: example.com/v1\nmetadata: {{name: {0}}}\nkind: {0}\nspec:\n"
     template = f"template:\n  metadata: {{name: x}}\n  data:\n    config: |\n      user {value}\n"

@@ -206,7 +206,7 @@ def packages(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 def forms(run: Run, command: str) -> list[tuple[str, ...]]:
-    """The forms that the help of a command names; that for GitHub's runner is to act on it."""
+    """Return the formats in a command's help, except GitHub's, which emits CI commands."""
     found = re.search(r"--format +([a-z3|]+)", run(*command.split(), "--help").out)
     names = found[1].split("|") if found else []
     return [("--format", name) for name in names if name != "github"] or [()]

@@ -19,7 +19,7 @@ from pkgupdate.package.tree import DiskTree
 from pkgupdate.sources.addresses import parse_source
 from pkgupdate.sources.base_file import parse_base
 from pkgupdate.sources.masking import Masker
-from tests.cli.test_schemas import checked
+from tests.cli.test_schemas import validated_json
 from tests.support.example import git
 from tests.support.forks import config_map
 from tests.support.web_server import web_server
@@ -111,7 +111,7 @@ def test_stored_base_matches_the_recorded_format(generated):
 
 def test_commands_work_on_a_generated_package(generated, pipe):
     fork = generated
-    (status,) = checked(fork.ok("status", "p", "--format=json"))["packages"]
+    (status,) = validated_json(fork.ok("status", "p", "--format=json"))["packages"]
     assert status["localChanges"]["paths"] == 1 and status["behind"] is None
     assert "lists no" in fork.ok("outdated", "p")
     assert "small → large" in fork.ok("diff", "p")
@@ -211,7 +211,9 @@ def test_two_runs_keep_random_values(generated, tmp_path):
 def test_adopt_accepts_output_split_over_files(fork, pipe):
     first, second = manifests().replace("small", "large").split("---\n")
     fork.edit({"a.yaml": first, "b.yaml": second, "own.yaml": config_map("own", a=1)})
-    assert sorted(checked(fork.ok("adopt", "p", pipe(manifests()), "--format=json"))["files"]) == [
+    assert sorted(
+        validated_json(fork.ok("adopt", "p", pipe(manifests()), "--format=json"))["files"]
+    ) == [
         "a.yaml",
         "b.yaml",
     ]

@@ -13,7 +13,9 @@ from tests.support.program import Outcome, Run
 
 
 @pytest.fixture(autouse=True)
-def apart(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch) -> Path:
+def isolated_home(
+    tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch
+) -> Path:
     """Redirect the cache, state and config to a temporary folder, and return it."""
     home = tmp_path_factory.mktemp("home")
     for name in ("CACHE", "STATE"):
@@ -43,24 +45,24 @@ def run(capsys: pytest.CaptureFixture[str]) -> Run:
 
 
 @pytest.fixture(scope="session")
-def made(tmp_path_factory: pytest.TempPathFactory) -> Path:
+def example_cache(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A session-wide cache of the example's repositories and state, filled by the first test."""
-    return tmp_path_factory.mktemp("made")
+    return tmp_path_factory.mktemp("example_cache")
 
 
 @pytest.fixture(scope="session")
 def example(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Where each test finds them: a fork names the address of its upstream."""
+    """The fixed location of the example's repositories: a fork records its upstream's path."""
     return tmp_path_factory.mktemp("example")
 
 
 @pytest.fixture
-def upstream(made: Path, example: Path) -> str:
+def upstream(example_cache: Path, example: Path) -> str:
     """The address of the example's upstream, with the tags v1 and v2."""
     repo = example / "upstream"
     shutil.rmtree(example)
     example.mkdir()
-    if not (made / "upstream").exists():
+    if not (example_cache / "upstream").exists():
         git(example, "init", "-q", "-b", "main", str(repo))
         for version in ("v1", "v2"):
             subprocess.run(["rm", "-rf", repo / "shop"], check=True)
@@ -68,25 +70,25 @@ def upstream(made: Path, example: Path) -> str:
             git(repo, "add", "-A")
             git(repo, "commit", "-qm", version)
             git(repo, "tag", version)
-        shutil.copytree(repo, made / "upstream")
+        shutil.copytree(repo, example_cache / "upstream")
     else:
-        shutil.copytree(made / "upstream", repo)
+        shutil.copytree(example_cache / "upstream", repo)
     return f"file://{repo}/.git/shop"
 
 
 @pytest.fixture
 def shop(
     upstream: str,
-    made: Path,
+    example_cache: Path,
     example: Path,
-    apart: Path,
+    isolated_home: Path,
     run: Run,
     monkeypatch: pytest.MonkeyPatch,
 ) -> Path:
     """The example package, fetched at v1 and with the local edits, committed."""
     yours = example / "yours"
-    places = {made / "home": apart, made / "yours": yours}
-    if not (made / "yours").exists():
+    places = {example_cache / "home": isolated_home, example_cache / "yours": yours}
+    if not (example_cache / "yours").exists():
         git(example, "init", "-q", "-b", "main", str(yours))
         monkeypatch.chdir(yours)
         assert run("get", f"{upstream}@v1", "shop").code == 0

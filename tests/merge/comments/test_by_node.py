@@ -134,7 +134,7 @@ def test_winning_upstream_value_brings_its_line_comment(
     sides = [f"image: {value}\n" for value in (original, upstream, local)]
     merged = merge(*sides)
     assert merged.text == f"image: {expected}\n"
-    assert merged.told[0].startswith("collision")
+    assert merged.summaries[0].startswith("collision")
     assert merge(*sides, on_conflict="local").text == sides[2]
 
 
@@ -184,13 +184,13 @@ def test_kpt_merge_comment_is_not_a_change() -> None:
     for upstream in ("metadata:\n  name: x\n", "metadata: # kpt-merge: /z\n  name: x\n"):
         merged = merge("metadata:\n  name: x\n", upstream, local)
         assert merged.text == local
-        assert merged.told == ["kept local-only metadata.name"]
+        assert merged.summaries == ["kept local-only metadata.name"]
 
 
 def test_added_entry_brings_its_comments_without_a_decision_of_their_own() -> None:
     merged = merge("a: 1\n", "a: 1\n# new\nb: 1 # n\n", "a: 1\n")
     assert merged.text == "a: 1\n# new\nb: 1 # n\n"
-    assert merged.told == ["applied upstream-only b"]
+    assert merged.summaries == ["applied upstream-only b"]
 
 
 def test_a_section_is_added_and_deleted_with_its_title() -> None:
@@ -206,7 +206,10 @@ def test_protected_field_keeps_its_comments() -> None:
     policy = Policy(protected=(Target("*", parse_pattern("a")),))
     merged = merge("a: 1\nb: 1\n", "a: 1 # u\nb: 1 # u\n", "a: 1\nb: 1\n", policy)
     assert merged.text == "a: 1\nb: 1 # u\n"
-    assert merged.told == ["withheld protected a comment-line", "applied comment b comment-line"]
+    assert merged.summaries == [
+        "withheld protected a comment-line",
+        "applied comment b comment-line",
+    ]
 
 
 @pytest.mark.parametrize(
@@ -279,7 +282,7 @@ BLOCK = "b: 1\n# one\n# two\n# three\na: 1\n"
 def test_a_block_that_both_sides_edited_merges_by_its_lines() -> None:
     merged = merge(BLOCK, BLOCK.replace("one", "ONE"), BLOCK.replace("three", "3\n# four"))
     assert merged.text == "b: 1\n# ONE\n# two\n# 3\n# four\na: 1\n"
-    assert merged.told == ["applied comment-lines a comment-head"]
+    assert merged.summaries == ["applied comment-lines a comment-head"]
 
 
 @pytest.mark.parametrize(
@@ -304,7 +307,10 @@ def test_colliding_comment_lines_stay_and_are_reported() -> None:
     upstream = BLOCK.replace("one", "u").replace("three", "3")
     merged = merge(BLOCK, upstream, BLOCK.replace("one", "l"))
     assert merged.text == "b: 1\n# l\n# two\n# 3\na: 1\n"
-    assert merged.told == ["applied comment-lines a comment-head", "kept comment a comment-head"]
+    assert merged.summaries == [
+        "applied comment-lines a comment-head",
+        "kept comment a comment-head",
+    ]
     left = merged.decisions[1]
     assert (left.original, left.upstream, left.local) == (["# one"], ["# u"], ["# l"])
 

@@ -629,7 +629,7 @@ def test_resources_in_a_list_match_by_identity() -> None:
         RESOURCES + config("x", "1") + config("y", "3"),
     )
     assert merged.text == RESOURCES + config("w", "1") + config("x", "2") + config("y", "3")
-    assert "applied upstream-only items[kind=ConfigMap,name=x].data.a" in merged.told
+    assert "applied upstream-only items[kind=ConfigMap,name=x].data.a" in merged.summaries
 
 
 SPACES = {
@@ -749,7 +749,7 @@ REPLACED = {
 def test_a_replaced_list_is_atomic(name: str) -> None:
     *sides, expected = (f"l: {side}\n" for side in REPLACED[name])
     merged = merge(*sides)
-    assert merged.told == ["collision list-replaced l"]
+    assert merged.summaries == ["collision list-replaced l"]
     assert merged.text == expected
 
 
@@ -851,10 +851,10 @@ def test_edits_follow_a_renamed_item(name: str) -> None:
     merged = merge(original, upstream, local)
     assert Document(merged.text).data == Document(expected).data
     assert not merged.collisions
-    assert "applied item-renamed" in " ".join(merged.told)
+    assert "applied item-renamed" in " ".join(merged.summaries)
     swapped = merge(original, local, upstream)
     assert swapped.data == merged.data
-    assert "kept item-renamed" in " ".join(swapped.told)
+    assert "kept item-renamed" in " ".join(swapped.summaries)
     assert merge(upstream, upstream, merged.text).text == merged.text
     again = merge(original, upstream, merged.text)
     assert (again.text, again.collisions) == (merged.text, [])
@@ -893,7 +893,7 @@ def test_an_insertion_stays_before_a_renamed_item() -> None:
     sides = steps("a"), steps("wait", "a", "b"), steps("our-a")
     merged = merge(*sides)
     assert merged.text == steps("wait", "our-a", "b")
-    assert merged.told == [
+    assert merged.summaries == [
         "kept item-renamed l[name=our-a].name",
         "applied upstream-only l[name=wait]",
         "applied upstream-only l[name=b]",
@@ -950,7 +950,7 @@ UNSURE = {
 @pytest.mark.parametrize("name", UNSURE)
 def test_a_rename_needs_distinctive_content(name: str) -> None:
     original, upstream, local = (f"l:\n- {{{item}}}\n" for item in UNSURE[name])
-    assert merge(original, upstream, local).told == [
+    assert merge(original, upstream, local).summaries == [
         "collision delete-edit l[name=A]",
         "applied upstream-only l[name=B]",
     ]

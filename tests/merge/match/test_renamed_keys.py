@@ -169,7 +169,7 @@ def test_a_protected_key_stays(pattern: str) -> None:
     policy = Policy(protected=(Target("*", parse_pattern(pattern)),))
     merged = merge(OLD, NAMED, EDITED, policy)
     assert merged.text == EDITED
-    assert "withheld protected jobs.build" in merged.told
+    assert "withheld protected jobs.build" in merged.summaries
 
 
 def test_kpt_compat_does_not_detect_key_renames() -> None:

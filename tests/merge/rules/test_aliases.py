@@ -146,7 +146,7 @@ def test_an_edit_of_a_shared_value_survives_at_every_use() -> None:
     upstream = "a: 5\nb: &x\n  v: 1\nc: *x\n"
     merged = merge(original, upstream, original.replace("v: 1", "v: 2"))
     assert yaml.safe_load(merged.text) == {"a": 5, "b": {"v": 2}, "c": {"v": 2}}
-    assert merged.told[0] == "collision edit-edit a"
+    assert merged.summaries[0] == "collision edit-edit a"
 
 
 @pytest.mark.parametrize("is_upstream", [False, True])

@@ -11,13 +11,13 @@ from pkgupdate.paths import format_path
 from tests.merge.helpers import Merged, merge
 
 
-def held(text: str) -> str:
+def embedded(text: str) -> str:
     """A document that holds a text, as PyYAML writes it."""
     return yaml.safe_dump({"text": text}, default_style="|")
 
 
-def merge_held(original: str, upstream: str, local: str) -> tuple[Merged, str]:
-    merged = merge(held(original), held(upstream), held(local))
+def merge_embedded(original: str, upstream: str, local: str) -> tuple[Merged, str]:
+    merged = merge(embedded(original), embedded(upstream), embedded(local))
     return merged, yaml.safe_load(merged.text)["text"]
 
 
@@ -84,8 +84,8 @@ BY_FIELDS = {
 @pytest.mark.parametrize("name", BY_FIELDS)
 def test_embedded_yaml_merges_by_field(name: str) -> None:
     *sides, expected = BY_FIELDS[name]
-    merged, text = merge_held(*sides)
-    assert merged.told == ["applied yaml-in-string text"]
+    merged, text = merge_embedded(*sides)
+    assert merged.summaries == ["applied yaml-in-string text"]
     assert text == expected
 
 
@@ -105,8 +105,8 @@ BY_LINES = {
 @pytest.mark.parametrize("name", BY_LINES)
 def test_other_embedded_text_merges_by_line(name: str) -> None:
     text = BY_LINES[name]
-    merged, result = merge_held(text % (1, 1), text % (2, 1), text % (1, 2))
-    assert merged.told == ["applied text text"]
+    merged, result = merge_embedded(text % (1, 1), text % (2, 1), text % (1, 2))
+    assert merged.summaries == ["applied text text"]
     assert result == text % (2, 2)
 
 
@@ -119,33 +119,33 @@ def test_other_embedded_text_merges_by_line(name: str) -> None:
     ],
 )
 def test_moved_or_deleted_and_edited_documents_merge_by_line(upstream: str, local: str) -> None:
-    merged, _ = merge_held("a: 1\nb: 1\n---\nc: 1\nd: 1\n", upstream, local)
-    assert merged.told == ["collision text text"]
+    merged, _ = merge_embedded("a: 1\nb: 1\n---\nc: 1\nd: 1\n", upstream, local)
+    assert merged.summaries == ["collision text text"]
 
 
 @pytest.mark.parametrize("rest", ["", "---\nz: 1\n"])
 @pytest.mark.parametrize("texts", ["[d] [a] [a,b]", "[{x:1}] [{y:1}] [{z:1}]"])
 def test_a_document_replaced_by_both_sides_is_not_duplicated(texts: str, rest: str) -> None:
     original, upstream, local = (f"{text}\n{rest}" for text in texts.split())
-    merged, text = merge_held(original, upstream, local)
+    merged, text = merge_embedded(original, upstream, local)
     assert text == upstream
     assert merged.collisions
 
 
 def test_a_selector_in_braces_is_not_a_map() -> None:
     sides = ('{job="a", x="1"}', '{job="b", x="1"}', '{job="a", x="2"}')
-    assert merge_held(*sides)[1] == sides[1]
+    assert merge_embedded(*sides)[1] == sides[1]
 
 
 def test_a_collision_is_named_by_its_path() -> None:
-    merged, text = merge_held("a: {b: 1}\nc: 1\n", "a: {b: 2}\nc: 1\n", "a: {b: 3}\nc: 2\n")
+    merged, text = merge_embedded("a: {b: 1}\nc: 1\n", "a: {b: 2}\nc: 1\n", "a: {b: 3}\nc: 2\n")
     (decision,) = merged.collisions
     assert [format_path(question.path) for question in decision.questions] == ["text.a.b"]
     assert text == "a: {b: 2}\nc: 2\n"
 
 
 def test_a_comment_that_both_sides_changed_is_named() -> None:
-    merged, text = merge_held("a: 1 # x\nb: 1\n", "a: 1 # y\nb: 2\n", "a: 1 # z\nb: 1\n")
+    merged, text = merge_embedded("a: 1 # x\nb: 1\n", "a: 1 # y\nb: 2\n", "a: 1 # z\nb: 1\n")
     (decision,) = merged.decisions
     assert decision.kind is Kind.APPLIED
     places = {format_path(place.path): place.kind for place in decision.places}
@@ -154,8 +154,8 @@ def test_a_comment_that_both_sides_changed_is_named() -> None:
 
 
 def test_embedded_text_is_atomic_under_kpt_compat() -> None:
-    sides = held("a: 1\nb: 1\n"), held("a: 2\nb: 1\n"), held("a: 1\nb: 2\n")
-    assert merge(*sides, kpt_compat=True).told == ["collision edit-edit text"]
+    sides = embedded("a: 1\nb: 1\n"), embedded("a: 2\nb: 1\n"), embedded("a: 1\nb: 2\n")
+    assert merge(*sides, kpt_compat=True).summaries == ["collision edit-edit text"]
 
 
 def test_wrongly_joined_documents_fall_back_to_a_line_merge(
@@ -166,7 +166,7 @@ def test_wrongly_joined_documents_fall_back_to_a_line_merge(
     upstream, local = original.replace("a: 1", "a: 2"), original.replace("c: 1", "c: 3")
     render = Stream.render
     monkeypatch.setattr(Stream, "render", lambda *given: render(*given).replace("1\nc", "1 c"))
-    merged, text = merge_held(original, upstream, local)
+    merged, text = merge_embedded(original, upstream, local)
     assert text == upstream.replace("c: 1", "c: 3")
     (decision,) = merged.decisions
     assert decision.rule is Rule.TEXT

@@ -445,7 +445,7 @@ def test_tag_and_digest_of_a_kustomization_come_from_one_side() -> None:
 
     merged = merge(images('newTag: "1"'), images('newTag: "2"'), images("digest: sha256:a"))
     assert merged.text == images('newTag: "2"')
-    assert merged.told == ["collision exclusive images[name=shop]"]
+    assert merged.summaries == ["collision exclusive images[name=shop]"]
 
 
 PINNED = {
@@ -479,7 +479,7 @@ def test_a_digest_of_a_kustomization_stays_with_its_tag(name: str) -> None:
 
     *sides, expected, told = PINNED[name]
     merged = merge(*map(images, sides))
-    assert (merged.text, merged.told[0]) == (images(expected), told)
+    assert (merged.text, merged.summaries[0]) == (images(expected), told)
 
 
 UNPINNED = {
@@ -504,7 +504,7 @@ def test_an_empty_digest_pins_nothing(name: str, field: str) -> None:
 
     *sides, expected, told = UNPINNED[name]
     merged = merge(*map(image, sides))
-    assert (merged.text, merged.told[0]) == (image(expected), told)
+    assert (merged.text, merged.summaries[0]) == (image(expected), told)
 
 
 def test_empty_digest_does_not_block_an_image_change() -> None:

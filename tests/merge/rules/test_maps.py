@@ -40,7 +40,7 @@ def test_added_keys_survive_deletion_of_their_map(name: str) -> None:
 def test_edited_key_survives_deletion_of_its_map(nothing: str) -> None:
     merged = merge(TWO, nothing, TWO.replace("'1'", "'5'"))
     assert merged.text == ONE.replace("'1'", "'5'")
-    assert [tell for tell in merged.told if "collision" in tell] == [
+    assert [tell for tell in merged.summaries if "collision" in tell] == [
         "collision delete-edit labels.x"
     ]
 
@@ -62,12 +62,12 @@ def test_empty_and_absent_are_equivalent() -> None:
 
 def test_an_edited_key_collides_on_its_own() -> None:
     edited = TWO.replace("'1'", "'5'")
-    assert merge(ONE, NONE, edited).told == [
+    assert merge(ONE, NONE, edited).summaries == [
         "collision delete-edit labels.x",
         "kept local-only labels.y",
     ]
     merged = merge(ONE, edited, NONE)
-    assert merged.told == ["collision edit-delete labels.x", "applied free-keys labels.y"]
+    assert merged.summaries == ["collision edit-delete labels.x", "applied free-keys labels.y"]
     assert merged.text == NONE + "labels:\n  y: '2'\n"
     assert merge(ONE, edited, NONE, on_conflict="upstream").text == edited
 
@@ -120,7 +120,7 @@ def test_local_additions_to_a_deleted_keyed_list_are_kept() -> None:
 
 def test_deleted_list_collides_if_nothing_was_added() -> None:
     edited = f"{POD}    env:\n{LOG.replace('info', 'debug')}"
-    assert merge(f"{POD}    env:\n{LOG}", edited, POD).told == [
+    assert merge(f"{POD}    env:\n{LOG}", edited, POD).summaries == [
         "collision edit-delete spec.containers[name=web].env"
     ]
 
@@ -175,7 +175,7 @@ def test_empty_selector_does_not_gain_a_single_condition(name: str) -> None:
     for upstream, local in ((grown, empty), (empty, grown)):
         merged = merge(before, upstream, local)
         assert merged.text == local
-        assert merged.told == [f"collision edit-edit {field}"]
+        assert merged.summaries == [f"collision edit-edit {field}"]
     assert merge(before, before, empty).text == merge(before, empty, before).text == empty
 
 
@@ -183,14 +183,14 @@ def test_protected_keys_are_withheld() -> None:
     policy = Policy(protected=(Target("*", parse_pattern("labels")),))
     merged = merge(ONE, TWO, NONE, policy)
     assert merged.text == NONE
-    assert "withheld protected labels.y" in merged.told
+    assert "withheld protected labels.y" in merged.summaries
 
 
 def test_kpt_compat_treats_label_maps_as_ordinary_maps() -> None:
     """There kpt decides: the keys that were added here stay, and the whole map comes back."""
     merged = merge(ONE, NONE, TWO, kpt_compat=True)
-    assert merged.told == ["applied upstream-only labels.x", "kept local-only labels.y"]
-    assert merge(ONE, TWO, NONE, kpt_compat=True).told == ["collision edit-delete labels"]
+    assert merged.summaries == ["applied upstream-only labels.x", "kept local-only labels.y"]
+    assert merge(ONE, TWO, NONE, kpt_compat=True).summaries == ["collision edit-delete labels"]
 
 
 @pytest.mark.parametrize(

@@ -63,7 +63,7 @@ FAILS = [
 ]
 
 
-def filled(field: str, setters: dict[str, str]) -> str:
+def substituted(field: str, setters: dict[str, str]) -> str:
     kptfile = (
         "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: p\npipeline:\n  mutators:\n"
         f"    - image: apply-setters:v0.2\n      configMap: {json.dumps(setters)}\n"
@@ -76,7 +76,7 @@ def filled(field: str, setters: dict[str, str]) -> str:
 
 @pytest.mark.parametrize(("field", "setters", "expected"), RESULTS)
 def test_substitutes_like_apply_setters(field: str, setters: dict[str, str], expected: str) -> None:
-    assert yaml.safe_load(filled(field, setters)) == yaml.safe_load(expected)
+    assert yaml.safe_load(substituted(field, setters)) == yaml.safe_load(expected)
 
 
 @pytest.mark.parametrize(("field", "setters", "expected"), RESULTS)
@@ -86,16 +86,16 @@ def test_a_substituted_value_is_not_an_edit(
     """So that it goes where upstream deletes it."""
     runs = [Setters(setters, setters)]
     merged = merge(f"{field}z: 1\n", "z: 1\n", f"{expected}z: 1\n", setters=runs)
-    assert merged.told == ["applied derived a"]
+    assert merged.summaries == ["applied derived a"]
     assert merged.text == "z: 1\n"
 
 
 @pytest.mark.parametrize(("field", "setters"), NOT_ITS)
 def test_skips_the_same_values_as_apply_setters(field: str, setters: dict[str, str]) -> None:
-    assert filled(field, setters) == field
+    assert substituted(field, setters) == field
 
 
 @pytest.mark.parametrize(("field", "setters"), FAILS)
 def test_fails_where_the_function_fails(field: str, setters: dict[str, str]) -> None:
     with pytest.raises(PackageError, match="apply-setters"):
-        filled(field, setters)
+        substituted(field, setters)

@@ -41,7 +41,7 @@ def test_setters_are_substituted_again(name: str) -> None:
     sides = changed(before, "[o]"), changed(before, "[u]"), f"a: {before}\n"
     merged = merge(*sides, setters=[Setters(BEFORE, AFTER)])
     assert merged.text == f"a: {after}\n"
-    assert merged.told == ["applied derived a"]
+    assert merged.summaries == ["applied derived a"]
 
 
 # What apply-setters was recorded to make of a text, given some of the setters in its comment.
@@ -86,7 +86,7 @@ def test_setters_are_substituted_as_kpt_does(name: str) -> None:
     setter = next(iter(parts.keys() & given), "name")
     sides = text(**{setter: "old"}), text(**{setter: "new"}), text()
     merged = merge(*sides, setters=[Setters(local, given)])
-    assert merged.told == [
+    assert merged.summaries == [
         f"{'applied derived' if expected is not None else 'collision edit-edit'} a"
     ]
     if expected is not None:
@@ -226,7 +226,7 @@ def test_renamed_setter_in_an_atomic_list_collides(own: str) -> None:
     setters = Setters({"old": "x"}, {"old": "x", "new": "a"}, {"new": "a"}, {"old": "a"})
     merged = merge(*sides, schema=ATOMIC, setters=[setters])
     assert merged.text == sides[2]
-    assert merged.told == ["collision edit-edit l"]
+    assert merged.summaries == ["collision edit-edit l"]
 
 
 def test_renamed_setter_collides_if_the_value_did_not_match_its_pattern() -> None:
@@ -334,7 +334,7 @@ def test_substitution_does_not_block_an_upstream_deletion(name: str) -> None:
     merged = merge(
         original + "z: 1\n", "z: 1\n", local + "z: 1\n", setters=[Setters(BEFORE, AFTER)]
     )
-    assert merged.told == ["applied derived a" if is_deleted else "collision delete-edit a"]
+    assert merged.summaries == ["applied derived a" if is_deleted else "collision delete-edit a"]
 
 
 DELETED_HERE = {

@@ -247,7 +247,7 @@ def test_work_is_linear_in_the_text_size(calls: Callable[[Callable[[], object]],
 @pytest.mark.parametrize("style", ["", ">-\n  ", "|\n  ", "|+\n  "])
 def test_differing_words_are_reported_in_every_style(style: str) -> None:
     texts = (f"run: {style}java -Xmx{size} -Dfoo={foo}\n" for size, foo in ("11", "12", "21"))
-    assert merge(*texts).told == ["collision words run"]
+    assert merge(*texts).summaries == ["collision words run"]
 
 
 SHOP = "[shop]\nhost = a\nport = 1\ntimeout = 30\n"

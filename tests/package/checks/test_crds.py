@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.package.checks.test_deployment import warned
+from tests.package.checks.test_deployment import warnings_for
 
 
 def crd(properties, more="", version="v1"):
@@ -52,7 +52,9 @@ SCHEMA_CASES = [
 
 
 def after(new, spec):
-    return warned({"crd.yaml": OLD}, {"crd.yaml": new}, {"crd.yaml": OLD, "a.yaml": database(spec)})
+    return warnings_for(
+        {"crd.yaml": OLD}, {"crd.yaml": new}, {"crd.yaml": OLD, "a.yaml": database(spec)}
+    )
 
 
 @pytest.mark.parametrize(("new", "spec", "words"), SCHEMA_CASES, ids=range(len(SCHEMA_CASES)))
@@ -76,7 +78,7 @@ def test_version_that_is_no_longer_served_is_reported():
 def test_locally_narrowed_crd_refuses_an_upstream_field():
     original = {"crd.yaml": OLD, "a.yaml": database("{size: 1}")}
     upstream = original | {"a.yaml": database("{size: 1, tls: true}")}
-    (warning,) = warned(original, upstream, original | {"crd.yaml": crd(SIZE)})
+    (warning,) = warnings_for(original, upstream, original | {"crd.yaml": crd(SIZE)})
     assert "spec.tls: the CRD has no such field" in warning
 
 
@@ -84,9 +86,9 @@ BUDGET = "apiVersion: policy/v1beta1\nkind: PodDisruptionBudget\nmetadata:\n  na
 
 
 def test_removed_api_is_reported_when_it_is_added():
-    (warning,) = warned({"a.yaml": OLD}, {"a.yaml": OLD, "b.yaml": BUDGET})
+    (warning,) = warnings_for({"a.yaml": OLD}, {"a.yaml": OLD, "b.yaml": BUDGET})
     assert "Kubernetes 1.25 removed PodDisruptionBudget from policy/v1beta1" in warning
-    assert warned(BUDGET, BUDGET + "spec: {minAvailable: 1}\n") == []
+    assert warnings_for(BUDGET, BUDGET + "spec: {minAvailable: 1}\n") == []
 
 
 def padded(size):
@@ -97,6 +99,6 @@ def padded(size):
     ("old", "new", "count"), [(1, 261_000, 0), (261_000, 262_000, 1), (262_000, 400_000, 0)]
 )
 def test_crd_too_large_for_client_side_apply_is_reported(old, new, count):
-    assert [w.split()[0] for w in warned(padded(old), padded(new))] == [
+    assert [w.split()[0] for w in warnings_for(padded(old), padded(new))] == [
         "too-large-to-apply"
     ] * count

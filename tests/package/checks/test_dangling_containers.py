@@ -16,23 +16,25 @@ def web(name: str = "app", kind: str = "Deployment") -> Files:
     return {"web.yaml": resource("web", pods, kind=kind, version="apps/v1")}
 
 
-def of(kind: str, version: str, spec: str, name: str = "web") -> str:
+def make_resource(kind: str, version: str, spec: str, name: str = "web") -> str:
     return resource(name, f"spec: {spec}\n", kind=kind, version=version)
 
 
 METRIC = "{type: ContainerResource, containerResource: {name: cpu, container: app}}"
-SCALER = of(
+SCALER = make_resource(
     "HorizontalPodAutoscaler",
     "autoscaling/v2",
     f"{{scaleTargetRef: {{kind: Deployment, name: web}}, metrics: [{METRIC}]}}",
 )
 POLICY = "{containerPolicies: [{containerName: app}]}"
-VERTICAL = of(
+VERTICAL = make_resource(
     "VerticalPodAutoscaler",
     "autoscaling.k8s.io/v1",
     f"{{targetRef: {{kind: Deployment, name: web}}, resourcePolicy: {POLICY}}}",
 )
-PATCH = of("Deployment", "apps/v1", "{template: {spec: {containers: [{name: app, tty: true}]}}}")
+PATCH = make_resource(
+    "Deployment", "apps/v1", "{template: {spec: {containers: [{name: app, tty: true}]}}}"
+)
 LISTED = "kind: Kustomization\nresources: [web.yaml]\n"
 INLINE = "".join(f"      {line}\n" for line in PATCH.splitlines())
 

@@ -27,7 +27,7 @@ def service(name: str, target: str, port: str = "http 80") -> str:
     return resource(name, body, kind="Service")
 
 
-def of(kind: str, version: str, spec: str) -> str:
+def make_resource(kind: str, version: str, spec: str) -> str:
     return resource("ours", f"spec: {spec}\n", kind=kind, version=version)
 
 
@@ -42,37 +42,37 @@ OURS = {
     "service by name": (service("ours", "http"), web("web 8080", "web"), "web", "http"),
     "service by number": (service("ours", "8080"), web("http 9090"), "web", "8080"),
     "ingress": (
-        of("Ingress", "networking.k8s.io/v1", INGRESS),
+        make_resource("Ingress", "networking.k8s.io/v1", INGRESS),
         web(service_port="web 80"),
         "web",
         "http",
     ),
     "policy": (
-        of("NetworkPolicy", "networking.k8s.io/v1", POLICY),
+        make_resource("NetworkPolicy", "networking.k8s.io/v1", POLICY),
         web("http 9090"),
         "web",
         "8080",
     ),
     "monitor": (
-        of("ServiceMonitor", "monitoring.coreos.com/v1", MONITOR),
+        make_resource("ServiceMonitor", "monitoring.coreos.com/v1", MONITOR),
         web(service_port="web 80"),
         "web",
         "http",
     ),
     "monitor of pods": (
-        of("PodMonitor", "monitoring.coreos.com/v1", PODS),
+        make_resource("PodMonitor", "monitoring.coreos.com/v1", PODS),
         web("web 8080", "web"),
         "web",
         "http",
     ),
     "gateway": (
-        of("HTTPRoute", "gateway.networking.k8s.io/v1", BACKENDS),
+        make_resource("HTTPRoute", "gateway.networking.k8s.io/v1", BACKENDS),
         web(service_port="http 81"),
         "web",
         "80",
     ),
     "route": (
-        of("Route", "route.openshift.io/v1", ROUTE),
+        make_resource("Route", "route.openshift.io/v1", ROUTE),
         web(service_port="web 80"),
         "web",
         "http",
@@ -110,7 +110,7 @@ def test_silent_if_upstream_has_the_same_problem(port: str) -> None:
 
 
 def test_reference_to_a_removed_service_is_reported() -> None:
-    ours = of("Ingress", "networking.k8s.io/v1", INGRESS)
+    ours = make_resource("Ingress", "networking.k8s.io/v1", INGRESS)
     upstream = {"web.yaml": web()["web.yaml"], "service.yaml": service("shop", "http")}
     result = merge(web(), upstream, web() | {"ours.yaml": ours})
     assert "references Service `web`, which this update removes" in [
@@ -126,12 +126,14 @@ def test_kpt_compat_adds_no_decision() -> None:
 
 OF_LABELS = {
     "service": resource("ours", "spec: {selector: {app: web}}\n", kind="Service"),
-    "policy": of(
+    "policy": make_resource(
         "NetworkPolicy", "networking.k8s.io/v1", "{podSelector: {matchLabels: {app: web}}}"
     ),
-    "budget": of("PodDisruptionBudget", "policy/v1", "{selector: {matchLabels: {app: web}}}"),
-    "monitor": of("ServiceMonitor", "monitoring.coreos.com/v1", MONITOR),
-    "monitor of pods": of("PodMonitor", "monitoring.coreos.com/v1", PODS),
+    "budget": make_resource(
+        "PodDisruptionBudget", "policy/v1", "{selector: {matchLabels: {app: web}}}"
+    ),
+    "monitor": make_resource("ServiceMonitor", "monitoring.coreos.com/v1", MONITOR),
+    "monitor of pods": make_resource("PodMonitor", "monitoring.coreos.com/v1", PODS),
 }
 
 

@@ -33,7 +33,7 @@ def listed(text):
     return "apiVersion: v1\nkind: List\nitems:\n- " + textwrap.indent(text, "  ")[2:]
 
 
-def warned(original, upstream, local=None, policy=None):
+def warnings_for(original, upstream, local=None, policy=None):
     sides = (original, upstream, original if local is None else local)
     files = (side if isinstance(side, dict) else {"a.yaml": side} for side in sides)
     return [f"{w.check} {w.text}" for w in merge(*files, policy).warnings]
@@ -72,7 +72,7 @@ SELECTOR = of("Deployment", body="spec:\n  selector:\n\n# why\n    matchLabels:\
 )
 @pytest.mark.parametrize("kpt_compat", [False, True])
 def test_immutable_field_change_is_reported_in_any_style(text, kpt_compat):
-    (warning,) = warned(
+    (warning,) = warnings_for(
         text, {"b.yaml": text.replace("old", "new")}, policy=Policy(kpt_compat=kpt_compat)
     )
     assert warning.startswith("immutable-field Deployment/web spec.selector:")
@@ -90,31 +90,35 @@ def test_immutable_field_change_is_reported_in_any_style(text, kpt_compat):
     ],
 )
 def test_similar_mutable_fields_are_not_reported(text):
-    assert not warned(text, text.replace("old", "new"))
+    assert not warnings_for(text, text.replace("old", "new"))
 
 
 @pytest.mark.parametrize("ttl", ["", "ttlSecondsAfterFinished: 86400, "])
 def test_helm_hook_job_is_immutable_unless_it_is_in_a_chart(ttl):
     body = f"  annotations: {{helm.sh/hook: pre-install}}\nspec: {{{ttl}template: {{a: old}}}}"
     old, new = (of("Job", body=body.replace("old", word)) for word in ("old", "new"))
-    (warning,) = warned(old, new)
+    (warning,) = warnings_for(old, new)
     assert warning.startswith("immutable-field Job/web spec.template")
-    assert not warned(*({"Chart.yaml": "name: a\n", "templates/a.yaml": t} for t in (old, new)))
+    assert not warnings_for(
+        *({"Chart.yaml": "name: a\n", "templates/a.yaml": t} for t in (old, new))
+    )
 
 
 def test_secret_values_are_not_shown():
     text = of("Secret", body="immutable: true\nstringData: {a: hunter2}")
-    (warning,) = warned(text, text.replace("2", "3"))
+    (warning,) = warnings_for(text, text.replace("2", "3"))
     assert "immutable-field" in warning and "hunter" not in warning
 
 
 @pytest.mark.parametrize("kind", ["Namespace", "StatefulSet", "PersistentVolumeClaim"])
 def test_destructive_removal_is_reported(kind):
     for upstream in ({}, of(kind, "web-2")):
-        assert [w for w in warned(of(kind), upstream) if f"destructive-removal {kind}/web:" in w]
-    assert not warned(of(kind), {"moved.yaml": of(kind)})
-    assert not warned(of(kind), {}, {})
-    assert warned(
+        assert [
+            w for w in warnings_for(of(kind), upstream) if f"destructive-removal {kind}/web:" in w
+        ]
+    assert not warnings_for(of(kind), {"moved.yaml": of(kind)})
+    assert not warnings_for(of(kind), {}, {})
+    assert warnings_for(
         {
             "sub/Kptfile": resource("sub", "", kind="Kptfile", version="kpt.dev/v1"),
             "sub/a.yaml": of(kind),
@@ -125,11 +129,11 @@ def test_destructive_removal_is_reported(kind):
 
 def test_removing_a_patch_removes_no_resource():
     files = {"kustomization.yaml": "patches: [{path: p.yaml}]\n", "p.yaml": of("StatefulSet")}
-    assert not warned(files, {"kustomization.yaml": "patches: []\n"})
+    assert not warnings_for(files, {"kustomization.yaml": "patches: []\n"})
 
 
 def test_a_resource_that_becomes_a_template_is_not_removed():
-    assert not warned(of("Namespace"), of("Namespace", body="  {{- include 'labels' . }}"))
+    assert not warnings_for(of("Namespace"), of("Namespace", body="  {{- include 'labels' . }}"))
 
 
 def test_fields_of_the_wrong_type_break_no_check():
@@ -153,8 +157,8 @@ def test_fields_of_the_wrong_type_break_no_check():
 def test_dropped_crd_version_is_reported():
     body = "spec:\n  versions:\n  - name: v1\n    schema:\n      openAPIV3Schema:\n        a: b\n"
     crd = of("CustomResourceDefinition", body=body + "    served: true")
-    assert "v1 is no longer served" in warned(crd, crd.replace("true", "false"))[0]
-    assert not warned(crd, crd.replace("a: b", "a: c"))
+    assert "v1 is no longer served" in warnings_for(crd, crd.replace("true", "false"))[0]
+    assert not warnings_for(crd, crd.replace("a: b", "a: c"))
 
 
 VOLUME = pod("volumes: [{name: v, configMap: {name: web}}]")
@@ -181,8 +185,8 @@ def test_reference_to_a_removed_resource_is_reported(kind, user):
     original = {"a.yaml": of(kind)}
     using = original | {"own.yaml": user}
     for sides in (({}, using), (of(kind, "shop"), using), (using, {})):
-        assert sum(f"references {kind} `web`" in w for w in warned(original, *sides)) == 1
-    assert not warned(of("Widget"), {}, {"a.yaml": of("Widget"), "own.yaml": user})
+        assert sum(f"references {kind} `web`" in w for w in warnings_for(original, *sides)) == 1
+    assert not warnings_for(of("Widget"), {}, {"a.yaml": of("Widget"), "own.yaml": user})
 
 
 @pytest.mark.parametrize(
@@ -195,14 +199,14 @@ def test_reference_to_a_removed_resource_is_reported(kind, user):
 )
 def test_valid_references_are_not_reported(upstream, user):
     original = {"a.yaml": of("ConfigMap", body="  namespace: shop")}
-    assert not warned(original, upstream, original | {"own.yaml": user})
+    assert not warnings_for(original, upstream, original | {"own.yaml": user})
 
 
 def test_reference_to_a_removed_key_is_reported():
     text = of("ConfigMap", body="data:\n  old: x\n  other: y")
     local = {"a.yaml": text, "own.yaml": VOLUME.replace("web", "web, items: [{key: old}]")}
-    assert "the key `old`" in warned(text, text.replace("old", "new"), local)[0]
-    assert not warned(text, text.replace("other", "new"), local)
+    assert "the key `old`" in warnings_for(text, text.replace("old", "new"), local)[0]
+    assert not warnings_for(text, text.replace("other", "new"), local)
 
 
 @pytest.mark.parametrize(
@@ -221,9 +225,9 @@ def test_patch_by_index_is_reported_when_its_item_moves(args, expected):
         "kustomization.yaml": "patchesJson6902: [{path: p.json, target: {kind: Widget}}]\n",
         "p.json": '[{"op": "remove", "path": "/args/1"}]\n',
     }
-    found = warned(text, of("Widget", body=f"args: [{args}]"), local)
+    found = warnings_for(text, of("Widget", body=f"args: [{args}]"), local)
     assert "".join(found).rpartition("item 1 is ")[2] == expected
-    assert "targets Widget `web`" in warned(text, {}, local)[0]
+    assert "targets Widget `web`" in warnings_for(text, {}, local)[0]
 
 
 @pytest.mark.parametrize(
@@ -232,7 +236,7 @@ def test_patch_by_index_is_reported_when_its_item_moves(args, expected):
 def test_helm_override_of_a_removed_value_is_reported(use, is_stale):
     original = {"values.yaml": "web: {size: 1}\n", "templates/a.tpl": "{{ .Values.web.size }}\n"}
     upstream = {"values.yaml": "web: {count: 1}\n", "templates/a.tpl": f"{{{{ .Values.{use} }}}}\n"}
-    found = warned(original, upstream, original | {"values-prod.yaml": "web: {size: 3}\n"})
+    found = warnings_for(original, upstream, original | {"values-prod.yaml": "web: {size: 3}\n"})
     assert [w.partition(":")[0] for w in found] == ["stale-override web.size"] * is_stale
 
 
@@ -249,7 +253,7 @@ def test_helm_override_of_a_removed_value_is_reported(use, is_stale):
     ],
 )
 def test_file_broken_by_the_update_is_reported(before, after, expected):
-    found = "".join(warned(before, after))
+    found = "".join(warnings_for(before, after))
     assert expected in found if expected else not found
 
 
@@ -265,20 +269,20 @@ immutable: [{kind: Backup, path: spec.region}]
         backup.replace("eu", "us") + "  s3: {}\n",
         secret | {"a.yaml": backup + "  gcs: {}\n  login: web\n"},
     )
-    found = warned(*sides, Policy(check_rows=parse_policy(POLICY + rows).check_rows))
+    found = warnings_for(*sides, Policy(check_rows=parse_policy(POLICY + rows).check_rows))
     assert [w.split()[0] for w in found] == [
         "immutable-field",
         "invalid-combination",
         "dangling-reference",
     ]
-    assert not warned(*sides)
+    assert not warnings_for(*sides)
 
 
 def test_an_existing_problem_is_not_reported():
     text = of("HorizontalPodAutoscaler", body="spec:\n  maxReplicas: 5")
     upstream = text.replace("5", "2")
-    assert "(3) exceeds" in warned(text, upstream, text + "  minReplicas: 3\n")[0]
-    assert not warned(text, upstream, text + "  minReplicas: 9\n")
+    assert "(3) exceeds" in warnings_for(text, upstream, text + "  minReplicas: 3\n")[0]
+    assert not warnings_for(text, upstream, text + "  minReplicas: 9\n")
 
 
 def test_unchanged_files_are_not_parsed(monkeypatch):
@@ -292,5 +296,5 @@ def test_unchanged_files_are_not_parsed(monkeypatch):
     text = of("Deployment", body="spec:\n  template:\n    spec:\n      hostPID: false")
     others = {"b.yaml": VOLUME, "c.yaml": listed(of("Role")), "d.yaml": of("ServiceAccount")}
     sides = (text, text + "      serviceAccountName: web\n", text + "  paused: true\n")
-    assert not warned(*(others | {"a.yaml": side} for side in sides))
+    assert not warnings_for(*(others | {"a.yaml": side} for side in sides))
     assert "a.yaml" in parsed and parsed.isdisjoint(others)

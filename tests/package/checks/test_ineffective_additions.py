@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.package.checks.test_deployment import of, pod, warned
+from tests.package.checks.test_deployment import of, pod, warnings_for
 from tests.support.upstream_repo import kptfile
 
 WEB = of(
@@ -18,18 +18,18 @@ def listing(*names):
 
 @pytest.mark.parametrize("path", ["new.yaml", "rbac/new.yaml"])
 def test_new_file_missing_from_the_local_kustomization_is_reported(path):
-    (warning,) = warned(FILES, FILES | {path: NEW["new.yaml"]}, FILES | listing(*FILES))
+    (warning,) = warnings_for(FILES, FILES | {path: NEW["new.yaml"]}, FILES | listing(*FILES))
     assert warning.startswith("unlisted-file no local kustomization lists")
 
 
 def test_new_file_in_an_unbuilt_folder_is_not_reported():
     original = FILES | {"examples/a.yaml": of("Pod")}
     upstream = original | {"examples/b.yaml": of("Secret")}
-    assert warned(original, upstream, original | listing(*FILES)) == []
+    assert warnings_for(original, upstream, original | listing(*FILES)) == []
 
 
 def test_first_kustomization_omits_a_local_file():
-    (warning,) = warned(FILES, FILES | listing(*FILES), FILES | NEW)
+    (warning,) = warnings_for(FILES, FILES | listing(*FILES), FILES | NEW)
     assert "upstream's new kustomization does not list" in warning
 
 
@@ -55,14 +55,18 @@ def replacing(target):
 )
 def test_function_that_no_longer_matches_is_reported(local, old, new):
     original = FILES | {"Kptfile": kptfile("a")}
-    (warning,) = warned(original, original | {"web.yaml": WEB.replace(old, new)}, FILES | local)
+    (warning,) = warnings_for(
+        original, original | {"web.yaml": WEB.replace(old, new)}, FILES | local
+    )
     assert warning.startswith("stale-override")
-    assert warned(original, original | {"web.yaml": WEB + "status: {}\n"}, FILES | local) == []
+    assert (
+        warnings_for(original, original | {"web.yaml": WEB + "status: {}\n"}, FILES | local) == []
+    )
 
 
 def test_deprecated_service_account_field_counts_as_a_reference():
     own = {"own.yaml": pod("serviceAccount: web")}
-    (warning,) = warned(FILES | NEW, FILES, FILES | NEW | own)
+    (warning,) = warnings_for(FILES | NEW, FILES, FILES | NEW | own)
     assert "references ServiceAccount `web`" in warning
 
 
@@ -78,7 +82,7 @@ def test_deprecated_service_account_field_counts_as_a_reference():
 )
 def test_old_namespace_inside_a_new_value_is_reported(addition):
     original = of("Pod", body="  namespace: shop\nspec:\n  a: b")
-    found = warned(original, f"{original}  {addition}\n", original.replace("shop", "mine"))
+    found = warnings_for(original, f"{original}  {addition}\n", original.replace("shop", "mine"))
     assert [w for w in found if w.startswith("stale-namespace")] == [
         "stale-namespace Pod/mine/web: references namespace `shop`, which is `mine` locally"
     ]

@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from pkgupdate.document.document import Document
-from tests.package.checks.test_deployment import SELECTOR, VOLUME, of, pod, warned
+from tests.package.checks.test_deployment import SELECTOR, VOLUME, of, pod, warnings_for
 
 
 def built(fields="", listed="a.yaml"):
@@ -18,13 +18,15 @@ def test_json_manifests_are_checked(style):
     def as_json(text):
         return {"a.json": json.dumps(yaml.safe_load(text), **style)}
 
-    assert "immutable" in warned(as_json(SELECTOR), as_json(SELECTOR.replace("old", "new")))[0]
-    assert "destructive" in warned(as_json(of("Namespace")), {})[0]
-    assert not warned(of("Namespace"), as_json(of("Namespace")))
+    assert (
+        "immutable" in warnings_for(as_json(SELECTOR), as_json(SELECTOR.replace("old", "new")))[0]
+    )
+    assert "destructive" in warnings_for(as_json(of("Namespace")), {})[0]
+    assert not warnings_for(of("Namespace"), as_json(of("Namespace")))
     config = {"c.yaml": of("ConfigMap")}
-    assert "ConfigMap `web`" in warned(config, {}, config | as_json(VOLUME))[0]
+    assert "ConfigMap `web`" in warnings_for(config, {}, config | as_json(VOLUME))[0]
     twice = {"a.json": as_json(of("Role"))["a.json"][:-1] + ', "metadata": {}}'}
-    assert "duplicate key `metadata`" in warned({}, twice)[0]
+    assert "duplicate key `metadata`" in warnings_for({}, twice)[0]
 
 
 @pytest.mark.parametrize(
@@ -38,7 +40,7 @@ def test_json_manifests_are_checked(style):
     ],
 )
 def test_duplicate_keys_are_reported_in_any_style(text, count):
-    assert ["duplicate key `a`" in w for w in warned({}, f"{text}\n")] == [True] * count
+    assert ["duplicate key `a`" in w for w in warnings_for({}, f"{text}\n")] == [True] * count
 
 
 def test_additions_to_a_vacated_namespace_are_reported():
@@ -55,11 +57,11 @@ def test_additions_to_a_vacated_namespace_are_reported():
         "b.yaml": of("ClusterRoleBinding", body="subjects: [{name: a, namespace: old}]"),
         "c.yaml": of("Role", body="  namespace: other"),
     }
-    assert [w.partition(": ")[2] for w in warned(original, upstream, moved)] == [
+    assert [w.partition(": ")[2] for w in warnings_for(original, upstream, moved)] == [
         f"{verb} namespace `old`, which is `new` locally" for verb in ("is added to", "references")
     ]
-    assert not warned(original, upstream, package("new", "old", "old"))
-    assert not warned(original, upstream, moved | built("namespace: new", ""))
+    assert not warnings_for(original, upstream, package("new", "old", "old"))
+    assert not warnings_for(original, upstream, moved | built("namespace: new", ""))
 
 
 @pytest.mark.parametrize(
@@ -73,14 +75,16 @@ def test_additions_to_a_vacated_namespace_are_reported():
 )
 def test_kustomize_labels_that_change_a_selector_are_reported(labels, count):
     base = {f"base/{path}": text for path, text in ({"a.yaml": SELECTOR} | built()).items()}
-    found = warned(base | built("commonLabels: {v: a}", "base"), base | built(labels, "base"))
+    found = warnings_for(base | built("commonLabels: {v: a}", "base"), base | built(labels, "base"))
     assert ["selector of Deployment `web`" in w for w in found] == [True] * count
 
 
 def test_namespace_that_is_no_longer_built_is_reported():
     files = {"a.yaml": of("Namespace")}
-    assert "no longer built" in warned(files | built(), files | built(listed=""))[0]
-    assert not warned(files | built(), files | {"b.yaml": of("Namespace")} | built(listed="b.yaml"))
+    assert "no longer built" in warnings_for(files | built(), files | built(listed=""))[0]
+    assert not warnings_for(
+        files | built(), files | {"b.yaml": of("Namespace")} | built(listed="b.yaml")
+    )
 
 
 @pytest.mark.parametrize(
@@ -93,21 +97,21 @@ def test_namespace_that_is_no_longer_built_is_reported():
 def test_overrides_that_break_the_build_are_reported(override, upstream):
     text = SELECTOR + "  paused: true\n"
     local = {"a.yaml": text} | built(override)
-    assert [w.split()[0] for w in warned(text, upstream, local)] == ["stale-override"]
-    assert not warned(text, text.replace("true", "false"), local)
+    assert [w.split()[0] for w in warnings_for(text, upstream, local)] == ["stale-override"]
+    assert not warnings_for(text, text.replace("true", "false"), local)
 
 
 def test_removed_helm_value_used_only_by_a_template_is_reported():
     old, new = (
         {"values.yaml": "a: 1\n", "templates/a.tpl": f"{{{{ .Values.{k} }}}}\n"} for k in "bc"
     )
-    assert "b: has no effect" in warned(old, new, old | {"values.yaml": "a: 1\nb: 2\n"})[0]
+    assert "b: has no effect" in warnings_for(old, new, old | {"values.yaml": "a: 1\nb: 2\n"})[0]
 
 
 def test_removed_variable_used_in_a_mount_is_reported():
     env, mount = "env: [{name: A}]", "volumeMounts: [{mountPath: /a, subPathExpr: $(A)}]"
     sides = (pod(f"containers: [{{name: a, {x}}}]") for x in (env, "tty: false", f"{env}, {mount}"))
-    assert any("uses $(A)" in w for w in warned(*sides))
+    assert any("uses $(A)" in w for w in warnings_for(*sides))
 
 
 def test_an_addition_parses_no_unchanged_file(monkeypatch):
@@ -129,7 +133,7 @@ def test_an_addition_parses_no_unchanged_file(monkeypatch):
     )
     original = others | built(listed="c.yaml")
     upstream = others | {"a.yaml": new} | built(listed="c.yaml, a.yaml")
-    assert not warned(original, upstream, original | {"own.yaml": of("Role")})
+    assert not warnings_for(original, upstream, original | {"own.yaml": of("Role")})
     assert "a.yaml" in parsed and parsed.isdisjoint(others)
 
 
@@ -138,5 +142,5 @@ def test_a_deleted_resource_returns_in_a_different_group_and_namespace():
     new = old.replace("extensions/v1beta1", "apps/v1").replace("web", "web\n  namespace: shop")
     kept = {"a.yaml": new}  # a second copy keeps the merge from matching the two
     original, upstream = kept | {"b.yaml": old}, kept | {"c.yaml": new}
-    (warning,) = warned(original, upstream, kept)
+    (warning,) = warnings_for(original, upstream, kept)
     assert warning.startswith("deleted-returns")

@@ -12,11 +12,11 @@ from tests.package.support import (
     Files,
     after,
     collisions,
+    decision_text,
     executable,
     link,
     merge,
     resource,
-    said,
     texts,
 )
 
@@ -227,7 +227,9 @@ def test_repeated_keys_are_named_with_their_line() -> None:
     result = merge(original, upstream, local)
     merged = text.replace("X: x", "X: mine").replace("B: b", "B: new")
     assert texts(local, result) == {"bad.yaml": merged, "ok.yaml": resource("ok", "")}
-    assert any("'A'" in said(d) and "line 10" in said(d) for d in result.decisions)
+    assert any(
+        "'A'" in decision_text(d) and "line 10" in decision_text(d) for d in result.decisions
+    )
 
 
 LONG = "".join(f"line {i}\n" for i in range(20))

@@ -8,7 +8,7 @@ from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.policy import OnConflict, Policy, Target
 from pkgupdate.package.assemble import layout
 from pkgupdate.paths import parse_pattern
-from tests.package.support import Files, collisions, merge, resource, said, texts
+from tests.package.support import Files, collisions, decision_text, merge, resource, texts
 
 A = resource("a", "data:\n  A: a\n  B: b\n  C: c\n  D: d\n")
 UP = A.replace("B: b", "B: new")
@@ -373,7 +373,7 @@ def test_duplicates_of_one_identity_match_by_position() -> None:
     local = twice("1", "9")
     result = merge(twice("1", "1"), twice("2", "1"), local)
     assert texts(local, result) == twice("2", "9")
-    assert any("ConfigMap/t more than once" in said(d) for d in result.decisions)
+    assert any("ConfigMap/t more than once" in decision_text(d) for d in result.decisions)
 
 
 def test_edits_to_different_identical_duplicates_stay_separate() -> None:

@@ -353,7 +353,7 @@ def test_a_local_rename_collides_with_a_deletion(theirs: dict[str, str]) -> None
     assert "delete-edit" in rules
 
 
-def remarks(
+def ambiguity_notes(
     original: dict[str, str], upstream: dict[str, str], local: dict[str, str]
 ) -> set[tuple[str, str]]:
     """Return the notes about ambiguous files."""
@@ -379,17 +379,17 @@ def test_a_stale_copy_is_reported(old: str, new: str, copy: str) -> None:
     moved = {new.format(name): original[old.format(name)] for name in ("web", "db")}
     edited = {copy.format("web"): original[web].replace("80", "443")}
     note = f"upstream's changes were not applied to a possible copy: {copy.format('web')}"
-    assert remarks(original, upstream, moved | edited) == {(new.format("web"), note)}
-    assert not remarks(original, upstream, moved)
-    assert not remarks(original, original, moved | edited)
-    assert not remarks(original, upstream, moved | {copy.format("web"): "a: 1\nb: 2\n"})
+    assert ambiguity_notes(original, upstream, moved | edited) == {(new.format("web"), note)}
+    assert not ambiguity_notes(original, upstream, moved)
+    assert not ambiguity_notes(original, original, moved | edited)
+    assert not ambiguity_notes(original, upstream, moved | {copy.format("web"): "a: 1\nb: 2\n"})
 
 
 def test_a_deleted_file_that_returns_is_reported() -> None:
     original, changed = {"publish-images.yaml": OLD}, OLD.replace("info", "warn")
     note = "release-images.yaml may be upstream's new name for this locally deleted file"
-    assert remarks(original, {"release-images.yaml": changed}, {}) == {
+    assert ambiguity_notes(original, {"release-images.yaml": changed}, {}) == {
         ("publish-images.yaml", note)
     }
-    assert not remarks(original, {"release-images.yaml": "a: 1\nb: 2\n"}, {})
-    assert not remarks(original, {}, {})
+    assert not ambiguity_notes(original, {"release-images.yaml": "a: 1\nb: 2\n"}, {})
+    assert not ambiguity_notes(original, {}, {})
