@@ -30,7 +30,7 @@ COPIED = ("pkgupdate", "tests", "testdata", "docs", "tools", "README.md", "pypro
 # Without the tests of how long something takes, and of what the source says: no mutation here is
 # about these.
 OPTIONS = ("-x", "-q", "-p", "no:cacheprovider", "--hypothesis-seed=0")
-OPTIONS += ("-k", "not twice and not share_of_edits and not nobody_else")
+OPTIONS += ("-k", "not work_is_linear and not need_a_fallback_writer and not only_the_judge")
 
 MERGE = (
     "tests/merge/match/test_lists.py tests/merge/test_cases.py tests/merge/test_merge_rules_page.py"
@@ -42,7 +42,7 @@ MATCH = (
 )
 JOURNAL = "tests/journal/test_journal.py"
 SPLICE = "tests/document/test_edits.py tests/document/test_properties.py tests/merge/test_cases.py"
-SERVERS = "tests/upstream/test_upstream_faults.py tests/upstream/test_upstream_settings.py"
+SERVERS = "tests/upstream/test_upstream_failures.py tests/upstream/test_upstream_settings.py"
 
 # (file, tests): (old text, new text), …
 TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
