@@ -154,3 +154,10 @@ def has_own_pipeline(ctx: CheckContext) -> bool:
     return bool(ctx.changed) and any(
         own != other or "configPath" in own for own, other in pipelines
     )
+
+
+def involves_crds(ctx: CheckContext) -> bool:
+    """Require a written custom resource, or a changed file with a CRD schema."""
+    return any(not new.is_built_in for _, new in ctx.resources.written) or any(
+        "openAPIV3Schema" in ctx.full_text(change.path) for change in ctx.changes
+    )

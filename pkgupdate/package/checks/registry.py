@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Final, NamedTuple
 
 from pkgupdate.merge.decisions import Rule, Subject
 from pkgupdate.package.checks import (
     combinations,
-    crds,
     dangling,
     dangling_items,
     dangling_names,
     files,
-    function_targets,
     functions,
     guesses,
     helm_values,
@@ -31,7 +29,7 @@ from pkgupdate.package.checks import (
     versions,
 )
 from pkgupdate.package.checks import preconditions as when
-from pkgupdate.package.checks.context import Detector
+from pkgupdate.package.checks.context import CheckContext, Detector, Finding
 from pkgupdate.package.checks.preconditions import Precondition
 
 
@@ -56,6 +54,19 @@ class Probe(NamedTuple):
     note: Note | None = None
 
 
+# Few merges need these two modules, so they load on first use.
+def _check_schemas(ctx: CheckContext) -> Iterator[Finding]:
+    from pkgupdate.package.checks import crds
+
+    return crds.schema_violations(ctx)
+
+
+def _check_function_targets(ctx: CheckContext) -> Iterator[Finding]:
+    from pkgupdate.package.checks import function_targets
+
+    return function_targets.unmatched_functions(ctx)
+
+
 _ACCESS = Note("follows_contents", Rule.EXCLUSIVE)
 _RENAME = Note("follows_contents", Rule.AMBIGUOUS, Subject.RESOURCE, leads=True)
 _COPY = Note("follows_files", Rule.AMBIGUOUS, Subject.RESOURCE)
@@ -76,7 +87,7 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe(kustomize_output.unlisted_resources, when.changes_kustomization),
     ],
     "invalid-combination": [Probe(combinations.invalid_combinations, when.blends)],
-    "schema-violation": [Probe(crds.schema_violations, when.always)],
+    "schema-violation": [Probe(_check_schemas, when.involves_crds)],
     "removed-api": [Probe(refusals.removed_apis, when.changes("beta"))],
     "too-large-to-apply": [Probe(refusals.oversized_resources, when.always)],
     "dangling-reference": [
@@ -105,7 +116,7 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe(helm_values.moved_values, when.touches_values),
         Probe(helm_values.unused_values, when.touches_values),
         Probe(patches.replica_counts, when.removes_resources),
-        Probe(function_targets.unmatched_functions, when.has_own_pipeline),
+        Probe(_check_function_targets, when.has_own_pipeline),
     ],
     "delete-hook": [],  # these two come from rendering a source
     "generated-value": [],
