@@ -72,6 +72,7 @@ class FoundBase:
 
     files: see `Ranking`. parts: the copied files, if only those of a folder are to be tracked.
     is_first: the path has no older version than the base, although the project has releases.
+    named: the releases that the copy or the address names.
     """
 
     candidates: list[Candidate]
@@ -80,6 +81,7 @@ class FoundBase:
     is_first: bool
     parts: list[FileBase] = field(default_factory=list)
     omitted: int = 0
+    named: list[str] = field(default_factory=list)
 
 
 class BaseFinder:
@@ -132,7 +134,9 @@ class BaseFinder:
         is_first = releases is not None and ranking.best[0].revision is revisions[0]
         parents = self._upstream.parents([first]).get(first, ()) if is_first else ()
         is_first = any(map(self._upstream.nearest_tag, parents))
-        return FoundBase(candidates, ranking.files, ranking.has_same_names, is_first), ranking
+        found = FoundBase(candidates, ranking.files, ranking.has_same_names, is_first)
+        found.named = [version.tag for version in releases.named] if releases else []
+        return found, ranking
 
     def _copied_part(self, revisions: Sequence[Revision], coverage: Coverage) -> FoundBase | None:
         """Score only the copied files of a folder. Returns None if the folder is tracked whole."""

@@ -162,6 +162,11 @@ def _doubts(copy: LocalCopy, upstream: Upstream, source: str, found: FoundBase) 
             f"the base explains only {int(100 * base.explained)}% of the copy; it was accepted "
             "because kinds and names match. Check that the local changes are yours"
         )
+    if found.named and not base.tag and base.explained < 1:
+        yield (
+            f"the base is untagged, although the copy names {' and '.join(found.named[-2:])}. "
+            "If that release is older, upstream's changes since then look like yours"
+        )
     if found.is_first and base.explained < 1:
         yield (
             "this is the first version of the path. If the copy is older, "

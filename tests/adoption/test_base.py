@@ -66,6 +66,14 @@ def test_locally_bumped_image_does_not_change_the_base(fork, tags):
     assert pkgupdate.adopt("p", fork.address).base.commit == copied
 
 
+def test_an_untagged_base_is_noted_if_the_copy_names_a_release(fork):
+    fork.release({"a.yaml": "generated: elsewhere\n"}, "v1.0.0")
+    fork.release({"a.yaml": app("main", step="two")})
+    fork.edit({"a.yaml": app("v1.0.0", step="one")})
+    (note,) = pkgupdate.adopt("p", fork.address).notes
+    assert "the copy names v1.0.0" in note
+
+
 def test_a_copy_that_may_be_older_than_its_path_gets_a_notice(fork):
     fork.release({"template.txt": "generated elsewhere\n"}, "v1")
     fork.release({"a.yaml": resource("a", step="two")}, "v2")
@@ -138,6 +146,10 @@ def test_searching_a_repository_reports_progress(fork, repository):
 )
 def test_kustomize_urls_are_parsed_into_repository_path_and_ref(url, repo):
     assert parse_address(url) == (repo, "/d/e", "v1")
+
+
+def test_a_kustomize_url_may_name_the_root():
+    assert parse_address("https://example.com/r.git?ref=v1") == ("https://example.com/r", "/", "v1")
 
 
 @pytest.mark.parametrize(("address", "ref"), [("/tree/main/p", "v1"), (".git/p@main", "main")])

@@ -108,7 +108,7 @@ BAD = [
     "https:/example.com/r.git/d",
     "https:example.com/r.git",
     "https://exa mple.com/r.git",
-    "https://example.com/r.git?ref=v1",
+    "https://example.com/r.git?depth=1",
     "https://example.com/r?x=y.git/d",
     "https://example.com/#f.git/d",
     "https://example.com:port/r.git",
