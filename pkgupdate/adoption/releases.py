@@ -54,7 +54,7 @@ class Releases:
         found = (each for each in revisions if self.named and self.of(each))
         return [each for each in found if self.of(each)[0][0] in self.named]
 
-    def preferred(
+    def preferred_index(
         self, ranked: Sequence[Revision], scorer: Scorer, versions: Mapping[Revision, Documents]
     ) -> int:
         """Return the position of the base among revisions, which are given closest first.

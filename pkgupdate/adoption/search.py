@@ -103,7 +103,7 @@ class BaseSearch:
                 scorer, versions = parsed, self._read(best, parses=True)
         best.sort(key=lambda revision: sort_key(revision, scorer))
         if releases:
-            best.insert(0, best.pop(releases.preferred(best, scorer, versions)))
+            best.insert(0, best.pop(releases.preferred_index(best, scorer, versions)))
         base = versions[best[0]]
         ranked = [Ranked(best[0], scorer.explained(base))] + [
             Ranked(r, scorer.explained(versions[r]), str(scorer.contrast(versions[r], base)))

@@ -22,7 +22,7 @@ from pkgupdate.package.checks.unlisted import NOT_LISTED, never_listed
 from pkgupdate.package.model.sources import below
 from pkgupdate.package.tree import Tree
 from pkgupdate.printable import printable
-from pkgupdate.references.files import joined, relative
+from pkgupdate.references.files import join_path, relative_path
 from pkgupdate.references.index import Manifest
 
 MAX_BUILDS: Final = 100
@@ -115,9 +115,9 @@ class _BuildCheck:
         self._targets = [target for target in targets if self._uses_package(target)]
 
     def run(self, *, is_enabled: bool) -> BuildReport:
-        self._add(self._unlisted_additions())
+        self._add_new_findings(self._unlisted_additions())
         affected = [t for t in self._targets if t.inputs[0].files != t.inputs[1].files]
-        if self._targets and self._crds[1]:  # any build may have custom resources
+        if self._targets and self._changed_crds[1]:  # any build may have custom resources
             affected += [target for target in self._targets if target not in affected]
         if affected and not (is_enabled and self._builder.command):
             why = "neither kustomize nor kubectl is on PATH" if is_enabled else "`build` is off"
@@ -134,7 +134,7 @@ class _BuildCheck:
         paths = (target.folder, *before.named, *after.named)
         return bool(after.folders) and not after.is_component and any(map(self._is_inside, paths))
 
-    def _bases(self, target: _Target, side: int) -> list[_Target]:
+    def _included_bases(self, target: _Target, side: int) -> list[_Target]:
         """Return the kustomizations that one version of a build includes, the nearest first."""
         folders = target.inputs[side].folders - {target.folder}
         bases = (base for base in self._targets if base.folder in folders)
@@ -144,15 +144,18 @@ class _BuildCheck:
         # Local overlays have priority under the limit. Each one follows the bases that it needs.
         ordered: dict[_Target, None] = {}
         for target in sorted(affected, key=lambda target: not target.is_outside):
-            bases = (*reversed(self._bases(target, 1)), *reversed(self._bases(target, 0)))
+            bases = (
+                *reversed(self._included_bases(target, 1)),
+                *reversed(self._included_bases(target, 0)),
+            )
             ordered |= dict.fromkeys(base for base in bases if base in affected) | {target: None}
         targets, builds = list(ordered), self._report.builds
         pool = ThreadPoolExecutor(min(os.cpu_count() or 1, 8))
         try:
-            jobs = [(t, pool.submit(self._outputs, t)) for t in targets[:MAX_BUILDS]]
+            jobs = [(t, pool.submit(self._build_both_versions, t)) for t in targets[:MAX_BUILDS]]
             for target, job in jobs:
                 try:
-                    builds.append(self._judge(target, *job.result()))
+                    builds.append(self._evaluate_build(target, *job.result()))
                 except BuildSkipped as reason:
                     builds.append(Build(target.name, "skipped", str(reason)))
         finally:
@@ -162,7 +165,7 @@ class _BuildCheck:
         builds.sort()
         self._report.notes += _skipped_note(builds)
 
-    def _outputs(self, target: _Target) -> tuple[BuildOutput | None, BuildOutput]:
+    def _build_both_versions(self, target: _Target) -> tuple[BuildOutput | None, BuildOutput]:
         """Build both versions. There is no earlier output if the kustomization is new."""
         before, after = target.inputs
         # Files outside a kustomization's folder are allowed only if the user already reads some.
@@ -172,15 +175,15 @@ class _BuildCheck:
             return None, new
         return self._builder.build(before, is_unrestricted=is_unrestricted), new
 
-    def _judge(self, target: _Target, old: BuildOutput | None, new: BuildOutput) -> Build:
+    def _evaluate_build(self, target: _Target, old: BuildOutput | None, new: BuildOutput) -> Build:
         target.built = [
             built_resources(output.text) if output and not output.error else None
             for output in (old, new)
         ]
-        before = self._version(target, 0) if old else self._plain_files(target)
+        before = self._build_version(target, 0) if old else self._plain_files(target)
         if new.error and before and (old or not new.needs_plugins):
             message = f"the build of {target.name} now fails: {new.error}"
-            self._add([MergeWarning("build-failed", "", "", (), message)], target)
+            self._add_new_findings([MergeWarning("build-failed", "", "", (), message)], target)
             return Build(target.name, "failed", new.error)
         if new.needs_plugins:
             raise BuildSkipped("needs Helm or a plugin")
@@ -192,30 +195,30 @@ class _BuildCheck:
         message = f"{count} resource{'s' * (count > 1)} changed" if count else ""
         return Build(target.name, "changed" if count else "unchanged", message)
 
-    def _version(self, target: _Target, side: int) -> BuildVersion | None:
+    def _build_version(self, target: _Target, side: int) -> BuildVersion | None:
         if (built := target.built[side]) is None:
             return None
         files = source_resources(target.inputs[side])
-        bases = (base.built[side] or () for base in self._bases(target, side))
+        bases = (base.built[side] or () for base in self._included_bases(target, side))
         return BuildVersion(built, Layers([*bases, files]), Layers([files]))
 
     def _plain_files(self, target: _Target) -> BuildVersion | None:
         """Return what was deployed before a new kustomization: the files that no build had."""
         used = {path for other in self._targets for path in other.inputs[0].resources}
         paths = sorted(target.inputs[1].resources - used)
-        files = [m for path in paths for m in _resources(self._update.before, path)]
+        files = [m for path in paths for m in _read_resources(self._update.before, path)]
         return BuildVersion(files, Layers([files]), Layers([files])) if files else None
 
     def _compare(self, target: _Target, before: BuildVersion) -> int:
         """Add the findings of a working build, and return the number of changed resources."""
-        after, update = self._version(target, 1), self._update
+        after, update = self._build_version(target, 1), self._update
         assert after
         comparison = BuildComparison(
             target.name,
             before,
             after,
             lambda: self._upstream_overrides(target, before),
-            lambda path: _resources(update.original, path),
+            lambda path: _read_resources(update.original, path),
         )
         old, new = (
             {path: file for path, file in inputs.files.items() if not self._is_inside(path)}
@@ -224,10 +227,10 @@ class _BuildCheck:
         # A Git merge can also edit an overlay. The change of an override is then deliberate.
         is_edited = any(old[path] != new[path] for path in old.keys() & new.keys())
         found = [] if is_edited else list(comparison.overrides())
-        if comparison.changed or self._crds[1]:
+        if comparison.changed or self._changed_crds[1]:
             base = self._without_local_overlays(target, before)
-            found += comparison.resource_warnings(base, self._crds, self._policy)
-        self._add(found, target)
+            found += comparison.resource_warnings(base, self._changed_crds, self._policy)
+        self._add_new_findings(found, target)
         return comparison.changed
 
     def _is_customized(self, target: _Target) -> bool:
@@ -254,7 +257,7 @@ class _BuildCheck:
         Unlike a base, a component has no build of its own that would show its overrides.
         """
         inputs, update = target.inputs[0], self._update
-        bases = (base.inputs[0] for base in self._bases(target, 0) if not base.is_outside)
+        bases = (base.inputs[0] for base in self._included_bases(target, 0) if not base.is_outside)
         paths = inputs.configuration.difference(*(base.files for base in bases))
         old = {p for p in paths if self._is_inside(p) and update.after(p) != inputs.files[p]}
         return (lambda p: inputs.files[p] if p in old else update.after(p)) if old else None
@@ -263,17 +266,17 @@ class _BuildCheck:
         """Return the resources as upstream's own kustomizations left them."""
         if not self._is_customized(target):
             return before.built
-        bases = (base for base in self._bases(target, 0) if not self._is_customized(base))
+        bases = (base for base in self._included_bases(target, 0) if not self._is_customized(base))
         return Layers([*(base.built[0] or () for base in bases), before.files.nearest]).nearest
 
     @cached_property
-    def _crds(self) -> Sequence[Sequence[Manifest]]:
+    def _changed_crds(self) -> Sequence[Sequence[Manifest]]:
         """The CRDs in the package's changed files, before and after."""
         update = self._update
-        paths = [joined(update.package, path) for path in update.changed]
+        paths = [join_path(update.package, path) for path in update.changed]
         paths = [p for p in paths if (f := update.after(p)) and _CRD.encode() in f.content]
         return [
-            [m for path in paths for m in _resources(read, path) if m.kind == _CRD]
+            [m for path in paths for m in _read_resources(read, path) if m.kind == _CRD]
             for read in (update.before, update.after)
         ]
 
@@ -281,21 +284,25 @@ class _BuildCheck:
         """Report new files that overlays miss because they list the package's files one by one."""
         update, outside = self._update, [t.inputs for t in self._targets if t.is_outside]
         direct = (old for old, _ in outside if not any(map(self._is_inside, old.folders)))
-        listed = {relative(path, update.package) for old in direct for path in old.resources}
+        listed = {relative_path(path, update.package) for old in direct for path in old.resources}
         reached = {path for _, new in outside for path in new.named}
-        paths = {path: joined(update.package, path) for path in update.changed if listed}
+        paths = {path: join_path(update.package, path) for path in update.changed if listed}
         added = [
             path
             for path, full in paths.items()
-            if full not in reached and not update.before(full) and _resources(update.after, full)
+            if full not in reached
+            and not update.before(full)
+            and _read_resources(update.after, full)
         ]
         for path in never_listed(added, update.files.entries.keys(), listed):
             yield MergeWarning("unlisted-file", paths[path], "", (), NOT_LISTED.format(path))
 
-    def _add(self, findings: Iterable[MergeWarning], target: _Target | None = None) -> None:
+    def _add_new_findings(
+        self, findings: Iterable[MergeWarning], target: _Target | None = None
+    ) -> None:
         """Report the findings that neither the files nor an earlier build had."""
         package, home = self._update.package, target.inputs[1].kustomization if target else ""
-        placed = (w._replace(file=relative(w.file or home, package)) for w in findings)
+        placed = (w._replace(file=relative_path(w.file or home, package)) for w in findings)
         new = [warning for warning in placed if warning[:4] not in self._seen]
         hidden = [warning for warning in new if warning.check == HIDDEN_CHANGE]
         new = [warning for warning in new if warning.check != HIDDEN_CHANGE]
@@ -308,7 +315,9 @@ class _BuildCheck:
 
     def _drop_predictions(self, target: _Target, shown: Sequence[MergeWarning]) -> None:
         """Drop the warnings about a build's kustomizations and patches that the build confirms."""
-        files = {relative(path, self._update.package) for path in target.inputs[1].configuration}
+        files = {
+            relative_path(path, self._update.package) for path in target.inputs[1].configuration
+        }
         for prediction in self._known:
             checks = _CONFIRMED_BY.get(prediction.check, ()) if prediction.file in files else ()
             if prediction in self._report.warnings and any(
@@ -317,19 +326,19 @@ class _BuildCheck:
                 self._report.warnings.remove(prediction)
 
 
-def _resources(read: Reader, path: str) -> list[Manifest]:
+def _read_resources(read: Reader, path: str) -> list[Manifest]:
     is_manifest = path.endswith((".yaml", ".yml", ".json"))
     return resources_in(path, file.content) if is_manifest and (file := read(path)) else []
 
 
-def _some(names: Sequence[str]) -> str:
+def _abbreviate_names(names: Sequence[str]) -> str:
     more = f" and {len(names) - _MAX_NAMED} more" if len(names) > _MAX_NAMED else ""
     return printable(", ".join(names[:_MAX_NAMED]) + more)
 
 
 def _hidden_note(name: str, hidden: Sequence[MergeWarning]) -> Iterator[str]:
     if fields := [warning.text.removesuffix(f": {warning.message}") for warning in hidden]:
-        yield f"{printable(name)} hides upstream's change to {_some(fields)}"
+        yield f"{printable(name)} hides upstream's change to {_abbreviate_names(fields)}"
 
 
 def _skipped_note(builds: Iterable[Build]) -> Iterator[str]:
@@ -338,5 +347,5 @@ def _skipped_note(builds: Iterable[Build]) -> Iterator[str]:
         if build.status == "skipped":
             by_reason[build.message].append(build.path)
     if by_reason:
-        reasons = (f"{_some(paths)} ({reason})" for reason, paths in by_reason.items())
+        reasons = (f"{_abbreviate_names(paths)} ({reason})" for reason, paths in by_reason.items())
         yield f"builds were skipped: {'; '.join(reasons)}"

@@ -16,7 +16,7 @@ from pkgupdate.package.checks.context import split
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS
 from pkgupdate.package.model.sources import below, path_in
 from pkgupdate.references.fields import get
-from pkgupdate.references.files import joined
+from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest
 from pkgupdate.regex import regex
 
@@ -96,7 +96,7 @@ class _Collector:
                 self._add_path(keys, name, folder, folder if is_plugin else user)
 
     def _add_path(self, keys: tuple[str, ...], name: str, folder: str, user: str | None) -> None:
-        path = self._resolve_symlinks(joined(folder, name))
+        path = self._resolve_symlinks(join_path(folder, name))
         if path is None:
             return
         self.inputs.named.add(path)
@@ -141,7 +141,7 @@ class _Collector:
                 return path
             self.inputs.files[link[0]] = link[1]
             rest = path[len(link[0]) :]
-            path = joined(posixpath.dirname(link[0]), os.fsdecode(link[1].content) + rest)
+            path = join_path(posixpath.dirname(link[0]), os.fsdecode(link[1].content) + rest)
         self.inputs.obstacle = "references a path outside the repository"
         return None
 

@@ -16,7 +16,7 @@ from pkgupdate.errors import PkgUpdateError
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import below, path_in
 from pkgupdate.package.tree import DiskTree, FileKind, Tree
-from pkgupdate.references.files import joined
+from pkgupdate.references.files import join_path
 from pkgupdate.regex import regex
 
 _LINK: Final = regex(r"\x00. 120000 \w+ \d\t([^\x00]+)")
@@ -48,7 +48,7 @@ def disk_reader(top: Path) -> Reader:
     return read
 
 
-def with_tree(outer: Reader, directory: str, tree: Tree) -> Reader:
+def reader_with_tree(outer: Reader, directory: str, tree: Tree) -> Reader:
     """Replace a directory of a repository with a tree."""
 
     @cache
@@ -64,7 +64,7 @@ def with_tree(outer: Reader, directory: str, tree: Tree) -> Reader:
     return read
 
 
-def listed_in(listing: str) -> list[str]:
+def parse_ls_files(listing: str) -> list[str]:
     """Return the kustomizations and symlinks in `Checkout.listing`."""
     ends = (found.end() - 1 for found in _KUSTOMIZATION.finditer(listing))
     records = (listing[listing.rfind("\0", 0, end) + 1 : end] for end in ends)
@@ -83,14 +83,14 @@ def possible_users(package: str, paths: Iterable[str], versions: Sequence[Reader
         folder = posixpath.dirname(path)
         for file in filter(None, (read(path) for read in versions)):
             if file.is_link:
-                links[path] = joined(folder, os.fsdecode(file.content))
+                links[path] = join_path(folder, os.fsdecode(file.content))
             if is_kustomization(path):
                 texts[folder] = texts.get(folder, b"") + file.content.replace(b"\0", b"")  # UTF-16
     found: set[str] = set()
     pending = [package]
     while pending:
         target = pending.pop()
-        users = _mentioning(target, texts)
+        users = _folders_mentioning(target, texts)
         aliases = [p for p, to in links.items() if below(f"{to}/", target) or below(target, to)]
         texts = {folder: text for folder, text in texts.items() if folder not in users}
         links = {path: to for path, to in links.items() if path not in aliases}
@@ -99,7 +99,7 @@ def possible_users(package: str, paths: Iterable[str], versions: Sequence[Reader
     return sorted(found)
 
 
-def _mentioning(target: str, texts: Mapping[str, bytes]) -> set[str]:
+def _folders_mentioning(target: str, texts: Mapping[str, bytes]) -> set[str]:
     """Return the folders whose kustomization has every name that a path to `target` needs."""
     steps = target.split("/") if target else []
     needed = [("/".join(steps[: n + 1]) + "/", os.fsencode(step)) for n, step in enumerate(steps)]

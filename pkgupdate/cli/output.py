@@ -36,10 +36,12 @@ def print_report(report: Report, form: Format, policy: Policy | None = None, **e
     if form == "html":
         print_page([PackageReport("", report)])
         return
-    console.result(rendered(report, form, policy, **extra), paged=form not in ("json", "sarif"))
+    console.result(
+        format_report(report, form, policy, **extra), paged=form not in ("json", "sarif")
+    )
 
 
-def rendered(report: Report, form: Format, policy: Policy | None = None, **extra: Any) -> str:
+def format_report(report: Report, form: Format, policy: Policy | None = None, **extra: Any) -> str:
     """Format a report. The `mutations` format also shows the policy's protections."""
     if form == "json":
         from pkgupdate.report.as_json import render_json
@@ -175,10 +177,10 @@ def print_reports(
     elif form == "markdown":
         text = several.render_markdown(done)
     elif form == "diff":
-        text = "".join(rendered(p.report, form) for p in done if p.report)
+        text = "".join(format_report(p.report, form) for p in done if p.report)
     elif form == "mutations":
         text = "\n".join(
-            f"{several.heading([p.folder])}\n\n{rendered(p.report, form, p.policy)}"
+            f"{several.heading([p.folder])}\n\n{format_report(p.report, form, p.policy)}"
             for p in done
             if p.report
         )

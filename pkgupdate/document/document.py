@@ -141,7 +141,7 @@ class Document:
         """Lines and columns of the entries."""
         return Geometry(self.text, self.root, self.newline)
 
-    def with_heads(self, heads: dict[int, int]) -> Document:
+    def with_head_offsets(self, heads: dict[int, int]) -> Document:
         """Return a copy with explicit start offsets for the head comments of root entries.
 
         heads: offsets by the index of the entry. Without one for the first entry, all comments

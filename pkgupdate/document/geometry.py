@@ -31,7 +31,7 @@ class SpliceError(Exception):
 class Geometry:
     """Positions in the text of one document; `text` always ends with a newline.
 
-    heads: where the comments of some entries of the root begin (see `Document.with_heads`).
+    heads: where the comments of some entries of the root begin (see `Document.with_head_offsets`).
     """
 
     def __init__(
@@ -58,7 +58,7 @@ class Geometry:
         return position - self.line_start(position)
 
     def lines(self, start: int, end: int) -> list[str]:
-        """Return the lines of a range, without their line ends."""
+        """Return the lines of a range, without their line endings."""
         if end <= start:
             return []
         return self.text[start:end].replace("\r\n", "\n").removesuffix("\n").split("\n")
@@ -111,7 +111,7 @@ class Geometry:
         previous = collection.entries[index - 1].value.end if index else collection.start
         return self._find("-", previous)
 
-    def lead(self, collection: Collection, index: int) -> int:
+    def indicator_end_offset(self, collection: Collection, index: int) -> int:
         """Return the offset just after the ``:`` or ``-`` of an entry."""
         entry = collection.entries[index]
         if entry.key is None:
@@ -119,7 +119,7 @@ class Geometry:
         return self._find(":", entry.key.end) + 1
 
     def _find(self, mark: str, position: int) -> int:
-        """Return the first `mark` at or after a position, over blanks, comments and node
+        """Return the first `mark` at or after a position, over spaces, comments and node
         properties.
         """
         text = self.text
@@ -163,7 +163,7 @@ class Geometry:
         properties.
         """
         value = collection.entries[index].value
-        lead = self.lead(collection, index)
+        lead = self.indicator_end_offset(collection, index)
         return self.after_properties(value) if value.anchor or value.tag else lead
 
     def content_end(self, collection: Collection, index: int) -> int:
@@ -172,23 +172,25 @@ class Geometry:
         """
         value = collection.entries[index].value
         if is_block(value):
-            return self.tail(value, len(value.entries) - 1)
-        last = value.end if value.end > value.start else self.lead_or_key_end(collection, index)
+            return self.entry_end(value, len(value.entries) - 1)
+        last = (
+            value.end if value.end > value.start else self.indicator_or_key_end(collection, index)
+        )
         if not is_block_scalar(value) and not _REST_OF_LINE.match(self.text, last):
             raise SpliceError("text after the value")
         return self.line_end(last)
 
-    def lead_or_key_end(self, collection: Collection, index: int) -> int:
+    def indicator_or_key_end(self, collection: Collection, index: int) -> int:
         """Like `lead`, but the end of the key where an explicit key has no ``:``."""
         entry = collection.entries[index]
         try:
-            return self.lead(collection, index)
+            return self.indicator_end_offset(collection, index)
         except SpliceError:
             if entry.key is None or entry.value.end > entry.value.start:
                 raise
             return entry.key.end
 
-    def tail(self, collection: Collection, index: int) -> int:
+    def entry_end(self, collection: Collection, index: int) -> int:
         """Return the end (after the newline) of all lines that a block entry owns."""
         key = id(collection), index
         if key not in self._tails:
@@ -217,7 +219,7 @@ class Geometry:
         if collection is self.root and index in self.heads:
             return self.heads[index]
         position = self.line_start(self.start(collection, index))
-        lowest = self.tail(collection, index - 1) if index else 0
+        lowest = self.entry_end(collection, index - 1) if index else 0
         head = self._comment_block(position, lowest)
         while index or collection is not self.root:
             gap = self.blank_lines_start(head, lowest)
@@ -244,7 +246,7 @@ class Geometry:
         return self.head(collection, index)
 
     def gap_before(self, position: int) -> str:
-        """Return the blanks before a position, on its line."""
+        """Return the spaces before a position, on its line."""
         before = self.text[self.line_start(position) : position]
         return before[len(before.rstrip()) :]
 
@@ -268,7 +270,7 @@ class Geometry:
             return self.first_line_end(collection, index)
         if is_block_scalar(value):
             return self.after_properties(value)
-        return max(value.end, self.lead_or_key_end(collection, index))
+        return max(value.end, self.indicator_or_key_end(collection, index))
 
 
 def is_block_scalar(node: Node) -> bool:

@@ -117,7 +117,7 @@ def read_requests(
     found = [_read(repository, ref, commit, tip) for ref, commit in refs]
     doubtful = [r.commit for r in found if r.has_landed or not r.is_ours]
     new, messages = set(), defaultdict(list)
-    for commit, source, message in repository.beyond(doubtful, tip):
+    for commit, source, message in repository.commits_not_in(doubtful, tip):
         new.add(commit)
         messages[source].append(message)
     requests = []
@@ -129,7 +129,7 @@ def read_requests(
             place = normal_directory(request.purpose.package).strip("/")
             # Every update changes the Kptfile, and other commits rarely do.
             path = path_in(place, KPTFILE) if request.is_ours else ""
-            has_landed = is_update and repository.took(tip, request.commit, path)
+            has_landed = is_update and repository.was_squashed_or_rebased(tip, request.commit, path)
             request = request._replace(has_landed=has_landed)
         requests.append(request)
     return requests

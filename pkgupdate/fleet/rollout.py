@@ -172,7 +172,7 @@ class Rollout:
         done = self._execute(engine, sorted(first)[:_MAX_PAGES], dry_run=True)
         return {first[number]: outcome.page for number, outcome in done if outcome.page}
 
-    def unneeded(self, surveys: Sequence[Survey]) -> dict[Member, list[RefChange]]:
+    def obsolete_refs(self, surveys: Sequence[Survey]) -> dict[Member, list[RefChange]]:
         """Return the deletions of obsolete sealed branches and their markers.
 
         A branch is obsolete if its package is gone, is up to date or has a newer branch.

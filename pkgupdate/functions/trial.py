@@ -12,7 +12,7 @@ from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.sources import FilteredTree
 from pkgupdate.package.tree import Tree
-from pkgupdate.references.files import joined
+from pkgupdate.references.files import join_path
 
 
 def unrendered_additions(before: Tree, after: Tree, changes: Iterable[FileChange]) -> list[str]:
@@ -31,17 +31,17 @@ def unrendered_additions(before: Tree, after: Tree, changes: Iterable[FileChange
         old = [step for step in steps_of(before) if step.name != "apply-setters"] if grown else []
         known = {(step.kptfile, step.name) for step in old}
         new = [s for s in steps_of(after) if (s.kptfile, s.name) in known] if old else []
-        pending = grown & _changed_by(new, after, grown) if new else set()
-        is_rendered = bool(pending) and not _changed_by(old, before, before.entries.keys())
+        pending = grown & _changed_by_render(new, after, grown) if new else set()
+        is_rendered = bool(pending) and not _changed_by_render(old, before, before.entries.keys())
     except PkgUpdateError:  # other checks report a broken pipeline or file
         return []
     return sorted(pending) if is_rendered else []
 
 
-def _changed_by(steps: Sequence[PipelineStep], tree: Tree, paths: Set[str]) -> set[str]:
+def _changed_by_render(steps: Sequence[PipelineStep], tree: Tree, paths: Set[str]) -> set[str]:
     """Render some files, or all if a function reads other resources than its config file."""
     if not any(s.name == "apply-replacements" or {"when", "configRef"} & {*s.entry} for s in steps):
-        configs = {joined(s.directory, str(s.entry.get("configPath"))) for s in steps}
+        configs = {join_path(s.directory, str(s.entry.get("configPath"))) for s in steps}
         tree = FilteredTree(
             tree, lambda p: p in paths or p in configs or is_kptfile(p) or p.endswith(".krmignore")
         )

@@ -293,7 +293,7 @@ _STEP = "Upstream-Commit"
 """The trailer that identifies the commit of a walk step."""
 
 
-def is_step_of(message: str, commit: str) -> bool:
+def is_walk_step_message(message: str, commit: str) -> bool:
     """Return whether a message belongs to the walk step that applied this upstream commit."""
     return f"\n{_STEP}: {commit}\n" in f"{message}\n"
 

@@ -66,7 +66,7 @@ def locked_versions(
             found = fetched_trees(repositories, locks)
             if len(found) == len(packages):
                 views = (upstream_view(found[lock], kptfiles[-1].tracking) for lock in locks)
-                return Sides(*map(_in_memory, views))
+                return Sides(*map(_copy_to_memory, views))
     return None
 
 
@@ -85,6 +85,6 @@ def merge_keeping_local(sides: Sides[Tree], policy: Policy) -> PackageMerge:
     return merge_trees(sides, policy=policy, exclude_dirs=inner)
 
 
-def _in_memory(tree: Tree) -> Tree:
+def _copy_to_memory(tree: Tree) -> Tree:
     files = (path for path, entry in tree.entries.items() if entry.kind is not FileKind.SUBMODULE)
     return MemoryTree({path: state for path in files if (state := state_in(tree, path))})

@@ -6,7 +6,13 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pkgupdate.builds.usage import Reader, RepositoryFile, disk_reader, possible_users, with_tree
+from pkgupdate.builds.usage import (
+    Reader,
+    RepositoryFile,
+    disk_reader,
+    possible_users,
+    reader_with_tree,
+)
 from pkgupdate.git.merge_state import GitTree, MergeState
 from pkgupdate.git.process import Git
 from pkgupdate.merge.warnings import MergeWarning
@@ -51,6 +57,6 @@ def check_merged_builds(
     files = state.ours.below(package)
     merged = state.index.below(package).entries
     changed = [path for path, entry in merged.items() if files.entries.get(path) != entry]
-    original = with_tree(before, package, state.base.below(package))
+    original = reader_with_tree(before, package, state.base.below(package))
     update = RepositoryUpdate(package, original, before, after, files, changed)
     return check_builds(update, folders, config.policy(), known, is_enabled=config["build"])

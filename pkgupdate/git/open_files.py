@@ -48,7 +48,7 @@ from pkgupdate.merge.decisions import (
 from pkgupdate.merge.judge import Case, judge
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import contested
+from pkgupdate.merge.three_way import forced_collision
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.paths import Keyed, Segment
@@ -227,7 +227,7 @@ def _path_at_lines(document: Document, span: tuple[int, int]) -> tuple[Segment, 
 
 def _unresolved_collision(rule: Rule, case: Case, note: str) -> Decision:
     """Create an unresolved collision."""
-    decision = judge(contested(rule, "local"), Policy(), case).decision(note=note)
+    decision = judge(forced_collision(rule, "local"), Policy(), case).decision(note=note)
     return decision._replace(ruling=Ruling("Git", Then.ASK))
 
 

@@ -21,7 +21,7 @@ from pkgupdate.functions.kpt_render import FAILURES
 from pkgupdate.git.commit import (
     check_index,
     commit_updates,
-    is_step_of,
+    is_walk_step_message,
     step_message,
     undo_update,
 )
@@ -127,11 +127,11 @@ class Walk:
                 result = self.decide(partial(self._plan, options))
             except PkgUpdateError as error:
                 if error.code in FAILURES:
-                    self._record(step, StepOutcome.RENDER_FAILED, Plan(self.root))
+                    self._record_step(step, StepOutcome.RENDER_FAILED, Plan(self.root))
                 raise
             plan = result.plan
             if result.error:
-                self._record(step, StepOutcome.COLLIDED, plan)
+                self._record_step(step, StepOutcome.COLLIDED, plan)
                 self.state = self.state._replace(has_collided=True)
                 self._save_state(left=len(steps) - number, at=step)
                 return False
@@ -143,7 +143,7 @@ class Walk:
                 self._commit(step, outcome, result)
                 made += 1
             else:
-                self._record(step, outcome, plan)
+                self._record_step(step, outcome, plan)
                 self.state = self.state._replace(base=step.commit.commit)
         if not self.dry_run:
             keep_walk(self.root, None)
@@ -170,17 +170,19 @@ class Walk:
         if self.dry_run:
             self.tree = changed_tree(self.tree or DiskTree(self.root), plan.changes)
             self.merged.append((step, plan, self._replay))
-            self._record(step, outcome, plan)
+            self._record_step(step, outcome, plan)
             self.state = self.state._replace(base="")
             return
         write(result, is_step=True)
         trailers = self._replay.trailers(place_in_repository(self.root))
         message = step_message(report_plan("update", plan), step.commit, step.ref) + trailers
         commit = commit_updates({plan.root: plan.changes}, message, date=step.commit.date)
-        self._record(step, outcome, plan, commit)
+        self._record_step(step, outcome, plan, commit)
         self.state = self.state._replace(base="", head=commit, made=(*self.state.made, commit))
 
-    def _record(self, step: UpstreamStep, outcome: StepOutcome, plan: Plan, made: str = "") -> None:
+    def _record_step(
+        self, step: UpstreamStep, outcome: StepOutcome, plan: Plan, made: str = ""
+    ) -> None:
         is_written = not self.dry_run and outcome not in _STOPS
         if plan.packages:
             report = report_plan("update", plan, dry_run=not is_written)
@@ -270,7 +272,7 @@ def recover_walk(root: Path) -> StoppedWalk:
 def _with_last_commit(git: Git, walk: StoppedWalk) -> StoppedWalk:
     """Add a step that was committed just before the process was killed."""
     head, parents, message = git.need("log", "-1", "--format=%H%n%P%n%B").text.split("\n", 2)
-    if parents != walk.head or head in walk.made or not is_step_of(message, walk.at):
+    if parents != walk.head or head in walk.made or not is_walk_step_message(message, walk.at):
         return walk
     made = (*walk.made, head)
     return walk._replace(head=head, made=made, left=walk.left - 1, base="", at="")
@@ -315,7 +317,7 @@ def abort_walk(root: Path) -> AbortResult:
     reverted = walked | _changed_since(git, start, root) - set(walk.edited)
     last = head
     if edits := reverted & _changed_since(git, head, root):
-        last = _commit_aside(git, head, edits, f"Edit {place or 'files'} during a walk")
+        last = _save_dangling_commit(git, head, edits, f"Edit {place or 'files'} during a walk")
         git.need("update-ref", "-m", "pkgupdate: edits during a walk", "HEAD", last, head)
     if walked:
         undo(root, whole_walk=True, edited_too=True)
@@ -350,7 +352,7 @@ def _changed_since(git: Git, commit: str, root: Path) -> set[str]:
     return set(git.need(*diff, *only).names)
 
 
-def _commit_aside(git: Git, head: str, paths: Iterable[str], message: str) -> str:
+def _save_dangling_commit(git: Git, head: str, paths: Iterable[str], message: str) -> str:
     """Save files in a dangling commit without touching the index, and return its ID."""
     with TemporaryDirectory(prefix="pkgupdate-") as folder:
         aside = Git(git.directory, env={"GIT_INDEX_FILE": str(Path(folder, "index"))})
@@ -405,12 +407,12 @@ def _has_effect(changes: Iterable[FileChange]) -> bool:
         not is_kptfile(change.path)
         or change.before is None
         or change.after is None
-        or _shared(change.before.content) != _shared(change.after.content)
+        or _shared_kptfile_data(change.before.content) != _shared_kptfile_data(change.after.content)
         for change in changes
     )
 
 
-def _shared(kptfile: bytes) -> object:
+def _shared_kptfile_data(kptfile: bytes) -> object:
     try:
         return read_kptfile(kptfile).shared_data
     except PkgUpdateError:

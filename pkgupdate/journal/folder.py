@@ -128,7 +128,7 @@ class Folder:
             system_calls.rename(temporary, name, fd)
 
     def put(self, path: str, new: Found, *, expected: Found | None, temporary: str) -> None:
-        """Stage and commit in one; leaves no temporary file behind when it fails."""
+        """Stage and commit a file. A failure leaves no temporary file."""
         try:
             self.stage(path, new, temporary)
             self.commit(path, temporary, expected=expected)

@@ -105,7 +105,7 @@ def apply_changes(
 
 
 def begin_walk(root: Path) -> None:
-    """Return the start recording a new walk. Raises ApplyError `package-locked`."""
+    """Start recording a new walk. Raises ApplyError `package-locked`."""
     with locked(root) as state:
         _write_record(state, ChangeRecord(ChangePurpose.STEP, "", {}, ()), _WALK)
 

@@ -64,7 +64,7 @@ def short_name(function: Value) -> str:
     return text if kind == "name" else text.rpartition("/")[2]
 
 
-def program(function: Value) -> str:
+def program_name(function: Value) -> str:
     """Return what a function runs: its command, or its image without registry and version."""
     if not isinstance(function, dict):
         return ""
@@ -79,12 +79,12 @@ def fingerprint(function: Value) -> Hashable:
     """Return all of a function except the registry and version of its image."""
     if not isinstance(function, dict) or "image" not in function:
         return freeze(function)
-    return freeze({**function, "tag": "", "image": program(function)})
+    return freeze({**function, "tag": "", "image": program_name(function)})
 
 
 def step_identity(function: Value) -> Hashable:
     """Return a function's program and the location of its config, which edits rarely change."""
-    return program(function), _select_fields(function, _CONFIG_LOCATION)
+    return program_name(function), _select_fields(function, _CONFIG_LOCATION)
 
 
 def job_identity(function: Value) -> Hashable:
@@ -102,7 +102,9 @@ def is_generic(function: Value) -> bool:
 
 def _generic_rows(function: Value) -> list[profiles.Row]:
     return [
-        r for r in profiles.rows("pipeline_edits", "generic") if r["image"] == program(function)
+        r
+        for r in profiles.rows("pipeline_edits", "generic")
+        if r["image"] == program_name(function)
     ]
 
 

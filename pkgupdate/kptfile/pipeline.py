@@ -19,7 +19,7 @@ from pkgupdate.kptfile.function_identity import (
     is_generic,
     job_identity,
     key_by_image,
-    program,
+    program_name,
     short_name,
     step_identity,
 )
@@ -52,8 +52,16 @@ _FUNCTION: Final = Schema(
 FUNCTIONS: Final = Schema(lambda: Children(item=_FUNCTION), shape="list", type_name=FUNCTION)
 _ADDED_TWICE: Final = "both sides added this function, with different settings; both steps will run"
 IMAGE_PASSES: Final[tuple[RowPass, ...]] = (
-    Pass("function-registry", "heuristic", lambda m: m.by_item(_key_if_has_image(fingerprint))),
-    Pass("function-image-name", "heuristic", lambda m: m.by_item(_key_if_has_image(short_name))),
+    Pass(
+        "function-registry",
+        "heuristic",
+        lambda m: m.match_by_item_key(_key_if_has_image(fingerprint)),
+    ),
+    Pass(
+        "function-image-name",
+        "heuristic",
+        lambda m: m.match_by_item_key(_key_if_has_image(short_name)),
+    ),
 )
 """Follow a function that is keyed by image to a different registry."""
 
@@ -134,7 +142,7 @@ def _local_variants(items: Items) -> list[Value]:
 
 def _keeps_positions(items: Items) -> bool:
     """Return whether all lists run the same programs in order, and no side reordered functions."""
-    programs = items.map(lambda side: [*map(program, side)])
+    programs = items.map(lambda side: [*map(program_name, side)])
     return (
         programs.original == programs.upstream == programs.local
         and not _may_be_reordered(items.original, items.upstream)
@@ -153,7 +161,7 @@ def _may_be_reordered(before: list[Value], after: list[Value]) -> bool:
         if fingerprint(old) != fingerprint(new)
     ]
     return any(
-        program(other) == program(new)
+        program_name(other) == program_name(new)
         and function_similarity(other, new) >= function_similarity(old, new)
         for (old, new), (other, _) in permutations(changed, 2)
     )
@@ -187,7 +195,7 @@ def _has_exchanged_keys(
     before: list[Value], after: list[Value], key: Callable[[Value], Hashable]
 ) -> bool:
     """Return whether one program both lost and gained a key, which may or may not be an edit."""
-    old, new = (Counter((program(f), key(f)) for f in side) for side in (before, after))
+    old, new = (Counter((program_name(f), key(f)) for f in side) for side in (before, after))
     return not {name for name, _ in old - new}.isdisjoint(name for name, _ in new - old)
 
 
@@ -227,7 +235,7 @@ def _align_functions(items: Items, key: Callable[[Value], Hashable]) -> ListMatc
 def _separate_jobs(
     merge: DocumentMerge, matching: ListMatching, items: Items, path: Path
 ) -> ListMatching:
-    """Keep apart the functions that both sides added under one key, but for different jobs.
+    """Separate the functions that both sides added under one key, but for different jobs.
 
     A merge by field would lose a config file, or narrow one side's function with the other side's
     selectors. Unnamed functions become two steps. A name must be unique, so named ones collide.
@@ -255,14 +263,14 @@ def _report_added_twice(record: Record, matching: ListMatching, items: Items, pa
     the first.
     """
     added = {
-        program(items.upstream[j])
+        program_name(items.upstream[j])
         for i, j, k in matching.rows
         if i is None and k is None and j is not None
     }
     for segment, (i, j, k) in zip(matching.segments, matching.rows, strict=True):
         if i is not None or j is not None or k is None or is_variant(function := items.local[k]):
             continue
-        if program(function) in added - {""}:
+        if program_name(function) in added - {""}:
             case = record.case((*path, segment), Sides(MISSING, MISSING, MISSING))
             check = "" if is_generic(function) else "possible-duplicate"
             note = note_decision(case, Rule.AMBIGUOUS, _ADDED_TWICE)

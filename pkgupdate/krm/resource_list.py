@@ -157,7 +157,7 @@ def _block_texts(document: Document, items: Sequence) -> Iterator[tuple[str, str
     try:
         dashes = [geometry.start(items, index) for index in range(count)]
         ends = [geometry.line_start(dash) for dash in dashes[1:]]
-        ends.append(geometry.tail(items, count - 1))
+        ends.append(geometry.entry_end(items, count - 1))
     except SpliceError:
         yield from [("", "")] * count
         return
@@ -174,7 +174,7 @@ def _dedented_text(document: Document, node: Node) -> str:
     geometry = document.geometry
     if is_block(node):
         try:
-            start, end = geometry.head(node, 0), geometry.tail(node, len(node.entries) - 1)
+            start, end = geometry.head(node, 0), geometry.entry_end(node, len(node.entries) - 1)
         except SpliceError:
             return data_text(node.data)
         lines = geometry.text[start:end].removesuffix("\n").split("\n")

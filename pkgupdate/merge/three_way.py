@@ -20,7 +20,7 @@ class Outcome(NamedTuple):
     winner: Winner
 
 
-def contested(rule: Rule, winner: Winner) -> Outcome:
+def forced_collision(rule: Rule, winner: Winner) -> Outcome:
     """Return a collision that a special rule declares."""
     return Outcome(Kind.COLLISION, rule, winner)
 

@@ -62,12 +62,12 @@ class _NamedEntry(NamedTuple):
     resource: Resource | None = None
 
     @property
-    def known_as(self) -> str:
+    def policy_name(self) -> str:
         """Return the resource name that policies use, if any."""
         return "" if is_kptfile(self.file) else self.name
 
     @property
-    def shown_as(self) -> set[str]:
+    def report_names(self) -> set[str]:
         """Return every name that reports use."""
         if not self.name:
             return {self.file}
@@ -116,9 +116,11 @@ class NamedPlaces:
 
     def unknown(self, target: Target) -> str:
         """Explain why the target matches nothing; return an empty string if it matches."""
-        found = [entry for entry in self._entries if target.names(entry.known_as, entry.file)]
+        found = [entry for entry in self._entries if target.names(entry.policy_name, entry.file)]
         if not found:
-            names = {n for t in self._entries for n in (t.file, t.known_as, in_short(t.known_as))}
+            names = {
+                n for t in self._entries for n in (t.file, t.policy_name, in_short(t.policy_name))
+            }
             hint = _suggest_near_match(target.resource, names)
             return f"nothing in the package matches {printable(target.resource)}{hint}"
         if not target.path:
@@ -171,7 +173,7 @@ class NamedPlaces:
     def without_indexes(self, target: Target) -> Target:
         """Replace list indexes in the target with identifying fields."""
         for entry in self._entries if positions_in(target.path) else ():
-            if target.names(entry.known_as, entry.file):
+            if target.names(entry.policy_name, entry.file):
                 for place in self._list_values(entry):
                     if place.about.path == target.path:
                         return target._replace(path=place_to_protect(place.about).path)
@@ -199,7 +201,7 @@ class NamedPlaces:
         """Return whether the target is a plausible path, unlike a report's shorthand `image`."""
         if not target.path:
             return not any(map(str.isspace, target.resource))
-        named = [t for t in self._entries if target.names(t.known_as, t.file)]
+        named = [t for t in self._entries if target.names(t.policy_name, t.file)]
         tops = {
             place.about.path[0]
             for entry in named or self._entries
@@ -218,7 +220,7 @@ class NamedPlaces:
             if not names:
                 continue
             rest = text[len(max(names, key=len)) :].lstrip(" :")
-            resource = entry.known_as or entry.file
+            resource = entry.policy_name or entry.file
             if not rest:
                 found[Target(resource, start)] = False
                 continue
@@ -244,7 +246,7 @@ class NamedPlaces:
     def _suggest_report_name(self, text: str) -> str:
         """Suggest a similar name from reports."""
         for entry in self._entries:
-            for name in sorted(entry.shown_as, key=len, reverse=True):
+            for name in sorted(entry.report_names, key=len, reverse=True):
                 if text.startswith(f"{name} "):
                     places = {
                         short_place(p.about) for p in self._list_values(entry) if p.about.path
@@ -256,18 +258,18 @@ class NamedPlaces:
     def _list_resources(self) -> Iterator[tuple[_NamedEntry, set[str], FieldPath]]:
         """Yield each file and resource with its report names and its path within a `List`."""
         for entry in self._entries:
-            yield entry, entry.shown_as, ()
+            yield entry, entry.report_names, ()
             for place in self._list_values(entry) if entry.name.endswith("List") else ():
                 _, name, path = resource_of(place.about)
                 if path == ("kind",) and name != entry.name:  # once per resource
-                    yield entry, _NamedEntry(entry.file, name).shown_as, place.about.path[:2]
+                    yield entry, _NamedEntry(entry.file, name).report_names, place.about.path[:2]
 
     def _list_values(self, entry: _NamedEntry) -> Iterator[_Place]:
         """Yield every value of a resource, root first. Invalid YAML yields nothing."""
         file, _, resource = entry
         with suppress(DocumentError):
             data = resource.part.document.data if resource else NULL
-            about = note_decision(Case(Place(file, entry.known_as)), Rule.LOCAL_ONLY, "")
+            about = note_decision(Case(Place(file, entry.policy_name)), Rule.LOCAL_ONLY, "")
             root = _Place(about, data)
             if not isinstance(data, dict):
                 yield root
@@ -366,7 +368,7 @@ def _report_names(target: Target) -> set[str]:
         return set()
     about = note_decision(Case(Place("", target.resource), path), Rule.LOCAL_ONLY, "")
     place = short_place(about) if path else ""
-    return {f"{name} {place}".rstrip() for name in _NamedEntry("", target.resource).shown_as}
+    return {f"{name} {place}".rstrip() for name in _NamedEntry("", target.resource).report_names}
 
 
 def _parse_targets(words: Sequence[str]) -> list[Target]:

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
-from pkgupdate.builds.usage import disk_reader, listed_in, possible_users, with_tree
+from pkgupdate.builds.usage import disk_reader, parse_ls_files, possible_users, reader_with_tree
 from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.warnings import MergeWarning, under_policy
 from pkgupdate.package.model.file_types import is_kustomization
@@ -41,19 +41,19 @@ def check_deployment(
     package, repository = place_in_repository(root), find_repository(root)
     changed = [change.path for change in planned.changes]
     own = filter(is_kustomization, (*planned.before.entries, *changed))
-    paths = {*listed_in(checkout.listing), *(path_in(package, p) for p in own)}
+    paths = {*parse_ls_files(checkout.listing), *(path_in(package, p) for p in own)}
     if not paths:
         return None
     disk = disk_reader(repository[0] if repository else root)
-    before = with_tree(disk, package, planned.before)
-    after = with_tree(disk, package, changed_tree(planned.before, planned.changes))
+    before = reader_with_tree(disk, package, planned.before)
+    after = reader_with_tree(disk, package, changed_tree(planned.before, planned.changes))
     if not (folders := possible_users(package, paths, (before, after))):
         return None
     from pkgupdate.builds.check import RepositoryUpdate, check_builds
 
     original = before
     for directory, tree in planned.originals.items():
-        original = with_tree(original, path_in(package, directory).rstrip("/"), tree)
+        original = reader_with_tree(original, path_in(package, directory).rstrip("/"), tree)
     update = RepositoryUpdate(package, original, before, after, planned.before, changed)
     return check_builds(
         update, folders, options.policy, planned.warnings, is_enabled=bool(options.build)

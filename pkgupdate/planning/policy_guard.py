@@ -44,9 +44,9 @@ def withheld_policy_changes(
     names = (KPTFILE, *POLICY_FILES)
     folders = {p.rpartition("/")[0] for p in changes if p.rpartition("/")[2] in names}
     return [
-        _withheld(changes[path], why)
+        _withheld_decision(changes[path], why)
         for folder in sorted(folders)
-        for path, why in _refused_in(folder, changes, local, has_policy).items()
+        for path, why in _refusal_reasons(folder, changes, local, has_policy).items()
     ]
 
 
@@ -61,7 +61,7 @@ def keep_local_policy(merge: PackageMerge, local: Tree, *, has_policy: bool) -> 
     )
 
 
-def _refused_in(
+def _refusal_reasons(
     folder: str, changes: Mapping[str, FileChange], local: Tree, has_policy: bool
 ) -> dict[str, str]:
     """Return the reason for each refused change in one folder."""
@@ -84,7 +84,7 @@ def _refused_in(
             reasons[path] = f"the package already has {present[0]}; copy what you need into it"
         elif not present and path.endswith(UNDEPLOYED_POLICY) and not is_declared:
             reasons[path] = "the Kptfile does not declare this policy file"
-        elif why := _why_not(changes[path], may_override):
+        elif why := _why_change_is_refused(changes[path], may_override):
             reasons[path] = why
         else:
             present.append(path)
@@ -97,7 +97,7 @@ def _is_gone(folder: str, changes: Mapping[str, FileChange], local: Tree) -> boo
     return all(path in changes and changes[path].after is None for path in files)
 
 
-def _why_not(change: FileChange, may_override: bool) -> str:
+def _why_change_is_refused(change: FileChange, may_override: bool) -> str:
     """Return why a change to a policy file is refused; empty if it is accepted."""
     path, before, after = change
     if after is None or not after.kind.is_file:
@@ -106,16 +106,18 @@ def _why_not(change: FileChange, may_override: bool) -> str:
         old, new = (parse_policy(state.content if state else "", path) for state in (before, after))
     except PkgUpdateError as error:
         return f"the policy would be invalid: {error.what}"
-    is_kept = {*old.protected} <= {*new.protected} and _settings(before) == _settings(after)
+    is_kept = {*old.protected} <= {*new.protected} and _guarded_settings(
+        before
+    ) == _guarded_settings(after)
     return "" if is_kept or not (before or may_override) else _WEAKENS
 
 
-def _settings(state: FileState | None) -> dict[Value, Value]:
+def _guarded_settings(state: FileState | None) -> dict[Value, Value]:
     data = Document(settings_text(state.content, "")).data if state else None
     return {k: v for k, v in data.items() if k not in _HARMLESS} if isinstance(data, dict) else {}
 
 
-def _withheld(change: FileChange, why: str) -> Decision:
+def _withheld_decision(change: FileChange, why: str) -> Decision:
     before, after = (fingerprint(state.content) if state else MISSING for state in change[1:])
     case = Case(Place(change.path), subject=Subject.FILE, values=Sides(before, after, before))
     return Verdict(case, Kind.WITHHELD, Rule.PROTECTED, "local").decision(note=why)

@@ -17,7 +17,7 @@ from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
 from pkgupdate.merge.judge import UNRESTRICTED, Allowed, Case, Restriction, judge, restriction_at
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import Outcome, contested
+from pkgupdate.merge.three_way import Outcome, forced_collision
 from pkgupdate.package.changes import FileChange, PackageMerge, Stats
 from pkgupdate.package.comparison import differences
 from pkgupdate.package.load.links import outside_links, submodule_note
@@ -184,7 +184,7 @@ def _replace(sides: Sides[Tree], paths: Iterable[str]) -> PackageMerge:
         is_new = states.original != states.upstream
         if is_lost or (states.local is None and states.original is not None):
             verdict = judge(
-                contested(Rule.STRATEGY, "upstream"), Policy(), _file_case(path, states)
+                forced_collision(Rule.STRATEGY, "upstream"), Policy(), _file_case(path, states)
             )
             decisions.append(verdict.decision(note=_OVERWRITTEN))
         elif is_new:
@@ -198,7 +198,7 @@ def _kept_kptfile_decisions(sides: Sides[Tree]) -> list[Decision]:
     if states.original == states.upstream:
         return []
     note = "this strategy changes only the ref and lock of the root Kptfile"
-    outcome = contested(Rule.STRATEGY, "upstream")
+    outcome = forced_collision(Rule.STRATEGY, "upstream")
     restriction = Restriction(Allowed.NOTHING, Rule.STRATEGY)
     return [judge(outcome, Policy(), _file_case(KPTFILE, states), restriction).decision(note=note)]
 

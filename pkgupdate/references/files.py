@@ -40,7 +40,7 @@ class NamedFile(NamedTuple):
 
     def target(self, kustomization: str) -> str:
         """Return the referenced path relative to the package root; empty for the root."""
-        return joined(posixpath.dirname(kustomization), self.name)
+        return join_path(posixpath.dirname(kustomization), self.name)
 
     def renamed(self, name: str, *, keeps_key: bool = True) -> str:
         """Return the entry with a different path. `keeps_key` preserves a generator's data key."""
@@ -59,13 +59,13 @@ def files_named_in(path: str, text: str) -> Iterator[str]:
             yield from (entry.target(path) for entry in entries_in(part.document.root))
 
 
-def joined(folder: str, name: str) -> str:
+def join_path(folder: str, name: str) -> str:
     """Resolve a relative path in a folder. The root is empty."""
     path = posixpath.normpath(posixpath.join(folder, name))
     return "" if path == "." else path
 
 
-def relative(path: str, folder: str) -> str:
+def relative_path(path: str, folder: str) -> str:
     """Return a package path relative to a folder of the package."""
     return posixpath.relpath(f"/{path}", f"/{folder}")
 

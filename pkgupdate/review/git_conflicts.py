@@ -71,7 +71,7 @@ class GitConflicts:
         return Resolution(decisions, changes)
 
     def _read_side(self, file: OpenFile, name: str) -> bytes | None:
-        """Return a file as one side has it; None if that has none."""
+        """Return one side's version of a file; None if that side lacks it."""
         if file.text is None or name == "original":
             return self._contents.get(getattr(file.version_ids(), name))
         lines, _ = side_lines(file.text, getattr(file.names, name))

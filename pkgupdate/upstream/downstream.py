@@ -126,7 +126,7 @@ class Downstream(Upstream):
         changed, _, date = output.stdout.decode().partition(" ")
         return changed, int(date or 0)
 
-    def beyond(self, commits: Iterable[str], base: str) -> list[tuple[str, str, str]]:
+    def commits_not_in(self, commits: Iterable[str], base: str) -> list[tuple[str, str, str]]:
         """List the commits reachable from `commits` but not from `base`, fetching history.
 
         Each result is (id, the tip that reaches it, message).
@@ -141,7 +141,7 @@ class Downstream(Upstream):
         entries = output.stdout.decode("utf-8", "replace").split("\0")
         return [(*entry.split(" ", 2),) for entry in entries if entry]  # type: ignore[misc]
 
-    def took(self, tip: str, commit: str, path: str = "") -> bool:
+    def was_squashed_or_rebased(self, tip: str, commit: str, path: str = "") -> bool:
         """Return whether `commit` was squashed or rebased onto the branch ending at `tip`.
 
         That is the case if, at some commit of the branch, all files that `commit` changed since the

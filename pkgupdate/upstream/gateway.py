@@ -299,7 +299,7 @@ class Gateway:
     ) -> subprocess.Popen[bytes]:
         """Start a local command directly, which is faster than loading GitPython."""
         self.started.append(args[0])
-        env, dropped = self._environment([*_inherited_config(), *config.items()])
+        env, dropped = self._environment_changes([*_inherited_config(), *config.items()])
         with _spawning:
             inherited = {k: v for k, v in os.environ.items() if k not in dropped}
         try:
@@ -320,7 +320,9 @@ class Gateway:
     ) -> subprocess.Popen[bytes]:
         self.started.append(args[0])
         git, not_found = _load_gitpython()
-        env, dropped = self._environment([*context.settings, *_inherited_config(), *config.items()])
+        env, dropped = self._environment_changes(
+            [*context.settings, *_inherited_config(), *config.items()]
+        )
         command = [_git_executable(), self._repository, *args]
         try:
             with _spawning, _unset_variables(dropped):
@@ -439,7 +441,9 @@ class Gateway:
         named |= {key[5:].rpartition(".")[0] for _, key, _ in settings if key.startswith("http.")}
         return _ProcessContext(self._work_tree_root() if needs_top else self.git_dir, added, named)
 
-    def _environment(self, config: Sequence[tuple[str, str]]) -> tuple[dict[str, str], list[str]]:
+    def _environment_changes(
+        self, config: Sequence[tuple[str, str]]
+    ) -> tuple[dict[str, str], list[str]]:
         """Return the variables to set and the inherited ones to drop."""
         dropped = [k for k in os.environ if k.startswith("GIT_") and not _INHERITED.fullmatch(k)]
         env = {"GIT_OPTIONAL_LOCKS": "0", "GIT_NO_LAZY_FETCH": "0" if self._work_tree else "1"}

@@ -89,7 +89,7 @@ def touched_range(document: Document, edit: Edit) -> tuple[int, int]:
         start = geometry.head(outer, index)
     return (
         geometry.blank_lines_start(start, 0),
-        geometry.blank_lines_end(geometry.tail(outer, index)),
+        geometry.blank_lines_end(geometry.entry_end(outer, index)),
     )
 
 
@@ -101,7 +101,7 @@ def entry_range(document: Document, edit: Edit) -> tuple[int, int]:
         own = not collection.flow and len(collection.entries) > 1
         if own and geometry.on_own_line(collection, 0):
             start = geometry.head(collection, edit.index)
-            end = geometry.tail(collection, edit.index)
+            end = geometry.entry_end(collection, edit.index)
             return geometry.blank_lines_start(start, 0), geometry.blank_lines_end(end)
     return touched_range(document, edit)
 

@@ -120,7 +120,7 @@ def test_local_expression_wins_a_collision(name, expression):
     ],
 )
 @pytest.mark.parametrize("variant", [str, lambda t: "\ufeff" + t.replace("\n", "\r\n"), str.strip])
-def test_new_tag_arrives_and_template_stays(before, after, variant):
+def test_new_tag_is_applied_and_template_is_kept(before, after, variant):
     local = variant(edit(WEB, before, after))
     result = merge_yaml(WEB, BUMPED, local)
     assert result.text == edit(local, "web:v1", "web:v2")

@@ -12,7 +12,7 @@ from random import Random
 
 from pkgupdate.cli.exit_codes import render_error
 from pkgupdate.cli.options import Format
-from pkgupdate.cli.output import rendered
+from pkgupdate.cli.output import format_report
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState, MemoryTree
@@ -137,7 +137,7 @@ def plan_of(files: dict[str, bytes], up: Cached, ref: str, rng: Random) -> Plan 
         options = UpdateOptions.of(config, ref)
         plan = plan_tree(MemoryTree(states), options)
         form = rng.choice(FORMS)
-        check_text(rendered(report_plan("update", plan), form, options.policy))
+        check_text(format_report(report_plan("update", plan), form, options.policy))
         for change in plan.changes:
             apply_in_memory(change, states)
         again = plan_tree(MemoryTree(states), options)

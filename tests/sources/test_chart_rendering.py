@@ -150,7 +150,7 @@ def test_apply_command_sets_the_release_namespace(fork, charts, other, command):
         ("--chart a/b --version 1", "CHART@VERSION"),
     ],
 )
-def test_helm_habits_get_the_right_form(fork, words, expected):
+def test_helm_style_arguments_get_a_usage_hint(fork, words, expected):
     error = fork.run("get", *words.split()).err
     assert expected in error and "s3cret" not in error
 

@@ -346,7 +346,7 @@ def _open_fleet_run(
 
 def _delete_obsolete_branches(run: _FleetRun, rollout: Rollout) -> int:
     """Delete obsolete branches and return the exit code."""
-    unneeded = rollout.unneeded(run.surveys).items()
+    unneeded = rollout.obsolete_refs(run.surveys).items()
     deletions = [Deletion(member, changes, run.flags) for member, changes in unneeded]
     number, failed = 0, []
     for deletion, result in run.engine.each(delete_branches, deletions):

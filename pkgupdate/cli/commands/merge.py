@@ -9,7 +9,7 @@ import typer
 
 from pkgupdate.cli import console
 from pkgupdate.cli.options import ExitCodeOption, Format, FormatOption, load
-from pkgupdate.cli.output import print_report, rendered, report_exit_code
+from pkgupdate.cli.output import format_report, print_report, report_exit_code
 from pkgupdate.cli.terminal import merge_with_answers
 from pkgupdate.merge.decisions import Choices
 from pkgupdate.merge.warnings import warning_refusal
@@ -91,7 +91,7 @@ def merge(
         print_report(report, form, output=sides.result_text(merged))
     else:
         console.data(sides.result_text(merged))
-        console.note(rendered(report, form, config.policy()).rstrip("\n"))
+        console.note(format_report(report, form, config.policy()).rstrip("\n"))
     if refused:
         raise refused
     return report_exit_code(report, wanted=exit_code)

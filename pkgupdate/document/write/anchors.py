@@ -53,7 +53,7 @@ class Anchors:
         self._has_new_order = any(c.reordered for c in changes.by_collection.values())
         self._contents = {id(content): (content, at) for content, at in changes.landings()}
 
-    def landing(self, content: Content) -> int:
+    def insertion_offset(self, content: Content) -> int:
         """Return the offset at which new content is inserted."""
         return self._contents[id(content)][1] if id(content) in self._contents else 0
 
@@ -258,7 +258,7 @@ class Anchors:
             return None
         return place if can_have_one else None
 
-    def value_here(self, alias: Alias, source: Document, position: int) -> Node | None:
+    def node_at_alias_target(self, alias: Alias, source: Document, position: int) -> Node | None:
         """Return this document's node at the path of an alias's target."""
         place = self._corresponding_location(alias, source)
         return place[0].entries[place[1]].value if place else None

@@ -88,7 +88,7 @@ class BlockEditor:
             if not first and live and after and not new[0].blanks_before and above < head:
                 return above, 0, 0  # the blank lines that are there come after them
             return head, before, after
-        end, before, after = geometry.tail(collection, anchor), new[0].blanks_before, 0
+        end, before, after = geometry.entry_end(collection, anchor), new[0].blanks_before, 0
         if anchor + 1 in live:
             head = geometry.head(collection, anchor + 1)
             if end == head:
@@ -106,15 +106,17 @@ class BlockEditor:
         live = self.changes.live
         first = live[0] if live else len(collection.entries)
         followed = {anchor for anchor, inserts in self.changes.groups() if inserts}
-        last_end = geometry.blank_lines_end(geometry.tail(collection, len(collection.entries) - 1))
+        last_end = geometry.blank_lines_end(
+            geometry.entry_end(collection, len(collection.entries) - 1)
+        )
         ends_document = last_end >= len(text) or text.startswith("...", last_end)
         ranges: list[tuple[int, int]] = []
         is_parted = False  # is there a gap, or nothing, above the entries that go here?
         for index in sorted(self.changes.deletes):
             start = geometry.owned_head(collection, index)
-            end = geometry.tail(collection, index)
+            end = geometry.entry_end(collection, index)
             after = geometry.blank_lines_end(end)
-            lowest = geometry.tail(collection, index - 1) if index else 0
+            lowest = geometry.entry_end(collection, index - 1) if index else 0
             before = geometry.blank_lines_start(start, lowest)
             is_next = index - 1 in self.changes.deletes and before == lowest
             is_parted = before < start or start == 0 or (is_next and is_parted)
@@ -139,7 +141,7 @@ class BlockEditor:
         start = (
             geometry.start(collection, 0) if self.compact else geometry.owned_head(collection, 0)
         )
-        end = geometry.tail(collection, count - 1)
+        end = geometry.entry_end(collection, count - 1)
         gaps, last_gap = self._entry_gaps()
         pieces: list[Piece] = []
         above: list[str] = []
@@ -180,7 +182,7 @@ class BlockEditor:
 
     def _moved_entry_pieces(self, index: int, beside_dash: bool, above: list[str]) -> list[Piece]:
         geometry, collection = self.geometry, self.collection
-        start, tail = geometry.start(collection, index), geometry.tail(collection, index)
+        start, tail = geometry.start(collection, index), geometry.entry_end(collection, index)
         if beside_dash:
             lines = self.changes.comments.get((index, "head"))
             if index and lines is None:
@@ -205,7 +207,7 @@ class BlockEditor:
         gaps: list[list[Piece]] = []
         pending: list[Piece] = []
         for index in range(len(collection.entries)):
-            begin = geometry.tail(collection, index - 1) if index else 0
+            begin = geometry.entry_end(collection, index - 1) if index else 0
             finish = geometry.head(collection, index) if index else 0
             if index in self.changes.deletes or not gaps:
                 comments = [x for x in geometry.lines(begin, finish) if x.strip()]

@@ -141,7 +141,7 @@ class CommentEditor:
     def _set_foot(self, index: int, lines: tuple[str, ...]) -> None:
         geometry, collection = self.geometry, self.collection
         start = geometry.content_end(collection, index)
-        end = geometry.tail(collection, index)
+        end = geometry.entry_end(collection, index)
         value = collection.entries[index].value
         column = geometry.column(geometry.start(collection, index))
         foot = column + 2

@@ -79,7 +79,7 @@ def set_document_comments(
     for edit in edits:
         document = Document(text)
         if edit.place == "header" and header_end is not None:
-            document = document.with_heads({0: header_end})
+            document = document.with_head_offsets({0: header_end})
         new = _set_comment(document, edit)
         if not text.endswith("\n"):
             new = new.removesuffix(document.newline)
@@ -126,7 +126,7 @@ def _comment_area(document: Document, place: DocumentCommentPlace) -> tuple[int,
 
 def _footer_range(geometry: Geometry, root: Node) -> tuple[int, int]:
     if is_block(root):
-        start = geometry.tail(root, len(root.entries) - 1)
+        start = geometry.entry_end(root, len(root.entries) - 1)
     else:
         start = geometry.line_end(root.end)
     return start, max(start, geometry.end_marker())

@@ -100,14 +100,14 @@ class FlowEditor:
         if entry.key is None:
             raise SpliceError("an empty item of a flow list")
         try:
-            lead = self.geometry.lead(self.collection, index)
+            lead = self.geometry.indicator_end_offset(self.collection, index)
         except SpliceError:
             self._add_splice(entry.key.end, entry.key.end, ": " + text, extra=3)
         else:
             self._add_splice(lead, lead, " " + text, extra=3)
 
     def _render_entry(self, insert: InsertEntry, line_indent: str) -> str:
-        """Return a new entry on a line that begins with these blanks."""
+        """Return a new entry on a line that begins with this indent."""
         new = self.builder.entry(insert.content, insert.key, self.collection)
         value = self._render_value(new, line_indent)
         if not isinstance(self.collection, Mapping):
@@ -161,7 +161,7 @@ class FlowEditor:
         return bool(values) and self.geometry.on_own_line(self.collection, 0)
 
     def _line_indent(self, position: int) -> str:
-        """Return the blanks before the text of the line of a position."""
+        """Return the spaces before the text of the line of a position."""
         start = self.geometry.line_start(position)
         line = self.geometry.text[start : self.geometry.line_end(position)]
         return line[: len(line) - len(line.lstrip())]
@@ -300,7 +300,7 @@ class FlowEditor:
         return "".join(line.lstrip() + gap[gap.index("\n") - gap.count("\r") :] for line in lines)
 
     def _line_comment(self, insert: InsertEntry, gap: str) -> str:
-        """Return the comment beside a new entry on a line of its own, with the blanks before it."""
+        """Return the comment beside a new entry on a line of its own, with the spaces before it."""
         content = insert.content
         if "\n" not in gap or not isinstance(content, FromEntry):
             return ""
@@ -350,7 +350,7 @@ class FlowEditor:
         return self._entry_separator()
 
     def _indent(self) -> str:
-        """Return the blanks before the entries that have a line of their own."""
+        """Return the spaces before the entries that have a line of their own."""
         places = range(len(self.collection.entries))
         alone = (i for i in places if self.geometry.on_own_line(self.collection, i))
         index = next(alone, None)

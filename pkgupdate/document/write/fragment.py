@@ -310,7 +310,7 @@ class FragmentBuilder:
         key = content.collection.entries[content.index].key
         text, anchors = content.document.text, self.intent.anchors
         if isinstance(key, Alias):
-            place = content.document, anchors.landing(content)
+            place = content.document, anchors.insertion_offset(content)
             return f"*{anchors.name(key, *place)} " if anchors.keeps_alias(key, *place) else ""
         if not isinstance(key, Scalar) or key.anchor or "\n" in text[key.start : key.end]:
             return ""
@@ -326,7 +326,7 @@ class FragmentBuilder:
         # Files may mix indents. If both have the same style, keep the source's indentation.
         indents = zip(style, source.style, strict=True)
         other = Style(*(None if its in (None, mine) else mine for mine, its in indents))
-        position = self.intent.anchors.landing(content)
+        position = self.intent.anchors.insertion_offset(content)
         return Relocation(source, None if other == Style() else other, self.intent, position)
 
     def _assemble_entry(self, fragment: Fragment, key: Value | None, style: Style) -> list[str]:

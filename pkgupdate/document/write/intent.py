@@ -127,8 +127,8 @@ class Intent:
         if isinstance(content, FromEntry):
             entry = content.collection.entries[content.index]
             if isinstance(entry.key, Alias) and key_data(entry) == key:
-                landing = self.anchors.landing(content)
-                return canonical_key(self.arriving(entry.key, content.document, landing, {}))
+                landing = self.anchors.insertion_offset(content)
+                return canonical_key(self.incoming_value(entry.key, content.document, landing, {}))
         return key
 
     def content(self, content: Content) -> Value:
@@ -140,9 +140,11 @@ class Intent:
             return NULL
         if not content.document.tree.aliases:
             return node.data
-        return self.arriving(node, content.document, self.anchors.landing(content), {})
+        return self.incoming_value(
+            node, content.document, self.anchors.insertion_offset(content), {}
+        )
 
-    def arriving(
+    def incoming_value(
         self, node: Node, source: Document, position: int, known: dict[int, Value]
     ) -> Value:
         """Return the value of a node of another document at a position in this one.
@@ -161,18 +163,20 @@ class Intent:
         if isinstance(node, Alias):
             target = self.anchors.target(node, source, position)
             if target is None and not self.anchors.keeps_alias(node, source, position):
-                target = self.anchors.value_here(node, source, position)
+                target = self.anchors.node_at_alias_target(node, source, position)
                 target = (
                     None if target and self._may_need_later_anchor(target, position) else target
                 )
             if target is not None:
-                return self.of_target(target)
-            return self.arriving(node.target, source, position, known)
-        values = [self.arriving(entry.value, source, position, known) for entry in node.entries]
+                return self.anchor_value(target)
+            return self.incoming_value(node.target, source, position, known)
+        values = [
+            self.incoming_value(entry.value, source, position, known) for entry in node.entries
+        ]
         if isinstance(node, Sequence):
             return tagged_value(node.tag, values)
         keys = [
-            canonical_key(self.arriving(entry.key, source, position, known))
+            canonical_key(self.incoming_value(entry.key, source, position, known))
             if isinstance(entry.key, Alias)
             else key_data(entry)
             for entry in node.entries
@@ -190,10 +194,10 @@ class Intent:
     def _alias_value(self, alias: Alias) -> Value:
         target = alias.target
         if id(target) not in self._aliases:
-            self._aliases[id(target)] = self.of_target(target)
+            self._aliases[id(target)] = self.anchor_value(target)
         return self._aliases[id(target)]
 
-    def of_target(self, target: Node) -> Value:
+    def anchor_value(self, target: Node) -> Value:
         """Return the value of an anchored node's aliases after the edits."""
         if id(target) in self._replaced:
             return self.content(self._replaced[id(target)])

@@ -121,7 +121,7 @@ def _classify_predecessor(document: str, *, is_top: bool) -> _Above:
 
 
 def _line_end(text: str, newline: int) -> str:
-    """Return the line end at this position; that of Unix where there is none."""
+    """Return the line ending at this position; LF if there is none."""
     return "\r\n" if newline > 0 and text[newline - 1] == "\r" else "\n"
 
 

@@ -60,10 +60,10 @@ class Relocation:
         before = after = 0
         if index > 0:
             head = geometry.head(collection, index)
-            lowest = geometry.tail(collection, index - 1)
+            lowest = geometry.entry_end(collection, index - 1)
             before = len(geometry.lines(geometry.blank_lines_start(head, lowest), head))
         if index + 1 < len(collection.entries):
-            tail = geometry.tail(collection, index)
+            tail = geometry.entry_end(collection, index)
             after = len(geometry.lines(tail, geometry.blank_lines_end(tail)))
         return before, after
 
@@ -93,7 +93,7 @@ class Relocation:
             return [first, *dedented(rest, column)]
         lines = self._entry_body_lines(node, 0)
         for index in range(1, len(node.entries)):
-            gap = geometry.lines(geometry.tail(node, index - 1), geometry.head(node, index))
+            gap = geometry.lines(geometry.entry_end(node, index - 1), geometry.head(node, index))
             lines += self._comment_lines(gap, column)
             lines += self.entry(node, index)[0]
         return lines
@@ -104,7 +104,7 @@ class Relocation:
         if self.style is not None or tree.anchored or tree.aliases or self.closing:
             return None
         start = self.geometry.start(node, 0)
-        end = self.geometry.tail(node, len(node.entries) - 1)
+        end = self.geometry.entry_end(node, len(node.entries) - 1)
         comments = self.source.all_comments
         after = bisect_left(comments, (start, ""))
         if after < len(comments) and comments[after][0] < end:
@@ -158,7 +158,7 @@ class Relocation:
         if isinstance(node, Scalar):
             first, *rest = self.geometry.lines(self.geometry.after_properties(node), end) or [""]
             return [f"{self.properties(node)} {first.strip()}".strip(), *dedented(rest, column)]
-        value = self.intent.arriving(node, self.source, self.position, {})
+        value = self.intent.incoming_value(node, self.source, self.position, {})
         return [flow_text(value) + self.geometry.text[node.end : end].rstrip()]
 
     def _reindent_value(self, node: Node, column: int, lines: list[str]) -> list[str]:
@@ -195,7 +195,7 @@ class Relocation:
             raise SpliceError("an alias or anchor in a key")
         start = geometry.start(collection, index)
         column = geometry.column(start)
-        lead = geometry.lead_or_key_end(collection, index)
+        lead = geometry.indicator_or_key_end(collection, index)
         first, *rest = self._source_lines(start, lead)
         lines = [first, *dedented(rest, column)]
         value = collection.entries[index].value
@@ -205,7 +205,7 @@ class Relocation:
             after = self._inline_value(collection, index, lead, column)
         lines[-1] += after[0]
         foot = geometry.lines(
-            geometry.content_end(collection, index), geometry.tail(collection, index)
+            geometry.content_end(collection, index), geometry.entry_end(collection, index)
         )
         return lines + after[1:] + self._comment_lines(foot, column)
 

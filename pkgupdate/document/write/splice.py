@@ -166,12 +166,12 @@ class Splicer:
         else:
             start = geometry.start(collection, 0)
             self.splices.put(
-                start, geometry.tail(collection, 0), text + geometry.newline, depth=depth
+                start, geometry.entry_end(collection, 0), text + geometry.newline, depth=depth
             )
         for index in range(count):
             if index or place is None or geometry.on_own_line(collection, 0):
                 start = geometry.owned_head(collection, index)
-                end = geometry.tail(collection, index)
+                end = geometry.entry_end(collection, index)
                 self.splices.put(start, end, depth=depth)
                 after = geometry.blank_lines_end(end)
                 if index + 1 < count:
@@ -242,7 +242,7 @@ class Splicer:
             if root.anchor or root.tag:
                 raise SpliceError("a root with properties")
             start = geometry.line_start(geometry.start(root, 0))
-            self.splices.put(start, geometry.tail(root, len(root.entries) - 1), text)
+            self.splices.put(start, geometry.entry_end(root, len(root.entries) - 1), text)
         else:
             before = geometry.text[geometry.line_start(root.start) : root.start]
             start = root.start

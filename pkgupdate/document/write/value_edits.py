@@ -47,7 +47,7 @@ class ValueEditor:
         """Put `new` in place of the value of entry `index`."""
         geometry = self.geometry
         value = collection.entries[index].value
-        lead = geometry.lead(collection, index)
+        lead = geometry.indicator_end_offset(collection, index)
         column = geometry.column(geometry.start(collection, index))
         has_moved = bool(value.anchor) and self.builder.intent.anchors.has_moved(value)
         anchor = f"&{value.anchor} " if value.anchor and not has_moved else ""
@@ -97,7 +97,7 @@ class ValueEditor:
         """Replace one block collection with another, keeping the key's line."""
         geometry = self.geometry
         first = geometry.start(value, 0)
-        end = geometry.tail(collection, index)
+        end = geometry.entry_end(collection, index)
         if geometry.on_own_line(value, 0):
             start = geometry.line_end(geometry.first_line_end(collection, index))
             column = geometry.column(geometry.start(collection, index))
@@ -111,7 +111,7 @@ class ValueEditor:
         indent = column - geometry.column(geometry.start(collection, index))
         lines = indented(new.lines, column) + self._foot_comments(collection, index, indent)
         if new.lines[0].startswith("#"):
-            lead = geometry.lead(collection, index)
+            lead = geometry.indicator_end_offset(collection, index)
             self._add_splice(lead, end, geometry.newline + self._join_lines(lines))
         else:
             self._add_splice(first, end, self._join_lines(lines)[column:])
@@ -120,7 +120,7 @@ class ValueEditor:
         """Rewrite everything after the ``:`` or dash, keeping the line comment."""
         geometry = self.geometry
         value = collection.entries[index].value
-        lead = geometry.lead(collection, index)
+        lead = geometry.indicator_end_offset(collection, index)
         column = geometry.column(geometry.start(collection, index))
         note = self._line_comment(collection, index)
         end = below = geometry.line_end(max(value.end, lead))
@@ -128,7 +128,7 @@ class ValueEditor:
         if is_block(value) or new.lines or (index, "foot") in self.comments:
             indent = self._indent(collection, new) if new.lines else 1 if new.is_block_scalar else 2
             foot = self._foot_comments(collection, index, indent)
-            end = below = geometry.tail(collection, index)
+            end = below = geometry.entry_end(collection, index)
         if new.lines:
             if not is_block(value) and not foot:
                 below = self._block_value_offset(end, new)
@@ -190,7 +190,7 @@ class ValueEditor:
         """Return how much further right a block scalar must be than comments that stay below it."""
         geometry = self.geometry
         begin = geometry.content_end(collection, index)
-        foot = geometry.lines(begin, geometry.tail(collection, index))
+        foot = geometry.lines(begin, geometry.entry_end(collection, index))
         column = geometry.column(geometry.start(collection, index))
         widest = max((len(line) - len(line.lstrip()) - column for line in foot if line), default=0)
         own = min((len(line) - len(line.lstrip(" ")) for line in lines if line), default=0)
@@ -218,7 +218,7 @@ class ValueEditor:
     def _foot_comments(self, collection: Collection, index: int, indent: int) -> list[str]:
         """Return the new comments below a value, or else the existing ones."""
         geometry = self.geometry
-        begin, end = geometry.content_end(collection, index), geometry.tail(collection, index)
+        begin, end = geometry.content_end(collection, index), geometry.entry_end(collection, index)
         here = tuple(line.strip() for line in geometry.lines(begin, end) if line.strip())
         column = geometry.column(geometry.start(collection, index)) + max(indent, 1)
         return indented(list(self.comments.pop((index, "foot"), here)), column)

@@ -63,7 +63,7 @@ class Expectation:
         """Yield the ranges of the old text whose comments an edit may remove."""
         root, geometry = self.document.root, self.document.geometry
         if self.changes.root is not None and root is not None:
-            end = geometry.tail(root, len(root.entries) - 1) if is_block(root) else root.end
+            end = geometry.entry_end(root, len(root.entries) - 1) if is_block(root) else root.end
             yield root.start, end
             return
         for changes in self.changes.by_collection.values():
@@ -87,11 +87,11 @@ class Expectation:
             else:
                 own = geometry.on_own_line(collection, index)
                 head = geometry.owned_head(collection, index) if own else start
-                yield head, geometry.tail(collection, index)
+                yield head, geometry.entry_end(collection, index)
         for index in changes.sets:
             value = collection.entries[index].value
             if is_block(value):
-                yield geometry.start(value, 0), geometry.tail(collection, index)
+                yield geometry.start(value, 0), geometry.entry_end(collection, index)
                 yield (
                     geometry.line_end(geometry.first_line_end(collection, index)),
                     geometry.start(value, 0),
@@ -111,7 +111,7 @@ class Expectation:
                 if span:
                     yield span
             else:
-                yield geometry.content_end(collection, index), geometry.tail(collection, index)
+                yield geometry.content_end(collection, index), geometry.entry_end(collection, index)
 
 
 def same_value(one: Value, other: Value) -> bool:

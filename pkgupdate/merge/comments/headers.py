@@ -42,14 +42,16 @@ def with_common_headers(documents: Sides[Document | None]) -> Sides[Document | N
         return documents
     first, *others = tops
     try:
-        cuts = [cut for top in others if (cut := first.cut_by(top)) is not None]
+        cuts = [cut for top in others if (cut := first.header_length(top)) is not None]
         if not cuts:
             return documents
         names, cut = [top.first for top in tops], min(cuts)
-        heads = [{0: top.offset(first.cut_in(top, cut))} | top.heads(names) for top in tops]
+        heads = [
+            {0: top.offset(first.translate_boundary(top, cut))} | top.heads(names) for top in tops
+        ]
     except SpliceError:  # an entry's line range is unknown
         return documents
-    return Sides(*(d.with_heads(head) for d, head in zip(present, heads, strict=True)))
+    return Sides(*(d.with_head_offsets(head) for d, head in zip(present, heads, strict=True)))
 
 
 class _Header:
@@ -73,14 +75,16 @@ class _Header:
             position = self.document.geometry.line_end(position)
         return position
 
-    def cut_by(self, other: _Header) -> int | None:
+    def header_length(self, other: _Header) -> int | None:
         """Return the number of header lines, if `other` starts with a different entry."""
         if self.first == other.first:
             return None
         if (below := other.above(self.first)) is not None:
             return _count_header_lines(self.lines, other.lines, below)
         if (below := self.above(other.first)) is not None:
-            return other.cut_in(self, _count_header_lines(other.lines, self.lines, below))
+            return other.translate_boundary(
+                self, _count_header_lines(other.lines, self.lines, below)
+            )
         return _count_header_lines(self.lines, other.lines, [])
 
     def above(self, name: Value) -> list[str] | None:
@@ -96,12 +100,12 @@ class _Header:
         """Map the indexes of the named later entries to the offsets of their head comments."""
         geometry = self.document.geometry
         return {
-            index: geometry.blank_lines_end(geometry.tail(self.root, index - 1))
+            index: geometry.blank_lines_end(geometry.entry_end(self.root, index - 1))
             for index, entry in enumerate(self.entries)
             if index and _entry_identifier(entry) in names
         }
 
-    def cut_in(self, other: _Header, cut: int) -> int:
+    def translate_boundary(self, other: _Header, cut: int) -> int:
         """Translate a boundary after `cut` lines to the other version."""
         lines = other.lines
         pairs = [(i, j) for i, j in align(self.lines, lines) if lines[j]]

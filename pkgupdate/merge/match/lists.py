@@ -72,13 +72,13 @@ class RowMatcher(Matcher[Row]):
         super().__init__(*([row for row in self.item if row[side] is None] for side in (new, old)))
         self.items, self.keys = items, keys
 
-    def by_item(self, key: Callable[[Value], Hashable]) -> Pairs[Row]:
+    def match_by_item_key(self, key: Callable[[Value], Hashable]) -> Pairs[Row]:
         """Propose rows whose items have the same key."""
         return self.by_key(lambda row: key(self.item[row]))
 
-    def by_unique(self, key: Callable[[Value], Hashable]) -> Pairs[Row]:
+    def match_by_unique_key(self, key: Callable[[Value], Hashable]) -> Pairs[Row]:
         """Propose rows whose items have the same key, unless any version repeats that key."""
-        pairs = [*self.by_item(key)]
+        pairs = [*self.match_by_item_key(key)]
         counts = [Counter(map(key, side)) for side in self.items if pairs]
         return ((a, b) for a, b in pairs if all(n[key(self.item[a])] < 2 for n in counts))
 
@@ -123,7 +123,9 @@ def profile_key(row: profiles.Row, item: Value) -> Hashable:
 def _match_by_profile_key(m: RowMatcher) -> Pairs[Row]:
     """Propose items that agree in one of the keys of the profile, such as `id`."""
     rows = profiles.rows("matching", "key") if m.new else ()
-    return dict.fromkeys(pair for row in rows for pair in m.by_unique(partial(profile_key, row)))
+    return dict.fromkeys(
+        pair for row in rows for pair in m.match_by_unique_key(partial(profile_key, row))
+    )
 
 
 def _match_by_only_key(m: RowMatcher) -> Pairs[Row]:
@@ -133,7 +135,7 @@ def _match_by_only_key(m: RowMatcher) -> Pairs[Row]:
         return ()
     if all(is_field_name(key_text(key)) for key in keys[ORIGINAL]):
         return ()  # alternatives such as `secretRef` and `configMapRef`
-    return m.by_item(lambda item: frozenset(item) if isinstance(item, dict) else None)
+    return m.match_by_item_key(lambda item: frozenset(item) if isinstance(item, dict) else None)
 
 
 def _match_deleted_by_similarity(m: RowMatcher) -> Pairs[Row]:
@@ -155,7 +157,7 @@ def _match_deleted_by_similarity(m: RowMatcher) -> Pairs[Row]:
 
 def _match_single_port(m: RowMatcher) -> Pairs[Row]:
     is_lone = all(len(side) == 1 for side in m.items)
-    return m.by_item(lambda item: key_by_name(item) or ()) if is_lone else ()
+    return m.match_by_item_key(lambda item: key_by_name(item) or ()) if is_lone else ()
 
 
 def _match_by_renamed_namespace(m: RowMatcher) -> Pairs[Row]:
@@ -171,21 +173,31 @@ def _match_by_renamed_namespace(m: RowMatcher) -> Pairs[Row]:
     }
     after = ({identity_fields(item)["namespace"] for item in side} for side in m.items[1:])
     former = {new: old for side in after for old, new in renamed_namespaces(before, side).items()}
-    return m.by_item(former_identity)
+    return m.match_by_item_key(former_identity)
 
 
-NAME: Final[RowPass] = Pass("item-name", "exact", lambda m: m.by_item(key_by_name))
+NAME: Final[RowPass] = Pass("item-name", "exact", lambda m: m.match_by_item_key(key_by_name))
 KEY_PASSES: Final[tuple[RowPass, ...]] = (
     Pass("item-profile-key", "declared", _match_by_profile_key),
     Pass("item-name", "exact", _match_by_only_key),
 )
 MOVED: Final[RowPass] = Pass("item-moved-similar", "heuristic", _match_deleted_by_similarity)
-REQUOTED: Final[RowPass] = Pass("item-requoted", "exact", lambda m: m.by_item(key_by_value))
+REQUOTED: Final[RowPass] = Pass(
+    "item-requoted", "exact", lambda m: m.match_by_item_key(key_by_value)
+)
 LONE_PORT: Final[RowPass] = Pass("item-lone-port", "heuristic", _match_single_port)
 NAMESPACE: Final[RowPass] = Pass("item-namespace", "heuristic", _match_by_renamed_namespace)
 RENAME_PASSES: Final[tuple[RowPass, ...]] = (
-    Pass("item-content", "heuristic", lambda m: m.by_item(partial(_distinctive_content, m.keys))),
-    Pass("item-content", "heuristic", lambda m: m.by_item(partial(_content_without_tag, m.keys))),
+    Pass(
+        "item-content",
+        "heuristic",
+        lambda m: m.match_by_item_key(partial(_distinctive_content, m.keys)),
+    ),
+    Pass(
+        "item-content",
+        "heuristic",
+        lambda m: m.match_by_item_key(partial(_content_without_tag, m.keys)),
+    ),
     Pass("item-image-suffix", "heuristic", _match_by_image_suffix),
 )
 _CHANGED: Final = ((ORIGINAL, UPSTREAM), (ORIGINAL, LOCAL))

@@ -25,7 +25,7 @@ def is_near_duplicate(one: Value, other: Value) -> bool:
     Scalars may differ in quoting and version. Maps must agree in their identifying fields, and in
     half of the smaller one's fields. Without an identifying field, all their fields must agree.
     """
-    a, b = dict(_leaves(one)), dict(_leaves(other))
+    a, b = dict(_normalized_scalars(one)), dict(_normalized_scalars(other))
     equal = {path for path in a.keys() & b.keys() if a[path] == b[path]}
     if a == b:
         return True
@@ -40,13 +40,15 @@ def is_near_duplicate(one: Value, other: Value) -> bool:
     )
 
 
-def _leaves(value: Value, path: tuple[str, ...] = ()) -> Iterator[tuple[tuple[str, ...], str]]:
+def _normalized_scalars(
+    value: Value, path: tuple[str, ...] = ()
+) -> Iterator[tuple[tuple[str, ...], str]]:
     """Yield each scalar's path and text, without its quoting and version."""
     if isinstance(value, dict) and value:
         for key, item in value.items():
-            yield from _leaves(item, (*path, key_text(key)))
+            yield from _normalized_scalars(item, (*path, key_text(key)))
     elif isinstance(value, list):
-        yield path, repr(sorted(sorted(_leaves(item)) for item in value))
+        yield path, repr(sorted(sorted(_normalized_scalars(item)) for item in value))
     else:
         text = key_text(value)
         yield path, posixpath.normpath(text if "\n" in text else _VERSION.sub("", text))

@@ -44,16 +44,16 @@ def report_near_duplicates(node: Node, matching: ListMatching, first: int) -> No
         has_both = (new, Kind.APPLIED) in kinds and (path, Kind.APPLIED) not in kinds
         if has_both and local[k] != upstream[j] and is_near_duplicate(local[k], upstream[j]):
             name = format_path(new[-2:])
-            difference = _difference(local[k], upstream[j], node)
+            difference = _describe_difference(local[k], upstream[j], node)
             node.record.warn_of_duplicate(
                 path, f"both sides added nearly the same item; upstream's `{name}`{difference}"
             )
 
 
-def _difference(local: Value, upstream: Value, node: Node) -> str:
+def _describe_difference(local: Value, upstream: Value, node: Node) -> str:
     from pkgupdate.secrets import hide_secrets
 
-    def shown(value: MaybeValue) -> str:
+    def format_value(value: MaybeValue) -> str:
         if isinstance(value, dict | list) or (isinstance(value, str) and "\n" in value):
             return "…"
         if isinstance(value, Missing):
@@ -62,10 +62,10 @@ def _difference(local: Value, upstream: Value, node: Node) -> str:
 
     ours, theirs = (hide_secrets(item, (*node.path, 0)) for item in (local, upstream))
     if not isinstance(local, dict) or not isinstance(upstream, dict):
-        return f" is {shown(theirs)}, the local one {shown(ours)}"
+        return f" is {format_value(theirs)}, the local one {format_value(ours)}"
     return " has " + ", ".join(
-        f"`{key_text(key)}` {shown(theirs.get(key, MISSING))}"
-        f" (local: {shown(ours.get(key, MISSING))})"
+        f"`{key_text(key)}` {format_value(theirs.get(key, MISSING))}"
+        f" (local: {format_value(ours.get(key, MISSING))})"
         for key in local | upstream
         if local.get(key) != upstream.get(key)
     )

@@ -314,7 +314,7 @@ def _merged_anchor(target: Node, side: AnchorIndex, original: AnchorIndex, inten
         if node is target or (
             is_edited and is_same_anchor(intent.document, node, side.document, target)
         ):
-            return without_merge_keys(intent.of_target(node))
+            return without_merge_keys(intent.anchor_value(node))
     return target.data
 
 

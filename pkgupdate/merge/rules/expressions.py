@@ -6,7 +6,7 @@ from pkgupdate.document.template_tags import has_own_expression
 from pkgupdate.merge.decisions import Kind, Rule
 from pkgupdate.merge.rules.context import Node, Proposal
 from pkgupdate.merge.rules.embedded import Combined
-from pkgupdate.merge.three_way import Outcome, contested
+from pkgupdate.merge.three_way import Outcome, forced_collision
 from pkgupdate.references.image_fields import image_keys
 from pkgupdate.references.image_ref import parse_image
 
@@ -14,7 +14,7 @@ from pkgupdate.references.image_ref import parse_image
 def retyped_expression(node: Node, proposal: Proposal) -> Proposal | None:
     """Collide if upstream changed the type of a value, because an expression's type is unknown."""
     is_retyped = proposal.rule is Rule.TYPE and has_own_expression(*node.values)
-    return Proposal(contested(Rule.EDIT_EDIT, "upstream")) if is_retyped else None
+    return Proposal(forced_collision(Rule.EDIT_EDIT, "upstream")) if is_retyped else None
 
 
 def templated_image_name(node: Node, proposal: Proposal) -> Proposal | None:

@@ -188,7 +188,7 @@ def restore_entries(node: Node, matching: ListMatching | None) -> None:
     for key, old, slot in _entries(sides, matching):
         value = edited_by_upstream(old, slot, node.setters)
         if value != data_of(old):
-            value = substitution.incoming(slot).node.data
+            value = substitution.incoming_value(slot).node.data
         values = Sides[MaybeValue](data_of(old), value, MISSING)
         outcome = decide(*values)
         assert outcome is not None
@@ -198,7 +198,7 @@ def restore_entries(node: Node, matching: ListMatching | None) -> None:
     results = [verdict.result for verdict in verdicts]
     edits: tuple[Edit, ...] = ()
     if any(not isinstance(result, Missing) for result in results):
-        part = _filtered_copy(substitution.incoming(upstream), results)
+        part = _filtered_copy(substitution.incoming_value(upstream), results)
         edits = edits_for(part, local, insertion_point)
     for verdict in verdicts:
         is_applied = not isinstance(verdict.result, Missing)

@@ -31,7 +31,7 @@ PartOf: TypeAlias = Callable[[Value], Sides[MaybeValue]]
 """Builds the three versions of a part, on which policy rules are evaluated."""
 
 
-def added(part: Value) -> Sides[MaybeValue]:
+def addition_sides(part: Value) -> Sides[MaybeValue]:
     """Return the versions of a part that upstream adds."""
     return Sides(MISSING, part, MISSING)
 
@@ -101,7 +101,9 @@ def take_allowed_part(node: Node, outcome: Outcome) -> bool:
     (record, *_), sides, values, path, schema, insertion_point = node
     case = record.case(path, values)
     collides = outcome.kind is Kind.COLLISION
-    old, new = (lambda _: values, lambda _: values) if collides else (deletion_sides, added)
+    old, new = (
+        (lambda _: values, lambda _: values) if collides else (deletion_sides, addition_sides)
+    )
     _, withheld_local = allowed_part(record, values.local, path, schema, old)
     part, withheld = allowed_part(record, values.upstream, path, schema, new)
     if not withheld and not withheld_local:

@@ -38,7 +38,7 @@ from pkgupdate.merge.rules.setters import (
 from pkgupdate.merge.slots import Slot, SlotSides, data_of, string_formatting
 from pkgupdate.merge.text.diff import differing_words
 from pkgupdate.merge.text.diff3 import merge_lines
-from pkgupdate.merge.three_way import Outcome, contested
+from pkgupdate.merge.three_way import Outcome, forced_collision
 from pkgupdate.paths import Path
 from pkgupdate.references.image_fields import count_images, image_keys, overrides_image
 
@@ -135,7 +135,7 @@ def _combine(node: Node) -> Combined | None:
     by_policy = record.policy.ends_collision(in_secret=case.is_secret)
     winner = OnConflict(choice) if isinstance(choice, str) else by_policy
     if record.policy.refinements.splits_images:
-        newer = newer_side(contested(Rule.IMAGE_PARTS, "upstream"), record.policy, case)
+        newer = newer_side(forced_collision(Rule.IMAGE_PARTS, "upstream"), record.policy, case)
         tag_winner = OnConflict(newer) if newer and not choice else winner
         if _is_image_field(sides, path):
             return combine_images(values, tag_winner)

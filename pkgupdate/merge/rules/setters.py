@@ -73,11 +73,11 @@ class Setters(NamedTuple):
     original: Mapping[str, str] = {}
 
     @property
-    def are_upstreams(self) -> bool:
+    def equals_upstream(self) -> bool:
         """Whether all merged values equal upstream's."""
         return self.merged == self.upstream
 
-    def are_upstreams_in(self, pattern: str) -> bool:
+    def equals_upstream_in(self, pattern: str) -> bool:
         """Return whether the merged values that a pattern uses equal upstream's."""
         names = names_in(pattern)
         return all(self.merged.get(name) == self.upstream.get(name) for name in names)
@@ -86,7 +86,7 @@ class Setters(NamedTuple):
         """Return the effective values when a parent package's pipeline runs afterwards."""
         return Setters(*({**a, **b} for a, b in zip(self, outer, strict=True)))
 
-    def has_own(self, name: str) -> bool:
+    def has_local_value(self, name: str) -> bool:
         """Return whether a local setter predates this update or differs from upstream's value."""
         is_known = name in self.local
         return is_known and (name in self.original or self.local[name] != self.upstream.get(name))
@@ -115,7 +115,7 @@ def resubstitute(sides: SlotSides, runs: Sequence[Setters]) -> MaybeValue:
     elif isinstance(upstream.node.data, str) and _have_same_type(data_of(original), before):
         like = upstream.node.data  # upstream quoted it
     is_unedited = data_of(original) == before
-    if is_unedited and runs[0].are_upstreams_in(pattern):
+    if is_unedited and runs[0].equals_upstream_in(pattern):
         return MISSING
     if patterns.local not in patterns[:2]:
         # A locally added pattern must not hide a manual upstream edit.
@@ -154,7 +154,7 @@ def loses_setter(sides: SlotSides, runs: Sequence[Setters]) -> bool:
     pattern, value = pattern_of(original), data_of(original)
     lost = (names.original & names.local & runs[0].local.keys()) - names.upstream
     new = names.upstream - names.original
-    if new and all(map(runs[0].has_own, new)):
+    if new and all(map(runs[0].has_local_value, new)):
         return False
     if not new:
         harmless = [local.node.data, NULL, [], {}, *([] if names.upstream else [value])]
@@ -216,7 +216,7 @@ def would_undo(sides: SlotSides, result: MaybeValue, runs: Sequence[Setters]) ->
 
 def substitute_incoming(document: Document, setters: Setters) -> Document:
     """Substitute the setters whose merged values differ from upstream's into its document."""
-    return _substitute_in_document(document, setters.merged, setters.are_upstreams_in)
+    return _substitute_in_document(document, setters.merged, setters.equals_upstream_in)
 
 
 def _substitute_in_document(
@@ -270,9 +270,9 @@ class Substitution:
 
         return substituted_sides("merged"), substituted_sides("placeholder")
 
-    def incoming(self, slot: Slot) -> Slot:
+    def incoming_value(self, slot: Slot) -> Slot:
         """Return an upstream value with the merged setters substituted."""
-        is_same = not self._runs or self._runs[0].are_upstreams
+        is_same = not self._runs or self._runs[0].equals_upstream
         return slot if is_same else self._substituted_copy(slot.document, "incoming").slot(slot)
 
     def apply(self, decision: Decision) -> Decision:
@@ -280,7 +280,7 @@ class Substitution:
 
         Withhold it if no effective change remains.
         """
-        if not self._runs or self._runs[0].are_upstreams or not decision.edits:
+        if not self._runs or self._runs[0].equals_upstream or not decision.edits:
             return decision
         edits, unchanged = [], [decision.local]
         result = decision.result

@@ -31,7 +31,7 @@ from pkgupdate.merge.rules.images import function_image_fields, image_field_grou
 from pkgupdate.merge.rules.partial_policy import allowed_part
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import Slot, collection_in
-from pkgupdate.merge.three_way import Outcome, Winner, contested, decide, includes_changes
+from pkgupdate.merge.three_way import Outcome, Winner, decide, forced_collision, includes_changes
 from pkgupdate.paths import Path
 from pkgupdate.references.image_ref import parse_image
 from pkgupdate.schema import Schema
@@ -180,7 +180,7 @@ def _propose_for_group(
     if outcome is None or outcome.kind not in colliding:
         return None
     is_retyped_locally = is_typed and types.upstream == types.original
-    outcome = contested(Rule.EXCLUSIVE, "local" if is_retyped_locally else outcome.winner)
+    outcome = forced_collision(Rule.EXCLUSIVE, "local" if is_retyped_locally else outcome.winner)
     if group.winner:
         kind = Kind.KEPT if group.winner == "local" else Kind.APPLIED
         outcome = Outcome(kind, Rule.IMAGE_PARTS, group.winner)

@@ -30,7 +30,7 @@ from pkgupdate.merge.slots import (
     same_value,
     value_with_aliases,
 )
-from pkgupdate.merge.three_way import Outcome, contested, decide
+from pkgupdate.merge.three_way import Outcome, decide, forced_collision
 from pkgupdate.references.image_ref import image_name
 
 
@@ -58,7 +58,7 @@ def _emptied_collection_rule(node: Node, proposal: Proposal) -> Proposal | None:
     if proposal.rule is not Rule.EDIT_EDIT and proposal.rule is not Rule.LIST_REPLACED:
         return None
     is_emptied = [] in values or {} in values or (node.has_parts and NULL in values[1:])
-    return Proposal(contested(proposal.rule, "local")) if is_emptied else None
+    return Proposal(forced_collision(proposal.rule, "local")) if is_emptied else None
 
 
 def _report_renamed_item(node: Node, proposal: Proposal) -> Proposal | None:
@@ -72,7 +72,7 @@ def _report_renamed_item(node: Node, proposal: Proposal) -> Proposal | None:
 def _collide_on_lost_setter(node: Node, _: Proposal) -> Proposal | None:
     """Collide if upstream drops a setter that has a local value."""
     is_lost = loses_setter(node.sides, node.setters)
-    return Proposal(contested(Rule.EDIT_EDIT, "local")) if is_lost else None
+    return Proposal(forced_collision(Rule.EDIT_EDIT, "local")) if is_lost else None
 
 
 def _collide_on_hardcoded_name(node: Node, proposal: Proposal) -> Proposal | None:
@@ -86,7 +86,7 @@ def _collide_on_hardcoded_name(node: Node, proposal: Proposal) -> Proposal | Non
     if not pattern_of(original) or pattern_of(upstream) or not pattern_of(local):
         return None
     note = "upstream removed the setter; check references to its literal name"
-    return Proposal(contested(Rule.EDIT_EDIT, "local"), note=note)
+    return Proposal(forced_collision(Rule.EDIT_EDIT, "local"), note=note)
 
 
 def _collide_on_contested_item(node: Node, proposal: Proposal) -> Proposal | None:
@@ -106,10 +106,10 @@ def _propose_collision(node: Node, proposal: Proposal, reason: str) -> Proposal 
         return None
     if MISSING not in node.values:
         return Proposal(
-            contested(Rule.EDIT_EDIT, proposal.outcome.winner), proposal.combined, reason
+            forced_collision(Rule.EDIT_EDIT, proposal.outcome.winner), proposal.combined, reason
         )
     rule = Rule.DELETE_EDIT if node.values.upstream is MISSING else Rule.EDIT_DELETE
-    return Proposal(contested(rule, "local"), proposal.combined, reason)
+    return Proposal(forced_collision(rule, "local"), proposal.combined, reason)
 
 
 def _undone_by_setter(node: Node, proposal: Proposal) -> Proposal | None:
@@ -121,7 +121,8 @@ def _undone_by_setter(node: Node, proposal: Proposal) -> Proposal | None:
     if not would_undo(node.sides, result, node.setters):
         return None
     return Proposal(
-        contested(Rule.EDIT_EDIT, "local"), note="a new setter would overwrite the edited value"
+        forced_collision(Rule.EDIT_EDIT, "local"),
+        note="a new setter would overwrite the edited value",
     )
 
 
@@ -151,7 +152,7 @@ def propose_outcome(node: Node, collision: Rule) -> Proposal:
     if proposal.outcome is None and not node.setters:
         return proposal
     if proposal.rule is Rule.EDIT_EDIT:
-        proposal = Proposal(contested(collision, "upstream"))
+        proposal = Proposal(forced_collision(collision, "upstream"))
     refinements = node.record.policy.refinements
     for rule, feature in VALUE_RULES:
         if feature is None or getattr(refinements, feature):

@@ -41,27 +41,29 @@ class TextAdditions:
         self._unordered: list[list[Piece]] = []
         self._duplicates: list[tuple[str, Piece, Piece]] = []
 
-    def settle(self, pieces: list[Piece], texts: Sides[list[str]]) -> list[Piece]:
+    def apply_addition_rule(self, pieces: list[Piece], texts: Sides[list[str]]) -> list[Piece]:
         """Return the pieces with the rule for additions applied, if the text is a config text."""
         is_edited = bool(texts.original)  # two texts that were written independently do not combine
         if not is_edited or not all(is_config(self._name, lines) for lines in texts[1:]):
             return pieces
         self._texts = texts
         self._pieces = [*self._with_both_insertions(pieces)]
-        if self._settle_namesakes():
+        if self._settle_same_key_additions():
             self._duplicates.clear()
-            self._settle_namesakes()
+            self._settle_same_key_additions()
         return self._pieces
 
-    def _settle_namesakes(self) -> bool:
+    def _settle_same_key_additions(self) -> bool:
         """Settle the additions with one key. Return whether two new sections were joined."""
         owners = [piece for piece in self._pieces for _ in piece.lines]
         lines = [line for piece in self._pieces for line in piece.lines]
         has_branches = any(map(_TEMPLATE_STATEMENT.search, lines))
         is_joined = False
-        for ours, theirs in self._namesakes(outline(lines), owners):
+        for ours, theirs in self._same_key_additions(outline(lines), owners):
             own, other = (_pieces_of(entry, owners) for entry in (ours, theirs))
-            is_same = self._words(lines, ours) == self._words(lines, theirs)
+            is_same = self._normalized_statement(lines, ours) == self._normalized_statement(
+                lines, theirs
+            )
             may_repeat = self._may_repeat(ours)
             if may_repeat and not is_same and not _are_similar(ours, theirs):
                 continue
@@ -69,12 +71,12 @@ class TextAdditions:
                 self._duplicates.append((ours.key, owners[ours.start], owners[theirs.start]))
             elif not is_same and ours.key.startswith("["):
                 body = owners[theirs.start + 1 : theirs.end]
-                _unite(own, other[: len(other) - len(body)], None)
+                _join_duplicate_statements(own, other[: len(other) - len(body)], None)
                 self._pieces = [piece for piece in self._pieces if piece not in body]
                 end = self._pieces.index(own[-1]) + 1
                 self._pieces[end:end], is_joined = body, True
             else:
-                _unite(own, other, None if is_same else self._winner)
+                _join_duplicate_statements(own, other, None if is_same else self._winner)
         return is_joined
 
     def report(self) -> tuple[str, tuple[str, ...]]:
@@ -100,7 +102,7 @@ class TextAdditions:
                 rest = chain.from_iterable(p.lines for p in islice(pieces, number + 1, None))
                 below = next(filter(code_of, rest), "[end]")
                 if all(_is_self_contained(side, below, ends_statements) for side in sides[1:]):
-                    order = _order(sides)
+                    order = _safe_insertion_order(sides)
             for side in order:
                 run = [Piece((line,), side) for line in getattr(sides, side)]
                 self._unordered += [run] * (side == "upstream")
@@ -109,25 +111,27 @@ class TextAdditions:
                 yield piece
             above = code_of(piece.lines[-1]) if piece.lines else above
 
-    def _namesakes(self, root: Entry, owners: list[Piece]) -> Iterator[tuple[Entry, Entry]]:
+    def _same_key_additions(
+        self, root: Entry, owners: list[Piece]
+    ) -> Iterator[tuple[Entry, Entry]]:
         """Yield the local and upstream additions that have one parent and one key."""
         for parent in root.walk():
             added: dict[tuple[str, str], list[Entry]] = defaultdict(list)
             for entry in parent.children:
                 if entry.key and (side := owners[entry.start].added_by):
-                    added[self._key(entry), side].append(entry)
+                    added[self._normalize_key(entry), side].append(entry)
             for (key, side), ours in added.items():
                 theirs = added.get((key, "upstream"), []) if side == "local" else []
                 pairs = islice(product(ours, theirs), MAX_ITEM_PAIRS)
                 yield from (pair for pair in pairs if all(owners[e.start].added_by for e in pair))
 
-    def _key(self, entry: Entry) -> str:
+    def _normalize_key(self, entry: Entry) -> str:
         """Normalize a key. MySQL, for one, reads `max-connections` as `max_connections`."""
         if self._is_flat:
             return _SEPARATOR.split(entry.key)[0]
         return entry.key if " " in entry.key else entry.key.lower().replace("-", "_")
 
-    def _words(self, lines: list[str], entry: Entry) -> list[str]:
+    def _normalized_statement(self, lines: list[str], entry: Entry) -> list[str]:
         """Return what a statement says, without comments, spacing and the spelling of its key."""
         if self._is_flat:  # a `#` may be part of the value
             return _SEPARATOR.split("".join(lines[entry.start : entry.end]).strip(), maxsplit=1)
@@ -138,11 +142,11 @@ class TextAdditions:
     def _repeated_keys(self) -> set[str]:
         """The keys that some version already repeats within a section or block."""
         parents = (parent for text in self._texts for parent in outline(text).walk())
-        counts = (Counter(map(self._key, parent.children)) for parent in parents)
+        counts = (Counter(map(self._normalize_key, parent.children)) for parent in parents)
         return {key for count in counts for key in count if count[key] > 1}
 
     def _may_repeat(self, entry: Entry) -> bool:
-        key, directives = self._key(entry), ("repeated_directive", "ordered_directive")
+        key, directives = self._normalize_key(entry), ("repeated_directive", "ordered_directive")
         tables = ("repeated_option",) if entry.is_assignment else directives
         is_known = any(is_listed(table, key) for table in tables)
         return not self._is_flat and (is_known or key in self._repeated_keys)
@@ -170,7 +174,7 @@ def _is_self_contained(lines: Sequence[str], below: str, ends_statements: bool) 
     )
 
 
-def _order(sides: Sides[tuple[str, ...]]) -> Sequence[str]:
+def _safe_insertion_order(sides: Sides[tuple[str, ...]]) -> Sequence[str]:
     """Return an order of two insertions in which the second does not become part of the first."""
     upstream, local = ([*map(level_of, filter(code_of, side))] for side in sides[1:])
     if not (upstream and local) or upstream[0] <= min(local):
@@ -190,7 +194,9 @@ def _pieces_of(entry: Entry, owners: list[Piece]) -> list[Piece]:
     return owners[start : entry.end]
 
 
-def _unite(local: list[Piece], upstream: list[Piece], collides_at: Winner | None) -> None:
+def _join_duplicate_statements(
+    local: list[Piece], upstream: list[Piece], collides_at: Winner | None
+) -> None:
     """Remove upstream's copy of a statement, or replace both copies with one collision."""
     theirs, ours = (tuple(piece.lines[0] for piece in side) for side in (upstream, local))
     for piece in upstream + local if collides_at else upstream:

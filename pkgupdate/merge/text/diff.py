@@ -56,7 +56,7 @@ def edits_between(original: list[str], changed: list[str]) -> list[LineEdit]:
     pairs = _unchanged_lines(original, changed)
     strays = doubtful = _in_other_blocks(original, changed, pairs)
     if doubtful:
-        parents = _parents(original)
+        parents = _parent_lines(original)
         headers = {original[parents[a]] for a in strays}
         pairs = _unchanged_lines(*(_with_headers(text, headers) for text in (original, changed)))
         strays = _in_other_blocks(original, changed, pairs)
@@ -80,7 +80,7 @@ def _in_other_blocks(original: list[str], changed: list[str], pairs: Pairs) -> s
     """
     if not any(map(_has_new_parent, (original, changed), zip(*pairs, strict=True))):
         return set()
-    old, new = _parents(original), _parents(changed)
+    old, new = _parent_lines(original), _parent_lines(changed)
     kept, before, after = dict(pairs), Counter(original), Counter(changed)
     strays: set[int] = set()
     for a, b in pairs:
@@ -105,11 +105,11 @@ def _has_new_parent(lines: list[str], unchanged: Sequence[int]) -> bool:
 
 def _with_headers(lines: list[str], headers: set[str]) -> list[str]:
     """Make the lines below these headers differ from equal lines elsewhere."""
-    parents = {n: lines[at] for n, at in _parents(lines).items() if lines[at] in headers}
+    parents = {n: lines[at] for n, at in _parent_lines(lines).items() if lines[at] in headers}
     return [line + parents.get(number, "") for number, line in enumerate(lines)]
 
 
-def _parents(lines: list[str]) -> dict[int, int]:
+def _parent_lines(lines: list[str]) -> dict[int, int]:
     """Map each nested line to the header or less indented line that it belongs to."""
     found: dict[int, int] = {}
     stack: list[tuple[int, int]] = []
@@ -125,7 +125,7 @@ def _parents(lines: list[str]) -> dict[int, int]:
 
 def _level_in_block(line: str) -> int | None:
     """Return a line's level; None if its indentation says nothing, as in a comment or action."""
-    is_free = line.lstrip().startswith(("#", ";", "{{")) or _is_closing(line)
+    is_free = line.lstrip().startswith(("#", ";", "{{")) or _is_closing_line(line)
     return None if is_free else level_of(line)
 
 
@@ -134,7 +134,7 @@ def _split_at_block_end(original: list[str], edit: LineEdit) -> list[LineEdit]:
     level = min(map(level_of, filter(str.strip, original[edit.start : edit.end])), default=-1)
     lines = edit.lines
     end = next((n for n, x in enumerate(lines) if x.strip() and level_of(x) < level), None)
-    header = next((line for line in lines[end:] if not _is_closing(line)), "")
+    header = next((line for line in lines[end:] if not _is_closing_line(line)), "")
     if end is None or (header and level_of(header) >= level):  # either block may be the new one
         return [edit]
     return [edit._replace(lines=lines[:end]), LineEdit(edit.end, edit.end, lines[end:])]
@@ -152,10 +152,10 @@ def slide_edits(
         highest = min(found[-1].end + (placing == "high"), edit.start) if found else 0
         places = range(-min(up, edit.start - highest), min(down, max(lowest - edit.end, 0)) + 1)
         if placing == "block" and len(places) > 1:
-            moves = (_moved(edit, by) for by in places[-_MAX_SLIDE:])
+            moves = (_shift_edit(edit, by) for by in places[-_MAX_SLIDE:])
             moved = min(reversed([*moves]), key=partial(_slide_penalty, original))
         else:
-            moved = _moved(edit, places[0] if placing == "high" else places[-1])
+            moved = _shift_edit(edit, places[0] if placing == "high" else places[-1])
         if found and found[-1].end == moved.start:
             above = found.pop()
             moved = LineEdit(above.start, moved.end, above.lines + moved.lines)
@@ -183,7 +183,7 @@ def align_insertions(original: list[str], sides: list[list[LineEdit]]) -> list[l
         pair = (upstream, theirs[point]), (local, ours[point])
         start = max(edits[i].start for edits, i in pair)
         for edits, i in pair:
-            edits[i] = _moved(edits[i], start - edits[i].start)
+            edits[i] = _shift_edit(edits[i], start - edits[i].start)
     return [[p for edit in side for p in _split_head(original, edit)] for side in (upstream, local)]
 
 
@@ -198,7 +198,7 @@ def _split_head(original: list[str], edit: LineEdit) -> list[LineEdit]:
 
 def _nested_lines(lines: Sequence[str], block: list[str]) -> int:
     """Count the first `lines` that are nested deeper than the header of `block`, if it has one."""
-    header = min(_parents(block).values(), default=None) if lines else None
+    header = min(_parent_lines(block).values(), default=None) if lines else None
     if header is None or any(_level_in_block(line) is not None for line in block[:header]):
         return 0
     nested = takewhile(lambda x: x.isspace() or level_of(x) > level_of(block[header]), lines)
@@ -215,11 +215,11 @@ def _slide_penalty(original: list[str], edit: LineEdit) -> tuple[bool, int, bool
 
 def _start_penalty(line: str, above: str) -> tuple[bool, int, bool]:
     """Score a line as the start of a block; lower is better."""
-    closes = _is_closing(line) and not line.rstrip().endswith(("{", "[", "("))
-    return closes, level_of(line), not _is_closing(above)
+    closes = _is_closing_line(line) and not line.rstrip().endswith(("{", "[", "("))
+    return closes, level_of(line), not _is_closing_line(above)
 
 
-def _moved(edit: LineEdit, by: int) -> LineEdit:
+def _shift_edit(edit: LineEdit, by: int) -> LineEdit:
     """Shift an insertion or deletion, rotating its lines."""
     turn = by % len(edit.lines) if edit.lines else 0
     lines = edit.lines[turn:] + edit.lines[:turn]
@@ -232,12 +232,12 @@ def _unchanged_lines(original: list[str], changed: list[str]) -> Pairs:
     If a block was edited and a similar one added below, an alignment can confuse their endings.
     When that is ambiguous, the ending counts as changed.
     """
-    pairs = _aligned(original, changed)
+    pairs = _align_lines(original, changed)
     found: Pairs = []
     i = j = number = 0
     while number < len(pairs):
         a, b = pairs[number]
-        if i < a and (copy := _first_copy(original, changed, (i, j), pairs, number)):
+        if i < a and (copy := _find_earlier_copy(original, changed, (i, j), pairs, number)):
             start, size, is_sure = copy
             if is_sure:
                 found += ((a + k, start + k) for k in range(size))
@@ -249,9 +249,11 @@ def _unchanged_lines(original: list[str], changed: list[str]) -> Pairs:
     return found
 
 
-def _aligned(original: list[str], changed: list[str]) -> Pairs:
+def _align_lines(original: list[str], changed: list[str]) -> Pairs:
     """Align significant lines first, then the brackets and blank lines between them."""
-    old, new = ([i for i, x in enumerate(t) if not _is_closing(x)] for t in (original, changed))
+    old, new = (
+        [i for i, x in enumerate(t) if not _is_closing_line(x)] for t in (original, changed)
+    )
     anchors = [
         (old[a], new[b])
         for a, b in align_longest([original[i] for i in old], [changed[j] for j in new])
@@ -266,7 +268,7 @@ def _aligned(original: list[str], changed: list[str]) -> Pairs:
     return pairs[:-1]
 
 
-def _first_copy(
+def _find_earlier_copy(
     original: list[str], changed: list[str], begin: tuple[int, int], pairs: Pairs, number: int
 ) -> tuple[int, int, bool] | None:
     """Find an earlier copy of the lines after a change: its start, length and certainty.
@@ -286,7 +288,7 @@ def _first_copy(
     ):
         size += 1
     whole = size
-    while size and _is_closing(original[a + size - 1]):
+    while size and _is_closing_line(original[a + size - 1]):
         size -= 1
     if not size:
         return None
@@ -296,13 +298,13 @@ def _first_copy(
         > _start_penalty(changed[start], "")[:2]
     ):
         return None  # it is the passage above that is new
-    between = list(dropwhile(_is_closing, changed[below : b - (start - j)]))
+    between = list(dropwhile(_is_closing_line, changed[below : b - (start - j)]))
     if start - j in (0, a - i) and between != original[max(i - len(between), 0) : i]:
         return start, whole, True
     return start, size, False
 
 
-def _is_closing(line: str) -> bool:
+def _is_closing_line(line: str) -> bool:
     """Return whether the line is only punctuation, whitespace or `{{- end }}`."""
     return line.strip(_PUNCTUATION) in ("", "end")
 
@@ -318,7 +320,7 @@ def lines_now(text: str, changed: str, line: int, number: int) -> str | None:
     ]
     if edits and (edits[0].start < start or edits[-1].end > end):
         return None
-    return "".join(rewritten(before, edits, start, end))
+    return "".join(apply_line_edits(before, edits, start, end))
 
 
 def unplaced_lines(
@@ -330,14 +332,14 @@ def unplaced_lines(
     edit can slide over the other's.
     """
 
-    def new(edit: LineEdit) -> list[str]:
+    def inserted_lines(edit: LineEdit) -> list[str]:
         """Return the lines that replace no original line."""
         parts = split_edit(before, edit) if edit.start < edit.end else [edit]
         return [line for part in parts if not part.is_known for line in part.lines]
 
     def ends_ambiguously(edit: LineEdit) -> bool:
         last = next((line for line in reversed(edit.lines) if not line.isspace()), "")
-        return belongs(last) or (edit.start < edit.end and any(map(belongs, new(edit))))
+        return belongs(last) or (edit.start < edit.end and any(map(belongs, inserted_lines(edit))))
 
     before = lines_of(original)
     places = sorted(
@@ -352,15 +354,19 @@ def unplaced_lines(
         for last, of, other in near:
             is_beside = of != side and (other.end <= edit.start or edit.end <= other.start)
             is_ambiguous = (
-                _adds(edit) and _adds(other) and any(map(ends_ambiguously, (edit, other)))
+                _adds_lines(edit)
+                and _adds_lines(other)
+                and any(map(ends_ambiguously, (edit, other)))
             )
             if is_beside and (last > start or is_ambiguous):
-                found.update(map(str.strip, filter(belongs, new(edit) + new(other))))
+                found.update(
+                    map(str.strip, filter(belongs, inserted_lines(edit) + inserted_lines(other)))
+                )
         near.append((end, side, edit))
     return frozenset(found)
 
 
-def _adds(edit: LineEdit) -> bool:
+def _adds_lines(edit: LineEdit) -> bool:
     return len(edit.lines) > edit.end - edit.start
 
 
@@ -412,7 +418,7 @@ def split_edit(original: list[str], edit: LineEdit) -> Iterator[LineEdit]:
     before, after = original[start : edit.end], [*edit.lines]
     pairs = same_lines(before, after)
     strays = _in_other_blocks(before, after, pairs)
-    old, new = _parents(before), _parents(after)
+    old, new = _parent_lines(before), _parent_lines(after)
     for i, j in ((i, j) for i, j in pairs if i not in strays and (i in old) == (j in new)):
         line = edit.start + i
         if (start, first) != (line, j):
@@ -426,18 +432,18 @@ def split_edit(original: list[str], edit: LineEdit) -> Iterator[LineEdit]:
 
 def same_lines(before: Sequence[str], after: Sequence[str]) -> Pairs:
     """Match rewritten lines by key, or by position if all keep their distinct first words."""
-    words = [_prefixes(_FIRST_WORD, lines) for lines in (before, after)]
+    words = [_line_prefixes(_FIRST_WORD, lines) for lines in (before, after)]
     if words[0] == words[1] and len({*words[0]}) == len(before):
         return [(number, number) for number in range(len(before))]
-    return align_unique(_prefixes(_KEY, before), _prefixes(_KEY, after))
+    return align_unique(_line_prefixes(_KEY, before), _line_prefixes(_KEY, after))
 
 
-def _prefixes(pattern: re.Pattern[str], lines: Sequence[str]) -> list[str]:
+def _line_prefixes(pattern: re.Pattern[str], lines: Sequence[str]) -> list[str]:
     """Return each line's matching prefix, or the entire line."""
     return [found[0] if (found := pattern.match(line)) else line for line in lines]
 
 
-def rewritten(
+def apply_line_edits(
     original: list[str], edits: Sequence[LineEdit], start: int, end: int
 ) -> tuple[str, ...]:
     """Apply edits to the original lines `start:end`."""

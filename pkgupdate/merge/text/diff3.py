@@ -23,8 +23,8 @@ from pkgupdate.merge.text.diff import (
     LineEdit,
     Piece,
     align_insertions,
+    apply_line_edits,
     edits_between,
-    rewritten,
     slide_edits,
     slides_over,
     split_edit,
@@ -145,9 +145,9 @@ def _merge(
     regions = _best_regions(original, upstream, local)
     if markers is None:
         regions = _balance_brackets(original, regions)
-    pieces = [*_pieces(original, _merge_trailing_commas(regions), adds_beside)]
+    pieces = [*_merged_pieces(original, _merge_trailing_commas(regions), adds_beside)]
     if additions:
-        pieces = additions.settle(pieces, Sides(original, upstream, local))
+        pieces = additions.apply_addition_rule(pieces, Sides(original, upstream, local))
     out: list[str] = []
     collisions: list[Hunk] = []
     for piece in pieces:
@@ -173,7 +173,9 @@ def _merge(
     return merge
 
 
-def _pieces(original: list[str], regions: list[_Region], adds_beside: bool) -> Iterator[Piece]:
+def _merged_pieces(
+    original: list[str], regions: list[_Region], adds_beside: bool
+) -> Iterator[Piece]:
     """Yield the entire merged text in pieces. A collision holds the local lines."""
     position = 0
     for start, end, sides in regions:
@@ -271,7 +273,7 @@ def _changed_regions(
 def _make_region(original: list[str], upstream: list[LineEdit], local: list[LineEdit]) -> _Region:
     start = min(edit.start for edit in upstream + local)
     end = max(edit.end for edit in upstream + local)
-    sides = (rewritten(original, edits, start, end) for edits in (upstream, local))
+    sides = (apply_line_edits(original, edits, start, end) for edits in (upstream, local))
     return _Region(start, end, Sides(tuple(original[start:end]), *sides))
 
 

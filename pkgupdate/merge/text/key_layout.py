@@ -79,7 +79,7 @@ def _upstream_insertions(
         j: in_local[i] for j, i in was.items() if i in in_local
     }
     known, owners = {*shared.values(), *in_local.values()}, _statement_owners(upstream)
-    twins = _commented_out(upstream, local, shared)
+    twins = _match_commented_out_settings(upstream, local, shared)
     keys: dict[int, list[Statement]] = defaultdict(list)
     comments: dict[int, list[Statement]] = defaultdict(list)
     pending: list[Statement] = []
@@ -104,7 +104,7 @@ def _upstream_insertions(
     }
 
 
-def _commented_out(
+def _match_commented_out_settings(
     upstream: list[Statement], local: list[Statement], shared: Mapping[int, int]
 ) -> dict[int, int]:
     """Match a setting on one side to its commented-out form on the other, such as `;port = 80`."""

@@ -24,7 +24,7 @@ from pkgupdate.merge.text.additions import TextAdditions
 from pkgupdate.merge.text.diff3 import merge_lines
 from pkgupdate.merge.text.key_layout import lay_out
 from pkgupdate.merge.text.outline import is_listed
-from pkgupdate.merge.three_way import Outcome, contested, decide
+from pkgupdate.merge.three_way import Outcome, decide, forced_collision
 from pkgupdate.regex import regex
 
 _VARIABLE = regex(r"\$\{?(\w+)")
@@ -62,7 +62,7 @@ def merge_keys(
         return None
     merged, decisions = _decide_all(files, format, judge, merge_data)
     values = {path: s.value for path, s in merged.items() if s.value is not MISSING}
-    for text in _candidates(texts, files, merged):
+    for text in _candidate_texts(texts, files, merged):
         result = parse_config(text, format)
         if result and result.values == values and not _breaks_order(files, result, format):
             return KeyMerge(text, decisions)
@@ -106,7 +106,7 @@ def breaks_format(texts: Sides[str], merged: str, format: str) -> bool:
     return _breaks_order(files, result, format)
 
 
-def _candidates(
+def _candidate_texts(
     texts: Sides[str], files: Sides[ConfigFile], merged: dict[Name, Statement]
 ) -> Iterator[str]:
     """Yield a clean line merge, which keeps both sides' layout exactly, then a layout by key."""
@@ -138,26 +138,32 @@ def _decide_all(
         outcome, result = disputed.get(section_of[path]) or decide(*values), sides.local
         if outcome and outcome.kind in (Kind.APPLIED, Kind.COLLISION):
             is_edited = outcome.rule is Rule.EDIT_EDIT
-            combined = _combined(sides, format, merge_data) if is_edited else None
+            combined = _merge_multiline_value(sides, format, merge_data) if is_edited else None
             verdict = judge(
                 Outcome(Kind.APPLIED, Rule.TEXT, "upstream") if combined else outcome, path, values
             )
             if combined and verdict.rule is Rule.TEXT:
                 result, note, duplicates = combined
             else:
-                result, note, duplicates = _winner(verdict, sides, format), "", ()
+                result, note, duplicates = _winning_statement(verdict, sides, format), "", ()
             decisions.append(
                 verdict.decision(result=result.value if result else MISSING, note=note)
             )
             decisions += (duplicate_warning(verdict.case, message) for message in duplicates)
         if result:
-            merged[path] = _with_formatting(result, sides)
+            merged[path] = _merge_formatting(result, sides)
     used = {section_of[path] for path in merged}
-    headers = {name: s for name, s in _headers(files, used) if name in used or name not in disputed}
+    headers = {
+        name: s
+        for name, s in _surviving_headers(files, used)
+        if name in used or name not in disputed
+    }
     return headers | merged, decisions
 
 
-def _headers(files: Sides[ConfigFile], used: set[Name]) -> Iterator[tuple[Name, Statement]]:
+def _surviving_headers(
+    files: Sides[ConfigFile], used: set[Name]
+) -> Iterator[tuple[Name, Statement]]:
     """Yield the headers of sections that have keys, or that neither side deleted."""
     for name in files.local.sections | files.upstream.sections:
         sides = Sides(*(file.named.get(name) for file in files))
@@ -167,7 +173,7 @@ def _headers(files: Sides[ConfigFile], used: set[Name]) -> Iterator[tuple[Name, 
             and header.value is MISSING
             and (name in used or all(sides) or not sides.original)
         ):
-            yield name, _with_formatting(header, sides)
+            yield name, _merge_formatting(header, sides)
 
 
 def _deleted_and_edited_sections(files: Sides[ConfigFile]) -> Iterator[tuple[Name, Outcome]]:
@@ -180,30 +186,30 @@ def _deleted_and_edited_sections(files: Sides[ConfigFile]) -> Iterator[tuple[Nam
         (Rule.DELETE_EDIT, upstream, local),
         (Rule.EDIT_DELETE, local, upstream),
     ):
-        deleted = _tables(original).difference(*map(_prefixes, deleter.named))
+        deleted = _nonempty_table_paths(original).difference(*map(_path_prefixes, deleter.named))
         groups: dict[Name, list[Name]] = defaultdict(list)
         for name in editor.sections.keys() - deleter.sections.keys():
-            if root := next(filter(deleted.__contains__, _prefixes(name)), None):
+            if root := next(filter(deleted.__contains__, _path_prefixes(name)), None):
                 groups[root].append(name)
             elif name in original.sections:
                 groups[name].append(name)
         for names in groups.values():
             statements = (s for name in names for s in editor.sections[name])
             if any(s.value != original.values.get(s.path, MISSING) for s in statements):
-                yield from ((name, contested(rule, "local")) for name in names)
+                yield from ((name, forced_collision(rule, "local")) for name in names)
 
 
-def _tables(file: ConfigFile) -> set[Name]:
+def _nonempty_table_paths(file: ConfigFile) -> set[Name]:
     """Return the paths that hold something. A namespace such as `tool` in `[tool.x]` is not one."""
-    found = {prefix for path in file.named for prefix in _prefixes(path)}
+    found = {prefix for path in file.named for prefix in _path_prefixes(path)}
     return {path for path in found if len(path) > 1 or path in file.named}
 
 
-def _prefixes(path: Name) -> list[Name]:
+def _path_prefixes(path: Name) -> list[Name]:
     return [path[:end] for end in range(1, len(path) + 1)]
 
 
-def _combined(
+def _merge_multiline_value(
     sides: Sides[Statement | None], format: str, merge_data: MergeData
 ) -> _Combination | None:
     """Merge an array by item or a multi-line value by line, if that is clean."""
@@ -223,7 +229,9 @@ def _combined(
             additions=additions if has_statements else None,
         )
         text = merge.with_answers(FreeValue(h.local + h.upstream) for h in merge.collisions)
-        if (is_array or not merge.collisions) and (statement := _with_raw(local, text, format)):
+        if (is_array or not merge.collisions) and (
+            statement := _with_raw_value(local, text, format)
+        ):
             by_lines = _Combination(statement, *additions.report())
     if not is_array:
         return by_lines
@@ -249,13 +257,15 @@ def _combined_arrays(
         merged = apply_to_data(documents.local, [edit for d in decisions for edit in d.edits])
         items = merged[key] if isinstance(merged, dict) else None
         if isinstance(items, list) and not any(d.kind is Kind.COLLISION for d in decisions):
-            statement = _with_raw(local, edit_array(local.raw, items), "toml")
+            statement = _with_raw_value(local, edit_array(local.raw, items), "toml")
             if statement and statement.value == items:
                 return _Combination(statement, "", duplicates_in(decisions))
     return None
 
 
-def _winner(verdict: Verdict, sides: Sides[Statement | None], format: str) -> Statement | None:
+def _winning_statement(
+    verdict: Verdict, sides: Sides[Statement | None], format: str
+) -> Statement | None:
     """Return the winning statement. A custom value that the format cannot hold keeps local's."""
     if not isinstance(verdict.winner, FreeValue):
         return sides.upstream if verdict.winner == "upstream" else sides.local
@@ -263,17 +273,17 @@ def _winner(verdict: Verdict, sides: Sides[Statement | None], format: str) -> St
     if isinstance(value, Missing) or template is None:
         return None
     with suppress(ValueError):
-        return _with_raw(template, format_value(value, format), format) or sides.local
+        return _with_raw_value(template, format_value(value, format), format) or sides.local
     return sides.local
 
 
-def _with_raw(statement: Statement, raw: str, format: str) -> Statement | None:
+def _with_raw_value(statement: Statement, raw: str, format: str) -> Statement | None:
     parsed = parse_config(statement._replace(raw=raw).text, format)
     values = [*parsed.values.values()] if parsed else []
     return statement._replace(raw=raw, value=values[0]) if len(values) == 1 else None
 
 
-def _with_formatting(result: Statement, sides: Sides[Statement | None]) -> Statement:
+def _merge_formatting(result: Statement, sides: Sides[Statement | None]) -> Statement:
     """Merge the text around the value: spacing, `export` and a trailing comment."""
     original, upstream, local = sides
     if not (original and upstream and local) or bool(upstream.raw) != bool(local.raw):

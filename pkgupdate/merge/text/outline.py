@@ -92,7 +92,7 @@ def outline(lines: Sequence[str]) -> Entry:
             continue
         closes, opens = nesting(code)
         if not (is_continued or closes):
-            entry = _entry(code, number)
+            entry = _parse_entry(code, number)
             level = level_of(line)
             while stack[-1][1] >= level or _are_siblings(stack[-1][0], entry):
                 stack.pop()
@@ -113,7 +113,7 @@ def _are_siblings(above: Entry, entry: Entry) -> bool:
     return entry.is_assignment and above.is_assignment and above.value[-1:] not in "[{"
 
 
-def _entry(code: str, number: int) -> Entry:
+def _parse_entry(code: str, number: int) -> Entry:
     lines = number, number + 1
     if SECTION.fullmatch(code):
         return Entry(*lines, code)

@@ -12,7 +12,7 @@ from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import lenient_text
 from pkgupdate.errors import DocumentError
 from pkgupdate.merge.decisions import Kind, Rule
-from pkgupdate.merge.three_way import contested
+from pkgupdate.merge.three_way import forced_collision
 from pkgupdate.package.combine.files import FileMerger
 from pkgupdate.package.combine.stage import Draft
 from pkgupdate.package.load.stage import Loaded
@@ -38,11 +38,11 @@ def keep_function_configs(kptfiles: Iterable[str], loaded: Loaded, draft: Draft)
             if draft.files.get(path, path in local.paths) or path in loaded.blocked:
                 continue
             if path in local.paths and path not in upstream.paths:
-                outcome = contested(Rule.DELETE_EDIT, "local")
+                outcome = forced_collision(Rule.DELETE_EDIT, "local")
             elif path in upstream.paths and path not in local.paths | _config_paths(
                 kptfile, before
             ):
-                outcome = contested(Rule.EDIT_DELETE, "upstream")
+                outcome = forced_collision(Rule.EDIT_DELETE, "upstream")
             else:
                 continue
             note = f"a function in {kptfile} uses it as its configPath"

@@ -123,7 +123,7 @@ def lay_out(
         if joined:
             joined = _prepend_header(path, joined, items, sources, policy)
             joined = _with_upstream_layout(path, joined, items, sources)
-            joined = _with_comments(path, joined, items, sources, policy)
+            joined = _place_comments(path, joined, items, sources, policy)
         files[path] = joined
     return files
 
@@ -164,7 +164,7 @@ def _with_upstream_layout(
     return joined._replace(text=header + upstream.render({}), documents=documents)
 
 
-def _with_comments(
+def _place_comments(
     path: str, joined: Joined, items: Sequence[Merged], sources: PackageVersions, policy: Policy
 ) -> Joined:
     """Place comments as a line merge of the file does, where that is unambiguous."""

@@ -150,7 +150,7 @@ def _text_after_key(slot: Slot) -> str:
         text = f"{geometry.text[start:end]} {beside}"
     else:
         column = geometry.column(geometry.start(collection, index))
-        end = geometry.tail(collection, index)
+        end = geometry.entry_end(collection, index)
         if is_block(slot.node):
             start = geometry.start(slot.node, 0)
             column = geometry.column(start)
@@ -174,7 +174,7 @@ def _fields_text(slot: Slot, value: MaybeValue) -> str:
             column = geometry.column(start)
             if geometry.on_own_line(node, index):
                 start = geometry.head(node, index)
-            first, *rest = geometry.lines(start, geometry.tail(node, index))
+            first, *rest = geometry.lines(start, geometry.entry_end(node, index))
             lines += [first.lstrip(" "), *dedented(rest, column)]
     return "".join(f"{line}\n" for line in lines)
 
@@ -213,7 +213,7 @@ def _answer_edits(answer: FreeValue, slot: Slot, before: Slot) -> Iterator[Edit]
     yield SetValue(collection, index, content)
     new, source = content.document.comments(content.collection, 0), content.document.geometry
     below = source.lines(
-        source.content_end(content.collection, 0), source.tail(content.collection, 0)
+        source.content_end(content.collection, 0), source.entry_end(content.collection, 0)
     )
     comments: dict[CommentPlace, tuple[str, ...]] = {"foot": tuple(map(str.strip, below))}
     if new.head:

@@ -12,7 +12,7 @@ from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
 from pkgupdate.merge.judge import Case, Verdict, judge
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import contested
+from pkgupdate.merge.three_way import forced_collision
 from pkgupdate.package.load.resource_index import LocalFinder
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.model.sources import ancestors
@@ -31,7 +31,7 @@ class Clash(NamedTuple):
         is_local_file = self.path in self.ours
         kinds = ("directory", "file") if is_local_file else ("file", "directory")
         case = Case(Place(min(self.ours)), subject=Subject.FILE, values=Sides(MISSING, *kinds))
-        return judge(contested(Rule.EDIT_EDIT, "local"), policy, case)
+        return judge(forced_collision(Rule.EDIT_EDIT, "local"), policy, case)
 
     def note(self, verdict: Verdict) -> str:
         """Describe which files the verdict removes or omits."""

@@ -36,7 +36,7 @@ from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.package.model.sources import folders_of, new_path, old_path
 from pkgupdate.package.tree import FileState
 from pkgupdate.package.write_check import check_write
-from pkgupdate.references.files import NamedFile, entries_in, relative
+from pkgupdate.references.files import NamedFile, entries_in, relative_path
 
 _ANY_FOLDER: Final = "chartHome"
 """The only field that references a directory without a kustomization."""
@@ -174,7 +174,7 @@ class _Targets:
                 return entry.text, ""  # it dangled before the update
             parts = f"; its content is in {', '.join(found)} now" if found else ""
             return None, f"references `{entry.name}`, which no longer exists{parts}"
-        name = relative(found[0], posixpath.dirname(path))
+        name = relative_path(found[0], posixpath.dirname(path))
         return entry.renamed(name), self._why_unread(name, found[0])
 
     def _is_valid_target(self, path: str, entry: NamedFile) -> bool:

@@ -25,14 +25,14 @@ def invalid_combinations(ctx: CheckContext) -> Iterator[Finding]:
     rows = [*profiles.rows("validation", "rules"), *custom]
 
     def violations_of_side(index: int) -> list[tuple[Path, str]]:
-        return list(dict.fromkeys(_find_violations(ctx.blended[index][0], rows)))
+        return list(dict.fromkeys(_find_violations(ctx.blended_resources[index][0], rows)))
 
     done = {}
-    if sum(len(new.text) for new, _ in ctx.blended) >= MIN_PARALLEL_CHARACTERS:
+    if sum(len(new.text) for new, _ in ctx.blended_resources) >= MIN_PARALLEL_CHARACTERS:
         from pkgupdate.package.workers import processes, shared_out
 
-        done = shared_out(violations_of_side, range(len(ctx.blended)), processes())
-    for index, (new, sides) in enumerate(ctx.blended):
+        done = shared_out(violations_of_side, range(len(ctx.blended_resources)), processes())
+    for index, (new, sides) in enumerate(ctx.blended_resources):
         found = done[index] if index in done else violations_of_side(index)
         if not found or is_patch(new, ctx.result):
             continue

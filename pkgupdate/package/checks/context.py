@@ -110,7 +110,7 @@ class CheckContext:
         return [p for p in sorted(self.results) if self.local.text(p) != self.result.text(p)]
 
     @cached_property
-    def customized(self) -> Sequence[str]:
+    def customized_files(self) -> Sequence[str]:
         """The files that were added, edited or deleted locally."""
         original, _, local = self.sources
         return sorted(
@@ -129,7 +129,7 @@ class CheckContext:
         return resource_changes(self.before.manifests, after.manifests)
 
     @cached_property
-    def restructured(self) -> Sequence[tuple[Manifest | None, Manifest]]:
+    def restructured_resources(self) -> Sequence[tuple[Manifest | None, Manifest]]:
         """The written resources that changed in more than metadata, images and replicas."""
         return [
             (old, new)
@@ -138,14 +138,14 @@ class CheckContext:
         ]
 
     @cached_property
-    def blended(self) -> Sequence[tuple[Manifest, Sequence[Manifest]]]:
+    def blended_resources(self) -> Sequence[tuple[Manifest, Sequence[Manifest]]]:
         """The resources that differ from both sides, each with its versions on those sides."""
         combined, found = set(self.combined), []
         upstream = self.upstream.only(
             {*self.results, *(r.path for m in self.merged if (r := m.unit.upstream))}
         )
         in_upstream, in_local = _version_finder(upstream), _version_finder(self.before)
-        for old, new in self.restructured:
+        for old, new in self.restructured_resources:
             if new.file in combined:
                 sides = in_upstream(new)
                 if all(

@@ -37,7 +37,7 @@ def schema_violations(ctx: CheckContext) -> Iterator[Finding]:
     old = _crds_by_name(paths, lambda path: ctx.sources.local.text(path) or "")
     new = _crds_by_name(paths, ctx.full_text)
     if written:  # a CRD that was edited or protected locally may refuse upstream's new fields
-        own = _crds_by_name({*ctx.customized} - paths, ctx.full_text)
+        own = _crds_by_name({*ctx.customized_files} - paths, ctx.full_text)
         old, new = own | old, own | new
     changed = {name for name, crd in new.items() if name not in old or old[name].text != crd.text}
     groups = {name.partition(".")[2] for name in changed}

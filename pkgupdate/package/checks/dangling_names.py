@@ -90,14 +90,16 @@ def new_references(ctx: CheckContext) -> Iterator[Finding]:
     """Report references that upstream adds to a resource that was removed or renamed locally."""
     added = [
         found
-        for pair in ctx.restructured
+        for pair in ctx.restructured_resources
         if ctx.original.paths
         for found in _added_references(ctx, *pair)
     ]
     if not added:
         return
     names = {ref.name for _, ref in added}
-    before, after = (s.only(ctx.customized).mentioning(names) for s in (ctx.original, ctx.local))
+    before, after = (
+        s.only(ctx.customized_files).mentioning(names) for s in (ctx.original, ctx.local)
+    )
     for owner, ref in added:
         # Namespaces are ignored: a fork often moves everything to its own when it renders.
         if (
@@ -122,7 +124,7 @@ def _added_references(
 
 def unexpanded_variables(ctx: CheckContext) -> Iterator[Finding]:
     """Report a `$(VAR)` that expands on every side that has it, but not in the result."""
-    for new, sides in ctx.blended:
+    for new, sides in ctx.blended_resources:
         if sides and "$(" in new.text and not new.is_opaque:
             for path, name, problem in _unexpanded_references(new):
                 if all(

@@ -14,7 +14,7 @@ from pkgupdate.package.checks.resources import is_deployed
 from pkgupdate.package.model.sources import below
 from pkgupdate.paths import Path
 from pkgupdate.references.fields import get, select, values
-from pkgupdate.references.files import joined
+from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest, ReferenceIndex, labels_at
 from pkgupdate.references.mentions import mentions
 from pkgupdate.regex import regex
@@ -46,7 +46,7 @@ def _pipeline_documents(ctx: CheckContext, kptfile: str) -> Iterator[tuple[str, 
     for manifest in split(kptfile, ctx.result.text(kptfile))[:1]:
         yield kptfile, manifest.data
         for name in dict.fromkeys(map(str, values(manifest.data, "pipeline.*.*.configPath"))):
-            path = joined(posixpath.dirname(kptfile), name)
+            path = join_path(posixpath.dirname(kptfile), name)
             yield from ((path, config.data) for config in ctx.result.documents(path))
 
 

@@ -102,7 +102,7 @@ def _override_files(ctx: CheckContext, chart: str) -> Iterator[tuple[str, _Keys]
     charts = {
         posixpath.dirname(p) for p in ctx.upstream.paths if posixpath.basename(p) == _DEFAULTS
     }
-    for file in ctx.customized:
+    for file in ctx.customized_files:
         if "values" not in file or (moved_values, file) in ctx.reported:
             continue
         owner = max((c for c in charts if below(file, c)), key=len, default=None)

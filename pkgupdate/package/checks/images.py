@@ -117,7 +117,7 @@ def unmirrored_images(ctx: CheckContext) -> Iterator[Finding]:
             path, ctx.local.text(path)
         ):
             files[image].append(path)
-    if not files or not any(_may_mirror(ctx, path, referenced) for path in ctx.customized):
+    if not files or not any(_may_mirror(ctx, path, referenced) for path in ctx.customized_files):
         return
     sides = ctx.original, ctx.local, ctx.result
     pods, functions = (

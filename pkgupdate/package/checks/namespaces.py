@@ -66,7 +66,7 @@ def _namespace_replacements(ctx: CheckContext) -> dict[str, str]:
     Heuristic: more of its resources moved to one other namespace than stayed.
     """
     before, after = (
-        {m.key for m in side.only(ctx.customized).manifests if m.namespace}
+        {m.key for m in side.only(ctx.customized_files).manifests if m.namespace}
         for side in (ctx.original, ctx.local)
     )
     added = {(kind, name): namespace for _, kind, namespace, name in sorted(after - before)}

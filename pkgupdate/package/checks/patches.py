@@ -91,8 +91,10 @@ def replica_counts(ctx: CheckContext) -> Iterator[Finding]:
 
 def shifted_indexes(ctx: CheckContext) -> Iterator[Finding]:
     """Report local JSON patches whose path addresses a different list item, or a removed field."""
-    edited = [(old, new) for old, new in ctx.restructured if old]
-    if not edited or not any(_NEEDS_TARGET.search(ctx.local.text(path)) for path in ctx.customized):
+    edited = [(old, new) for old, new in ctx.restructured_resources if old]
+    if not edited or not any(
+        _NEEDS_TARGET.search(ctx.local.text(path)) for path in ctx.customized_files
+    ):
         return
     for patch, target in _own_patches(ctx):
         for old, new in (pair for pair in edited if _target_selects(target, pair[1])):

@@ -22,7 +22,7 @@ def changes(*words: str) -> Precondition:
     )
 
 
-def customizes(*words: str) -> Precondition:
+def adds_word_to_customized_package(*words: str) -> Precondition:
     """Require local edits, and a resource to which the update adds one of the words."""
     return lambda ctx: (
         any(
@@ -30,7 +30,7 @@ def customizes(*words: str) -> Precondition:
             for old, new in ctx.resources.written
             for word in words
         )
-        and bool(ctx.customized)
+        and bool(ctx.customized_files)
     )
 
 
@@ -39,7 +39,7 @@ def edits(*kinds: str) -> Precondition:
     return lambda ctx: any(new.kind in kinds for _, new in ctx.resources.edited)
 
 
-def kustomizes(word: str) -> Precondition:
+def kustomization_contains(word: str) -> Precondition:
     """Require a local kustomization that contains the word."""
     return lambda ctx: any(
         word in ctx.local.text(path) for path in kustomization_index(ctx.local).paths
@@ -56,14 +56,14 @@ def combines_files(ctx: CheckContext) -> bool:
     return bool(ctx.combined)
 
 
-def restructures(ctx: CheckContext) -> bool:
+def restructures_resources(ctx: CheckContext) -> bool:
     """Require a change to more than metadata, images and replicas."""
-    return bool(ctx.restructured)
+    return bool(ctx.restructured_resources)
 
 
-def blends(ctx: CheckContext) -> bool:
+def blends_resources(ctx: CheckContext) -> bool:
     """Require a resource that differs from both sides."""
-    return bool(ctx.blended)
+    return bool(ctx.blended_resources)
 
 
 def edits_resources(ctx: CheckContext) -> bool:

@@ -34,7 +34,7 @@ def removed_apis(ctx: CheckContext) -> Iterator[Finding]:
 
 
 def oversized_resources(ctx: CheckContext) -> Iterator[Finding]:
-    """Report the first resources that need server-side apply. Later ones are no news."""
+    """Report the first resources that need server-side apply. Later ones are not reported."""
     paths = [c.path for c in ctx.changes if c.path.endswith((".yaml", ".yml", ".json"))]
     large = [p for p in paths if _may_exceed(ctx.full_text(p)) and not ctx.is_ignored(p)]
     before = (

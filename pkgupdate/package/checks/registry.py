@@ -86,7 +86,7 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe(lifecycle.dropped_versions, when.edits("CustomResourceDefinition")),
         Probe(kustomize_output.unlisted_resources, when.changes_kustomization),
     ],
-    "invalid-combination": [Probe(combinations.invalid_combinations, when.blends)],
+    "invalid-combination": [Probe(combinations.invalid_combinations, when.blends_resources)],
     "schema-violation": [Probe(_check_schemas, when.involves_crds)],
     "removed-api": [Probe(refusals.removed_apis, when.changes("beta"))],
     "too-large-to-apply": [Probe(refusals.oversized_resources, when.always)],
@@ -100,18 +100,21 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         ),
         Probe(dangling_names.removed_resources, when.removes_resources_or_generators),
         Probe(dangling_names.removed_keys, when.edits("ConfigMap", "Secret")),
-        Probe(dangling_names.new_references, when.restructures),
-        Probe(dangling_names.unexpanded_variables, when.blends),
+        Probe(dangling_names.new_references, when.restructures_resources),
+        Probe(dangling_names.unexpanded_variables, when.blends_resources),
         Probe(functions.invalid_pipelines, when.may_break_pipeline),
         Probe(functions.removed_configs, when.has_config_refs),
     ],
     "stale-namespace": [
-        Probe(namespaces.vacated_namespaces, when.customizes("namespace", "NAMESPACE", ".svc"))
+        Probe(
+            namespaces.vacated_namespaces,
+            when.adds_word_to_customized_package("namespace", "NAMESPACE", ".svc"),
+        )
     ],
     "stale-override": [
         Probe(images.stale_overrides, when.changes("image"), _IMAGE),
-        Probe(images.unused_overrides, when.kustomizes("images")),
-        Probe(patches.shifted_indexes, when.kustomizes("target")),
+        Probe(images.unused_overrides, when.kustomization_contains("images")),
+        Probe(patches.shifted_indexes, when.kustomization_contains("target")),
         Probe(patches.removed_targets, when.removes_resources),
         Probe(helm_values.moved_values, when.touches_values),
         Probe(helm_values.unused_values, when.touches_values),
@@ -148,6 +151,6 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
     "render-pending": [
         Probe(functions.pending_setters, when.changes_files, _SETTERS),
         Probe(functions.pending_namespace, when.changes("name"), _NAMESPACE),
-        Probe(namespaces.placeholder_namespaces, when.customizes("namespace")),
+        Probe(namespaces.placeholder_namespaces, when.adds_word_to_customized_package("namespace")),
     ],
 }

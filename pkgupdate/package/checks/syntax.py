@@ -31,12 +31,12 @@ _TEMPLATES: Final = (".yaml", ".yml", ".tpl", ".tmpl", ".gotmpl", "NOTES.txt")
 
 def duplicate_keys(ctx: CheckContext) -> Iterator[Finding]:
     """Report the keys that the update makes a YAML file or template repeat."""
-    found = [*_in_documents(ctx)]
+    found = [*_new_duplicates_in_documents(ctx)]
     yield from found
-    yield from _in_templates(ctx, {finding.place.file for finding in found})
+    yield from _new_duplicates_in_templates(ctx, {finding.place.file for finding in found})
 
 
-def _in_documents(ctx: CheckContext) -> Iterator[Finding]:
+def _new_duplicates_in_documents(ctx: CheckContext) -> Iterator[Finding]:
     """Report keys that a file repeats more often than before, once per document."""
     suspects = {
         m.file
@@ -107,7 +107,7 @@ def _may_repeat_block_key(text: str) -> bool:
     return False
 
 
-def _in_templates(ctx: CheckContext, reported: set[str]) -> Iterator[Finding]:
+def _new_duplicates_in_templates(ctx: CheckContext, reported: set[str]) -> Iterator[Finding]:
     """Report keys that a merged template repeats in one map more often than either side does."""
     for path in ctx.changed:
         if not path.endswith(_TEMPLATES) or "{{" not in ctx.result.text(path):

@@ -20,7 +20,7 @@ from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.slots import freeze
 from pkgupdate.merge.text.diff3 import merge_lines
-from pkgupdate.merge.three_way import contested
+from pkgupdate.merge.three_way import forced_collision
 
 _NOTE: Final = "the edit cannot be written safely; change it by hand"
 
@@ -109,7 +109,7 @@ def _as_unwritable_collision(decision: Decision) -> Decision:
         Sides(decision.original, decision.upstream, decision.local),
     )
     note = f"{decision.note}; {_NOTE}" if decision.note else _NOTE
-    verdict = judge(contested(Rule.NOT_YAML, "local"), Policy(), case)
+    verdict = judge(forced_collision(Rule.NOT_YAML, "local"), Policy(), case)
     return verdict.decision(note=note)._replace(
         function=decision.function, is_secret=decision.is_secret
     )

@@ -17,7 +17,7 @@ from pkgupdate.merge.duplicates import duplicate_warning
 from pkgupdate.merge.judge import Allowed, Case, Restriction, Verdict, applied_parts, judge
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import Outcome, contested, decide
+from pkgupdate.merge.three_way import Outcome, decide, forced_collision
 from pkgupdate.package.load.normalize import has_fetch_metadata, is_file_unchanged
 from pkgupdate.package.model.file_types import Content, Route, content_of, route_of
 from pkgupdate.package.model.sources import PackageVersions
@@ -237,7 +237,7 @@ class FileMerger:
         if not has_markers:
             text = merge.with_answers(verdict.winner for verdict in verdicts)
         if not (has_markers and verdicts) and (why := _why_broken(file, texts, text)):
-            whole = judge(contested(Rule.NOT_YAML, "local"), policy, file.case)
+            whole = judge(forced_collision(Rule.NOT_YAML, "local"), policy, file.case)
             decisions.append(whole.decision(note=f"{why}; its lines cannot be merged"))
             return upstream if whole.winner == "upstream" else local
         note = "; ".join(filter(None, (file.note, order_note)))

@@ -16,7 +16,7 @@ from pkgupdate.merge.decisions import Place, Rule
 from pkgupdate.merge.judge import can_replace_whole
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import contested, decide
+from pkgupdate.merge.three_way import decide, forced_collision
 from pkgupdate.package.combine.files import FileMerge, FileMerger
 from pkgupdate.package.load.normalize import is_file_unchanged
 from pkgupdate.package.load.setters import moved_setters
@@ -84,7 +84,7 @@ def _merge_fields(
         if e.code == "too-large":
             raise
         note = f"the Kptfile cannot be merged: {e.what} {e.where} {e.why}".rstrip()
-        outcome = contested(Rule.NOT_YAML, "local")
+        outcome = forced_collision(Rule.NOT_YAML, "local")
         merge = files.choose(path, outcome, note)
         if not is_root or merge.state == local:
             return merge

@@ -24,7 +24,7 @@ from pkgupdate.package.match.stage import Matched
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import new_path, old_path
 from pkgupdate.paths import Path
-from pkgupdate.references.files import entries_in, relative
+from pkgupdate.references.files import entries_in, relative_path
 
 _Entry: TypeAlias = tuple[Path, str]
 """A field and the path that it references."""
@@ -180,8 +180,8 @@ def _rewrite_entry_paths(
     for entry in entries_in(document.root):
         target = entry.target(path)
         now = names.now(target)
-        new = None if now is None else relative(now, folder)
-        if target.startswith("..") or new == relative(target, posixpath.dirname(path)):
+        new = None if now is None else relative_path(now, folder)
+        if target.startswith("..") or new == relative_path(target, posixpath.dirname(path)):
             new = entry.name
         text = None if new is None else entry.renamed(new, keeps_key=new not in known)
         fetched = untouched.get((entry.home, new_path(target, names.folders)), text)

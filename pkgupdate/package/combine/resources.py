@@ -45,7 +45,7 @@ from pkgupdate.merge.rules.secrets import is_encrypted
 from pkgupdate.merge.rules.setters import SUBSTITUTED, upstream_setters
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import merge_lines
-from pkgupdate.merge.three_way import Outcome, contested, decide
+from pkgupdate.merge.three_way import Outcome, decide, forced_collision
 from pkgupdate.merge.walk import DocumentMerge
 from pkgupdate.package.combine.apply import apply_decisions
 from pkgupdate.package.combine.resource_changes import (
@@ -107,7 +107,7 @@ class UnitMerger:
     def __init__(self, loaded: Loaded, units: Sequence[Unit]) -> None:
         self._loaded = loaded
         self._policy = loaded.policy
-        self._setters = loaded.setters.of_units(units)
+        self._setters = loaded.setters.setters_by_path(units)
         self._siblings = units
         self._choices: dict[tuple[str, str], dict[DecisionKey, Choice]] = defaultdict(dict)
         for key, choice in loaded.policy.choices.items():
@@ -135,7 +135,7 @@ class UnitMerger:
         case = resource_case(unit, policy)
         at = restriction_at(policy, case.place, ())
         at = at._replace(allowed=Allowed.NOTHING) if at.allowed is Allowed.PART else at
-        verdict = judge(contested(Rule.AMBIGUOUS, "local"), policy, case, at)
+        verdict = judge(forced_collision(Rule.AMBIGUOUS, "local"), policy, case, at)
         text = (upstream if verdict.winner == "upstream" else local).part.text
         return Merged(unit, text, local.path, note_refused_match([verdict.decision()], match))
 
@@ -186,7 +186,7 @@ class UnitMerger:
         if verdict.winner != "upstream":
             return Merged(unit, None, "", [verdict.decision()])
         note = ""
-        upstream = upstream.as_filled(self._setters.get(upstream.path, ()))
+        upstream = upstream.with_setters_substituted(self._setters.get(upstream.path, ()))
         if upstream.as_upstream:
             note = SUBSTITUTED
             is_applied = verdict.kind is Kind.APPLIED
@@ -213,7 +213,7 @@ class UnitMerger:
 
     def _changes_only_moved_setters(self, original: Resource, side: Resource) -> bool:
         """Return whether a side changed only setter values, which are merged in another file."""
-        if not self._loaded.setters.have_left(side.path):
+        if not self._loaded.setters.are_moved_out_of(side.path):
             return False
         before, now = (without_fetch_metadata(r.part.document.data) for r in (original, side))
         if not isinstance(before, dict) or not isinstance(now, dict):
@@ -292,7 +292,7 @@ class UnitMerger:
         """Return whether upstream's text can replace an unedited local resource."""
         if original.core != local.core and not _differs_only_in_fetch_metadata(original, local):
             return False
-        if upstream.as_filled(self._setters.get(local.path, ())) is not upstream:
+        if upstream.with_setters_substituted(self._setters.get(local.path, ())) is not upstream:
             return False
         if self._why_cannot_move_to_json(original, upstream, local):
             return False

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pkgupdate.merge.decisions import Decision, Kind, Rule
 from pkgupdate.merge.match.guesses import attach_match, note_refused_match
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import contested
+from pkgupdate.merge.three_way import forced_collision
 from pkgupdate.package.combine.files import FileMerge, FileMerger
 from pkgupdate.package.load.stage import Loaded
 from pkgupdate.package.match.files import judge_move, unfollowed_move_note
@@ -87,7 +87,7 @@ def _merge_file(path: str, merger: FileMerger, loaded: Loaded) -> FileMerge:
     reason = loaded.as_text.get(path, Reason(""))
     if not reason.as_text and path in loaded.sources.local.paths:
         note = f"the merge cannot be written: {reason.note}"
-        return merger.choose(path, contested(Rule.NOT_YAML, "local"), note)
+        return merger.choose(path, forced_collision(Rule.NOT_YAML, "local"), note)
     return merger.merge(paths, note=reason.note)
 
 

@@ -87,9 +87,9 @@ class Resource:
             name = "-".join(filter(None, _NO_WORDS.split(self.patterns[0])))
         return name
 
-    def as_filled(self, runs: Sequence[Setters]) -> Resource:
+    def with_setters_substituted(self, runs: Sequence[Setters]) -> Resource:
         """Substitute the local setter values. Functions never see non-KRM documents."""
-        if not runs or runs[0].are_upstreams or not self.identity or MARK not in self.part.text:
+        if not runs or runs[0].equals_upstream or not self.identity or MARK not in self.part.text:
             return self
         try:
             document = self.part.document

@@ -273,7 +273,7 @@ class PackageSetters:
                         found[path_in(directory, str(old))] = path_in(directory, str(new))
         return found
 
-    def of_units(self, units: Iterable[Sides[Resource | None]]) -> dict[str, list[Setters]]:
+    def setters_by_path(self, units: Iterable[Sides[Resource | None]]) -> dict[str, list[Setters]]:
         """Return the setters that apply to units with setter comments, by local path."""
         paths = {
             current.path
@@ -283,12 +283,12 @@ class PackageSetters:
         }
         return {path: self.around(path) for path in paths}
 
-    def may_fill(self, path: str) -> bool:
+    def differs_from_upstream(self, path: str) -> bool:
         """Return whether a file's setters have other values than upstream's."""
         runs = self.around(path)
-        return bool(runs) and not runs[0].are_upstreams
+        return bool(runs) and not runs[0].equals_upstream
 
-    def have_left(self, path: str) -> bool:
+    def are_moved_out_of(self, path: str) -> bool:
         """Return whether the merge moves the setters out of a file."""
         self.around(path)
         return path in self._left

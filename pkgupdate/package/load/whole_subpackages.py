@@ -16,7 +16,7 @@ from pkgupdate.merge.decisions import Decision, Place, Rule, Subject
 from pkgupdate.merge.judge import UNRESTRICTED, Allowed, Case, Restriction, judge, restriction_at
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import contested, decide
+from pkgupdate.merge.three_way import decide, forced_collision
 from pkgupdate.package.load.normalize import is_file_unchanged, note_on_deleted_comments
 from pkgupdate.package.load.pipeline_edits import Edits, without_edits
 from pkgupdate.package.load.resource_index import resources_of
@@ -209,7 +209,7 @@ def _added_twice(directory: str, sources: PackageVersions, policy: Policy) -> _D
     if theirs == ours:
         return None
     case = _package_case(directory, Sides(MISSING, upstream, local))
-    verdict = judge(contested(Rule.EDIT_EDIT, "local"), policy, case)
+    verdict = judge(forced_collision(Rule.EDIT_EDIT, "local"), policy, case)
     is_taken = verdict.winner == "upstream"
     if is_taken:
         sources.local.hide(lambda path: below(path, directory))

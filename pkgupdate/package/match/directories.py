@@ -35,7 +35,7 @@ def find_additions_to_move(loaded: Loaded) -> list[Move]:
     original, upstream, local = loaded.sources
     added = sorted(local.paths - original.paths - upstream.paths)
     side = Successors(loaded, upstream)
-    renamed = side.renamed_around(added) if added else {}
+    renamed = side.renamed_ancestors(added) if added else {}
     if "" in renamed:
         in_root = (
             local.text(path) for path in _root_yaml_files(original, loaded.is_plain) & local.paths
@@ -59,7 +59,7 @@ def find_local_renames(loaded: Loaded) -> tuple[dict[str, str], dict[str, Matche
     original, upstream, local = loaded.sources
     changed = [p for p in upstream.paths - local.paths if upstream.entry(p) != original.entry(p)]
     side = Successors(loaded, local)
-    renamed = side.renamed_around(changed) if changed else {}
+    renamed = side.renamed_ancestors(changed) if changed else {}
     for paths in (original.paths, upstream.paths):
         if len({new_path(path, renamed) for path in paths}) < len(paths):
             return {}, {}  # two files would get the same path
@@ -79,14 +79,14 @@ class Successors:
     @cached_property
     def folders(self) -> Mapping[str, str]:
         """The new name of each renamed directory."""
-        return self.renamed_around(self._sources.original.paths)
+        return self.renamed_ancestors(self._sources.original.paths)
 
     @cached_property
     def files(self) -> Mapping[str, Set[str]]:
         """The new files that hold the content of each removed file."""
         return self._successor_candidates(self._sources.original.paths - self.other.paths)
 
-    def renamed_around(self, paths: Iterable[str]) -> dict[str, str]:
+    def renamed_ancestors(self, paths: Iterable[str]) -> dict[str, str]:
         """Return the new names of the vacated directories that contain these paths.
 
         The root ('') counts as vacated if its resources left. The Kptfile, hidden files and
@@ -131,7 +131,7 @@ class Successors:
         self.guessed_files.update(plain.guessed(), (r.path for r in matcher.guessed()))
         return dict(sorted(found.items()))
 
-    def shares_unnamed(self, old: str, new: str) -> bool:
+    def share_unnamed_kind(self, old: str, new: str) -> bool:
         """Return whether two files hold unnamed resources of the same kind."""
         return not self._is_plain(old) and bool(
             unnamed_in(self._sources.original, old) & unnamed_in(self.other, new)
@@ -191,7 +191,7 @@ def _same_file_names(m: DirectoryMatcher) -> Pairs[str]:
         unnamed = [
             path
             for path, name in m.names.items()
-            if path not in moved and m.side.shares_unnamed(path, place + name)
+            if path not in moved and m.side.share_unnamed_kind(path, place + name)
         ]
         if len(moved) + len(unnamed) > MAJORITY * len(m.names):
             yield m.old[0], place

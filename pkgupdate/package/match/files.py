@@ -17,7 +17,7 @@ from pkgupdate.merge.match.guesses import matched_by, note_refused_match
 from pkgupdate.merge.match.rows import LOCAL, UPSTREAM
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.three_way import contested, decide
+from pkgupdate.merge.three_way import decide, forced_collision
 from pkgupdate.package.match.paths import (
     are_variants,
     in_moved_folders,
@@ -107,7 +107,7 @@ def refused_rename_collision(
     paths = Sides(guess.old, guess.new if guess.side == "upstream" else guess.old, path)
     case = Case(Place(path), subject=subject, values=Sides(*paths))
     return note_refused_match(
-        [judge(contested(Rule.AMBIGUOUS, "local"), Policy(), case).decision()], guess
+        [judge(forced_collision(Rule.AMBIGUOUS, "local"), Policy(), case).decision()], guess
     )
 
 

@@ -81,7 +81,7 @@ def match(
         from pkgupdate.package.match.position import match_by_position
 
         match_by_position(upstream, local)
-    arriving = [r.as_filled(setters(r.path)) for r in upstream.added()]
+    arriving = [r.with_setters_substituted(setters(r.path)) for r in upstream.added()]
     added = _match_additions(arriving, local.added(), finder)
     guesses = {
         m.pairs[old]: m.evidence[old]

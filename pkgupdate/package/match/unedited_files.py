@@ -40,9 +40,9 @@ class WholeFiles:
         return upstream is None or self._needs_no_changes(path, new)
 
     def _needs_no_changes(self, path: str, new: Set[Identity | str]) -> bool:
-        if MARK in (self._sources.upstream.text(path) or "") and self._loaded.setters.may_fill(
-            path
-        ):
+        if MARK in (
+            self._sources.upstream.text(path) or ""
+        ) and self._loaded.setters.differs_from_upstream(path):
             return False
         identities = {known if isinstance(known, Identity) else None for known in new}
         return not any(

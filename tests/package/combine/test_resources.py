@@ -215,7 +215,9 @@ def test_invalid_json_result_falls_back_to_the_upstream_file(
 ) -> None:
     """Whatever puts a comment there by mistake: the last look at the file sees it."""
     monkeypatch.setattr(
-        layout, "_with_comments", lambda _, file, *__: file._replace(text=f"# no JSON\n{file.text}")
+        layout,
+        "_place_comments",
+        lambda _, file, *__: file._replace(text=f"# no JSON\n{file.text}"),
     )
     there = (
         '{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a"}, "data": {"C": "c"}}\n'
