@@ -101,13 +101,13 @@ class BaseFinder:
 
     def find(self, until: float, coverage: Coverage) -> FoundBase:
         """Search the versions up to a time. Raises UpstreamError, such as `directory-missing`."""
-        revisions = self._revisions(until)
+        revisions = self._candidate_revisions(until)
         is_file = self._upstream.is_file(revisions[-1].commit, revisions[-1].path)
         is_whole = is_file or coverage is Coverage.WHOLE
         part = None if is_whole else self._copied_part(revisions, coverage)
-        return part or self._found(revisions)[0]
+        return part or self._rank_candidates(revisions)[0]
 
-    def _revisions(self, until: float) -> list[Revision]:
+    def _candidate_revisions(self, until: float) -> list[Revision]:
         upstream, path = self._upstream, self._address.directory
         if not self._original and (revisions := revisions_of(upstream, path, until)):
             return revisions
@@ -120,7 +120,7 @@ class BaseFinder:
         upstream.require_path(commit, path)
         return [revision_at(upstream, commit, path)]
 
-    def _found(
+    def _rank_candidates(
         self, revisions: Sequence[Revision], paths: Collection[str] = ()
     ) -> tuple[FoundBase, Ranking]:
         releases = None
@@ -129,7 +129,7 @@ class BaseFinder:
             named = named_releases(self._upstream, revisions[-1].path, contents, self._address.ref)
             releases = Releases(self._upstream, revisions, named)
         ranking = self._search.rank(revisions, releases, paths)
-        candidates = [self._describe(each, releases) for each in ranking.best]
+        candidates = [self._describe_revision(each, releases) for each in ranking.best]
         first = revisions[0].commit
         is_first = releases is not None and ranking.best[0].revision is revisions[0]
         parents = self._upstream.parents([first]).get(first, ()) if is_first else ()
@@ -144,7 +144,7 @@ class BaseFinder:
         def is_selection(copied: Collection[CopiedFile], revision: Revision) -> bool:
             return bool(copied) and (coverage is Coverage.COPIED or _is_selection(copied, revision))
 
-        likely = self._search.likely(revisions)
+        likely = self._search.guess_without_reading(revisions)
         copied = self._search.copied_from(likely)
         if copied and not is_selection(copied, likely):
             return None
@@ -152,7 +152,9 @@ class BaseFinder:
         if not (copied := max((copied, *samples), key=coverage_score)):
             return None
         paths = {path: None for each in copied for path in each.local}
-        found, _ = self._found(distinct_for_files(revisions, [each.name for each in copied]), paths)
+        found, _ = self._rank_candidates(
+            distinct_for_files(revisions, [each.name for each in copied]), paths
+        )
         base = found.candidates[0]
         folder = revision_at(self._upstream, base.commit, base.path)
         # The base knows best which variant of a file was copied, but lacks files copied later.
@@ -161,23 +163,23 @@ class BaseFinder:
         copied = at_base + [each for each in copied if covered.isdisjoint(each.local)]
         if not is_selection(copied, folder):
             return None
-        found.parts = [self._base_of(each, revisions, folder, base) for each in copied]
+        found.parts = [self._file_base(each, revisions, folder, base) for each in copied]
         found.omitted = len(set(filter(is_manifest, folder.blobs)) - {c.name for c in copied})
         return found
 
-    def _base_of(
+    def _file_base(
         self, copied: CopiedFile, revisions: Sequence[Revision], folder: Revision, base: Candidate
     ) -> FileBase:
         """Give a file its own base if it was copied at a different time than the others."""
         own, common = (distinct_for_files(each, [copied.name]) for each in (revisions, [folder]))
         distance = self._search.distance(common[0], copied.local) if common else (inf,)
         if own and any(distance):
-            found, ranking = self._found(own, copied.local)
+            found, ranking = self._rank_candidates(own, copied.local)
             if self._search.distance(ranking.best[0].revision, copied.local) < distance:
                 base = found.candidates[0]
         return FileBase(copied.local, f"{base.path.rstrip('/')}/{copied.name}", base)
 
-    def _describe(self, ranked: Ranked, releases: Releases | None) -> Candidate:
+    def _describe_revision(self, ranked: Ranked, releases: Releases | None) -> Candidate:
         """Name a revision by a release that has its content, if there is one."""
         upstream, revision = self._upstream, ranked.revision
         tag, oid, path = "", revision.commit, revision.path

@@ -117,7 +117,7 @@ class BaseSearch:
             self._local_documents(self._local), self._read([revision])[revision]
         )
 
-    def likely(self, revisions: Sequence[Revision]) -> Revision:
+    def guess_without_reading(self, revisions: Sequence[Revision]) -> Revision:
         """Guess the base without reading any file: the newest with the most identical files."""
         return max(reversed(revisions), key=self._equal_files)
 

@@ -81,12 +81,12 @@ def adopt_from_git(
     if options.original is not None:
         original = upstream.resolve(check_ref(options.original or address.ref), address.directory)
     if address.directory == "/" and coverage is not Coverage.WHOLE:
-        address = _locate(copy, upstream, address, original, options, notes)
+        address = _locate_upstream_path(copy, upstream, address, original, options, notes)
     finder = BaseFinder(upstream, address, copy.contents, original, options.progress)
     found = finder.find(copy.last_changed(), coverage)
     base, source = found.candidates[0], address._replace(ref="").redacted()
     if original is None:
-        notes += _doubts(copy, upstream, source, found)
+        notes += _reasons_to_review(copy, upstream, source, found)
     if base.path != address.directory:
         notes.append(f"in that version the path is {base.path}; updates follow its renames")
     if copy.is_addition:
@@ -99,7 +99,7 @@ def adopt_from_git(
                 f"pinned to {ref}, although the URL shows the branch {address.ref}; "
                 f"to follow the branch, update to @{address.ref}"
             )
-        files = _record(copy, upstream, address._replace(ref=ref), found, notes)
+        files = _write_upstream_and_lock(copy, upstream, address._replace(ref=ref), found, notes)
     kptfile = read_kptfile(copy.workspace.read(KPTFILE))
     lock = kptfile.require_lock()
     if kptfile.source_type != GIT_FILES:
@@ -109,7 +109,7 @@ def adopt_from_git(
     return adoption
 
 
-def _locate(
+def _locate_upstream_path(
     copy: LocalCopy,
     upstream: Upstream,
     address: Address,
@@ -149,7 +149,9 @@ def _locate(
     return address._replace(directory=best.path)
 
 
-def _doubts(copy: LocalCopy, upstream: Upstream, source: str, found: FoundBase) -> Iterator[str]:
+def _reasons_to_review(
+    copy: LocalCopy, upstream: Upstream, source: str, found: FoundBase
+) -> Iterator[str]:
     """Yield the reasons to review a base. Raises `base-not-found` if it is not credible."""
     base = found.candidates[0]
     if not (found.has_same_names and MIN_EXPLAINED_BY_NAME <= base.explained < MIN_EXPLAINED):
@@ -174,7 +176,7 @@ def _doubts(copy: LocalCopy, upstream: Upstream, source: str, found: FoundBase) 
         )
 
 
-def _selection(found: FoundBase) -> tuple[list[SelectedFile], list[str]]:
+def _select_copied_files(found: FoundBase) -> tuple[list[SelectedFile], list[str]]:
     """Return the copied upstream files, and all local files that hold their content."""
     parts = found.parts or [FileBase(found.files, found.candidates[0].path, found.candidates[0])]
     parts = sorted(parts, key=lambda part: (part.local[0], part.path))
@@ -182,13 +184,13 @@ def _selection(found: FoundBase) -> tuple[list[SelectedFile], list[str]]:
     return selected, list(dict.fromkeys(name for part in parts for name in part.local))
 
 
-def _record(
+def _write_upstream_and_lock(
     copy: LocalCopy, upstream: Upstream, address: Address, found: FoundBase, notes: list[str]
 ) -> list[str]:
     """Write the upstream and the lock. Returns the tracked files, unless all are tracked."""
     base, files = found.candidates[0], found.files
     if found.parts:
-        selected, files = _selection(found)
+        selected, files = _select_copied_files(found)
         paths = format_paths(selected, base.commit)
         tracking = copy.tracking(files) | {"type": GIT_FILES, "file": "", "paths": paths}
         notes.append(
@@ -227,7 +229,7 @@ def _add_files(
             hint="add the file that you copied to the address",
         )
     lock, tracking = copy.kptfile.require_lock(), copy.kptfile.tracking
-    added, files = _selection(found)
+    added, files = _select_copied_files(found)
     present = [f for f in tracked_selection(upstream, copy.kptfile) if f.local not in files]
     if twice := {f.path for f in present} & {f.path for f in added}:
         raise PackageError(

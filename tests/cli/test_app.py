@@ -101,7 +101,7 @@ def test_explain_matches_the_documentation(run: Run) -> None:
         ([], COMPLETE | {"COMP_CWORD": "2"}),
     ],
 )
-def test_nothing_heavy_is_imported(arguments: list[str], variables: dict[str, str]) -> None:
+def test_startup_imports_no_heavy_modules(arguments: list[str], variables: dict[str, str]) -> None:
     code = (
         "import atexit, sys; from pkgupdate.cli import main; atexit.register(lambda: print("
         "*sorted({m.partition('.')[0] for m in sys.modules}), file=sys.stderr));"
@@ -248,7 +248,9 @@ def test_pipe_closed_before_the_first_byte_is_handled(words: str) -> None:
     ("words", "code"), [("config show", 0), ("update nowhere", 3), ("update --nonsense", 2)]
 )
 @pytest.mark.slow
-def test_closed_streams_change_nothing_else(words: str, code: int, streams: str) -> None:
+def test_closed_standard_streams_do_not_change_the_result(
+    words: str, code: int, streams: str
+) -> None:
     done = in_shell(f"program {words} {streams}")
     assert done.returncode == code
     assert "fault:" not in done.stdout + done.stderr

@@ -22,7 +22,7 @@ def edited(fork):
     return fork
 
 
-def test_short_format_option_exists_wherever_it_is_free():
+def test_short_format_option_exists_unless_the_letter_is_taken():
     for name in COMMANDS:
         options = [parameter.opts for parameter in _build_command(name).params]
         if any("--format" in flags for flags in options):

@@ -73,7 +73,7 @@ def test_unattended_terminal_skips_the_pager(
 
 
 @pytest.mark.parametrize("pager", ["", "cat", "no-such-pager", "'"])
-def test_without_a_pager_all_is_printed(
+def test_everything_is_printed_if_there_is_no_pager(
     pager: str, sides: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("PKGUPDATE_PAGER", pager)

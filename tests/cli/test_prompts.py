@@ -163,7 +163,7 @@ def test_many_collisions_show_their_values_side_by_side() -> None:
     ]
 
 
-def test_a_search_that_finds_nothing_says_so() -> None:
+def test_search_without_matches_prints_a_message() -> None:
     talk = Talk("/data.b", "*data.b", "")
     flip({"a.yaml": (A, CONFIG.format("a", 2, 2), CONFIG.format("a", 3, 1))}, talk)
     _, _, found = "\n".join(talk.shown).partition("no match for 'data.b'; *data.b searches all")
@@ -869,7 +869,7 @@ def test_edited_plan_keeps_upstream_formatting_of_other_changes(
     assert edited.splitlines()[-3] == made.splitlines()[-3]
 
 
-def test_a_plan_that_was_edited_is_applied_as_it_is(
+def test_edited_plan_is_applied_as_stored(
     nested: Path, run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     plan = tmp_path / "plan.json"

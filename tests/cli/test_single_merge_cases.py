@@ -183,7 +183,7 @@ OTHERS = {
 }
 
 
-def test_every_git_case_is_run() -> None:
+def test_every_git_case_has_a_test() -> None:
     assert set(GIT) == set(PLAIN_UPDATES) | OTHERS
 
 

@@ -274,7 +274,7 @@ def test_anchor_and_alias_can_be_inserted_by_separate_edits() -> None:
     assert edited(local, edits[1]) == "a: 1\nk:\n  x: 1\n"
 
 
-def test_an_empty_list_is_filled_in_the_style_of_the_source() -> None:
+def test_empty_list_is_filled_in_the_style_of_the_source() -> None:
     local, other = Document("l: []\n"), Document("l:\n  - a\n")
     edit = InsertEntry(inside(local, "l"), -1, None, FromEntry(other, *at(other, "l", 0)))
     assert edited(local, edit) == "l:\n  - a\n"
@@ -350,7 +350,7 @@ def test_edits_apply_to_data_without_text() -> None:
     assert apply_to_data(document, edits) == {"b": {"c": Typed("null", None)}}
 
 
-def test_an_impossible_edit_is_an_error_that_names_the_line() -> None:
+def test_impossible_edit_is_an_error_with_a_line_number() -> None:
     document = Document("a: 1\nb: {c: 2}\n", name="x.yaml", first_line=10)
     edit = SetComment(*at(document, "b", "c"), "head", ("# c",))
     with pytest.raises(DocumentError) as caught:
@@ -360,7 +360,7 @@ def test_an_impossible_edit_is_an_error_that_names_the_line() -> None:
 
 
 @pytest.mark.parametrize("text", ["a: 1 # c\rb: 2\n", "a: 1 # c\u2028b: 2\n", "a: 1 #\x85b: 2\n"])
-def test_rare_line_breaks_are_never_spliced(text: str) -> None:
+def test_unusual_line_breaks_are_never_spliced(text: str) -> None:
     document = Document(text)
     assert document.data == {"a": Typed("int", 1), "b": Typed("int", 2)}
     edit = SetValue(*at(document, "a"), FromData("x"))

@@ -45,7 +45,7 @@ def values_in(text: str) -> list[str] | None:
 
 
 @pytest.mark.parametrize("seed", range(8))
-def test_a_line_between_documents_that_is_lost_or_added_is_noticed(seed: int) -> None:
+def test_lost_or_added_document_separator_is_detected(seed: int) -> None:
     chance = random.Random(seed)
     count = 0
     for _ in range(50):

@@ -84,7 +84,7 @@ def _shape(root: Node | None) -> list[tuple[object, ...]]:
 
 
 @pytest.mark.slow
-def test_without_libyaml_the_trees_are_the_same(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_pure_python_parser_builds_the_same_tree(monkeypatch: pytest.MonkeyPatch) -> None:
     texts: list[str] = []
     for path in sorted(TESTDATA.rglob("*")):
         if not path.is_file() or path.suffix not in (".yaml", ".yml", "") or path.is_symlink():

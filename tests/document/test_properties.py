@@ -109,7 +109,7 @@ def entry_range(document: Document, edit: Edit) -> tuple[int, int]:
 @settings(max_examples=400, deadline=None)
 @given(st.data())
 @pytest.mark.slow
-def test_a_single_edit_changes_one_place(data: st.DataObject) -> None:
+def test_single_edit_changes_only_its_own_range(data: st.DataObject) -> None:
     text = data.draw(st.sampled_from(documents()))
     document = reformatted(text, data.draw(st.integers(0, 5)))
     kind = data.draw(st.sampled_from(sorted(KINDS)))

@@ -78,7 +78,7 @@ def test_item_that_kills_every_worker_is_abandoned() -> None:
     assert isinstance(found[2], PkgUpdateError) and found[2].code == "worker-lost"
 
 
-def test_the_command_of_a_lost_worker_is_run_by_the_next_one(fleet: Fleet, run: Run) -> None:
+def test_next_worker_runs_the_command_of_a_lost_worker(fleet: Fleet, run: Run) -> None:
     program = Path("open").absolute()
     program.write_text(
         "#!/bin/sh\necho $1 >>asked\ntest -e killed || { touch killed; kill -KILL $PPID; }\n"

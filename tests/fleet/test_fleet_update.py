@@ -324,7 +324,7 @@ def test_no_two_updates_of_a_repository_share_a_branch(fleet: Fleet, run: Run) -
 
 
 @pytest.mark.slow
-def test_two_packages_may_have_one_name(fleet: Fleet, run: Run) -> None:
+def test_two_packages_may_share_a_name(fleet: Fleet, run: Run) -> None:
     """At the top of a repository and in a folder; and where name and version meet elsewhere."""
     kptfile = fleet.git("team-1", "show", "main:apps/shop/Kptfile")
     other = fleet.git("team-1", "show", "main:apps/shop-1/Kptfile")

@@ -69,7 +69,7 @@ def test_a_rate_limit_is_waited_out(sleeps):
     assert sleeps == [60, 120, 240]
 
 
-def test_after_the_longest_wait_the_rest_is_left_to_the_next_run(sleeps):
+def test_remaining_requests_wait_for_the_next_run_after_the_maximum_delay(sleeps):
     for reason in ("too quickly", "not tried"):
         with pytest.raises(PkgUpdateError, match=reason):
             open_request(3, max_wait=100)

@@ -259,7 +259,7 @@ def test_reviews_are_pushed_once(fleet: Fleet, run: Run) -> None:
     assert "force-push=true" in options[0].read_text()
 
 
-def test_a_review_is_replaced_only_if_nobody_has_pushed_to_it(fleet: Fleet) -> None:
+def test_review_is_replaced_only_without_manual_pushes(fleet: Fleet) -> None:
     main = fleet.git("team-0", "rev-parse", "main").strip()
     review = "refs/pull/1/head"
     fleet.git("team-0", "update-ref", review, main)

@@ -356,7 +356,7 @@ def test_builtin_function_sets_its_target_fields(name: str) -> None:
 
 
 @pytest.mark.skipif(not shutil.which("kpt"), reason="kpt is not installed")
-def test_kpt_runs_other_functions_and_the_layout_stays(tmp_path: Path) -> None:
+def test_kpt_runs_other_functions_and_formatting_is_kept(tmp_path: Path) -> None:
     program = tmp_path / "more"
     program.write_text("#!/bin/sh\nsed 's/replicas: 1/replicas: 2/'\n")
     program.chmod(0o755)

@@ -78,7 +78,7 @@ def test_each_version_of_set_namespace_has_its_own_rules(version, subjects, cust
     assert result["c"]["metadata"].get("namespace") == custom
 
 
-def test_the_old_set_labels_labels_local_config_and_custom_fields():
+def test_old_set_labels_also_labels_local_config_and_custom_fields():
     local = {"annotations": {"config.kubernetes.io/local-config": "true"}}
     fields = {"labels": {"a": "b"}, "fieldSpecs": [{"path": "spec/tags", "create": True}]}
     config = resource("c", "SetLabels", "fn.kpt.dev/v1alpha1", local, **fields)

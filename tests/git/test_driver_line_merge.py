@@ -104,7 +104,7 @@ def test_git_does_not_move_an_edit_to_a_different_principal(base: str) -> None:
 @pytest.mark.parametrize(
     ("key", "ours", "theirs"), [("resources", "c", "./c/"), ("args", "--c=d", "--c\n- d")]
 )
-def test_one_addition_in_two_forms_appears_once(key: str, ours: str, theirs: str) -> None:
+def test_addition_written_in_two_styles_appears_once(key: str, ours: str, theirs: str) -> None:
     base = f"{key}:\n- a\n- b\n"
     local = base.replace("- a", f"- {ours}\n- a")
     assert drive(base, f"{base}- {theirs}\n", local, "kustomization.yaml") == (0, local)

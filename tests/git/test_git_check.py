@@ -114,7 +114,7 @@ def test_github_action_is_a_composite_action() -> None:
         ("main", "v1.0.0", False),
     ],
 )
-def test_a_lock_names_the_tag_that_was_found(
+def test_lock_may_name_the_resolved_tag(
     follows: str, locked: str, fits: bool, tmp_path: Path
 ) -> None:
     upstream = "git: {{repo: https://example.com/r, directory: /shop/web, ref: '{}'}}"

@@ -106,7 +106,7 @@ def test_driver_works_in_merge_tree_without_a_work_tree(
     assert branches.read("x.yaml") == OURS
 
 
-def test_merging_again_changes_nothing(branches: Repository) -> None:
+def test_repeated_merge_changes_nothing(branches: Repository) -> None:
     branches.git("merge", "-q", "--no-edit", "theirs")
     head = branches.git("rev-parse", "HEAD")
     branches.git("merge", "-q", "--no-edit", "theirs")

@@ -127,7 +127,7 @@ def test_existing_problems_do_not_block_a_merge(repository: Repository) -> None:
     assert merge_and_stage(repository, {}) == []
 
 
-def test_a_removed_function_is_not_lost(merging: Repository) -> None:
+def test_deliberately_removed_function_is_not_reported_as_lost(merging: Repository) -> None:
     merging.commit("remove b", {"shop/Kptfile": HEAD + lock() + functions("a")})
     spoiled = {"shop/Kptfile": HEAD + lock() + functions("a", "theirs")}
     assert merge_and_stage(merging, spoiled) == []

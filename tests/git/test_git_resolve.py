@@ -83,7 +83,7 @@ def test_custom_value_can_be_entered(conflicted: Repository) -> None:
     assert conflicted.read("x.yaml") == "a: 9\nb: 1\nc: 2\n"
 
 
-def test_a_question_shows_all_that_a_side_deletes(repository: Repository) -> None:
+def test_prompt_shows_everything_that_a_side_deletes(repository: Repository) -> None:
     probe = "probe:\n  path: /h\n  period: {}\n"
     for branch, text in (("main", probe.format(5)), ("theirs", ""), ("main", probe.format(50))):
         repository.run("git", "checkout", "-q", "-B" if branch == "theirs" else "-q", branch)
@@ -119,7 +119,7 @@ def test_stopping_changes_nothing(conflicted: Repository) -> None:
     assert conflicted.git("status", "--porcelain") == before
 
 
-def test_what_was_resolved_by_hand_is_left_alone(conflicted: Repository) -> None:
+def test_manually_resolved_file_is_left_alone(conflicted: Repository) -> None:
     conflicted.write({"x.yaml": BASE, "raw.bin": b"\0both"})
     assert [file.path for file in open_files(conflicted.path)] == ["gone.yaml", "kept.yaml"]
 

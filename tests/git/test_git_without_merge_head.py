@@ -63,7 +63,7 @@ QUIET = {
     ("branch", "finding"), [("clash", "conflict-markers"), ("twice", "duplicate-resource")]
 )
 @pytest.mark.slow
-def test_half_merged_packages_are_found(
+def test_partly_merged_packages_are_detected(
     shop: Repository, command: str, branch: str, finding: str
 ) -> None:
     if "stash" in command:

@@ -135,7 +135,7 @@ def test_function_runs_only_in_its_directory(fork):
         (f"--match-name absent {LABEL}", (), ("rendered", "ReplayedNoEffect")),
     ],
 )
-def test_patch_is_merged_whatever_the_outcome(fork, kpt, trailer, flags, expected):
+def test_commit_patch_is_merged_whatever_the_replay_outcome(fork, kpt, trailer, flags, expected):
     record(fork, trailer)
     assert outcomes(walk(fork, *flags)) == [expected]
     assert "team: web" in fork.read("cm.yaml")
@@ -155,7 +155,7 @@ def test_package_cannot_allow_images(fork):
     assert "replayImages" in fork.run("update", "p@main", "--walk", "--render").err
 
 
-def test_replay_spares_kptfile_and_policy(fork):
+def test_replay_does_not_change_kptfile_or_policy(fork):
     fork.edit({"pkgupdate.yaml": POLICY})
     record(fork, "--image set-annotations:v0.1 -- owner=web")
     walk(fork)
@@ -170,7 +170,7 @@ def test_skipped_pipeline_function_is_not_reported_as_rendered(fork, kpt):
     assert outcomes(walk(fork, "--render=best-effort")) == [("merged", "Patched")]
 
 
-def test_merged_branch_needs_all_commits(fork):
+def test_replay_of_a_merged_branch_needs_walk_all(fork):
     git(fork.upstream, "switch", "-qc", "topic")
     record(fork)
     git(fork.upstream, "switch", "-q", "main")

@@ -338,7 +338,7 @@ def test_difference_from_squash_is_reported(yours: Path, run: Run) -> None:
     assert "data.color in web.yaml differs from the result" in " ".join(done.out.split())
 
 
-def test_the_policy_makes_walking_the_default(yours: Path, run: Run) -> None:
+def test_policy_can_make_walk_the_default(yours: Path, run: Run) -> None:
     header = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\nmetadata:\n  name: p\n"
     (yours / "shop" / "pkgupdate.yaml").write_text(header + "walk: true\n")
     git(yours, "add", "-A")

@@ -138,7 +138,7 @@ def test_blame_handles_a_copied_package(fetched: Monorepo, run: Run, work: Path)
     assert found["owner"] == ("local", "Copy web", "")
 
 
-def test_a_shallow_clone_says_where_its_history_ends(
+def test_shallow_clone_reports_where_its_history_ends(
     fetched: Monorepo, run: Run, work: Path
 ) -> None:
     update(fetched, run)
@@ -235,7 +235,7 @@ def test_cached_trace_gives_the_same_result(fetched: Monorepo, run: Run) -> None
     assert blame(run, package) == found
 
 
-def test_cached_output_depends_on_the_files(fetched: Monorepo, run: Run) -> None:
+def test_cached_output_is_invalidated_when_files_change(fetched: Monorepo, run: Run) -> None:
     package = fetched.path / "web"
     assert blame(run, package)["owner"] == ("local", "Own it", "")
     (answer,) = (fetched.path / ".git" / "pkgupdate").glob("*/answer-*")

@@ -161,7 +161,7 @@ def test_status_finds_the_newest_version(
     assert found["behind"] == (expected not in (tags[0], "stable", follows) or ref == "main")
 
 
-def test_a_branch_is_behind_by_the_commits_of_its_directory(
+def test_branch_is_behind_by_the_commits_to_the_package_directory(
     up: Monorepo, work: Path, run: Run
 ) -> None:
     assert run("get", up.address("web", "main"), "web").code == 0

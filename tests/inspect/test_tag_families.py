@@ -107,7 +107,7 @@ def test_versions_of_other_packages_are_not_taken(up: Catalogue, work: Path, run
     assert "error[version-unknown]" in outcome.err and "db@2.0.0" in outcome.err
 
 
-def test_a_tag_that_moves_is_followed(up: Catalogue, work: Path, run: Run) -> None:
+def test_floating_tag_is_followed(up: Catalogue, work: Path, run: Run) -> None:
     up.release("v1", "v1.4", "v1.4.0")
     assert run("get", up.address("apps/web", "v1"), "web").code == 0
     assert run("outdated").out == "Everything is up to date.\n"

@@ -49,7 +49,7 @@ def test_only_the_values_that_differ_change() -> None:
     assert new == FULL.replace("a" * 40, "b" * 40).replace('"v1"', '"v2"').replace("'v1'", "'v2'")
 
 
-def test_nothing_to_set_changes_no_byte() -> None:
+def test_setting_no_value_changes_no_byte() -> None:
     for text in (FULL, FULL.replace("\n", "\r\n"), "\ufeff" + FULL, FULL.rstrip("\n")):
         kptfile = read_kptfile(text.encode())
         assert kptfile.upstream is not None and kptfile.lock is not None

@@ -226,7 +226,9 @@ def test_local_side_can_win_the_whole_function_list() -> None:
 
 
 @pytest.mark.parametrize("added", [[], ["image: new:1"]])
-def test_repeated_functions_that_upstream_only_moved_replace_nothing(added: list[str]) -> None:
+def test_upstream_reordering_of_repeated_functions_does_not_replace_the_list(
+    added: list[str],
+) -> None:
     one, two, other, ours = "image: f:1, c: 1", "image: f:1, c: 2", "image: g:1", "image: ours:1"
     sides = functions(one, two, other), functions(other, one, two, *added)
     merged = merge_kptfile(*sides, functions(one, two, other, ours))
@@ -288,7 +290,7 @@ def test_decisions_about_a_function_carry_its_short_name() -> None:
     assert [d.function for d in merge_kptfile(*sides).decisions] == ["set-labels"]
 
 
-def test_config_kinds_exclude_each_other() -> None:
+def test_config_map_and_config_path_are_mutually_exclusive() -> None:
     config = ["configMap: {a: 1}", "configPath: p.yaml", "configMap: {a: 2}"]
     sides = [functions(f"image: f:1, {text}") for text in config]
     merged = merge_kptfile(*sides)

@@ -48,7 +48,7 @@ def merge(*sides, on_conflict="rules"):
         [{"configRef": REF | edit} for edit in ({}, {"kind": "SetLabels"}, {"name": "own"})],
     ],
 )
-def test_fields_that_form_one_value_collide(versions):
+def test_fields_that_form_one_value_collide_together(versions):
     functions = [{"image": "f:v1"} | fields for fields in versions]
     for winner, expected in zip(("upstream", "local"), functions[1:], strict=True):
         mutators, collisions, _ = merge(*map(package, functions), on_conflict=winner)
@@ -107,7 +107,7 @@ CONFIG = VALUES.format("dev")
 
 
 @pytest.mark.parametrize(("deleter", "order"), [("upstream", 1), ("local", -1)])
-def test_a_config_that_the_other_sides_function_uses_is_kept(deleter, order):
+def test_config_used_by_a_function_of_the_other_side_is_kept(deleter, order):
     sides = package(OLD, c=CONFIG), *(package(), package(OLD, OWN, c=CONFIG))[::order]
     mutators, (collision,), files = merge(*sides)
     assert (mutators, collision.file, files["c.yaml"]) == ([OWN], "c.yaml", CONFIG.encode())

@@ -88,7 +88,7 @@ def test_replacement_reports_a_lost_order_and_a_lost_repetition():
         ({}, {"exclude": [{"kind": "Service"}]}),
     ],
 )
-def test_one_image_added_for_two_jobs_is_two_steps_with_a_warning(upstream, local):
+def test_same_image_added_for_different_jobs_gives_two_steps_and_a_warning(upstream, local):
     first, configs = {"image": "first:v1"}, {"a": CONFIG, "b": CONFIG}
     added = [], [NAMESPACE | upstream], [NAMESPACE | local]
     sides = [package(first, *side, **configs) for side in added]

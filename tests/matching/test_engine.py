@@ -24,7 +24,7 @@ def test_ambiguous_key_matches_nothing() -> None:
 
 
 @pytest.mark.parametrize("rival", [("a", "y"), ("b", "x")])
-def test_rival_proposals_cancel_each_other(rival: tuple[str, str]) -> None:
+def test_competing_proposals_cancel_each_other(rival: tuple[str, str]) -> None:
     step = Pass("any", "heuristic", lambda _: [("a", "x"), rival, ("c", "z")])
     assert Matcher("abc", "xyz").run([step]).pairs == {"c": "z"}
 

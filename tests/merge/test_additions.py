@@ -48,7 +48,7 @@ both_ways = pytest.mark.parametrize("embedded", [False, True], ids=["file", "str
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
-def test_case(case: Path) -> None:
+def test_addition_case_gives_the_expected_result(case: Path) -> None:
     settings = json.loads((case / "case.json").read_text())
     merged = merge_package(*(case / side for side in SIDES))
     collisions = [d for d in merged.decisions if d.kind == "collision"]

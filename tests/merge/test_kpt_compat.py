@@ -230,7 +230,7 @@ def test_each_refinement_can_be_disabled(name: str, monkeypatch: pytest.MonkeyPa
             assert (rule in dict(found)) == is_there
 
 
-def test_the_remnant_of_a_deleted_item_keeps_its_name() -> None:
+def test_remnant_of_a_deleted_item_keeps_its_name() -> None:
     """As kpt 1.0.0-beta.56 has it."""
     sides = (
         f"apiVersion: v1\nkind: Pod\nspec:\n  containers:\n  - name: web\n{side}"

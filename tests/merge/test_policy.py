@@ -88,7 +88,7 @@ NAMED_OTHERWISE = {
 
 
 @pytest.mark.parametrize("name", NAMED_OTHERWISE)
-def test_a_protected_item_is_known_by_all_its_names(name: str) -> None:
+def test_protected_item_is_recognised_by_all_its_names(name: str) -> None:
     text, *values, path = NAMED_OTHERWISE[name]
     original, upstream, local = (text.format(*each) for each in values)
     merged = merge(original, upstream, local, protected=target(path))
@@ -159,7 +159,7 @@ def test_changes_outside_the_scope_are_withheld(name: str) -> None:
         (FreeValue(MISSING), "b: 1\n"),
     ],
 )
-def test_choice_wins_over_everything(choice, expected) -> None:
+def test_user_choice_overrides_every_other_setting(choice, expected) -> None:
     policy = Policy(
         on_conflict=OnConflict.LOCAL,
         protected=target("a"),

@@ -145,7 +145,7 @@ def test_on_conflict_is_shorthand_for_a_rule(three: tuple[str, str, str], who: O
 
 @FAST
 @given(THREE)
-def test_keeping_local_drops_nothing_else(three: tuple[str, str, str]) -> None:
+def test_keep_local_drops_only_conflicting_changes(three: tuple[str, str, str]) -> None:
     """What only upstream changed arrives; where both did, the local value stands."""
     plain, kept = merge(*three), merge(*three, rules=(KEEP_LOCAL,))
     assert not kept.collisions

@@ -54,7 +54,7 @@ def test_many_packages_give_one_report_and_one_table(fork: Path, run: Run) -> No
     assert git(fork, "status", "--porcelain") == ""
 
 
-def test_undo_takes_a_folder_as_update_does(fork: Path, run: Run) -> None:
+def test_undo_accepts_a_folder_argument_like_update(fork: Path, run: Run) -> None:
     assert run("update", "apps/one@v2", "apps/two@v2").code == 0
     outcome = run("undo", "apps", "-q")
     assert outcome.code == 0
@@ -103,7 +103,9 @@ def test_failed_package_is_excluded_from_the_totals(fork: Path, run: Run) -> Non
     assert f"3 packages: 2 updated, 1 failed; {changed} files changed: " in done
 
 
-def test_a_mistyped_folder_is_named_and_the_others_are_done(fork: Path, run: Run) -> None:
+def test_mistyped_folder_is_reported_and_the_other_packages_are_updated(
+    fork: Path, run: Run
+) -> None:
     words = ("apps/one", "apps/tow", "apps/three")
     status = run("status", *words, "--offline")
     assert status.code == 3 and "there is no folder apps/tow" in status.out
@@ -173,7 +175,9 @@ def test_package_without_upstream_is_not_reported_as_up_to_date(fork: Path, run:
 
 
 @pytest.mark.slow
-def test_a_stored_plan_is_committed_as_an_update_is(fork: Path, run: Run, tmp_path: Path) -> None:
+def test_applying_a_stored_plan_commits_like_an_update(
+    fork: Path, run: Run, tmp_path: Path
+) -> None:
     file = tmp_path / "plan.json"
     assert run("plan", "apps/two@v2", "-o", file).code == 0
     outcome = run("apply", file, "--commit")
@@ -233,7 +237,7 @@ def test_package_is_found_in_a_parent_directory(
     assert run("update", "--all", "apps").code == 2
 
 
-def test_a_submodule_has_packages_of_its_own(fork: Path, run: Run) -> None:
+def test_packages_of_a_submodule_are_separate(fork: Path, run: Run) -> None:
     (fork / "apps" / "two" / ".git").write_text("gitdir: elsewhere\n")
     outcome = run("status", "apps", "--offline")
     assert "apps/one" in outcome.out and "apps/two" not in outcome.out
@@ -269,7 +273,7 @@ def test_protect_suggests_the_nearest_package(fork: Path, run: Run) -> None:
     assert "hint: name the package: pkgupdate protect --package apps/two Deployment web\n" in named
 
 
-def test_protect_says_what_to_commit_and_unprotect_leaves_nothing(fork: Path, run: Run) -> None:
+def test_protect_suggests_a_commit_and_unprotect_cleans_up(fork: Path, run: Run) -> None:
     files = "next: git add -- apps/one/pkgupdate.yaml .pkgupdate/UpdatePolicy.json && git commit"
     assert files in run("protect", "-p", "apps/one", "web.yaml").err
     assert files in run("protect", "-p", "apps/one", "Kptfile").err

@@ -245,7 +245,7 @@ def test_prompt_answers_are_parsed(answers: list[str], edited: str | None, expec
 
 
 @pytest.mark.parametrize("answers", [["q"], ["u", "quit"], ["u"]])
-def test_quitting_and_the_end_of_input_stop(answers: list[str]) -> None:
+def test_quit_and_end_of_input_stop_the_prompts(answers: list[str]) -> None:
     with pytest.raises(PkgUpdateError) as caught:
         ask.ask(collided(), dialog(*answers))
     assert caught.value.code == "stopped"
@@ -322,7 +322,7 @@ def test_piped_inputs_are_treated_as_yaml(tmp_path: Path) -> None:
     assert done.stdout in ("a: 2\nb: 3\n", "b: 3\na: 2\n")
 
 
-def test_a_refused_merge_gives_no_merged_text(run: Run, sides: list[str]) -> None:
+def test_refused_merge_prints_no_merged_text(run: Run, sides: list[str]) -> None:
     refused = ("merge", *sides, "--output", "-", "--on-conflict", "fail")
     outcome = run(*refused)
     assert outcome.code == 3

@@ -14,7 +14,7 @@ def version(value):
 
 
 @pytest.mark.parametrize("stops", [False, True])
-def test_a_walk_resolves_its_target_once(fork, stops):
+def test_walk_resolves_its_target_once(fork, stops):
     fork.release(version("one"), "chart-1.0.0")
     fork.release(version("two"))
     target = fork.release(version("three"), "chart-1.1.0")
@@ -28,7 +28,7 @@ def test_a_walk_resolves_its_target_once(fork, stops):
     assert f"ref: chart-1.1.0\n    commit: {target}" in fork.read("Kptfile")
 
 
-def test_a_walk_by_tags_passes_a_release_branch(fork):
+def test_walk_by_tags_skips_a_release_branch(fork):
     fork.release(version("one"), "v1.0.0")
     fork.release(version("two"), "v1.1.0")
     git(fork.upstream, "checkout", "-qb", "release", "v1.0.0")

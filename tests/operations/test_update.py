@@ -51,7 +51,7 @@ def test_dry_run_writes_nothing(run: Run, shop: Path) -> None:
     assert changed(shop) == []
 
 
-def test_report_says_how_to_keep_functions_that_were_replaced(
+def test_report_explains_how_to_keep_replaced_functions(
     run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def pipeline(*names: str) -> str:
@@ -282,7 +282,7 @@ def test_apply_refuses_an_invalid_plan_file(text: str, run: Run, tmp_path: Path)
     assert "error[plan-unreadable]" in outcome.err
 
 
-def test_a_stored_plan_is_shown_as_it_was_made(run: Run, shop: Path, tmp_path: Path) -> None:
+def test_plan_show_prints_the_original_report(run: Run, shop: Path, tmp_path: Path) -> None:
     plan = tmp_path / "plan.json"
     web = shop / "web.yaml"
     web.write_text(web.read_text().replace("kind: Deployment", "kind: Deployment\nodd: 0644", 1))

@@ -190,7 +190,7 @@ def test_locally_deleted_content_stays_deleted_without_a_collision(name: str) ->
     assert "collision edit-delete" in kinds_and_rules(result.decisions)
 
 
-def test_root_kptfile_that_cannot_be_merged_keeps_its_own_fields() -> None:
+def test_unmergeable_root_kptfile_keeps_its_identity_fields() -> None:
     local = {"Kptfile": KPTFILE.format("mine")}
     upstream = {"Kptfile": KPTFILE.format("theirs") + "info:\n  site: s\n"}
     policy = Policy(on_conflict=OnConflict.UPSTREAM)

@@ -116,7 +116,7 @@ def test_ordinary_upstream_file_names_are_accepted() -> None:
     )
 
 
-def test_ignore_is_relative_to_its_file() -> None:
+def test_ignore_patterns_are_relative_to_their_file() -> None:
     local = MemoryTree({".krmignore": b"*.tmpl\n!keep.tmpl\n", "sub/.krmignore": b"/x.yaml\n"})
     upstream = MemoryTree({".krmignore": b"examples/\n"})
     ignore = Ignore(upstream, local)

@@ -269,7 +269,7 @@ def slowly(item: int) -> int:
     return item * item
 
 
-def test_every_process_works_and_every_item_is_done_once() -> None:
+def test_every_worker_is_used_and_every_item_is_processed_once() -> None:
     done = shared_out(lambda item: (slowly(item), os.getpid()), range(1000), 3)
     assert {item: square for item, (square, _) in done.items()} == {i: i * i for i in range(1000)}
     assert len({pid for _, pid in done.values()}) == 3

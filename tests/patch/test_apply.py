@@ -232,7 +232,7 @@ def test_write_back_round_trips(seed: int) -> None:
 
 @settings(max_examples=100, deadline=None)
 @given(st.integers(0, 2**32), st.sampled_from(["", "example.com/"]), st.booleans())
-def test_local_patches_give_the_local_values_back(seed: int, group: str, nulls: bool) -> None:
+def test_local_patches_reproduce_the_local_values(seed: int, group: str, nulls: bool) -> None:
     original, local = versions(seed)
     for side in (original, local):
         side["apiVersion"] = (

@@ -65,7 +65,7 @@ def test_kinds_without_a_schema_get_json_merge_patches() -> None:
 
 
 @pytest.mark.parametrize("make", [deployment, custom])
-def test_deletions_are_known_from_the_annotation(make: Any) -> None:
+def test_deletions_are_detected_from_the_last_applied_annotation(make: Any) -> None:
     live = Annotator().annotated(make(replicas=1, paused=True))
     live["spec"]["server"] = 1
     assert patch(live, make(replicas=1)) == {"spec": {"paused": None}}

@@ -162,7 +162,7 @@ def test_changes_include_their_paths() -> None:
     assert compare(desired, live, *ignored).state is State.IN_SYNC
 
 
-def test_zeros_that_the_server_would_store_count() -> None:
+def test_zero_values_that_the_server_stores_count_as_drift() -> None:
     desired, live = load("deployment")
     desired["spec"]["template"]["spec"]["automountServiceAccountToken"] = False
     assert compare(desired, live).state is State.DIFFERS
@@ -177,7 +177,7 @@ def test_change_inside_an_atomic_list_ignores_server_defaults() -> None:
     }
 
 
-def test_another_strategy_clears_the_old_one() -> None:
+def test_changed_strategy_clears_the_fields_of_the_old_one() -> None:
     desired, live = load("deployment")
     desired["spec"]["strategy"] = {"type": "Recreate"}
     patch = compare(desired, live).patch

@@ -278,7 +278,7 @@ def test_created_patch_reproduces_the_modified_resource(seed: int) -> None:
 
 @settings(max_examples=200, deadline=None)
 @given(SEEDS)
-def test_three_way_from_the_same_live_object_is_two_way(seed: int) -> None:
+def test_three_way_equals_two_way_if_live_equals_original(seed: int) -> None:
     original, modified, _, schema = random_versions(seed)
     patch = strategic.create_three_way(original, modified, original, schema)
     assert same(strategic.apply(original, patch, schema), modified)
@@ -299,7 +299,7 @@ def lost(live: Any, original: Any, modified: Any, result: Any) -> list[str]:
 
 @settings(max_examples=200, deadline=None)
 @given(SEEDS)
-def test_three_way_keeps_live_fields_and_states_what_is_desired(seed: int) -> None:
+def test_three_way_keeps_live_fields_and_sets_desired_ones(seed: int) -> None:
     original, modified, current, schema = random_versions(seed)
     patch = strategic.create_three_way(original, modified, current, schema)
     result = strategic.apply(current, patch, schema)

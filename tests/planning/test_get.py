@@ -120,7 +120,7 @@ def test_get_uses_the_default_branch_and_creates_a_kptfile(shop: Repo, tmp_path:
     assert snapshot(tmp_path / "o")["x"][1] == b"x"
 
 
-def test_nothing_is_left_after_a_failure(shop: Repo, tmp_path: Path) -> None:
+def test_failed_get_leaves_nothing_behind(shop: Repo, tmp_path: Path) -> None:
     for what in ("/shop@v7", "/shopp@v1"):
         with pytest.raises(UpstreamError):
             get(shop, what, tmp_path / "pkg")

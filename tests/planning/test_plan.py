@@ -210,7 +210,7 @@ def test_bad_input_is_refused_and_nothing_changes(up: Repo, tmp_path: Path, code
     assert snapshot(root) == before
 
 
-def test_a_folder_near_a_package_gets_a_hint(up: Repo, use: Repo) -> None:
+def test_folder_near_a_package_gets_a_hint(up: Repo, use: Repo) -> None:
     publish(up)
     root = fetch(up, use)
     with pytest.raises(PackageError) as caught:

@@ -172,7 +172,7 @@ def bare(third: Repo, ref: str) -> str:
     return kptfile("queue", upstream=f"{third.path}|/queue|{ref}")
 
 
-def test_bare_subpackages_are_fetched_by_get_and_moved_by_update(
+def test_subpackages_without_content_are_fetched_by_get_and_updated_by_update(
     up: Repo, use: Repo, third: Repo
 ) -> None:
     up.commit({"shop/Kptfile": kptfile("shop"), "shop/queue/Kptfile": bare(third, "v1")}, "v1")
@@ -265,7 +265,7 @@ def test_upstream_deletion_applies_only_to_an_unchanged_subpackage(
     assert bool(plan.collisions) is edited
 
 
-def test_deleted_locally_stays_deleted(up: Repo, use: Repo, third: Repo) -> None:
+def test_locally_deleted_subpackage_stays_deleted(up: Repo, use: Repo, third: Repo) -> None:
     up.commit({"shop/Kptfile": kptfile("shop"), "shop/queue/Kptfile": bare(third, "v1")}, "v1")
     up.commit({"shop/queue/Kptfile": bare(third, "v2")}, "v2")
     root = use.path / "shop"

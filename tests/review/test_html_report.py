@@ -71,7 +71,7 @@ def test_applied_update_uses_the_same_page(shop: Path, run: Run) -> None:
     )
 
 
-def test_a_page_of_rewritten_files_stays_small_and_shows_what_collides(
+def test_page_of_rewritten_files_stays_small_and_shows_collisions(
     run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def version(word: str, end: str) -> str:

@@ -196,7 +196,7 @@ def test_first_crd_wins_and_later_ones_fill_gaps() -> None:
         {"properties": {"list": {"x-kubernetes-list-type": {"a": 1}}}},
     ],
 )
-def test_broken_schemas_are_unknown(broken: object) -> None:
+def test_invalid_crd_schemas_are_treated_as_unknown(broken: object) -> None:
     schemas = SchemaSet(crds=[crd(v1=broken)])
     found = schemas.for_resource("example.com/v1", "Widget").field("spec").field("list")
     assert found.list_rule is None

@@ -35,7 +35,7 @@ def widget_crd(**lists: str) -> dict[str, Any]:
     }
 
 
-def test_nothing_is_known_without_a_kind() -> None:
+def test_resource_without_a_kind_has_no_schema() -> None:
     schema = SchemaSet().for_resource("", "")
     assert schema is UNKNOWN
     assert not schema.is_known
@@ -141,7 +141,7 @@ def test_amended_schemas_are_cached() -> None:
 
 
 @pytest.mark.parametrize("path", ["", "spec.containers[0].args", "containers[name=web].args"])
-def test_entries_about_single_items_are_refused(path: str) -> None:
+def test_entries_for_single_list_items_are_refused(path: str) -> None:
     with pytest.raises(PolicyError) as caught:
         entry("*/*", path, SET)
     assert caught.value.code == "schema-path"

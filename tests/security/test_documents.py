@@ -91,7 +91,7 @@ def test_hostile_yaml_is_rejected(text: str, code: str) -> None:
     assert len(str(caught.value)) < 2000
 
 
-def test_values_are_counted_without_aliases_too(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_value_limit_applies_without_aliases_too(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(LIMITS, "max_values", 1_000)
     Document("- a\n" * 900)
     with pytest.raises(DocumentError, match="exceeds a size"):

@@ -245,7 +245,7 @@ def test_policy_file_may_be_empty(run: Run, tmp_path: Path, begun: str) -> None:
     assert run("protect", "--list", "-p", tmp_path).out == "secret.yaml\n"
 
 
-def test_protections_of_the_whole_repository_are_listed_with_their_file(
+def test_repository_wide_protections_are_listed_with_their_file(
     run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
@@ -326,7 +326,7 @@ ENV = "spec.template.spec.containers[name=web].env[name=A]"
         ("Kptfile kpt.dev/Kptfile/shop info", ""),
     ],
 )
-def test_protect_understands_policies_and_reports(
+def test_protect_accepts_locations_from_policies_and_reports(
     run: Run, web: Path, words: str, protected: str
 ) -> None:
     done = run("protect", "-p", web, *words.split(" "))

@@ -56,7 +56,7 @@ def test_cold_cache_takes_two_round_trips(two: tuple[Repo, str, str]) -> None:
 
 
 @pytest.mark.parametrize("scheme", ["http", "git"])
-def test_a_ref_is_found_and_fetched_over_one_connection(
+def test_ref_is_resolved_and_fetched_over_one_connection(
     two: tuple[Repo, str, str], scheme: str, cache: Path
 ) -> None:
     up, old, new = two

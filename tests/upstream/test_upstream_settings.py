@@ -171,7 +171,7 @@ def test_git_config_from_the_command_line_applies(
     assert reaches("https://nowhere.invalid/up")
 
 
-def test_no_program_of_the_repository_runs_on_what_is_fetched(
+def test_local_repository_config_runs_no_programs_on_fetched_content(
     here: Repo, up: Repo, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     up.commit({"pkg/a": "1"})

@@ -110,7 +110,7 @@ UNSURE = {
 
 
 @pytest.mark.parametrize("name", UNSURE)
-def test_fields_decide_where_lines_are_ambiguous(name: str) -> None:
+def test_field_merge_places_comments_where_lines_are_ambiguous(name: str) -> None:
     """What stands above an entry stays there."""
     original, upstream, local = UNSURE[name]
     text = merge_yaml(original, upstream, local).text
@@ -407,7 +407,7 @@ OPEN = {
 
 
 @pytest.mark.parametrize("name", OPEN)
-def test_gaps_in_the_line_merge_come_from_the_field_merge(name: str) -> None:
+def test_field_merge_fills_the_gaps_of_the_line_merge(name: str) -> None:
     """And the comments elsewhere stay between their lines."""
     original, upstream, local, expected = OPEN[name]
     assert merge_yaml(original, upstream, local).text == expected

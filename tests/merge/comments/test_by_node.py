@@ -157,7 +157,7 @@ def test_losing_upstream_value_does_not_bring_its_line_comment() -> None:
     assert merge(*sides, on_conflict="local").text == "# y\na: 6 # v5\n"
 
 
-def test_a_comment_above_a_merge_comment_changes() -> None:
+def test_comment_above_a_kpt_merge_comment_is_updated() -> None:
     def text(year: int, mark: str) -> str:
         return f"# Copyright {year} x\n# kpt-merge: {mark}\nmetadata:\n  name: x\n"
 
@@ -315,13 +315,13 @@ def test_colliding_comment_lines_stay_and_are_reported() -> None:
     assert (left.original, left.upstream, left.local) == (["# one"], ["# u"], ["# l"])
 
 
-def test_a_block_with_a_setter_is_one_value() -> None:
+def test_comment_block_with_a_setter_is_atomic() -> None:
     block = "# kpt-set: ${o}\n# two\n# three\na: [1]\n"
     merged = merge(block, block.replace("${o}", "${u}"), block.replace("three", "3"))
     assert merged.text == block.replace("${o}", "${u}")
 
 
-def test_a_protected_block_stays() -> None:
+def test_protected_comment_block_is_kept() -> None:
     sides = BLOCK, BLOCK.replace("one", "ONE"), BLOCK.replace("three", "3")
     policy = Policy(protected=(Target("*", parse_pattern("a")),))
     assert merge(*sides, policy).text == sides[2]

@@ -398,7 +398,7 @@ def test_file_entries_merge_independently(name: str) -> None:
     assert not merged.collisions
 
 
-def test_items_that_local_lacks_are_marked() -> None:
+def test_items_missing_locally_are_marked_in_the_path() -> None:
     merged = merge("l: [a, b, c]", "l: [a, c, n]", "l: [a, c, m]")
     told = [(d.kind.value, format_path(d.path)) for d in merged.decisions]
     assert told == [("agreed", "l[~1]"), ("kept", "l[2]"), ("applied", "l[+2]")]
@@ -789,7 +789,7 @@ status:
         (("shop", "prod"), ("own", "team"), None),
     ],
 )
-def test_a_lone_item_can_be_renamed(
+def test_only_item_of_a_list_can_be_renamed(
     theirs: tuple[str, str], ours: tuple[str, str], expected: tuple[str, str] | None
 ) -> None:
     """Only if nothing else changed; otherwise the list collides."""

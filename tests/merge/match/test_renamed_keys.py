@@ -51,7 +51,7 @@ def test_comments_alone_follow_a_map_to_its_new_key() -> None:
         assert merged.text == noted.replace("build", "compile")
 
 
-def test_a_renamed_job_may_have_newer_actions() -> None:
+def test_renamed_job_is_matched_despite_newer_action_versions() -> None:
     before = "jobs:\n  build:\n    steps:\n    - uses: actions/checkout@v4\n    - run: make all\n"
     after = before.replace("build", "compile").replace("v4", "v5")
     assert merge(before, after, f"{before}    - run: ours\n").text == f"{after}    - run: ours\n"

@@ -162,7 +162,7 @@ def test_value_replaced_by_an_alias_does_not_follow_edits_of_the_anchor(
     assert any("*x" in decision.note for decision in merged.decisions)
 
 
-def test_an_anchor_that_moves_is_never_written_twice() -> None:
+def test_moved_anchor_is_never_written_twice() -> None:
     original = "a: &x 2\nc: *x\nd: *x\n"
     merged = merge(original, "a: 2\nd: &x 2\nc: *x\n", f"{original}e: 1\n")
     assert merged.text == "a: &x 2\nc: *x\nd: 2\ne: 1\n"

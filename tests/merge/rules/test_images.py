@@ -166,7 +166,7 @@ def test_image_in_a_resource_of_another_kind_is_not_evidence_of_a_move() -> None
     assert told.note == "docker.io/k/x is upstream's image; the local package used m.corp:5000/x"
 
 
-def test_a_choice_settles_only_the_collision() -> None:
+def test_user_choice_settles_only_the_colliding_part() -> None:
     sides = [f"image: {text}\n" for text in ("shop:1", "shop:2", "m/shop:3")]
     choices = {("file.yaml", "resource", "image", "value"): "local"}
     assert merge(*sides, choices=choices).text == "image: m/shop:3\n"
@@ -175,7 +175,7 @@ def test_a_choice_settles_only_the_collision() -> None:
 
 
 @pytest.mark.parametrize("tags", [("1", "2", "1"), ("1", "2", "3")])
-def test_colliding_names_take_the_tag_from_the_same_side(tags: tuple[str, ...]) -> None:
+def test_image_name_collision_takes_the_tag_from_the_same_side(tags: tuple[str, ...]) -> None:
     names = ("docker.io/acme/api", "docker.io/acme-inc/api", "mirror.corp.example/api")
     sides = [f"image: {name}:{tag}\n" for name, tag in zip(names, tags, strict=True)]
     _, upstream, local = sides
@@ -462,7 +462,7 @@ PINNED = {
 }
 
 
-def test_the_new_tag_of_a_kustomization_may_be_pinned_locally() -> None:
+def test_kustomize_new_tag_may_be_pinned_locally() -> None:
     head = "images:\n- name: shop\n  newTag: "
     ours = f"{head}v2\n  digest: sha256:a\n"
     merged = merge(f"{head}v1\n", f"{head}v2\n", ours)

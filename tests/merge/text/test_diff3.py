@@ -168,7 +168,7 @@ def test_a_new_line_beside_an_edited_line_does_not_collide() -> None:
     assert merged == ("a=3\nn=0\nb=1\n", ())
 
 
-def test_a_paragraph_stays_together() -> None:
+def test_paragraph_of_lines_merges_as_a_unit() -> None:
     """Its words may have moved to other lines."""
     sides = (
         "The shop sells\nthings to people\nwho want them.\n",

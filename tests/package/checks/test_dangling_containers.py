@@ -79,7 +79,7 @@ def test_renamed_container_named_after_its_workload_is_reported() -> None:
 
 
 @pytest.mark.parametrize("name", OURS)
-def test_silent_if_the_container_remains_or_dangles_upstream(name: str) -> None:
+def test_no_warning_if_the_container_remains_or_already_dangles_upstream(name: str) -> None:
     ours = OURS[name]
     changed: Files = {path: str(text).replace("serve", "run") for path, text in web().items()}
     assert not reported(web(), changed, web() | ours)
@@ -87,6 +87,6 @@ def test_silent_if_the_container_remains_or_dangles_upstream(name: str) -> None:
     assert not reported(web("x"), web("shop"), web("x") | ours)
 
 
-def test_a_copy_is_not_a_patch() -> None:
+def test_copied_workload_is_not_treated_as_a_patch() -> None:
     copy: Files = {"prod/web.yaml": web()["web.yaml"]}
     assert not reported(web(), web("shop"), web() | copy | {"kustomization.yaml": LISTED})

@@ -65,7 +65,7 @@ def test_reference_to_a_renamed_item_is_reported(name: str) -> None:
 
 
 @pytest.mark.parametrize("kind", ["ConfigMap", "ConfigMapList", "Secret"])
-def test_opaque_data_holds_no_references(kind: str) -> None:
+def test_opaque_data_is_not_searched_for_references(kind: str) -> None:
     def data(text: str) -> Files:
         return {"data.yaml": resource("data", text, kind=kind)}
 

@@ -91,7 +91,7 @@ def test_local_reference_to_a_removed_port_is_reported(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", OURS)
-def test_silent_if_the_port_remains(name: str) -> None:
+def test_no_warning_if_the_port_remains(name: str) -> None:
     ours = OURS[name][0]
     upstream = web() | {
         "new.yaml": resource("new"),
@@ -102,7 +102,7 @@ def test_silent_if_the_port_remains(name: str) -> None:
 
 
 @pytest.mark.parametrize("port", ["web 8080", "http 9090"])
-def test_silent_if_upstream_has_the_same_problem(port: str) -> None:
+def test_no_warning_if_upstream_has_the_same_problem(port: str) -> None:
     """Whether the service follows, or never did."""
     for target in (port.split()[0], "http", "8080"):
         original, upstream = web(target=target), web(port, target)
@@ -147,7 +147,7 @@ def test_local_selector_loses_its_pods(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", OF_LABELS)
-def test_silent_if_labels_remain_or_kustomize_adds_them(name: str) -> None:
+def test_no_warning_if_labels_remain_or_kustomize_adds_them(name: str) -> None:
     """Nor where there never were such pods, or where upstream's own finds none."""
     ours: Files = {"ours.yaml": OF_LABELS[name]}
     more = {path: str(text).replace("app: web}", "app: web, v: 2}") for path, text in web().items()}

@@ -41,7 +41,7 @@ def test_deployment_renamed_by_both_sides_is_reported() -> None:
         (UPSTREAM, OTHERS),
     ],
 )
-def test_silent_for_dissimilar_or_ambiguous_resources(upstream: Files, local: Files) -> None:
+def test_no_warning_for_dissimilar_or_ambiguous_resources(upstream: Files, local: Files) -> None:
     assert not any(d.note for d in merge(ORIGINAL, upstream, local).decisions)
 
 

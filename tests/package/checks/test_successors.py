@@ -35,7 +35,7 @@ def warned(*sides, **policy):
 
 
 @pytest.mark.parametrize("args", [["--old"], ["--a", "--b", "--c", "--d", "--e", "--f"]])
-def test_a_workload_of_another_kind_is_named(args):
+def test_replacing_workload_of_another_kind_is_reported(args):
     original, local = (
         [workload("StatefulSet", "--old")],
         [workload("StatefulSet", "--old", "--mine")],
@@ -52,7 +52,7 @@ def test_nothing_is_deployed_twice_if_upstream_wins():
     assert message.endswith("lacks local changes to it")
 
 
-def test_a_local_replacement_lacks_upstreams_changes():
+def test_local_replacement_is_reported_as_lacking_upstream_changes():
     sides = ([workload(*each)] for each in (["Deployment"], ["Deployment", "-x"], ["StatefulSet"]))
     assert "lacks upstream's changes" in warned(*sides)["apps/StatefulSet/web"]
 

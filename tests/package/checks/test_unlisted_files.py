@@ -38,7 +38,7 @@ def test_local_files_in_a_folder_that_upstream_deleted_are_reported(
     assert [d.file for d in result.decisions if "lists this file" in d.note] == reported
 
 
-def test_silent_if_upstream_has_the_same_problem() -> None:
+def test_no_warning_if_upstream_has_the_same_problem() -> None:
     """A file that it names nowhere, or that is somewhere else."""
     unnamed = FILES | {"base/kustomization.yaml": kustomization("two.yaml")}
     moved = {path.replace("base/", "parts/"): text for path, text in FILES.items()}

@@ -84,7 +84,7 @@ def test_colliding_lines_keep_the_local_text_by_default(policy: Policy, expected
 
 
 @pytest.mark.parametrize("odd", ["\f", "\v", "\x1c", "\x85", "\u2028"])
-def test_only_line_feeds_end_lines(odd: str) -> None:
+def test_only_line_feeds_split_lines(odd: str) -> None:
     """Upstream's line takes the place of the local one, whatever stands in the lines above."""
     top = f"one{odd}two{odd}three\n"
     files: Files = {"t.txt": top + CLASH.replace("mine", f"mi{odd}ne")}
@@ -93,7 +93,7 @@ def test_only_line_feeds_end_lines(odd: str) -> None:
     assert texts(files, result)["t.txt"] == top + UP
 
 
-def test_values_of_secrets_do_not_get_into_decisions() -> None:
+def test_decisions_contain_no_secret_values() -> None:
     def broken(value: str) -> Files:
         return {"s.yaml": f"kind: Secret\ndata:\n  a: [{value}\n"}
 

@@ -100,14 +100,14 @@ def test_fetch_metadata_is_not_an_edit() -> None:
         ("# L\n\n# mine\n\n", "a local comment is removed with it: # mine"),
     ],
 )
-def test_comments_above_a_deleted_file_are_named(above: str, note: str) -> None:
+def test_comments_above_a_deleted_file_are_reported(above: str, note: str) -> None:
     local: Files = {"a.yaml": above + A}
     result = merge({"a.yaml": f"# L\n{A}"}, {}, local)
     assert texts(local, result) == {}
     assert [decision.note for decision in result.decisions] == [note]
 
 
-def test_comments_go_with_a_deleted_resource_and_are_named() -> None:
+def test_comments_deleted_with_a_resource_are_reported() -> None:
     mine = A.replace("A: a", "A: a # mine").replace("\ndata:", "\n# B\ndata:")
     [decision] = merge({"a.yaml": A}, {}, {"a.yaml": mine}).decisions
     assert decision.kind is Kind.APPLIED
@@ -327,7 +327,7 @@ def test_unparsable_resource_is_not_treated_as_renamed() -> None:
     assert "D: mine" in str(texts(local, result)["x.yaml"])
 
 
-def test_a_generated_config_map_gets_another_name_with_other_data() -> None:
+def test_generated_config_map_is_matched_despite_a_new_hash_suffix() -> None:
     """The last word of its name is kustomize's hash of the data."""
     before, after, mine = (
         text.replace("name: a", f"name: a-{end}")
@@ -568,7 +568,7 @@ def test_setters_of_another_package_are_not_a_replacement(folder: str, is_named:
     assert (f"the new one in {folder}/setters.yaml" in collision.note) == is_named
 
 
-def test_decisions_are_the_same_where_no_text_is_written() -> None:
+def test_decisions_are_the_same_without_rendering_text() -> None:
     before, after = ({"a.yaml": resource("a", f"data:\n  A: '{n}'\n  B: x\n")} for n in (1, 2))
     both = [merge(before, after, before, Policy(in_detail=True), writes=w) for w in (True, False)]
     assert both[0].decisions == both[1].decisions != []

@@ -179,7 +179,7 @@ def test_kpt_metadata_never_collides(
     assert texts(mine, result)["a.yaml"] == (theirs if is_ignored else merged)
 
 
-def test_an_edit_of_the_blueprint_is_an_edit() -> None:
+def test_edit_of_the_blueprint_annotation_is_a_local_change() -> None:
     mine = {"a.yaml": _bucket(blueprint="mine")}
     result = merge({"a.yaml": _bucket(blueprint="a")}, {}, mine)
     assert texts(mine, result) == mine

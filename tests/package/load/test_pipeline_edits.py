@@ -130,7 +130,7 @@ def test_namespace_change_allows_deletion_in_a_small_package(names: tuple[str, .
     assert not collisions(result)
 
 
-def test_other_labels_are_edits() -> None:
+def test_labels_that_no_function_sets_are_edits() -> None:
     original = {f"{name}.yaml": resource(name, "  labels: {at: noon}\n") for name in NAMES}
     upstream = {"a.yaml": original["a.yaml"]}
     local = {path: text.replace("noon", "night") for path, text in original.items()} | upstream
@@ -141,7 +141,7 @@ def test_other_labels_are_edits() -> None:
 
 @pytest.mark.parametrize("field", ["data", "stringData"])
 @pytest.mark.parametrize("before", ["", "{}", "{token: change-me}"])
-def test_edited_data_keeps_a_secret(field: str, before: str) -> None:
+def test_edited_secret_data_blocks_an_upstream_deletion(field: str, before: str) -> None:
     def secrets(value: str) -> Files:
         body = f"{field}: {value}\n" if value else ""
         return {f"{name}.yaml": resource(name, body, kind="Secret") for name in NAMES}

@@ -193,7 +193,7 @@ def test_setters_are_not_substituted_in_their_own_config(mark: str) -> None:
         assert [d.rule for d in collisions(result)] == [rule]
 
 
-def test_items_whose_setters_all_have_new_names_keep_their_own_values() -> None:
+def test_items_keep_local_values_when_all_their_setters_are_renamed() -> None:
     def version(setters: Values) -> Files:
         items = "".join(f"    - user: {v} # kpt-set: ${{{k}}}\n" for k, v in setters.items())
         config = "".join(f"\n        {k}: {v}" for k, v in setters.items())

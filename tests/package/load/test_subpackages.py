@@ -151,7 +151,7 @@ def test_identical_packages_are_matched_by_path() -> None:
 
 
 @pytest.mark.parametrize("is_package", [True, False])
-def test_edits_of_common_data_do_not_go_to_another_package(is_package: bool) -> None:
+def test_edits_of_shared_data_are_not_applied_to_another_package(is_package: bool) -> None:
     """All packages have the same setters, but each its own objects."""
 
     def package(name: str, region: str = "eu") -> Files:

@@ -263,7 +263,7 @@ NOTES = "".join(f"  # {number}. what this is for\n" for number in range(20))
     ],
     ids=["comments", "a job"],
 )
-def test_another_file_is_not_taken_for_a_renamed_one(old: str, other: str) -> None:
+def test_unrelated_file_is_not_mistaken_for_a_rename(old: str, other: str) -> None:
     edited = f"{old}own: 1\n"
     files, _ = merged({"a.yaml": old}, {"b.yaml": other}, {"a.yaml": edited})
     assert files == {"a.yaml": edited, "b.yaml": other}

@@ -48,7 +48,7 @@ def test_shared_boilerplate_is_not_a_rename(before: Files, after: Files) -> None
     ]
 
 
-def test_distinctive_content_identifies_a_resource() -> None:
+def test_distinctive_content_identifies_a_renamed_resource() -> None:
     def web(name: str, image: str, more: str = "") -> str:
         body = f"spec:\n  replicas: 1\n  image: {image}\n  port: 8443\n  path: /srv\n{more}"
         return resource(name, body, kind="Web")
@@ -320,7 +320,7 @@ def test_references_distinguish_a_rename_from_a_replacement(
 
 
 @pytest.mark.parametrize(("more", "is_one"), [([], True), ([workload("web")], False)])
-def test_an_unedited_resource_is_renamed_if_its_name_is_retired(
+def test_unedited_resource_is_renamed_if_its_old_name_is_unused(
     more: list[str], *, is_one: bool
 ) -> None:
     before, after = (
@@ -529,7 +529,7 @@ def test_setters_follow_their_config_path() -> None:
     assert texts(local, result) == package("config/setters.yaml", "2", "prod")
 
 
-def test_setters_of_another_folder_are_other_setters() -> None:
+def test_setters_in_a_different_folder_are_not_matched() -> None:
     """Only distinctive content separates namesakes in different directories."""
 
     def setters(folder: str, value: str = "1") -> Files:
@@ -575,7 +575,7 @@ def test_an_unedited_unnamed_resource_moves() -> None:
     assert Rule.MOVED in {d.rule for d in result.decisions}
 
 
-def test_an_unnamed_resource_does_not_take_a_siblings_match() -> None:
+def test_unnamed_resource_does_not_take_the_match_of_a_sibling() -> None:
     before = {"a/k.yaml": kustomization(1), "b/k.yaml": kustomization(0)}
     local: Files = before | {"a/k.yaml": kustomization(1, "namePrefix: mine-\n")}
     after: Files = {"c/k.yaml": kustomization(0)}
@@ -778,7 +778,7 @@ def test_unnamed_resources_of_different_groups_are_distinct() -> None:
         pytest.param("apiVersion: v1\n", "", id="lost-its-identity"),
     ],
 )
-def test_a_lone_document_is_matched(before: str, after: str) -> None:
+def test_only_document_of_a_file_is_matched(before: str, after: str) -> None:
     body = "resources:\n- a.yaml\n- b.yaml\n- c.yaml\n"
     start = "".join(
         line
@@ -819,7 +819,7 @@ def test_packages_that_share_all_their_files_with_others_are_not_guessed() -> No
     assert texts(local, merge(top | package("old"), upstream, local)) == upstream | local
 
 
-def test_a_retired_group_needs_no_similarity() -> None:
+def test_retired_api_group_matches_without_similarity() -> None:
     def ingress(version: str, body: str) -> str:
         return resource("web", f"spec:\n{body}", kind="Ingress", version=version)
 
