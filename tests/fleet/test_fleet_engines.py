@@ -114,7 +114,7 @@ def dask(part: str, *words: str) -> subprocess.Popen[bytes]:
     return subprocess.Popen(command, stderr=subprocess.DEVNULL)
 
 
-def test_finished_work_is_reported_when_the_dask_scheduler_dies(fleet: Fleet, run: Run) -> None:
+def test_dead_dask_scheduler_is_reported_once_with_a_summary(fleet: Fleet, run: Run) -> None:
     """It dies while the first repository is handed in."""
     pytest.importorskip("distributed", reason="needs the extra `fleet`")
     from dask import config

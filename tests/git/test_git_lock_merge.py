@@ -78,7 +78,7 @@ def test_upstream_and_lock_come_from_the_same_branch(target: str) -> None:
     assert gone == HEAD + TAIL
 
 
-def test_lock_sections_are_merged_at_any_position() -> None:
+def test_line_spans_of_the_lock_sections_are_found() -> None:
     assert line_spans(Document(OLD)) == [(4, 17)]
     assert line_spans(Document(HEAD + "upstream: {}\n" + TAIL + "upstreamLock: {}\n")) == [
         (4, 5),

@@ -99,7 +99,7 @@ def test_a_custom_value_wins() -> None:
 
 
 @pytest.mark.parametrize("subject", Subject)
-def test_only_deleting_a_whole_resource_removes_protected_fields(subject: Subject) -> None:
+def test_protected_field_blocks_only_the_deletion_of_an_entire_object(subject: Subject) -> None:
     policy = Policy(protected=(Target("*", parse_pattern("data.a")),))
     for outcome, is_deletion in (("deleted", True), ("applied", False)):
         found = decide(*SIDES[outcome])

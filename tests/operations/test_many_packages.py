@@ -258,7 +258,7 @@ def test_progress_names_the_current_package(
     ("words", "line"),
     [(["diff", "apps"], r"\d of 3 packages differ"), (["status"], "4 packages: 3 behind, .*")],
 )
-def test_quiet_diff_prints_a_one_line_count(
+def test_quiet_diff_and_status_print_a_one_line_count(
     words: list[str], line: str, fork: Path, run: Run
 ) -> None:
     assert re.fullmatch(f"{line}\n", run("-q", *words).out)

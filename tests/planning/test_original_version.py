@@ -99,7 +99,9 @@ def test_original_equal_to_the_target_only_writes_the_lock(root: Path) -> None:
     assert "upstreamLock:" in (root / "Kptfile").read_text()
 
 
-def test_lock_counts_only_for_the_tracked_repository(root: Path, up: Repo, tmp_path: Path) -> None:
+def test_lock_is_rewritten_when_the_tracked_repository_changes(
+    root: Path, up: Repo, tmp_path: Path
+) -> None:
     fork = tmp_path / "fork"
     git(tmp_path, "clone", "-q", str(up.path), str(fork))
     text = (root / "Kptfile").read_text()

@@ -172,7 +172,7 @@ def test_types_of_one_name_in_two_groups_keep_their_name() -> None:
     assert not schemas.for_resource("v1", "Event").has_field("note")
 
 
-def test_arbitrary_data_accepts_any_nested_field() -> None:
+def test_fields_below_arbitrary_data_have_no_schema() -> None:
     revision = SchemaSet().for_resource("apps/v1", "ControllerRevision")
     data = revision.field("data")
     assert (data.shape, data.type_name) == ("any", "RawExtension")

@@ -502,9 +502,7 @@ def test_schema_of_policy_files_knows_every_setting() -> None:
 
 
 @pytest.mark.parametrize(("body", "code", "line", "hint"), FAULTS)
-def test_schema_rejects_the_same_policies_as_the_parser(
-    body: str, code: str, line: int, hint: str
-) -> None:
+def test_schema_rejects_invalid_policies(body: str, code: str, line: int, hint: str) -> None:
     if code in ("yaml-syntax", "path-syntax", "schema-path") or "keys: [name]" in hint:
         return  # more than a schema can say
     with pytest.raises(jsonschema.ValidationError):

@@ -177,7 +177,7 @@ def test_a_file_over_the_limit_is_not_fetched(
                 assert len(list(upstream.read(e.oid for e in entries.values()))) == len(entries)
 
 
-def test_large_local_file_is_fetched_on_demand(up: Repo, cache: Path) -> None:
+def test_large_file_of_a_local_upstream_is_fetched_on_demand(up: Repo, cache: Path) -> None:
     large = os.urandom(LARGE)
     head = up.commit({"pkg/a": "1", "pkg/large": large})
     notes: list[str] = []

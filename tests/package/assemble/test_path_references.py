@@ -136,7 +136,7 @@ def test_report_explains_rewritten_references() -> None:
     ]
 
 
-def test_protected_kustomization_is_kept_with_a_warning() -> None:
+def test_protected_kustomization_is_kept_and_the_change_is_withheld() -> None:
     local = package(FETCHED, "overlay")
     policy = Policy(protected=(Target("eu/kustomization.yaml"),))
     result = merge(package(), package(Names(dev="envs/dev")), local, policy)
