@@ -8,8 +8,9 @@ inputs:
     description: >-
       The allowed versions for packages at a tag (latest, minor, patch or a constraint such as ^1).
       Branches and moving tags such as v1 are always followed. With kptfile, only packages whose
-      Kptfile ref differs from their lock are updated.
-    default: latest
+      Kptfile ref differs from their lock are updated. By default, the range in each package's
+      policy, or else latest.
+    default: ""
   branch:
     description: If given, this branch gets one commit for each package that has an update, and is pushed.
     default: ""

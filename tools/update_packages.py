@@ -21,9 +21,12 @@ from hashlib import sha256
 from pathlib import Path, PurePosixPath
 from typing import Any
 
+from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.operations.target import split_at
+from pkgupdate.planning.version_range import KPTFILE_REF, ref_within
+from pkgupdate.settings.config import load_config
 from pkgupdate.sources.base_file import parse_base
 from pkgupdate.upstream.refs import may_be_locked_as
 from pkgupdate.upstream.versions import parse_version
@@ -82,10 +85,8 @@ def _work(options: argparse.Namespace) -> int:
         updates, has_failed = _update(group, "--commit")
         failed |= has_failed
         done += updates
-        if updates:
-            _push(branch)
-            if options.requests != "none":
-                _open_request(branch, "" if base == branch else base, updates)
+        if updates and _push(branch, start) and options.requests != "none":
+            _open_request(branch, "" if base == branch else base, updates)
     _write_outputs(done)
     return int(failed)
 
@@ -111,21 +112,39 @@ def _base_branch() -> str:
     )
 
 
-def _push(branch: str) -> None:
-    """Push HEAD, unless the remote branch has the same files: a push resets reviews and checks."""
+def _push(branch: str, start: str) -> bool:
+    """Push HEAD, and return whether the remote branch now has its files.
+
+    Equal files are not pushed again, since a push resets reviews and checks.
+    """
     ref = f"refs/heads/{branch}"
     if _git("ls-remote", "origin", ref):
         _git("fetch", "--quiet", "--no-tags", "--no-recurse-submodules", "origin", ref)
         if _git("rev-parse", "FETCH_HEAD^{tree}") == _git("rev-parse", "HEAD^{tree}"):
-            return
+            return True
+        if _has_reviewer_commit(start):
+            print(f"{branch} has a reviewer's commit and is kept; delete it to rebuild it")
+            return False
     _git("push", "--quiet", "--force", "origin", f"HEAD:{ref}")
+    return True
+
+
+def _has_reviewer_commit(start: str) -> bool:
+    """Return whether someone else committed last to the fetched branch, and it is not merged."""
+    theirs, ours = (_git("log", "-1", "--format=%ce", tip, "--") for tip in ("FETCH_HEAD", "HEAD"))
+    # After a squash merge, only the locks show that the branch was merged.
+    updated, unmerged = (
+        set(_git("diff", "--name-only", start, tip, "--", f"*{KPTFILE}").splitlines())
+        for tip in ("HEAD", "FETCH_HEAD")
+    )
+    return theirs != ours and not updated.isdisjoint(unmerged)
 
 
 def find_packages(wanted: list[str], versions: str) -> list[Package]:
     """Return the packages in the `wanted` folders, or all packages.
 
     wanted: `FOLDER`, or `FOLDER@REF` to set the ref of every package in it.
-    versions: the action's `range` input.
+    versions: the action's `range` input; empty for each package's `range` setting.
     """
     refs = {str(PurePosixPath(folder)): ref or "" for folder, ref in map(split_at, wanted)}
     folders = list(refs) or ["."]
@@ -136,7 +155,8 @@ def find_packages(wanted: list[str], versions: str) -> list[Package]:
     found: list[Package] = []
     for status in listing["packages"]:
         folder, newest = status["directory"], status["newest"] or {}
-        if folder not in refs and not _is_selected(status, versions):
+        allowed = versions or _range_setting(folder)
+        if folder not in refs and not _is_selected(status, allowed):
             continue
         if any(f"{folder}/".startswith(f"{p.folder}/") or p.folder == "." for p in found):
             continue  # updated with its parent package
@@ -144,14 +164,21 @@ def find_packages(wanted: list[str], versions: str) -> list[Package]:
         ref = refs[max(parents, key=len)] if parents else ""
         locked = (status["lock"] or {}).get("ref", "")
         if not ref and newest.get("kind") == "tag" and newest["ref"] != locked:
-            ref = ref_within(versions, locked)
+            ref = ref_within(allowed, locked)
         found.append(Package(folder, ref))
     return found
 
 
+def _range_setting(folder: str) -> str:
+    try:
+        return str(load_config(Path(folder))["range"] or "latest")
+    except PkgUpdateError:  # the update reports it
+        return "latest"
+
+
 def _is_selected(status: dict[str, Any], versions: str) -> bool:
     """Return whether to update a package that was not listed explicitly."""
-    if versions != "kptfile" or not status["lock"]:
+    if versions != KPTFILE_REF or not status["lock"]:
         return status["repo"] is not None
     ref, locked = status["ref"], status["lock"]["ref"]
     # Outside `upstream`, one annotation is both the ref and the lock's ref.
@@ -160,19 +187,6 @@ def _is_selected(status: dict[str, Any], versions: str) -> bool:
     if (base := Path(status["directory"], BASE_FILE)).is_file():
         return bool(ref != parse_base(base.read_text(encoding="utf-8")).version)
     return bool(ref) and not may_be_locked_as(ref, locked, status["upstreamDirectory"])
-
-
-def ref_within(versions: str, present: str) -> str:
-    """Return the version constraint for a package at a tag. It never allows a downgrade."""
-    version = parse_version(present)
-    if versions == "kptfile":
-        return ""
-    if versions == "latest" or version is None:
-        return "latest"
-    number = version.text if version.is_prerelease else ".".join(map(str, version.numbers))
-    if versions in ("minor", "patch"):
-        return f"{'^' if versions == 'minor' else '~'}{number}"
-    return "||".join(f"{choice.strip()},>={number}" for choice in versions.split("||"))
 
 
 def shorten(text: str, limit: int) -> str:
@@ -191,7 +205,7 @@ def _options() -> argparse.Namespace:
     parser.add_argument(
         "--requests", choices=("none", "one", "each"), default="none", help="pull requests to open"
     )
-    parser.add_argument("--range", default="latest", help="latest, minor, patch, kptfile or ^1")
+    parser.add_argument("--range", default="", help="latest, minor, patch, kptfile or ^1")
     return parser.parse_args()
 
 
@@ -277,7 +291,9 @@ def _pkgupdate(*words: str, check: bool = True) -> subprocess.CompletedProcess[s
 
 
 def _run(*command: str, stdin: str = "", check: bool = True) -> subprocess.CompletedProcess[str]:
-    done = subprocess.run(command, input=stdin, capture_output=True, encoding="utf-8")
+    # `find_packages` has already applied the range.
+    env = os.environ | {"PKGUPDATE_RANGE": KPTFILE_REF}
+    done = subprocess.run(command, input=stdin, env=env, capture_output=True, encoding="utf-8")
     sys.stderr.write(done.stderr)
     if check and done.returncode:
         sys.exit(f"{' '.join(command[:3])} failed")

@@ -14,7 +14,7 @@ from typer.core import TyperCommand, TyperGroup
 from pkgupdate import __version__
 from pkgupdate.cli import console
 from pkgupdate.cli.exit_codes import Interrupted
-from pkgupdate.cli.registry import COMMANDS, GROUPS, SECTIONS
+from pkgupdate.cli.registry import COMMANDS, CORE_COMMANDS, GROUPS, SECTIONS
 from pkgupdate.cli.typer_shortcut import skip_validation
 
 _ABOUT = """Update forked Kubernetes configuration packages and keep your own changes.
@@ -44,12 +44,15 @@ class _WithShared:
 
     params: list[Any]
     shared: tuple[str, ...] = ()
+    is_brief = False
+    """Whether help is the summary for `-h`."""
     _has_shared = False
     _skips_shared = False
 
     def parse_args(self, ctx: Any, args: list[str]) -> Any:
         """Parse the arguments."""
         own = args[:1] if isinstance(self, TyperGroup) else args  # the rest is for its commands
+        self.is_brief = "--help" not in args
         self._skips_shared = not any(word.startswith("-") for word in own)
         try:
             return super().parse_args(ctx, args)  # type: ignore[misc]
@@ -146,6 +149,8 @@ class LazyGroup(_WithShared, TyperGroup):
         write_examples(self.prefix.strip(), formatter)
         helps = GROUPS | {name: entry.help for name, entry in COMMANDS.items()}
         sections = {"Commands": self.list_commands(ctx)} if self.prefix else SECTIONS
+        if self.is_brief and not self.prefix:
+            sections = {"Main commands": list(CORE_COMMANDS)}
         widest = max(len(name) for names in sections.values() for name in names)
         for title, names in sections.items():
             with formatter.section(title):

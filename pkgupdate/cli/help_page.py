@@ -208,6 +208,13 @@ EXAMPLES: Final[dict[str, tuple[tuple[str, str], ...]]] = {
 """Each command's example arguments, with their purpose."""
 
 _EVERYWHERE: Final = "Global options"
+_COMMON_SHARED: Final = ("--on-conflict", "--protect", "--allow-dirty", "--values", "--verbose")
+"""The shared options that `-h` shows."""
+_RARE: Final = (
+    *("--accept-upstream", "--moved", "--max", "--continue", "--skip", "--abort"),
+    *("--install-completion", "--show-completion"),
+)
+"""The options of single commands that `-h` omits."""
 _VARIABLES: Final = {setting.name: [setting.variable] for setting in SETTINGS} | {
     "color": ["NO_COLOR", "FORCE_COLOR"],
     "pager": ["PKGUPDATE_PAGER", "PAGER"],
@@ -246,22 +253,31 @@ def write_options(command: Any, context: Any, formatter: Any) -> None:
     """Write the arguments, then one section per option group."""
     sections: dict[str, list[tuple[str, str]]] = {"Arguments": [], "Options": []}
     for parameter in command.get_params(context):
-        if parameter.param_type_name == "argument":
-            title = "Arguments"
-        else:
-            title = _EVERYWHERE if parameter.name == "help" else parameter.rich_help_panel
-        if record := parameter.get_help_record(context):
-            is_setting = not parameter.expose_value  # a plain option may share the name
-            names = _VARIABLES.get(parameter.name, ()) if is_setting else ()
-            variables = (f"  [${name}]" for name in names)
-            row = format_parameter(parameter, context), record[1] + "".join(variables)
-            sections.setdefault(title or "Options", []).append(row)
+        record = parameter.get_help_record(context)
+        if not record or (command.is_brief and not _is_common(parameter)):
+            continue
+        title = _EVERYWHERE if parameter.name == "help" else parameter.rich_help_panel
+        name, text = format_parameter(parameter, context), record[1]
+        if command.is_brief:
+            title, name, text = "", name.partition(" / ")[0], re.sub(r"(?<=\.) +[A-Z[].*", "", text)
+        elif not parameter.expose_value:  # a plain option may share the name of a setting
+            text += "".join(f"  [${each}]" for each in _VARIABLES.get(parameter.name, ()))
+        title = "Arguments" if parameter.param_type_name == "argument" else title
+        sections.setdefault(title or "Options", []).append((name, text))
     widest = formatter.width * 2 // 5
     column = max((len(n) for rows in sections.values() for n, _ in rows if len(n) <= widest))
     for title, rows in sections.items():
         if rows:
             with formatter.section(title):
                 formatter.write_dl([(f"{n:{column}}", text) for n, text in rows], col_max=column)
+    if command.is_brief:
+        formatter.write_paragraph()
+        formatter.write_text(f"`{context.command_path} --help` lists everything.")
+
+
+def _is_common(parameter: Any) -> bool:
+    flag = parameter.opts[0]
+    return flag in _COMMON_SHARED if parameter.rich_help_panel else flag not in _RARE
 
 
 def _argument_name(argument: Any) -> str:

@@ -401,6 +401,11 @@ ExitCodeOption = Annotated[
 ]
 
 
+def default_flag(context: typer.Context, name: str, value: Any) -> None:
+    """Set a flag, unless the command line has it."""
+    context.meta.setdefault(_FLAGS, {}).setdefault(name, value)
+
+
 def flags_of(context: typer.Context) -> dict[str, Any]:
     """Return the given flags by setting name."""
     return {name: _unwrap_enum(value) for name, value in context.meta.get(_FLAGS, {}).items()}

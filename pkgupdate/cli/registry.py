@@ -157,6 +157,9 @@ GROUPS: dict[str, str] = {
     "config": "Show and validate settings.",
 }
 
+CORE_COMMANDS = ("get", "adopt", "outdated", "update", "choose", "protect", "undo")
+"""The commands that `pkgupdate -h` lists."""
+
 SECTIONS: dict[str, tuple[str, ...]] = {
     "Follow an upstream": (
         "get",

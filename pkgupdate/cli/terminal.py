@@ -40,7 +40,7 @@ class Terminal:
     ) -> UpdateOptions:
         """Convert settings to planner options."""
         options = update_settings(config, ref, choices, form=self._form, **self._extra)
-        return options._replace(source=self._source)
+        return options._replace(source=self._source, range=config["range"])
 
     def enrich(self, report: Report, plan: Plan, options: UpdateOptions) -> Report:
         """Add the upstream data that the output format shows."""

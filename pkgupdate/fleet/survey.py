@@ -47,6 +47,7 @@ class Fork:
     inner: the upstream repositories of its subpackages.
     content: a hash of its files and of the policies that apply to it.
     error, text: the Kptfile's error, and its text if it is unreadable.
+    policies: the contents of the policy files that apply to it, nearest first.
     """
 
     directory: str
@@ -58,6 +59,7 @@ class Fork:
     content: str = ""
     error: PkgUpdateError | None = None
     text: str = ""
+    policies: tuple[bytes, ...] = ()
 
     @property
     def place(self) -> str:
@@ -202,6 +204,7 @@ def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fo
             text = repository.read_one(places[place]).decode("utf-8", "replace")
             yield Fork(place, content=content_id, error=kptfile, text=text)
             continue
+        own = [policies[place]] if place in policies else []
         yield Fork(
             place,
             kptfile.name,
@@ -211,6 +214,7 @@ def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fo
             tuple(sorted({*inner.get(place, ())})),
             content_id,
             _lock_error(kptfile),
+            policies=tuple(map(repository.read_one, (*own, *inherited))),
         )
 
 

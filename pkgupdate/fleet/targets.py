@@ -15,8 +15,9 @@ from pkgupdate.kptfile.kptfile import source_of
 from pkgupdate.planning.package_walk import retargets_subpackage
 from pkgupdate.planning.planner import is_older
 from pkgupdate.planning.trees import CommitTree
+from pkgupdate.planning.version_range import newer_in_range
 from pkgupdate.settings.config import load_config
-from pkgupdate.settings.policy_file import parse_policy
+from pkgupdate.settings.policy_file import SettingsFile, parse_policy
 from pkgupdate.upstream.address import check_ref, normal_directory
 from pkgupdate.upstream.gateway import run_concurrently
 from pkgupdate.upstream.refs import ResolvedRef
@@ -68,9 +69,14 @@ class Package(NamedTuple):
         )
 
 
-def group_settings(group: PackageGroup, flags: Mapping[str, object]) -> Config:
-    """Return a group's settings, without the policies in its repositories."""
-    policies = [parse_policy(group.policy)] if group.policy else []
+def group_settings(
+    group: PackageGroup, flags: Mapping[str, object], nearer: Sequence[bytes] = ()
+) -> Config:
+    """Return a group's settings. nearer: the policies of a package, which take precedence."""
+    policies: list[SettingsFile] = []
+    with suppress(PkgUpdateError):  # the update reports it
+        policies += map(parse_policy, nearer)
+    policies += [parse_policy(group.policy)] if group.policy else []
     return load_config(None, flags, policies=policies)
 
 
@@ -153,13 +159,17 @@ def _assign_target(
     fork, group = package.fork, package.group
     if package.error or fork.follows is None:
         return package
-    key = (fork.follows, fork.lock, group)
+    key = (fork.follows, fork.lock, group, fork.policies)
     if key not in found:
         try:
-            prereleases = group_settings(group or PackageGroup(), flags)["prereleases"]
-            found[key] = _resolve_target(
-                fork.follows, fork.lock, group.target if group else "", repositories, prereleases
-            )
+            group = group or PackageGroup()
+            prereleases, wanted = group_settings(group, flags)["prereleases"], group.target
+            if not wanted and (versions := group_settings(group, flags, fork.policies)["range"]):
+                newer = newer_in_range(
+                    versions, fork.follows, fork.lock, repositories, prereleases=prereleases
+                )
+                wanted = newer or check_ref(fork.follows.ref)
+            found[key] = _resolve_target(fork.follows, fork.lock, wanted, repositories, prereleases)
         except PkgUpdateError as error:
             found[key] = error
     result = found[key]

@@ -23,7 +23,7 @@ from typing import Literal, TypeAlias
 from pkgupdate.errors import ApplyError, Location, PackageError
 from pkgupdate.git import hooks
 from pkgupdate.git.process import Git, top_level
-from pkgupdate.kptfile import BASE_FILE
+from pkgupdate.kptfile import BASE_FILE, GENERATED_BASE
 from pkgupdate.lines import newline_of
 from pkgupdate.locks import open_file
 from pkgupdate.regex import regex
@@ -394,7 +394,8 @@ def add_block(text: str | None) -> str:
     bom = _BOM if rest.startswith(_BOM) else ""
     newline = newline_of(rest)
     end = _END_NEW if is_new else _END
-    lines = [_BEGIN, *(f"{pattern} merge=pkgupdate" for pattern in (*PATTERNS, BASE_FILE)), end]
+    merged = (f"{pattern} merge=pkgupdate" for pattern in (*PATTERNS, BASE_FILE))
+    lines = [_BEGIN, *merged, GENERATED_BASE, end]
     return bom + "".join(line + newline for line in lines) + rest.removeprefix(bom)
 
 

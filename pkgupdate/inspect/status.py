@@ -37,12 +37,14 @@ from pkgupdate.planning.refusals import check_clean
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.selected_files import has_own_bases, locked_tree, pending_commits
 from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.planning.version_range import newer_in_range
 from pkgupdate.planning.views import local_view
 from pkgupdate.printable import clean, printable, redact
 from pkgupdate.report.as_json import API_VERSION, error_data
 from pkgupdate.report.display import Style, count, table_in, unstyled
 from pkgupdate.report.markdown import escape, inline_code, table
 from pkgupdate.report.report import FORM_UNKNOWN, short_ref
+from pkgupdate.settings.config import load_config
 from pkgupdate.upstream.address import check_ref, normal_directory
 from pkgupdate.upstream.gateway import run_concurrently
 from pkgupdate.upstream.refs import is_unversioned_tag
@@ -83,6 +85,7 @@ class PackageStatus:
     local_changes: the differences from the locked version.
     walk: the stopped walk, if any.
     error: the failure that left values unknown.
+    range: the setting that limits `newest`, if it was consulted.
     """
 
     root: Path
@@ -94,6 +97,7 @@ class PackageStatus:
     state: OperationState = OperationState.SETTLED
     walk: StoppedWalk | None = None
     error: PkgUpdateError | None = None
+    range: str | None = None
 
     @property
     def follows(self) -> UpstreamSection | None:
@@ -127,14 +131,14 @@ class PackageStatus:
 
 
 def package_statuses(
-    roots: Iterable[Path], options: UpdateOptions, *, local: bool = True
+    roots: Iterable[Path], options: UpdateOptions, *, local: bool = True, in_range: bool = False
 ) -> list[PackageStatus]:
     """Return each package's status, omitting subpackages without their own upstream.
 
     Upstream repositories are queried once each, concurrently. A failure is stored in the package's
-    `error`. local: also find local changes.
+    `error`. local: also find local changes. in_range: apply each package's `range`.
     """
-    statuses = [_read(root) for root in roots]
+    statuses = [_read(root, in_range=in_range) for root in roots]
     statuses = [s for s in statuses if not _is_dependent_subpackage(s, statuses)]
     groups: dict[tuple[str, str, str], list[PackageStatus]] = defaultdict(list)
     for status in statuses:
@@ -208,10 +212,13 @@ class _Survey:
                 follows, lock = _upstream_and_lock(status)
                 place = check_ref(follows.ref), normal_directory(follows.directory)
                 status.is_fixed = upstream.is_fixed(*place)
-                status.newest = upstream.newest(
-                    *place,
-                    fetched=lock,
-                    prereleases=self._options.prereleases,
+                prereleases = self._options.prereleases
+                newer = newer_in_range(
+                    status.range, follows, lock, self._repositories, prereleases=prereleases
+                )
+                find = upstream.resolve if status.range else upstream.newest
+                status.newest = find(
+                    newer or place[0], place[1], fetched=lock, prereleases=prereleases
                 )
             except UpstreamError as e:
                 status.error = e
@@ -285,7 +292,7 @@ def _upstream_and_lock(status: PackageStatus) -> tuple[UpstreamSection, LockSect
     return status.follows, status.lock
 
 
-def _read(root: Path) -> PackageStatus:
+def _read(root: Path, *, in_range: bool) -> PackageStatus:
     status = PackageStatus(root)
     try:
         status.package = open_package(root)
@@ -293,6 +300,7 @@ def _read(root: Path) -> PackageStatus:
         status.walk = stopped_walk(root)
         if status.follows:
             status.package.require_lock()
+            status.range = load_config(root)["range"] if in_range else None
     except PkgUpdateError as e:
         status.error = e
     return status

@@ -67,7 +67,8 @@ def _plan_in_parallel(
 
     def plan(target: PackageTarget) -> Plan:
         options = settings(target)
-        if options is None or options.render:  # functions may have side effects
+        # Functions may have side effects, and a range needs the current list of tags.
+        if options is None or options.render or (options.range and not options.ref):
             raise OnlyInParent
         quiet = options._replace(offline=True, log=None, progress=None, note=defer_to_parent)
         ui.task(_progress_message(target, targets))

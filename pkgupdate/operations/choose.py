@@ -7,7 +7,9 @@ from pathlib import Path
 from shlex import quote
 
 from pkgupdate.journal.journal import apply_changes
+from pkgupdate.merge.decisions import Choices
 from pkgupdate.merge.policy import Target
+from pkgupdate.operations.next_steps import git_prefix_and_paths
 from pkgupdate.package.changes import FileChange
 from pkgupdate.paths import format_path
 from pkgupdate.planning.last_update import LastUpdate
@@ -18,14 +20,24 @@ from pkgupdate.review.answers import place_to_protect
 
 
 def amend_last_update(
-    root: Path, changes: Sequence[FileChange], protected: Sequence[Target]
+    root: Path, last: LastUpdate, answers: Choices, protected: Sequence[Target]
 ) -> list[FileChange]:
-    """Write changes and protections as part of the last update, so that one `undo` reverts both."""
-    changes = with_protections(root, changes, protected)
-    apply_changes(root, changes, amends=True)
+    """Write answers and protections. One `undo` reverts them with an update from the journal."""
+    changes = with_protections(root, last.changes(answers), protected)
+    apply_changes(root, changes, amends=not last.commit)
     if protected:
         store_schema(root)
     return changes
+
+
+def commit_steps(root: Path, last: LastUpdate) -> tuple[str, ...]:
+    """Suggest how to inspect and commit the correction of a committed update."""
+    git, places = git_prefix_and_paths([root])
+    place, message = quote(places[root]), quote(f"Revise the collisions of {last.commit[:12]}")
+    return (
+        f"{git} add -- {place} && {git} diff --cached -- {place}",
+        f"{git} commit --message {message}",
+    )
 
 
 def list_collisions(last: LastUpdate, root: Path) -> Report:

@@ -72,7 +72,8 @@ class KeywordFrontend:
         self, config: Config, ref: str | None = None, choices: Choices | None = None
     ) -> UpdateOptions:
         """Convert settings to planner options."""
-        return UpdateOptions.of(config, ref, choices)._replace(**self._overrides)
+        options = UpdateOptions.of(config, ref, choices)
+        return options._replace(range=config["range"], **self._overrides)
 
     def ask(self, config: Config, root: Path, merge: Merge, protected: list[Target]) -> Plan:
         """Merge without prompting."""

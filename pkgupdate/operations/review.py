@@ -199,7 +199,7 @@ def review_last(settings: UpdateOptions, root: Path, serve: Serve, *, shows_secr
         answers = {k: new for k, new in decided.choices.items() if standing.get(k) != new}
         with exclusive(root):
             changes = amend_last_update(
-                root, LastUpdate(root, settings).changes(answers), decided.protected
+                root, LastUpdate(root, settings), answers, decided.protected
             )
         return f"Revised: {count(len(changes), 'file')} changed."
 

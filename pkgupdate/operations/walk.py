@@ -31,7 +31,7 @@ from pkgupdate.merge.warnings import warning_refusal
 from pkgupdate.operations.frontend import Frontend
 from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.planning.checkout import Checkout
-from pkgupdate.planning.plan import Plan, exclusive
+from pkgupdate.planning.plan import Plan, exclusive, ref_in_range
 from pkgupdate.planning.refusals import check_clean, check_package, refused_for
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import UpdateResult, plan_and_ask
@@ -154,11 +154,12 @@ def walk_package(
         ui.task(f"fetching the upstream history of {root}")
         pace = Pace.CHANGES if config["walk"] == "false" else Pace(config["walk"])
         kptfile = kptfile_of(root)
+        if not (state.target or resume):
+            state = state._replace(target=ref_in_range(kptfile, options, opened))
         # With merged branches, the lock alone does not determine the remaining steps.
         since = (state.since if pace is Pace.ALL else "") or state.base or None
-        options = options._replace(
-            resolved=ResolvedRef(*state.resolved) if state.resolved else None
-        )
+        resolved = ResolvedRef(*state.resolved) if state.resolved else None
+        options = options._replace(ref=state.target, range=None, resolved=resolved)
         history = find_route(kptfile, since, state.target, pace, opened, options)
         options = options._replace(resolved=history.target)
         if state.since:

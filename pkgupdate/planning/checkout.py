@@ -33,6 +33,7 @@ from pkgupdate.package.tree import (
     Overlay,
     Tree,
     blob_id,
+    state_in,
 )
 from pkgupdate.package.write_check import check_write
 from pkgupdate.regex import regex
@@ -117,10 +118,36 @@ class Checkout:
 
     def committed_versions(self, name: str) -> Iterator[bytes]:
         """Yield the contents that a file has had on the current branch, newest first."""
+        return filter(None, (self.committed(commit, name) for commit in self.commits_to([name])))
+
+    def commits_to(self, names: Iterable[str]) -> list[str]:
+        """List the commits on the current branch that changed these files, newest first."""
+        if self._repository is None:
+            return []
+        places = (self._pathspec()[1] + name for name in names)
+        # A branch without commits has no HEAD.
+        return self._run("rev-list", "--ignore-missing", "HEAD", "--", *places).decode().split()
+
+    def committed(self, revision: str, name: str) -> bytes | None:
+        """Return a file's stored content; None if the revision or the file does not exist."""
+        with suppress(PackageError):
+            return self._run("cat-file", "blob", f"{revision}:{self._pathspec()[0]}{name}")
+        return None
+
+    def changes_back_to(self, revision: str) -> list[FileChange]:
+        """Return the changes that give the files the content of a revision, in work tree form."""
         prefix, place = self._pathspec()
-        for commit in self._run("rev-list", "HEAD", "--", place + name).decode().split():
-            with suppress(PackageError):  # this commit deleted it
-                yield self._run("cat-file", "blob", f"{commit}:{prefix}{name}")
+        options = ("--raw", "-z", "--no-renames", "--no-abbrev", "--ignore-submodules=all")
+        fields = os.fsdecode(self._run("diff", *options, revision, "--", place)).split("\0")
+        old: dict[str, FileState | None] = {p: None for p, s in self.states.items() if s == "??"}
+        for about, name in zip(fields[::2], fields[1::2], strict=False):
+            mode, _, oid, *_ = about.removeprefix(":").split()
+            state = None
+            if kind := _KINDS.get(mode):
+                form = ("--filters", f"--path={name}") if kind.is_file else ("blob",)
+                state = FileState.whole(kind, self._run("cat-file", *form, oid))
+            old[name.removeprefix(prefix)] = state
+        return [FileChange(path, state_in(self.files, path), state) for path, state in old.items()]
 
     def ignored_among(self, written: Iterable[FileChange]) -> list[str]:
         """Return the new files that Git ignores, which would be missing from a clone."""

@@ -21,12 +21,11 @@ from pkgupdate.kptfile.rewrite import set_name
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.load.links import keep_links_inside
-from pkgupdate.package.model.file_types import is_lfs_pointer
 from pkgupdate.package.tree import EMPTY_TREE, FileKind, FileState, Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.package_walk import NestedPackages
-from pkgupdate.planning.plan import Plan
+from pkgupdate.planning.plan import Plan, lfs_notes
 from pkgupdate.planning.planner import PackagePlan, Planner, written_ref
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.resource_merge import MergeSettings, resource_merge
@@ -34,7 +33,6 @@ from pkgupdate.planning.strategies import DEFAULT_STRATEGY, strategy_named
 from pkgupdate.planning.trees import CommitTree, Workspace
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.planning.views import upstream_view, with_git_upstream
-from pkgupdate.printable import printable
 from pkgupdate.settings.policy_file import UNDEPLOYED_POLICY
 from pkgupdate.upstream.address import Address, with_full_ref
 
@@ -77,7 +75,7 @@ def get_package(
             _name_context(workspace, root.name)
             plan.changes[:] = workspace.changes()
         _write(root, plan.changes)
-    plan.notes.extend(_lfs_notes(plan.changes))
+    plan.notes.extend(lfs_notes(plan.changes))
     is_inside = dest and root != dest.absolute() and not (dest / KPTFILE).exists()
     if is_inside and any(file.suffix in _MANIFEST_SUFFIXES for file in root.parent.iterdir()):
         plan.notes.append(f"{dest} already has manifests; {_adopt_hint(root.parent, address)}")
@@ -126,12 +124,6 @@ def _name_context(workspace: Workspace, name: str) -> None:
 
     content = package_context(workspace.tree(""), name)
     workspace.plan(PACKAGE_CONTEXT, FileState.whole(FileKind.FILE, content))
-
-
-def _lfs_notes(changes: list[FileChange]) -> Iterator[str]:
-    for change in changes:
-        if change.after and is_lfs_pointer(change.after.content):
-            yield f"{printable(change.path)} is a Git LFS pointer; its content is not fetched"
 
 
 def _adopt_hint(folder: Path, address: Address) -> str:
@@ -230,7 +222,7 @@ def _plan(
         address = with_full_ref(address, [*upstream.refs().branches, *upstream.refs().tags])
         resolved = upstream.resolve(address.ref, address.directory)
     upstream.ensure([resolved.commit], address.directory)
-    upstream.require_path(resolved.commit, address.directory)
+    upstream.require_path(resolved.commit, address.directory, ref=resolved.ref)
     if options.require_signed:
         upstream.verify_signature(resolved.commit, resolved.ref)
     strategy = options.strategy or DEFAULT_STRATEGY

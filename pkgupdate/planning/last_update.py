@@ -10,14 +10,13 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
 from pathlib import Path
-from shlex import quote
 from typing import TYPE_CHECKING, Final, Literal
 
 from pkgupdate.document.config_files.parse import parse_config
 from pkgupdate.document.document import Document
 from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value
-from pkgupdate.errors import ApplyError, DocumentError, PackageError
-from pkgupdate.journal.journal import last_changes, last_contents
+from pkgupdate.errors import DocumentError, PackageError
+from pkgupdate.journal.journal import last_contents
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.kptfile.kptfile import read_kptfile
 from pkgupdate.lines import lines_of
@@ -39,6 +38,7 @@ from pkgupdate.planning.plan import Plan, plan_tree
 from pkgupdate.planning.resource_merge import merge_with_options
 from pkgupdate.planning.trees import changed_tree
 from pkgupdate.planning.update_options import UpdateOptions
+from pkgupdate.planning.update_record import find_last_update
 from pkgupdate.provenance.lookup import trace_package
 from pkgupdate.provenance.marks import mark_at
 
@@ -56,28 +56,20 @@ class LastUpdate:
     """The last update of the package at `root`.
 
     options: as for an update; the policy's choices are ignored. before: the pre-update files.
+    commit: the commit that the update was rebuilt from; empty if the journal has it.
     Raises ApplyError `nothing-to-choose` if no update is on record, PackageError `kptfile-broken`.
     """
 
     def __init__(self, root: Path, options: UpdateOptions) -> None:
         self._root, self._now = root, DiskTree(root)
-        try:
-            changes = last_changes(root)
-        except ApplyError as error:
-            if error.code != "nothing-to-undo":
-                raise
-            raise ApplyError(
-                "nothing-to-choose",
-                f"there is no recorded update of {root} to revisit",
-                hint=f"check for a newer version: pkgupdate outdated {quote(str(root))}",
-            ) from None
+        changes, self.commit = find_last_update(root, self._now)
         self.before = changed_tree(self._now, changes)
         kptfile = read_kptfile(self._now.read(KPTFILE))
         moved = moves_between(kptfile_in(self.before), kptfile)
         self._options = options._replace(
             root=root,
             ref=kptfile.require_lock().commit,
-            offline=True,
+            offline=options.offline or not self.commit,
             recorded=self._now,
             moved=moved,
         )
@@ -122,6 +114,8 @@ class LastUpdate:
     @cached_property
     def _written_versions(self) -> list[PackageVersion]:
         """The files written by the update and by each later change of answers, in order."""
+        if self.commit:
+            return [PackageVersion(self._now, Stats())]
         contents = last_contents(self._root)
         return [
             PackageVersion(

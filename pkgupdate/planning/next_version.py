@@ -63,7 +63,7 @@ def next_version(
             if error.code not in ("offline-miss", "commit-gone"):  # then the move is unknown
                 raise
         upstream.ensure([target.commit], path)
-    upstream.require_path(target.commit, path, lock)
+    upstream.require_path(target.commit, path, lock, ref=target.ref)
     is_file = upstream.is_file(target.commit, path)
     if is_file != (kptfile.source_type == GIT_FILE):
         found, expected = ("file", "directory") if is_file else ("directory", "file")
@@ -109,7 +109,7 @@ def _next_selection(
     before, lock = selected_files(kptfile.tracking), kptfile.require_lock()
     files = next_files(upstream, kptfile, target.commit, chosen)
     if not files:
-        upstream.require_path(target.commit, before[0].path, lock)
+        upstream.require_path(target.commit, before[0].path, lock, ref=target.ref)
     folder = normal_directory(lock.directory)
     if not any(file.path.startswith(f"{folder.rstrip('/')}/") for file in files):
         folder = files[0].path.rpartition("/")[0] or "/"

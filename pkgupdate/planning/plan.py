@@ -12,6 +12,7 @@ from pkgupdate.errors import Location, PackageError
 from pkgupdate.journal.state import check_not_pending, locked, pending
 from pkgupdate.kptfile import KPTFILE, is_kptfile
 from pkgupdate.merge.warnings import MergeWarning, warning_refusal
+from pkgupdate.package.model.file_types import is_lfs_pointer
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.paths import positions_in
@@ -20,11 +21,13 @@ from pkgupdate.planning.refusals import check_clean, check_package
 from pkgupdate.planning.trees import Workspace
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.preload import preload
+from pkgupdate.printable import printable
 from pkgupdate.settings.policy_file import is_policy_file
 
 if TYPE_CHECKING:
     from pkgupdate.builds.outcome import Build
     from pkgupdate.document.values import MaybeValue
+    from pkgupdate.kptfile.kptfile import Kptfile
     from pkgupdate.merge.decisions import Decision, DecisionKey
     from pkgupdate.merge.sides import Sides
     from pkgupdate.package.changes import FileChange
@@ -199,7 +202,7 @@ def plan_tree(
     with Repositories.shared(repositories, options) as opened:
         planner = Planner(workspace, opened, options, narrow)
         walk = NestedPackages(planner, strategy=options.strategy, recurse=options.recurse)
-        walk.update(options.ref)
+        walk.update(options.ref or ref_in_range(planner.kptfile(""), options, opened))
         plan = Plan(Path(), walk.plans, [], planner.notes)
         if options.render:
             from pkgupdate.functions.kpt_render import run_pipelines
@@ -211,6 +214,7 @@ def plan_tree(
             plan.skipped_functions = rendering.left_out
         plan.changes = workspace.changes()
         _guard_policies(plan, tree, has_policy=options.has_policy)
+        plan.notes += lfs_notes(plan.changes)
         if _changes_content(plan):
             from pkgupdate.planning.deployment import render_warnings
 
@@ -257,6 +261,23 @@ def plan_in_checkout(
             plan.builds = report.builds
             plan.notes += report.notes
     return plan
+
+
+def ref_in_range(kptfile: Kptfile, options: UpdateOptions, opened: Repositories) -> str | None:
+    """Return the version that the `range` setting selects; None for the ref in the Kptfile."""
+    if not options.range or options.original is not None or options.accept_upstream:
+        return None  # these options repair a merge base, so the lock is not reliable
+    from pkgupdate.planning.version_range import newer_in_range
+
+    sections = kptfile.upstream, kptfile.lock
+    return newer_in_range(options.range, *sections, opened, prereleases=options.prereleases)
+
+
+def lfs_notes(changes: list[FileChange]) -> Iterator[str]:
+    """Name the Git LFS pointers among the written files."""
+    for change in changes:
+        if change.after and is_lfs_pointer(change.after.content):
+            yield f"{printable(change.path)} is a Git LFS pointer; its content is not fetched"
 
 
 def _guard_policies(plan: Plan, local: Tree, *, has_policy: bool) -> None:

@@ -195,6 +195,10 @@ class Planner:
             prereleases=self._options.prereleases,
         )
         earlier = self._options.in_place_of.get(resolved.commit, resolved.commit)
+        recorded, name = self._options.recorded, path_in(directory, KPTFILE)
+        if directory and recorded and name in recorded.entries:  # its branch may have moved on
+            then = read_kptfile(recorded.read(name), name).lock
+            earlier = then.commit if then else earlier
         resolved = resolved._replace(commit=earlier)
         self._note_moved_tag(directory, upstream, follows, lock, resolved)
         if resolved.passed_over:

@@ -38,6 +38,7 @@ def check_package(root: Path) -> None:
             "package-missing",
             f"{root} is a file, not a folder" if root.exists() else f"there is no folder {root}",
             hint=_submodule_hint(root)
+            or _version_hint(str(root))
             or "specify the package folder, or run the command inside it",
         )
     kptfile = root / KPTFILE
@@ -67,6 +68,14 @@ def check_package(root: Path) -> None:
             or f"track copied manifests with: pkgupdate adopt {quote(str(root))} REPO.git/PATH\n"
             "or fetch a package with: pkgupdate get REPO.git/DIRECTORY@REF",
         )
+
+
+def _version_hint(word: str) -> str:
+    from pkgupdate.upstream.versions import is_constraint, parse_version
+
+    is_version = is_constraint(word) or (parse_version(word) and not Path(word).exists())
+    forms = f"{quote(f'@{word}')} or {quote(f'PKG@{word}')}"
+    return f"if this is a version, write {forms}" if is_version else ""
 
 
 def _submodule_hint(root: Path) -> str:

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.document.encoding import decode
 from pkgupdate.errors import Location, PackageError, UpstreamError
-from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, GENERATED_BASE, KPTFILE
 from pkgupdate.kptfile.kptfile import Kptfile, read_kptfile
 from pkgupdate.kptfile.rewrite import set_tracking
 from pkgupdate.merge.warnings import MergeWarning, under_policy
@@ -186,6 +186,9 @@ def record_snapshot(workspace: Workspace, snapshot: Snapshot) -> None:
                 "undo it and run it again",
             )
     kptfile = read_kptfile(workspace.read(KPTFILE))
+    if BASE_FILE not in workspace and ATTRIBUTES_FILE not in workspace:
+        attributes = FileState.whole(FileKind.FILE, f"{GENERATED_BASE}\n".encode())
+        workspace.plan(ATTRIBUTES_FILE, attributes)
     if snapshot.new != snapshot.old:
         workspace.plan(BASE_FILE, FileState.whole(FileKind.FILE, snapshot.new.dump()))
     workspace.rewrite(KPTFILE, set_tracking(kptfile, snapshot.tracking))

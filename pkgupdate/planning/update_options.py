@@ -72,6 +72,7 @@ class UpdateOptions(NamedTuple):
     build: build the kustomizations that use the package. False notes that builds were skipped;
         None does not look for any.
     moved: the successors of upstream paths, where renames are ambiguous; empty means deleted.
+    range: selects the root package's version if `ref` is None. Hooks and replays leave it unset.
     """
 
     ref: str | None = None
@@ -107,6 +108,7 @@ class UpdateOptions(NamedTuple):
     has_policy: bool = False
     moved: Mapping[str, str] = {}
     build: bool | None = None
+    range: str | None = None
 
     @classmethod
     def of(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, KPTFILE
 from pkgupdate.kptfile.kptfile import (
     GIT_FILE,
     GIT_JOINED,
@@ -56,12 +56,15 @@ def upstream_view(tree: Tree, tracking: Mapping[str, str]) -> Tree:
 
 
 def local_view(tree: Tree, kptfile: Kptfile, original: Tree, upstream: Tree = EMPTY_TREE) -> Tree:
-    """Hide the stored base, and the unrelated files beside an adopted single file."""
+    """Hide the stored base, its attributes, and unrelated files beside an adopted file."""
     if listed := tracked_files(kptfile):
         members = {*listed, *original.entries, *upstream.entries}
         members |= _files_with_moved_resources(tree, members, original)
         return FilteredTree(tree, (members - {BASE_FILE}).__contains__)
-    return FilteredTree(tree, lambda path: path != BASE_FILE) if kptfile.stores_base else tree
+    if not kptfile.stores_base:
+        return tree
+    hidden = {BASE_FILE, ATTRIBUTES_FILE} - original.entries.keys() - upstream.entries.keys()
+    return FilteredTree(tree, lambda path: path not in hidden)
 
 
 def tracked_files(kptfile: Kptfile) -> set[str]:

@@ -11,6 +11,7 @@ import hashlib
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cache
+from importlib import import_module
 from itertools import count
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, NamedTuple
@@ -45,10 +46,11 @@ class PackagePage(NamedTuple):
     warnings: Sequence[MergeWarning] = ()
 
 
-def check_available() -> None:
+def check_available(*, serves: bool = False) -> None:
     """Raise UsageError `review-unavailable` if the `review` extra is not installed."""
     try:
-        import jinja2  # noqa: F401
+        for name in ("jinja2", "starlette", "uvicorn") if serves else ("jinja2",):
+            import_module(name)
     except ImportError as error:
         raise UsageError(
             "review-unavailable",

@@ -7,18 +7,18 @@ from dataclasses import asdict
 from difflib import get_close_matches
 from typing import Any, Final, Literal, NamedTuple
 
-from pkgupdate.errors import Location, PolicyError
+from pkgupdate.errors import Location, PolicyError, UpstreamError
 from pkgupdate.limits import Limits
 
 Where = Literal["policy", "user"]
-Kind = Literal["choice", "bool", "seconds", "path", "number", "size", "list"]
+Kind = Literal["choice", "bool", "seconds", "path", "number", "size", "list", "range"]
 
 
 class Setting(NamedTuple):
     """One setting.
 
     name: the Python name; the flag is ``--name`` and the variable ``PKGUPDATE_NAME``.
-    kind: the value's type. choices: the allowed values of a `choice`.
+    kind: the value's type. choices: the allowed values of a `choice`, or the words of a `range`.
     has_flag: whether there is a command-line flag.
     where: `policy` allows policy files and the user's file. `user` allows only the user's file, for
         settings that a third-party package must not control.
@@ -73,6 +73,7 @@ SETTINGS: Final = (
     ),
     Setting("walk", "choice", "false", ("false", "true", "tags", "all")),
     Setting("save_strategy", "bool", None),
+    Setting("range", "range", None, ("latest", "minor", "patch", "kptfile"), has_flag=False),
     Setting("prereleases", "bool", False),
     Setting("require_signed", "bool", False),
     Setting("allow_outside_links", "bool", False, where="user"),
@@ -103,7 +104,7 @@ def validate_setting(setting: Setting, value: object, where: Location) -> Any:
     text = str(value).lower() if isinstance(value, bool) else str(value)
     if setting.kind == "bool" and text.lower() in _TRUE + _FALSE:
         return text.lower() in _TRUE
-    if setting.kind == "choice" and text in setting.choices:
+    if text in setting.choices or (setting.kind == "range" and _is_constraint(text)):
         return text
     if setting.kind == "path" and isinstance(value, str) and text:
         return text
@@ -128,6 +129,15 @@ def validate_setting(setting: Setting, value: object, where: Location) -> Any:
     )
 
 
+def _is_constraint(text: str) -> bool:
+    from pkgupdate.upstream.versions import is_constraint, parse_constraint
+
+    try:
+        return is_constraint(text) and bool(parse_constraint(text))
+    except UpstreamError:
+        return False
+
+
 def _parse_string_list(value: object) -> tuple[str, ...] | None:
     """Read a list of strings, or one comma-separated string."""
     items = value.split(",") if isinstance(value, str) else value
@@ -146,6 +156,7 @@ def _describe_expected_type(setting: Setting) -> str:
     return {
         "bool": "true or false",
         "choice": "one of " + ", ".join(setting.choices),
+        "range": ", ".join(setting.choices) + " or a version constraint such as ^1.2",
         "seconds": "a number of seconds",
         "path": "a path",
         "list": "a list of strings",

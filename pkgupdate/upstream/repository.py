@@ -282,12 +282,17 @@ class Upstream(CachedRepository):
             return ""
         return item.oid if item else ""
 
-    def require_path(self, commit: str, path: str, known: Fetched | None = None) -> None:
-        """Raise `directory-missing` if a commit lacks the path, naming a ref that has it."""
+    def require_path(
+        self, commit: str, path: str, known: Fetched | None = None, *, ref: str = ""
+    ) -> None:
+        """Raise `directory-missing` if the commit of `ref` lacks a path, naming a ref with it."""
         try:
             self._run_with_recovery(lambda: self.tree_id(commit, path))
         except UpstreamError as error:
             if error.code == "directory-missing":
+                if not commit.startswith(ref):
+                    named = f" at {printable(ref)} ({commit[:12]})"
+                    error.what = error.what.replace(f" at {commit[:12]}", named)
                 with contextlib.suppress(UpstreamError):
                     ref = self._find_ref_with_path(path)
                     if not ref and known and self.content_id(known.commit, path):

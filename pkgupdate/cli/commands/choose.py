@@ -15,7 +15,7 @@ from pkgupdate.cli.terminal import read_local
 from pkgupdate.journal.journal import can_undo
 from pkgupdate.merge.decisions import DecisionKey
 from pkgupdate.merge.policy import Target
-from pkgupdate.operations.choose import amend_last_update, list_collisions
+from pkgupdate.operations.choose import amend_last_update, commit_steps, list_collisions
 from pkgupdate.operations.next_steps import next_steps
 from pkgupdate.operations.target import enclosing_package
 from pkgupdate.planning.last_update import LastUpdate
@@ -38,6 +38,7 @@ def choose(
 
     Prompts for new answers, unless an option such as --on-conflict or --protect supplies them.
     Without a terminal or such an option, it only lists the collisions. Your later edits are kept.
+    An update that was committed elsewhere, such as in CI, is rebuilt from Git history.
     """
     root = enclosing_package(package)
     protected: dict[DecisionKey, Target] = {}
@@ -63,10 +64,12 @@ def choose(
         if not answers:
             console.note("nothing was chosen" if is_asked else "these options change no decision")
             return
-        changes = amend_last_update(root, last.changes(answers), [*protected.values()])
-    steps = (
-        next_steps({root: [*plan.changes, *changes]}, has_undo=can_undo(root)) if changes else ()
-    )
+        changes = amend_last_update(root, last, answers, [*protected.values()])
+    steps: tuple[str, ...] = ()
+    if changes and last.commit:
+        steps = commit_steps(root, last)
+    elif changes:
+        steps = next_steps({root: [*plan.changes, *changes]}, has_undo=can_undo(root))
     notes = [f"now protected: {place}" for place in protected.values()]
     report = make_report("choose", plan.decisions, changes, notes=notes, next_steps=steps)
     chosen = tuple(item for item in report.items if item.decision.key in answers)

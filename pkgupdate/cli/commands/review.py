@@ -14,13 +14,13 @@ import typer
 from pkgupdate.cli import console
 from pkgupdate.cli.options import (
     Format,
-    check_format_available,
     target_argument,
     update_settings,
 )
 from pkgupdate.cli.plan_place import PLAN_FILE, PlanOutputOption, named_plan
 from pkgupdate.errors import UsageError
 from pkgupdate.operations.target import split_target
+from pkgupdate.review.page import check_available
 
 if TYPE_CHECKING:
     from pkgupdate.review.deciding import Review
@@ -50,11 +50,11 @@ def review(
 
     The page is served on loopback until you apply the update or close the page.
     """
+    check_available(serves=True)  # before the imports that need the extra
     from pkgupdate.cli.output import print_report
     from pkgupdate.cli.terminal import Terminal
     from pkgupdate.operations.review import read_single_plan, review_last, review_update
 
-    check_format_available("html")
     plan = named_plan(Path(package))
     stored = read_single_plan(plan) if plan.is_file() else None
     root, ref = (
@@ -85,11 +85,11 @@ def mergetool(
 
     `git mergetool --tool pkgupdate` calls this, too, after `pkgupdate git enable`.
     """
+    check_available(serves=True)
     from pkgupdate.git.open_files import open_files
     from pkgupdate.git.process import top_level
     from pkgupdate.operations.review import review_conflicts
 
-    check_format_available("html")
     top = top_level(None)
     wanted = {file.resolve() for file in files or ()}
     found = [file for file in open_files(top) if not wanted or top / file.path in wanted]

@@ -77,7 +77,10 @@ def outdated(
         bool, typer.Option("--exit-code", help="Exit 1 if a package is behind.")
     ] = False,
 ) -> int:
-    """List the packages that are behind: upstream has newer commits in their directory."""
+    """List the packages that are behind: upstream has newer commits in their directory.
+
+    Versions outside a package's `range` setting do not count.
+    """
     from pkgupdate.inspect.status import render_outdated
 
     statuses = _collect_statuses(context, paths, everywhere=everywhere, local=False)
@@ -98,9 +101,10 @@ def _suggest_update_command(behind: Sequence[PackageStatus]) -> str:
     from pkgupdate.operations.next_steps import FEW
 
     roots = [status.root if len(behind) <= FEW else Path("PKG") for status in behind]
+    refs = ["@latest" if status.is_fixed and not status.range else "" for status in behind]
     words = [
-        f"{'' if status.is_fixed and root == Path() else root}{'@latest' * status.is_fixed}"
-        for root, status in zip(roots, behind, strict=True)
+        f"{'' if ref and root == Path() else root}{ref}"
+        for root, ref in zip(roots, refs, strict=True)
     ]
     return join(["pkgupdate", "update", *dict.fromkeys(words)])
 
@@ -113,7 +117,7 @@ def _collect_statuses(
 
     roots = find_packages(search_folders(paths or (), everywhere=everywhere))
     settings = update_settings(load(context, None))
-    return package_statuses(roots, settings, local=local)
+    return package_statuses(roots, settings, local=local, in_range=not local)
 
 
 def _render_json_or_markdown(found: list[PackageStatus], form: StatusFormat) -> str | None:

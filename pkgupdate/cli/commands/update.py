@@ -15,6 +15,7 @@ from pkgupdate.cli.options import (
     MovedOption,
     OriginalOption,
     check_format_available,
+    default_flag,
     load,
     targets_argument,
 )
@@ -59,7 +60,8 @@ def update(
 ) -> int:
     """Merge upstream's changes into packages and keep your own.
 
-    REF is a tag, branch, commit, version range or `latest`; it defaults to the ref in the Kptfile.
+    REF is a tag, branch, commit, version range or `latest`. Without it, the `range` setting or the
+    ref in the Kptfile applies.
     The report compares the original (the version last fetched), upstream and local values.
     Afterwards, `choose` revisits collisions and `undo` reverts the update.
     """
@@ -68,6 +70,8 @@ def update(
     from pkgupdate.operations.next_steps import add_real_run_command
     from pkgupdate.operations.update import PackageUpdates
 
+    if dry_run:
+        default_flag(context, "allow_dirty", True)
     load(context, None)  # invalid settings are reported before invalid targets
     targets = find_targets(packages or (), everywhere=everywhere)
     if abort and dry_run:

@@ -1,0 +1,77 @@
+"""Find the files from before a package's last update, in the journal or in Git history."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from contextlib import suppress
+from pathlib import Path
+from shlex import quote
+from typing import NamedTuple, TypeAlias
+
+from pkgupdate.errors import ApplyError, PkgUpdateError
+from pkgupdate.journal.journal import last_changes
+from pkgupdate.kptfile import KPTFILE, is_kptfile
+from pkgupdate.kptfile.kptfile import LockSection, read_kptfile
+from pkgupdate.package.changes import FileChange
+from pkgupdate.package.tree import Tree
+from pkgupdate.planning.checkout import Checkout
+
+_Locks: TypeAlias = Mapping[str, LockSection | None]
+
+
+class UpdateRecord(NamedTuple):
+    """The changes that revert an update. commit: the update's commit, if Git supplied them."""
+
+    changes: list[FileChange]
+    commit: str = ""
+
+
+def find_last_update(root: Path, now: Tree) -> UpdateRecord:
+    """Return the update that wrote the current locks. Raises ApplyError `nothing-to-choose`.
+
+    A clone has no journal, and after a pull or a switch the journal describes a different update.
+    """
+    locks = {path: _lock(now.read(path)) for path in now.entries if is_kptfile(path)}
+    try:
+        changes = last_changes(root)
+    except ApplyError as error:
+        if error.code != "nothing-to-undo":
+            raise
+        changes = []
+    kptfiles = [change for change in changes if change.path in locks]
+    old = {c.path: _lock(c.after.content if c.after else None) for c in kptfiles}
+    new = {c.path: _lock(c.before.content if c.before else None) for c in kptfiles}
+    if _moves_to(locks, old, new):
+        return UpdateRecord(changes)
+    keeps_locks = bool(changes) and old == new  # as after `render` or `update --original`
+    checkout = Checkout(root)
+    for commit in checkout.commits_to(locks):
+        old, new = (
+            {path: _lock(checkout.committed(revision, path)) for path in locks}
+            for revision in (f"{commit}^", commit)
+        )
+        if not old.get(KPTFILE):
+            break
+        # Adding a subpackage is not an update.
+        if _moves_to(locks, {path: lock for path, lock in old.items() if lock}, new):
+            return UpdateRecord(checkout.changes_back_to(f"{commit}^"), commit)
+    if keeps_locks:
+        return UpdateRecord(changes)
+    raise ApplyError(
+        "nothing-to-choose",
+        f"there is no update of {root} to revisit, in the journal or in Git history",
+        hint="in a shallow clone: git fetch --unshallow\n"
+        f"check for a newer version: pkgupdate outdated {quote(str(root))}",
+    )
+
+
+def _moves_to(current: _Locks, old: _Locks, new: _Locks) -> bool:
+    """Return whether a change moved any lock, and each to its current value."""
+    moved = [path for path, lock in old.items() if lock != new[path]]
+    return bool(moved) and all(new[path] == current[path] for path in moved)
+
+
+def _lock(content: bytes | None) -> LockSection | None:
+    with suppress(PkgUpdateError):
+        return read_kptfile(content).lock if content else None
+    return None
