@@ -61,8 +61,7 @@ def decide_kptfile(
     data = sides.map(lambda document: MISSING if document is None else document.data)
     key_of = choose_key(data, knows_variants=policy.refinements.pairs_items)
     has_key = key_of is not None or policy.pipeline_fallback == "align"
-    diverged = None if is_root else judge_upstream_ref(data, place, policy)
-    diverged = diverged if diverged and diverged.winner == "local" else None
+    diverged = None if is_root else _kept_upstream_ref(data, place, policy)
     own = OWN_FIELDS if is_root else _local_status(data)
     if is_fork:
         own = (*own, ("inventory",))
@@ -78,6 +77,12 @@ def decide_kptfile(
     if diverged is not None:
         walk.record.add(diverged)
     return walk.run(_KPTFILE if policy.refinements.matches_condition_types else _WITHOUT_TYPES)
+
+
+def _kept_upstream_ref(data: Sides[MaybeValue], place: Place, policy: Policy) -> Verdict | None:
+    """Return the verdict on a subpackage's source if both sides changed it and local wins."""
+    verdict = judge_upstream_ref(data, place, policy)
+    return verdict if verdict and verdict.winner == "local" else None
 
 
 def _config_paths(function: MaybeValue, key_of: KeyOf | None) -> frozenset[Path]:
@@ -118,7 +123,6 @@ def _ignored_paths(
     own: tuple[Path, ...], kptfiles: Sides[MaybeValue], policy: Policy
 ) -> frozenset[Path]:
     """Return the paths to skip: `own`, except for status conditions that upstream added."""
-    path = (*STATUS, "conditions")
     conditions = kptfiles.map(_status_conditions)
     if _upstream_adds_first_conditions(kptfiles):
         return frozenset(own) - {STATUS}
@@ -127,6 +131,12 @@ def _ignored_paths(
     )
     if STATUS not in own or not are_keyed:
         return frozenset(own)
+    return frozenset(own) - {STATUS} | _known_status_paths(kptfiles)
+
+
+def _known_status_paths(kptfiles: Sides[MaybeValue]) -> set[Path]:
+    """Return the paths of all status fields and conditions, except upstream's new conditions."""
+    conditions = kptfiles.map(_status_conditions)
     known = {RENDERED} | _condition_types(conditions.original) | _condition_types(conditions.local)
     fields = {
         key_text(key)
@@ -134,11 +144,8 @@ def _ignored_paths(
         if isinstance(status, dict)
         for key in status
     }
-    return frozenset(
-        {field for field in own if field != STATUS}
-        | {(*STATUS, field) for field in fields if field != "conditions"}
-        | {(*path, Keyed((("type", name),))) for name in known}
-    )
+    paths: set[Path] = {(*STATUS, field) for field in fields if field != "conditions"}
+    return paths | {(*STATUS, "conditions", Keyed((("type", name),))) for name in known}
 
 
 def _upstream_adds_first_conditions(kptfiles: Sides[MaybeValue]) -> bool:

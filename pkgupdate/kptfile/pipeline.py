@@ -98,8 +98,7 @@ def choose_strategy(
     if policy.pipeline_fallback == "align":
         return PipelineStrategy.ALIGN
     if policy.refinements.pairs_items:
-        variants = _local_variants(items)
-        shared = items._replace(local=[f for f in items.local if f not in variants])
+        shared = _without_local_variants(items)
         if _keeps_positions(shared):
             return PipelineStrategy.BY_POSITION
         if is_protected or any(reason(shared) for reason in _REASONS_TO_ALIGN):
@@ -138,6 +137,11 @@ def _local_variants(items: Items) -> list[Value]:
     """Return the PackageVariant functions that only local has."""
     shared = {key_by_name(function) for function in (*items.original, *items.upstream)}
     return [f for f in items.local if is_variant(f) and key_by_name(f) not in shared]
+
+
+def _without_local_variants(items: Items) -> Items:
+    variants = _local_variants(items)
+    return items._replace(local=[f for f in items.local if f not in variants])
 
 
 def _keeps_positions(items: Items) -> bool:
