@@ -361,3 +361,29 @@ def test_random_templates_keep_every_tag_and_render_as_intended(seed):
             for text in (result.text, intended)
         )
         assert actual == expected
+
+
+@pytest.mark.parametrize("name", ["web.yaml", "web.yaml.j2"])
+@pytest.mark.parametrize(
+    ("upstream", "local", "warns"),
+    [
+        (BUMPED, within(WEB) + within(SCALED, "y"), True),
+        (BUMPED, within(WEB) + "---\n" + within(SCALED, "y"), True),
+        (BUMPED, within(WEB) + "---\n" + within(account("web"), "y"), False),
+        (edit(WEB, "value: b", "value: c"), edit(WEB, B, within(B) + within(B, "y")), True),
+        (edit(WEB, "value: b", "value: c"), edit(WEB, B, within(B) + within(C, "y")), False),
+    ],
+    ids=["resource", "document", "other-resource", "item", "other-item"],
+)
+def test_change_that_reaches_one_of_two_conditional_copies_warns(name, upstream, local, warns):
+    original, new = ({"web.yaml": text.encode()} for text in (WEB, upstream))
+    result = merge_package(original, new, {name: local.encode()})
+    assert [change.path for change in result.changes] == [name]
+    assert [warning.check for warning in result.warnings] == ["local-template"] * warns
+
+
+def test_change_to_a_map_that_two_conditions_set_warns():
+    ports = "ports:\n  a: 1\n  b: 1\n  c: 1\n"
+    local = within(ports) + within(edit(ports, "c: 1", "c: 3"), "y")
+    (warning,) = merge_yaml(ports, edit(ports, "b: 1", "b: 2"), local).warnings
+    assert warning.check == "local-template" and "unchanged at line 7" in warning.message

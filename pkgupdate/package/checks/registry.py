@@ -8,6 +8,7 @@ from typing import Final, NamedTuple
 from pkgupdate.merge.decisions import Rule, Subject
 from pkgupdate.package.checks import (
     combinations,
+    conditions,
     dangling,
     dangling_items,
     dangling_names,
@@ -131,7 +132,8 @@ CHECKS: Final[Mapping[str, Sequence[Probe]]] = {
         Probe(syntax.duplicate_keys, when.changes_files),
         Probe(syntax.unbalanced_templates, when.changes("{{")),
     ],
-    "local-template": [],  # restoring the template reports these
+    # Restoring a template reports the other causes.
+    "local-template": [Probe(conditions.partly_updated_entries, when.changes_files)],
     "permissions": [Probe(permissions.changed_permissions, when.merges_resources, _ACCESS)],
     "heuristic-match": [Probe(guesses.heuristic_matches, when.has_guesses)],
     "possible-rename": [

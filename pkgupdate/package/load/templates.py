@@ -76,9 +76,13 @@ class LocalVersion(PackageVersion):
         if self._upstreams and path not in self._upstreams[0].paths and self._lacks_a_template:
             return None  # this file may be that template under a new name
         template = read_template(text)
-        if template and (is_yaml or any(map(identity_of_part, Stream(template.yaml).parts))):
-            return template
-        return None
+        return template if template and _has_distinct_resources(template, is_yaml) else None
+
+
+def _has_distinct_resources(template: Template, may_have_none: bool) -> bool:
+    """Return whether resources can be matched. Two conditions may each hold a version of one."""
+    found = [*filter(None, map(identity_of_part, Stream(template.yaml).parts))]
+    return len({*found}) == len(found) if found else may_have_none
 
 
 def suffixed_files(sources: PackageVersions, folders: Mapping[str, str]) -> dict[str, str]:

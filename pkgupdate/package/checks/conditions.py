@@ -1,0 +1,94 @@
+"""Report an entry that a local template defines under several conditions, if only some changed."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+from typing import Final, NamedTuple
+
+from pkgupdate.document.encoding import lenient_text
+from pkgupdate.document.template import indent_of, is_trivia
+from pkgupdate.document.template_tags import TAG, nesting
+from pkgupdate.lines import lines_of
+from pkgupdate.merge.decisions import Place
+from pkgupdate.package.checks.context import CheckContext, Finding
+from pkgupdate.regex import regex
+
+_IDENTITY: Final = regex(r"(?m)^(?:kind| +name):.*")
+_ENTRY: Final = regex(r" *(?:- +name:.*|[\w./\"'][\w./\"'-]*:)")
+"""A named list item, or a key."""
+
+
+class _Block(NamedTuple):
+    """A condition or one of its branches: the index of its statement, and its YAML lines."""
+
+    start: int
+    lines: list[str]
+
+
+def partly_updated_entries(ctx: CheckContext) -> Iterator[Finding]:
+    """Report the unchanged copies. A merge, by field or by line, edits only one of them."""
+    reported = {d.file for d in ctx.decisions if d.check == "local-template"}
+    for path, before, after in ((c.path, c.before, c.after) for c in ctx.changes):
+        if not before or not after or path in reported or not _has_tags(before.content):
+            continue
+        old, new = (lines_of(lenient_text(state.content)) for state in (before, after))
+        stale = ", ".join(str(start + 1) for start in _unchanged_copies(old, new))
+        if stale and not _blocks(lines_of(ctx.sources.upstream.text(path) or "")):
+            problem = "upstream's change reached only one branch of several with the same entry"
+            yield Finding(Place(path), f"{problem}; unchanged at line {stale}")
+
+
+def _has_tags(content: bytes) -> bool:
+    return b"{{" in content or b"{%" in content
+
+
+def _blocks(lines: list[str]) -> list[_Block]:
+    found: list[_Block] = []
+    opened: list[_Block] = []
+    for number, line in enumerate(lines):
+        closes, opens = nesting(line) if "{" in line else (0, 0)
+        del opened[max(len(opened) - closes, 0) :]
+        if opens:
+            found.append(_Block(number, []))
+            opened += found[-1:] * opens
+        elif _is_yaml(line):
+            for block in opened:
+                block.lines.append(line)
+    return found
+
+
+def _is_yaml(line: str) -> bool:
+    return not is_trivia(TAG.sub("", line)) and not line.startswith("---")
+
+
+def _unchanged_copies(old: list[str], new: list[str]) -> list[int]:
+    """Return where the unchanged blocks start that define the same entry as a changed block."""
+    before, after = _blocks(old), _blocks(new)
+    changed, unchanged = set(), defaultdict(list)
+    for was, now in zip(before, after, strict=True) if len(before) == len(after) else ():
+        if was.lines != now.lines:
+            changed.add(_entry_of(was, old))
+        elif entry := _entry_of(was, old):
+            unchanged[entry].append(now.start)
+    return sorted(start for entry in unchanged if entry in changed for start in unchanged[entry])
+
+
+def _entry_of(block: _Block, lines: list[str]) -> tuple[object, ...]:
+    """Identify what a block begins with: a resource, or else an entry and its parent's line."""
+    first = block.lines[0] if block.lines else ""
+    if first.startswith(("apiVersion:", "kind:")):
+        return tuple(sorted(_IDENTITY.findall("".join(block.lines))[:2]))
+    if not (entry := _ENTRY.match(first)):
+        return ()
+    parents = (
+        i
+        for i in reversed(range(block.start))
+        if lines[i].startswith("---") or (_is_yaml(lines[i]) and _depth(lines[i]) < _depth(first))
+    )
+    return entry[0].rstrip(), next(parents, -1)
+
+
+def _depth(line: str) -> int:
+    """Return a line's indentation. An item is deeper than a key in the same column."""
+    return indent_of(line) + line.lstrip().startswith("- ")
