@@ -12,7 +12,7 @@ from __future__ import annotations
 import signal
 import sys
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, cast
@@ -105,7 +105,24 @@ def main(words: Sequence[str]) -> int:
             git, arguments, settings, f"cannot enforce protection: {reason}"
         )
     _print_message(f"{arguments.path}: merged by lines: {reason}")
+    if by_lines and status == CLEAN and b"{{" in contents.local:
+        with suppress(Exception, _OutOfTime), _time_limit(settings.seconds):  # Git's merge stands
+            _check_line_merge(arguments.path, contents, by_lines)
     return status
+
+
+def _check_line_merge(path: str, contents: Sides[bytes], result: bytes) -> None:
+    """Warn if Git's merge broke a template, for example with a key that both branches added."""
+    from pkgupdate.merge.warnings import only_checks
+    from pkgupdate.package.package_merge import check_result
+    from pkgupdate.package.tree import MemoryTree, Tree
+
+    def tree(content: bytes) -> Tree:
+        return MemoryTree({path: content})
+
+    policy = Policy(warning_rules=only_checks("broken-file"))
+    for warning in check_result(contents.map(tree), tree(result), policy):
+        _print_message(f"{path}: {warning.check}: {warning.message}")
 
 
 def _read_policy(folder: Path, settings: Settings) -> Policy:

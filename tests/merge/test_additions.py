@@ -118,6 +118,12 @@ def test_warning_shows_no_secret(name: str, form: str, item: str | None) -> None
         ("rules", "[{verbs: [get], resources: [a]}]", "[{verbs: [get], resources: [a, b]}]", True),
         ("hosts", "[c, a]", "[a, b, c]", False),
         ("hosts", "[]", "[a]", False),
+        ("rules", "[{verbs: [get], apiGroups: [a]}]", "[{verbs: [get], apiGroups: [a, b]}]", True),
+        ("loadBalancerSourceRanges", "[10.0.0.0/8]", "[10.0.0.0/8, 0.0.0.0/0]", False),
+        ("capabilities", "{add: [CHOWN]}", "{add: [CHOWN, SYS_ADMIN]}", False),
+        ("capabilities", "{drop: [CHOWN]}", "{drop: [CHOWN, SYS_ADMIN]}", True),
+        ("allowedUsers", "[a]", "[a, b]", False),
+        ("namespaces", "[a]", "[a, b]", False),
         ("command", "[run]", "[run, fast]", False),
         ("extraArgs", "[run]", "[run, fast]", False),
         ("options", "[-v]", "[-v, -x]", False),
@@ -145,6 +151,16 @@ def test_key_that_both_sides_add_to_a_template_warns(upstream, local, warns) -> 
     assert [w.startswith("broken-file") and "`paused`" in w for w in merged.warnings] == [
         True
     ] * warns
+
+
+def test_merge_driver_warns_of_a_key_that_both_branches_add(tmp_path, monkeypatch, capsys) -> None:
+    monkeypatch.chdir(tmp_path)
+    form = "spec:\n{}  {{{{- if .Values.a }}}}\n  a: 1\n  {{{{- end }}}}\n  b: 1\n{}".format
+    texts = form("", ""), form("  paused: true\n", ""), form("", "  paused: false\n")
+    for name, text in zip("oab", texts, strict=True):
+        Path(name).write_text(text)
+    assert driver.main(["o", "a", "b", "templates/web.yaml"]) == 0
+    assert "broken-file: duplicate key `paused` (line 7)" in capsys.readouterr().err
 
 
 APART = "[main]\n<L>a=1\nb=2\nc=3\n<U>\n[other]\nlimit=1\n"

@@ -8,6 +8,7 @@ from pkgupdate.document.values import MISSING, MaybeValue, Missing, Value, key_t
 from pkgupdate.matching.thresholds import MAX_ITEM_PAIRS
 from pkgupdate.merge.decisions import Kind
 from pkgupdate.merge.match.cli_flags import is_flag
+from pkgupdate.merge.match.guesses import holds_principals
 from pkgupdate.merge.match.item_names import fits_pattern
 from pkgupdate.merge.match.near_duplicates import is_near_duplicate
 from pkgupdate.merge.match.rows import ListMatching, items_of
@@ -16,12 +17,17 @@ from pkgupdate.merge.slots import is_list
 from pkgupdate.paths import format_path
 
 
-def is_new_command_line(node: Node) -> bool:
-    """Return whether both sides created a command line, where one more word changes the meaning."""
+def is_new_indivisible_list(node: Node) -> bool:
+    """Return whether both sides created a list in which one more item changes the meaning.
+
+    That is a command line, or an allow list: its author also meant to exclude everything else.
+    """
     if is_list(node.sides.original) or not all(map(is_list, node.sides[1:])):
         return False
     words = [item for side in node.sides for item in items_of(side) if not isinstance(item, dict)]
-    is_named = bool(node.path) and fits_pattern("command_pattern", str(node.path[-1]))
+    path = ".".join(map(str, node.path[-2:]))
+    is_named = holds_principals(node.path) or fits_pattern("allow_list_pattern", path)
+    is_named |= bool(node.path) and fits_pattern("command_pattern", str(node.path[-1]))
     return bool(words) and not node.schema.list_rule and (is_named or any(map(is_flag, words)))
 
 

@@ -11,7 +11,7 @@ from pkgupdate.merge.match.maps import repeated_key_error, repeats_key
 from pkgupdate.merge.match.rows import ListMatching
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.rules import maps
-from pkgupdate.merge.rules.additions import is_new_command_line
+from pkgupdate.merge.rules.additions import is_new_indivisible_list
 from pkgupdate.merge.rules.context import Node
 from pkgupdate.merge.rules.secrets import is_resealed
 from pkgupdate.merge.rules.setters import is_setter_list
@@ -104,7 +104,7 @@ def _entrywise_shape(node: Node) -> Shape | None:
     if node.path in node.context.options.custom_lists:
         return Shape("custom")
     matching = node.match_items()
-    if matching is None or is_new_command_line(node):
+    if matching is None or is_new_indivisible_list(node):
         return None
     if matching.is_replaced or matching.replaces_references(node.path):
         return Shape("atomic", collision=Rule.LIST_REPLACED)
