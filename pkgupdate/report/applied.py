@@ -16,6 +16,7 @@ from typing import Final, NamedTuple, TypeAlias
 from pkgupdate import profiles
 from pkgupdate.merge.decisions import Decision, Kind, Subject
 from pkgupdate.printable import printable
+from pkgupdate.report.alerts import is_about_rules, rule_changes
 from pkgupdate.report.brief import (
     ADDED,
     CHANGED,
@@ -34,7 +35,7 @@ from pkgupdate.report.brief import (
 )
 from pkgupdate.report.display import count, is_line_count
 from pkgupdate.report.grouping import Row, Section, group_title, groups_of
-from pkgupdate.report.message import COMMENTS, DOCUMENT, FIELDS_REMOVED
+from pkgupdate.report.message import COMMENTS, DOCUMENT, may_break
 from pkgupdate.report.report import Item, Report
 
 MAX_LINES: Final = 200
@@ -58,6 +59,8 @@ class Topic(StrEnum):
     VERSIONS = "Versions"
     PERMISSIONS = "Permissions"
     MOVED = "Renamed or moved"
+    SCHEMAS = "CRD schemas"
+    RULES = "Prometheus rules"
     OTHER = "Other changes"
     ROUTINE = "Routine changes"
 
@@ -90,6 +93,7 @@ def applied_sections(report: Report, limit: int | None = MAX_LINES) -> list[Sect
         by_topic[entry.topic].append(entry)
     for topic in (Topic.REMOVED, Topic.ADDED):
         by_topic[topic].sort(key=lambda entry: entry.name)
+    by_topic[Topic.RULES].sort(key=lambda entry: entry.change.sign == CHANGED)
     lines = {topic: list(_group_entries(entries)) for topic, entries in by_topic.items()}
     length = sum(map(len, lines.values()))
     if length <= _SHORT:
@@ -101,7 +105,11 @@ def applied_sections(report: Report, limit: int | None = MAX_LINES) -> list[Sect
         lines[Topic.OTHER], rest = _most_important(by_topic[Topic.OTHER], lower)
         del lines[Topic.ROUTINE]
         sections = [
-            _make_section(topic, found, lower if topic in (Topic.ADDED, Topic.MOVED) else limit)
+            _rules_section(by_topic[topic], lower)
+            if topic is Topic.RULES
+            else _make_section(
+                topic, found, lower if topic in (Topic.ADDED, Topic.MOVED) else limit
+            )
             for topic, found in lines.items()
         ]
         rest += by_topic[Topic.ROUTINE]
@@ -123,16 +131,21 @@ def _make_entry(item: Item, names: Names) -> _Entry:
         return _Entry(topic, name, Change(sign, what), decision)
     if _is_move(decision):
         return _Entry(Topic.MOVED, name, _directory_move(decision) or change_of(item), decision)
-    return _Entry(_classify_change(decision, sign), name, change_of(item), decision)
+    topic, change = _classify_change(decision, sign), change_of(item)
+    if topic is Topic.PERMISSIONS:
+        change = change._replace(what=change.what.replace("securityContext.", ""))
+    return _Entry(topic, name, change, decision)
 
 
 def _classify_change(decision: Decision, sign: str) -> Topic:
     """Classify a change inside a resource or file."""
     kind = kind_and_name(resource_of(decision)[1])[0]
+    if is_prometheus_rule(decision) and is_about_rules(decision):
+        return Topic.RULES
     if decision.subject in COMMENTS or _has_profile_field("routine", decision):
         return Topic.ROUTINE
     if kind == DEFINITION:  # schemas change constantly, but a removed field can break resources
-        return Topic.OTHER if sign == DELETED or FIELDS_REMOVED in decision.note else Topic.ROUTINE
+        return Topic.SCHEMAS if sign == DELETED or may_break(decision.note) else Topic.ROUTINE
     if field_name(decision.path) in VERSIONED:
         return Topic.VERSIONS
     if kind in profiles.names("reports", "permission") or _has_profile_field(
@@ -202,10 +215,10 @@ def _most_important(entries: Iterable[_Entry], limit: int) -> tuple[list[_Line],
 
 
 def _importance_rank(line: _Line) -> tuple[int, ...]:
-    """Sort runtime settings and removed CRD fields first, and multi-line text last."""
+    """Sort runtime settings first, and multi-line text last."""
     _, _, change, decision = line[0]
     return (
-        not (_has_profile_field("runtime", decision) or DEFINITION in decision.resource),
+        not _has_profile_field("runtime", decision),
         decision.is_whole or (isinstance(decision.result, str) and "\n" in decision.result),
         len(line) == 1,
         (DELETED, CHANGED, ADDED).index(change.sign),
@@ -226,6 +239,15 @@ def _make_section(title: str, lines: Sequence[_Line], limit: int | None = None) 
     rows = [Row(names, tuple(changes)) for names, changes in by_names.items()]
     total = sum(map(len, lines))
     return Section(title, rows, total, total - sum(map(len, lines[:limit])))
+
+
+def _rules_section(entries: Sequence[_Entry], limit: int) -> Section:
+    by_name: dict[str, list[Decision]] = defaultdict(list)
+    for entry in entries:
+        by_name[entry.name.removeprefix("PrometheusRule ")].append(entry.decision)
+    groups = [*by_name.items()]
+    rows = [Row((name,), tuple(rule_changes(found))) for name, found in groups[:limit]]
+    return Section(Topic.RULES, rows, len(entries), sum(len(found) for _, found in groups[limit:]))
 
 
 def _count_by_resource(title: str, entries: Sequence[_Entry], limit: int) -> Section:

@@ -19,12 +19,14 @@ from pkgupdate.lines import bare_lines
 from pkgupdate.merge.decisions import Decision, Kind, Subject
 from pkgupdate.paths import Foreign, Keyed, Path, Segment, format_path, positions_in
 from pkgupdate.printable import printable, redact
+from pkgupdate.regex import regex
 from pkgupdate.report.display import (
     WHOLE,
     changed_lines,
     line_changes,
     one_line,
 )
+from pkgupdate.report.grants import grant_text
 from pkgupdate.report.message import (
     COMMENTS,
     DOCUMENT,
@@ -205,13 +207,16 @@ def _path_words(path: Path, name: str, item_names: Sequence[str]) -> list[str]:
 
 
 _SCHEMA: Final = "openAPIV3Schema"
+_NEW_FIELDS: Final = regex(r"(?<=new fields): [^;]*(?:; \+\d+ -\d+ lines)?")
+"""The part of a CRD's note that only `-v` and JSON show."""
 _MAX_TEXT_LINES: Final = 8
 """If more lines of a multi-line string changed, they are counted instead of shown."""
 
 
 def is_prometheus_rule(decision: Decision) -> bool:
     """Return whether the decision is about a Prometheus alerting or recording rule."""
-    return resource_of(decision)[2][:2] == ("spec", _ALERTS[0])
+    _, resource, path = resource_of(decision)
+    return path[:2] == ("spec", _ALERTS[0]) and kind_and_name(resource)[0].endswith("Rule")
 
 
 def field_name(path: Path) -> str:
@@ -232,8 +237,7 @@ def field_name(path: Path) -> str:
 def change_of(item: Item) -> Change:
     """Describe how a decision changes the local value."""
     decision = item.decision
-    old, new = decision.local, decision.result
-    sign = sign_of(old, new)
+    sign = sign_of(decision.local, decision.result)
     if decision.subject in COMMENTS:
         return Change(CHANGED, "comment changed")
     if decision.is_whole and decision.note == LAYOUT:
@@ -241,7 +245,7 @@ def change_of(item: Item) -> Change:
     if decision.is_whole:
         moved = decision.new_path and decision.new_path != decision.file
         what = f"now in {decision.new_path}" if moved else decision.note or "changed"
-        return Change(CHANGED, printable(what))
+        return Change(CHANGED, printable(_NEW_FIELDS.sub("", what)))
     if _SCHEMA in decision.path:
         field, rest = _split_schema_path(decision.path)
         return (
@@ -249,6 +253,20 @@ def change_of(item: Item) -> Change:
             if rest or not field
             else Change(sign, field)
         )
+    return _permission_change(item, sign) or _field_change(decision, sign)
+
+
+def _permission_change(item: Item, sign: str) -> Change | None:
+    """Describe an added or removed RBAC rule, or part of one."""
+    decision = item.decision
+    is_rule = resource_of(decision)[2][:-1] == ("rules",) and sign != CHANGED
+    rule = decision.result if sign == ADDED else decision.local
+    grant = grant_text(rule) if is_rule else item.grant
+    return Change(sign, grant) if grant else None
+
+
+def _field_change(decision: Decision, sign: str) -> Change:
+    old, new = decision.local, decision.result
     place = short_place(decision)
     what = place or "content"
     if decision.subject is Subject.ORDER:

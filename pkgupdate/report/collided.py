@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import groupby
 from typing import Final, NamedTuple, TypeAlias
@@ -48,8 +49,11 @@ _PART = regex(r"[\w.+-]+|[^\w\s]")
 
 ALIKE: Final = "only hidden values differ"
 
-Marks: TypeAlias = "Mapping[str, Sequence[tuple[int, int]]]"
-"""Highlighted spans, by side."""
+_SHORT_VALUE: Final = 40
+"""Two replacements of a value up to this length are easy to compare without highlighting."""
+
+Marks: TypeAlias = "Mapping[tuple[str, int], Sequence[tuple[int, int]]]"
+"""Highlighted spans, by side and line."""
 
 
 class ComparedValues(NamedTuple):
@@ -156,17 +160,21 @@ def _edited_lines_with_context(lines: Sequence[str], before: Sequence[str]) -> l
 def marked_words(
     decision: Decision, values: Mapping[str, MaybeValue], shown: Mapping[str, Sequence[str]]
 ) -> Marks:
-    """Return the differing spans of single-line strings, by side."""
+    """Return the differing spans in the displayed lines of strings."""
     sides = ("original", "upstream", "local")
-    if decision.rule is Rule.EDIT_EDIT or not all(
-        isinstance(values[side], str) and len(shown[side]) == 1 for side in sides
-    ):
+    if not all(isinstance(values[side], str) for side in sides):
         return {}
-    texts = [shown[side][0] for side in sides]
-    if not any(differing_words(*texts)):
+    texts = ["\n".join(shown[side]) for side in sides]
+    is_short = decision.rule is Rule.EDIT_EDIT and max(map(len, texts)) <= _SHORT_VALUE
+    is_abridged = any("\n…" in f"\n{text}" and "\n" in text for text in texts)
+    if is_short or is_abridged or not any(differing_words(*texts)):
         return {}
-    spans = differing_words(*texts, word=_PART)
-    return dict(zip(sides, map(_join_spans, texts, spans), strict=True))
+    marks = defaultdict(list)
+    for side, text, spans in zip(sides, texts, differing_words(*texts, word=_PART), strict=True):
+        for start, end in _join_spans(text, spans):
+            offset = text.rfind("\n", 0, start) + 1
+            marks[side, text.count("\n", 0, start)].append((start - offset, end - offset))
+    return marks
 
 
 def _join_spans(text: str, spans: Iterable[tuple[int, int]]) -> list[tuple[int, int]]:

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
+from functools import cache
 from typing import TYPE_CHECKING, Final
 
+from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import MISSING
-from pkgupdate.merge.decisions import Decision, Kind, Rule, Subject
+from pkgupdate.errors import DocumentError
+from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import only_checks
@@ -20,8 +23,9 @@ from pkgupdate.package.model.sources import below
 from pkgupdate.package.tree import FileState
 from pkgupdate.regex import regex
 from pkgupdate.report.display import count, line_changes
-from pkgupdate.report.message import DOCUMENT, FIELDS_REMOVED, LAYOUT
-from pkgupdate.report.schema_fields import new_fields, schema_fields
+from pkgupdate.report.grants import edits_by_rule, grant_text, grants
+from pkgupdate.report.message import DOCUMENT, FIELDS_NARROWED, FIELDS_REMOVED, LAYOUT
+from pkgupdate.report.schema_fields import Limits, narrowed_fields, new_fields, schema_fields
 
 if TYPE_CHECKING:
     from pkgupdate.package.changes import FileChange
@@ -39,18 +43,22 @@ _DEFINITION: Final = "/CustomResourceDefinition/"
 
 
 def expand_to_fields(
-    decisions: Iterable[Decision], changes: Iterable[FileChange]
+    decisions: Iterable[Decision], changes: Iterable[FileChange], *, has_notes: bool = True
 ) -> list[Decision]:
     """Expand each decision that replaces a resource into one decision per field.
 
     Added and deleted resources and non-YAML files remain single decisions.
+
+    has_notes: summarize changed CRD schemas, which does not affect the number of decisions.
     """
     decisions = tuple(decisions)
     by_path = _changes_by_path(decisions, changes)
     moved = {(d.file, d.resource): d.new_path for d in decisions if d.rule in _MOVED}
-    known: dict[tuple[str, str], Sequence[Decision] | None] = {}
+    by_place = _group_by(decisions, _place_of)
+    resource_texts = cache(_resource_texts)
+    known: dict[tuple[str, str], Mapping[Hashable, list[Decision]] | None] = {}
     counted: set[tuple[str, str]] = set()
-    schemas: dict[tuple[str, str], str] = {}
+    schema_changes = cache(_schema_changes)  # several files may contain the same CRD
     left = _MAX_TOTAL_SIZE
     found: list[Decision] = []
     for decision in decisions:
@@ -65,7 +73,8 @@ def expand_to_fields(
             found.append(decision)
             continue
         if definition := _replaced_crd(decision, change):
-            note = _schema_changes(change, definition, schemas)
+            texts = (resource_texts(state).get(definition, "") for state in change[1:])
+            note = schema_changes(*texts) if has_notes else ""
             found.append(
                 decision._replace(subject=Subject.RESOURCE, resource=definition, note=note)
             )
@@ -76,23 +85,21 @@ def expand_to_fields(
             size = sum(_content_size(state) for state in change[1:] if state)
             is_short = size <= min(2 * _MAX_FILE_SIZE, left)
             left -= size if is_short else 0
-            known[places] = _field_decisions(change) if is_short else None
+            every = _field_decisions(change) if is_short else None
+            known[places] = (
+                None if every is None else _group_by(every, lambda d: d.resource) | {None: every}
+            )
         all_fields = known[places]
         if all_fields is None:  # unnamed documents of one file are reported together
             if (key := (decision.file, decision.resource)) not in counted:
-                found.append(
-                    decision._replace(note=_describe_changed_lines(change, decision.resource))
-                )
+                texts = (resource_texts(state).get(key[1], "") for state in change[1:])
+                note = line_changes(*texts) if key[1] else _describe_changed_lines(change)
+                found.append(decision._replace(note=note))
             counted.add(key)
             continue
-        fields = [
-            d
-            for d in all_fields
-            if decision.subject is Subject.FILE or d.resource == decision.resource
-            if not changes_only_fetch_annotations(d)
-        ]
-        fields = _drop_duplicates(fields, [d for d in decisions if d.file == decision.file])
-        expanded = [d._replace(file=decision.file) for d in fields]
+        fields = all_fields.get(None if decision.subject is Subject.FILE else decision.resource, [])
+        fields = [d for d in fields if not changes_only_fetch_annotations(d)]
+        expanded = _drop_duplicates((d._replace(file=decision.file) for d in fields), by_place)
         found += expanded or [decision._replace(note="" if new_path else LAYOUT)]
     return list(_label_unnamed_documents(found, by_path))
 
@@ -122,25 +129,33 @@ def _content_size(state: FileState) -> int:
     )
 
 
-def _drop_duplicates(fields: list[Decision], others: list[Decision]) -> list[Decision]:
-    """Drop the field decisions that duplicate one of `others`, matching one to one.
+def _group_by(
+    decisions: Iterable[Decision], key: Callable[[Decision], Hashable]
+) -> dict[Hashable, list[Decision]]:
+    found = defaultdict(list)
+    for decision in decisions:
+        found[key(decision)].append(decision)
+    return found
+
+
+def _place_of(decision: Decision) -> Hashable:
+    return decision.file, decision.subject, decision.resource, decision.path
+
+
+def _drop_duplicates(
+    fields: Iterable[Decision], by_place: Mapping[Hashable, list[Decision]]
+) -> list[Decision]:
+    """Drop the field decisions that duplicate a decision of the merge, matching one to one.
 
     These are about the file's header, or about one of several plain documents.
     """
-
-    def decision_signature(decision: Decision) -> tuple[object, ...]:
-        resource, path = decision.resource, decision.path
-        return decision.subject, resource, path, decision.local, decision.result
-
-    found = []
+    found, used = [], set()
     for field in fields:
-        same = [
-            i
-            for i, other in enumerate(others)
-            if decision_signature(other) == decision_signature(field)
-        ]
-        if same:
-            del others[same[0]]
+        others = (d for d in by_place.get(_place_of(field), ()) if id(d) not in used)
+        if same := next(
+            (d for d in others if (d.local, d.result) == (field.local, field.result)), None
+        ):
+            used.add(id(same))
         else:
             found.append(field)
     return found
@@ -222,10 +237,8 @@ def _field_decisions(change: FileChange) -> list[Decision] | None:
     return None if is_text else merge.decisions
 
 
-def _describe_changed_lines(change: FileChange, resource: str = "") -> str:
-    """Return how many lines changed, in one resource of the file or in all of it."""
-    if resource:
-        return line_changes(*(_resource_text(state, resource) for state in change[1:]))
+def _describe_changed_lines(change: FileChange) -> str:
+    """Return how many lines of the file changed."""
     before, after = (decode(state.content) or "" if state else "" for state in change[1:])
     return line_changes(before, after)
 
@@ -245,22 +258,19 @@ def _is_definition(part: Part) -> bool:
     return _DEFINITION in str(identity_of_part(part))
 
 
-def _schema_changes(change: FileChange, resource: str, known: dict[tuple[str, str], str]) -> str:
-    """Summarize a CRD change: its outermost removed and added fields, and a line count.
-
-    known: cached summaries, since several files may contain the same CRD.
-    """
-    texts = _resource_text(change.before, resource), _resource_text(change.after, resource)
-    if texts not in known:
-        before, after = map(schema_fields, texts)
-        gone, new = new_fields(after, before), new_fields(before, after)
-        parts = (
-            [f"{count(len(gone), 'field')}{FIELDS_REMOVED}{_format_names(gone)}"] if gone else []
-        )
-        parts += [f"{count(len(new), 'new field')}: {_format_names(new)}"] if new else []
-        parts.append(line_changes(*texts))
-        known[texts] = "; ".join(parts)
-    return known[texts]
+def _schema_changes(old: str, new: str) -> str:
+    """Summarize a CRD change: its removed, narrowed and added fields, and a line count."""
+    limits: tuple[Limits, Limits] = {}, {}
+    before, after = map(schema_fields, (old, new), limits)
+    lists = (
+        ("field", FIELDS_REMOVED, new_fields(after, before)),
+        ("field", FIELDS_NARROWED, narrowed_fields(*limits)),
+        ("new field", ": ", new_fields(before, after)),
+    )
+    parts = [
+        count(len(names), noun) + how + _format_names(names) for noun, how, names in lists if names
+    ]
+    return "; ".join([*parts, line_changes(old, new)])
 
 
 def _format_names(names: list[str]) -> str:
@@ -268,7 +278,29 @@ def _format_names(names: list[str]) -> str:
     return ", ".join(f"{n} × {name}" if n > 1 else name for name, n in Counter(names).items())
 
 
-def _resource_text(state: FileState | None, resource: str) -> str:
-    """Return the text of a resource in a file."""
+def _resource_texts(state: FileState | None) -> dict[str, str]:
+    """Return the text of each resource in a file."""
     parts = Stream(decode(state.content) or "").parts if state else ()
-    return next((part.text for part in parts if str(identity_of_part(part)) == resource), "")
+    return {str(identity_of_part(part)): part.text for part in reversed(parts)}
+
+
+def granted(
+    decisions: Sequence[Decision], changes: Iterable[FileChange]
+) -> Iterator[tuple[DecisionKey, str]]:
+    """Yield the redacted permission that each edit inside an RBAC rule adds or removes."""
+    from pkgupdate.secrets import hide_secrets
+
+    before = {change.path: change.before for change in changes}
+    resource_texts, parse = cache(_resource_texts), cache(Document)
+    for (file, resource, index), edits in edits_by_rule(decisions).items():
+        try:
+            role = parse(resource_texts(before.get(file)).get(resource, "")).data
+        except DocumentError:
+            continue
+        rules = role.get("rules") if isinstance(role, dict) else None
+        if (
+            isinstance(rules, list)
+            and index < len(rules)
+            and isinstance(rule := rules[index], dict)
+        ):
+            yield from ((key, grant_text(hide_secrets(part))) for key, part in grants(rule, edits))

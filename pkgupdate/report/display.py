@@ -42,6 +42,10 @@ _NUMBER = regex(r"(?<![\w.-])v?\d+(?:(?:\.\d+)+[\w.+-]*|\b)")
 """Versions and numbers, which would be misleading if cut."""
 _LINE_COUNT = regex(r"\+\d+ -\d+ lines")
 WIDTH = 72
+_MAX_DIFFERENCE = 60
+"""A difference of up to this many characters is never cut, even if its line must wrap."""
+_CONTEXT = 8
+"""Characters of context on each side of such a difference."""
 _CONTEXT_WORDS = 4
 """Words of context on each side of a difference."""
 _MAX_ALIGNED_LINES = 2_000
@@ -72,20 +76,21 @@ def cut_around_difference(old: str, new: str, room: int) -> tuple[str, str]:
     if "/" in name and " " not in old and new.startswith(name) and "/" not in new[len(name) :]:
         new = new.removeprefix(name)
         start = common_start([old.removeprefix(name), new])
-        return cut_around(old, len(old), max(room - len(new), room // 2)), cut_around(
-            new, start, room // 2
-        )
-    if len(old) + len(new) <= room:
+        least = max(room // 2, min(max(len(old) - len(name), len(new)) + 2, _MAX_DIFFERENCE))
+        return cut_around(old, len(old), max(room - len(new), least)), cut_around(new, start, least)
+    if len(old) + len(new) <= room or (_IMAGE.match(old) and _IMAGE.match(new)):
         return old, new
-    if _IMAGE.match(old) and _IMAGE.match(new):  # keep both the registry and the tag
-        before, after = shorten_middle(old, room // 2), shorten_middle(new, room // 2)
-        if before != after:
-            return before, after
     if min(len(old), len(new)) <= room // 3:  # one is short: the other has the rest
         rest = max(room - min(len(old), len(new)), 8)
         return cut_around(old, 0, rest), cut_around(new, 0, rest)
     quoted = [text[:1] in ("'", '"') for text in (old, new)]  # a quote alone is no difference
     start, half = common_start([old[quoted[0] :], new[quoted[1] :]]), max(room // 2, 8)
+    longest = max(len(old), len(new))
+    tail = common_start([old[start:][::-1], new[start:][::-1]])
+    if half * 2 // 3 - 2 < longest - start - tail <= _MAX_DIFFERENCE:  # too long for `cut_around`
+        return _trim(old, start - _CONTEXT, tail - _CONTEXT), _trim(
+            new, start - _CONTEXT, tail - _CONTEXT
+        )
     key = _KEY.match(old)
     if key is None or any(quoted) or key.end() > min(start, half // 2):
         return cut_around(old, start + quoted[0], half), cut_around(new, start + quoted[1], half)
@@ -93,6 +98,12 @@ def cut_around_difference(old: str, new: str, room: int) -> tuple[str, str]:
     return key[0] + cut_around(old[end:], start - end, rest), cut_around(
         new[end:], start - end, rest
     )
+
+
+def _trim(text: str, head: int, tail: int) -> str:
+    """Replace that many characters at each end with an ellipsis."""
+    text = f"…{text[head:]}" if head > 1 else text
+    return f"{text[:-tail]}…" if tail > 1 else text
 
 
 def divide_width(lengths: Sequence[int], room: int) -> list[int]:
@@ -126,10 +137,10 @@ def cut_around(text: str, position: int, room: int) -> str:
 def cut_at_same_offsets(texts: Sequence[str], widths: Sequence[int]) -> list[str]:
     """Cut all texts at the same positions, where they begin to differ.
 
-    Image references keep both ends, the registry and the tag.
+    Image references are not cut, since the registry, the name and the tag may all differ.
     """
     if all(map(_IMAGE.match, texts)):
-        return [shorten_middle(text, width) for text, width in zip(texts, widths, strict=True)]
+        return [*texts]
     places = sorted({common_start(pair) for pair in combinations(texts, 2) if len({*pair}) > 1})
     number = max(len(places), 1)
     share = min(widths, default=0) // number

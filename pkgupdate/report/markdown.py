@@ -61,6 +61,7 @@ _MAX_FILES: Final = 100
 _MAX_MEMBERS: Final = 3
 """How many members of a group are named."""
 _MARKUP = regex(r"[\\`*_~\[\]<>|#&$]")
+_QUOTED = regex(r"(?<!`)`([^`]+)`(?!`)")
 _LINKS = regex(r"[@#]|\bGH-|:(?=//)|\bwww(?=\.)")
 """Text that would become a mention, a link or an issue reference (which may close the issue)."""
 
@@ -71,7 +72,7 @@ def render_markdown(report: Report) -> str:
         f"## {_render_title(report)}",
         f"**{escape(summary(report))}**",
         "\n".join(_render_packages(report.packages)),
-        "\n".join(f"> **Note:** {escape(note)}" for note in report.notes),
+        "\n".join(f"> **Note:** {prose(note)}" for note in report.notes),
         "\n".join(_render_steps(report)),
         render_details(report, _MAX_SIZE),
     ]
@@ -100,16 +101,16 @@ def _render_warnings(report: Report) -> Iterator[str]:
     if report.warnings:
         yield f"### ⚠ Warnings ({len(report.warnings)})\n"
     for (check, hint), warnings in group_warnings(report.warnings).items():
-        yield f"- **{escape(check)}**: {escape(hint)}"
+        yield f"- **{escape(check)}**: {prose(hint)}"
         yield from (
-            f"  - {inline_code(warning.file)} {escape(warning.text)}" for warning in warnings
+            f"  - {inline_code(warning.file)} {prose(warning.text)}" for warning in warnings
         )
 
 
 def _render_builds(report: Report) -> Iterator[str]:
     if report.builds:
         yield "### Builds\n"
-    yield from (f"- {escape(build.text)}" for build in report.builds)
+    yield from (f"- {prose(build.text)}" for build in report.builds)
 
 
 def _render_title(report: Report) -> str:
@@ -199,7 +200,8 @@ def _collision_cells(group: Sequence[Item], names: Names, room: int) -> tuple[st
     cells = {}
     for side, lines in texts.items():
         text = "<br>".join(
-            _underline_spans(line, marks.get(side, ())) if line else "" for line in lines
+            _underline_spans(line, marks.get((side, number), ())) if line else ""
+            for number, line in enumerate(lines)
         )
         cells[side] = f"**{text}**" if side == found.winner else text
     if result := cells.pop("result", ""):
@@ -312,6 +314,12 @@ def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> Iterator[str]:
 def escape(text: str) -> str:
     """Escape Markdown, HTML, automatic links and mentions."""
     return _LINKS.sub(r"\g<0>&#8203;", _MARKUP.sub(r"\\\g<0>", printable(text)))
+
+
+def prose(text: str) -> str:
+    """Escape a sentence, formatting the parts that it quotes in backticks as code."""
+    parts = enumerate(_QUOTED.split(text))
+    return "".join(inline_code(part) if number % 2 else escape(part) for number, part in parts)
 
 
 def escape_html(text: str) -> str:

@@ -38,6 +38,7 @@ PLAIN: Final = {f"changed on both sides; {side} wins" for side in ("upstream", "
 """Outcomes that need no explanation when the values are shown with the winner marked."""
 DOCUMENT: Final = "a document of the file"
 """The note for an added or removed unnamed document."""
+FIELDS_NARROWED: Final = " narrowed: "
 FIELDS_REMOVED: Final = " removed: "
 """Introduces the fields that a CRD lost, in the note of its decision."""
 LAYOUT: Final = "layout"
@@ -331,3 +332,8 @@ def _is_value(decision: Decision) -> bool:
 
 def _join_words(*parts: str) -> str:
     return " ".join(printable(part) for part in parts if part)
+
+
+def may_break(note: str) -> bool:
+    """Return whether the note on a CRD names fields that were removed or narrowed."""
+    return FIELDS_REMOVED in note or FIELDS_NARROWED in note

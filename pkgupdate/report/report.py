@@ -13,7 +13,7 @@ from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.sides import Sides
 from pkgupdate.printable import printable, redact
 from pkgupdate.report.display import WHOLE, count, one_line
-from pkgupdate.report.message import DOCUMENT, FIELDS_REMOVED, message, winner_of
+from pkgupdate.report.message import DOCUMENT, may_break, message, winner_of
 from pkgupdate.repository import place_in_repository
 from pkgupdate.secrets import HIDDEN
 from pkgupdate.upstream.refs import is_commit_id
@@ -51,6 +51,7 @@ class PackageLine(NamedTuple):
 
     directory: relative to the root package, empty for that one.
     from_ref, from_commit: what was last fetched (empty: never fetched).
+    newer: a later version, if the package is up to date. has_new_values: its Helm values changed.
     """
 
     directory: str
@@ -62,6 +63,8 @@ class PackageLine(NamedTuple):
     from_commit: str
     to_ref: str
     to_commit: str
+    newer: str = ""
+    has_new_values: bool = False
 
 
 class ReplayLine(NamedTuple):
@@ -96,11 +99,13 @@ class Item(NamedTuple):
 
     decision: with nothing secret in it. winner: see `winner_of`.
     changed_by: which of `upstream` and `local` differ from the original here.
+    grant: the permission that an edit inside an RBAC rule adds or removes.
     """
 
     decision: Decision
     winner: str
     changed_by: tuple[str, ...] = ()
+    grant: str = ""
 
     @property
     def message(self) -> str:
@@ -127,6 +132,7 @@ class Report(NamedTuple):
     directory: where the package is in its repository.
     steps: the steps of a walk, oldest first.
     versions: upstream's trees for the HTML format, and the local tree if it is not on disk.
+    totals: replaces `items` in a report that is made only for its counts.
     """
 
     command: str
@@ -143,15 +149,20 @@ class Report(NamedTuple):
     versions: Mapping[str, Tree] = {}
     warnings: tuple[MergeWarning, ...] = ()
     builds: tuple[Build, ...] = ()
+    totals: Counter[Kind] | None = None
 
     @property
     def counts(self) -> Counter[Kind]:
         """The number of decisions of each kind, except those that restate warnings."""
-        return Counter(item.decision.kind for item in self.items if not item.decision.check)
+        return self.totals or _count_kinds(item.decision for item in self.items)
 
     def of_kind(self, kind: Kind) -> list[Item]:
         """Return the items of one kind, in the order of the merge."""
         return [item for item in self.items if item.decision.kind is kind]
+
+
+def _count_kinds(decisions: Iterable[Decision]) -> Counter[Kind]:
+    return Counter(decision.kind for decision in decisions if not decision.check)
 
 
 class PackageReport(NamedTuple):
@@ -167,15 +178,18 @@ def package_line(package: PackageLine, dry_run: bool = False) -> str:
     """``Update shop v1 → v2 (1a2b3c4 → 5d6e7f8, resource-merge)``."""
     before = (short_ref(package.from_ref), package.from_commit[:_COMMIT])
     after = (short_ref(package.to_ref), package.to_commit[:_COMMIT])
+    name = package.directory or package.name
+    if before == after:
+        newer = f"; {package.newer} is available" if package.newer else ""
+        return printable(f"{name} is up to date with {after[0]} ({after[1]}){newer}")
     if not package.from_commit:
         verb, (ref, commit) = "Get", after
-    elif before == after:
-        verb, (ref, commit) = "Keep", after
     else:
         verb = "Update"
         ref, commit = (f"{old} → {new}" for old, new in zip(before, after, strict=True))
+        if package.has_new_values and before[0] == after[0]:
+            ref = f"{after[0]} with changed values"
     would = "Would " + verb.lower() if dry_run else verb
-    name = package.directory or package.name
     return printable(f"{would} {name} {ref} ({commit}, {package.strategy})")
 
 
@@ -186,7 +200,7 @@ def short_ref(ref: str) -> str:
 
 def summary(report: Report) -> str:
     """Summarize the report in one line."""
-    if report.standing and not report.changes and not report.items:
+    if report.standing and not (report.changes or report.items or report.totals):
         return printable(f"Nothing to do: {report.standing}")
     return format_counts(
         len(report.changes), report.counts, dry_run=report.dry_run, warnings=len(report.warnings)
@@ -229,7 +243,13 @@ def redact_decision(decision: Decision) -> Decision:
             return found
         return mask.text(str(value))  # numbered labels keep differing lines distinct
 
-    shown = list(map(mask_value, values))
+    shown: list[MaybeValue] = []
+    for value in values:  # usually only two of the four differ, and long texts are slow to search
+        first = values.index(value) if isinstance(value, str) else len(shown)
+        if first == len(shown):
+            shown.append(mask_value(value))
+        else:
+            shown.append(value if shown[first] is values[first] else shown[first])
     note = redact(decision.note)
     is_hidden = not all(map(is_, shown, values))
     if is_hidden or decision.is_secret:  # a quoted comment may be secret too
@@ -313,7 +333,7 @@ def _add_step(by_resource: dict[str, list[Item]], item: Item) -> None:
         if _continues_change(before, decision):
             decision = decision._replace(original=before.original, local=before.local)
             if decision.is_whole:  # line counts of single steps no longer apply
-                removals = [note for note in (before.note, decision.note) if FIELDS_REMOVED in note]
+                removals = [note for note in (before.note, decision.note) if may_break(note)]
                 decision = decision._replace(note="; ".join(removals))
             is_undone = decision.result == decision.local
             net[index : index + 1] = [] if is_undone else [item._replace(decision=decision)]
@@ -388,14 +408,22 @@ def make_report(
     standing: str = UP_TO_DATE,
     directory: str = "",
     warnings: Iterable[MergeWarning] = (),
+    only_counts: bool = False,
 ) -> Report:
-    """Build a redacted report, expanding replaced resources into their changed fields."""
-    changes, decisions = tuple(changes), tuple(decisions)
-    if decisions:
-        from pkgupdate.report.detail import expand_to_fields
+    """Build a redacted report, expanding replaced resources into their changed fields.
 
-        decisions = expand_to_fields(decisions, [change.as_stored for change in changes])
-    items = tuple(items_of(decisions))
+    only_counts: leave out the items, so that no value has to be searched for secrets.
+    """
+    changes, decisions = tuple(changes), tuple(decisions)
+    items: tuple[Item, ...] = ()
+    if decisions:
+        from pkgupdate.report.detail import expand_to_fields, granted
+
+        stored = [change.as_stored for change in changes]
+        decisions = expand_to_fields(decisions, stored, has_notes=not only_counts)
+        items = () if only_counts else tuple(items_of(decisions))
+        if items and (grants := dict(granted(decisions, stored))):
+            items = tuple(item._replace(grant=grants.get(item.decision.key, "")) for item in items)
     return Report(
         command,
         tuple(p._replace(repo=redact(p.repo)) for p in packages),
@@ -408,6 +436,7 @@ def make_report(
         standing,
         directory,
         warnings=tuple(warnings),
+        totals=_count_kinds(p for d in decisions for p in d.places) if only_counts else None,
     )
 
 
@@ -424,6 +453,7 @@ def package_lines(plan: Plan) -> list[PackageLine]:
             package.from_commit,
             package.to_ref,
             package.to_commit,
+            package.newer or "",
         )
         for package in plan.packages
     ]
@@ -437,6 +467,7 @@ def report_plan(
     dry_run: bool = False,
     changelog: Changelog | None = None,
     versions: Mapping[str, Tree] | None = None,
+    only_counts: bool = False,
 ) -> Report:
     """Return the report of an update, its decisions placed relative to the root package."""
     report = make_report(
@@ -451,6 +482,7 @@ def report_plan(
         changelog=changelog,
         standing=_describe_up_to_date(plan),
         directory=place_in_repository(plan.root),
+        only_counts=only_counts,
     )
     return report._replace(versions=versions or {}, builds=tuple(plan.builds))
 

@@ -73,8 +73,9 @@ _STYLES: Final = {
 }
 BY_VERBOSE: Final = "-v lists them"
 _BELOW: Final = "see below"
-VALUES: Final = "original | upstream | local, > marks the value used"
+VALUES: Final = "(wins) marks the value used"
 """The legend for values shown side by side."""
+_LABELS: Final = len("original  | upstream  (wins) | local ")
 _COMMIT: Final = 7
 _LABEL: Final = 14
 _MIN_VALUE_WIDTH: Final = 24
@@ -192,18 +193,25 @@ def _collision_row(group: Sequence[Item], page: Page, names: Names) -> list[Text
     if tags := differing_tags(decision, found):
         texts = tags
     where = _format_location(group, page, names)
-    room = page.width - len(" | > | ") - 1
+    room = page.width - _LABELS - 1
     is_beside = (
         cell_len(where.plain) + 2 + sum(cell_len(lines[0]) for lines in texts.values()) <= room
     )
     row = Text("  " if is_beside else "      ")
     if not (is_beside or tags):
         texts = value_lines(decision, found, room - len(row.plain))
+    marks = marked_words(decision, found.values, texts)
     for name, (value,) in texts.items():
-        row.append(" | " if name != "original" else "")
-        is_winner = name == found.winner
-        row.append(f"> {value}" if is_winner else value, "bold" if is_winner else "")
+        row.append(f"{' | ' if name != 'original' else ''}{name} ", "dim")
+        text = Text(f"{value} (wins)", "bold") if name == found.winner else Text(value)
+        row.append(_underline(text, marks.get((name, 0), ())))
     return [where + row] if is_beside else [*page.wrap(where, 4), *page.wrap(row, 6)]
+
+
+def _underline(text: Text, spans: Iterable[tuple[int, int]]) -> Text:
+    for span in spans:
+        text.stylize("underline", *span)
+    return text
 
 
 def _format_location(group: Sequence[Item], page: Page, names: Names) -> Text:
@@ -250,10 +258,8 @@ def collision_block(
     for name, lines in texts.items():
         wins = name == found.winner
         head = f"  {'>' if wins else ' '} {name:<8}  "
-        for line in lines:
-            text = Text(line, "bold" if wins else "")
-            for span in marks.get(name, ()):
-                text.stylize("underline", *span)
+        for number, line in enumerate(lines):
+            text = _underline(Text(line, "bold" if wins else ""), marks.get((name, number), ()))
             has_more = name == "local" and line is lines[-1]
             for part in _append_words(
                 inner.wrap(text), Text(who if has_more else "", "dim"), inner

@@ -147,6 +147,12 @@ class Review:
         return sum(map(self.open_in, self.sections))
 
     @property
+    def decided(self) -> int:
+        """The number of answered collisions."""
+        found = (item.decision for section in self.sections for item in section.items)
+        return len({d.key for d in found if d.kind is Kind.COLLISION}) - self.open
+
+    @property
     def can_undo(self) -> bool:
         """Whether there is an answer to undo."""
         return bool(self._earlier)

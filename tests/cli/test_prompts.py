@@ -156,10 +156,10 @@ def test_many_collisions_show_their_values_side_by_side() -> None:
     sides = (1, 2, 3)
     flip({f"{n}.yaml": tuple(CONFIG.format(n, side, 1) for side in sides) for n in "abcdefg"}, talk)
     legend, *listed = talk.shown
-    assert legend == "      original | upstream | local, > marks the value used"
+    assert legend == "      (wins) marks the value used"
     assert listed[:2] == [
-        "   1  ConfigMap a data.a  1 | > 2 | 3",
-        "   2  ConfigMap b data.a  1 | > 2 | 3",
+        "   1  ConfigMap a data.a  original 1 | upstream 2 (wins) | local 3",
+        "   2  ConfigMap b data.a  original 1 | upstream 2 (wins) | local 3",
     ]
 
 

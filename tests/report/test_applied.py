@@ -199,7 +199,7 @@ def test_long_report_keeps_runtime_settings_and_removed_fields() -> None:
     text = render_text(make_report("update", found, []))
     assert "removed: proxy" in text and "--port=2" in text and "- probe x" in text
     assert "size" not in text
-    assert "Remaining changes (264): -v lists them" in text
+    assert "Remaining changes (263): -v lists them" in text
 
 
 def test_routine_changes_are_counted_only_in_a_long_report() -> None:

@@ -247,11 +247,11 @@ def test_no_version_is_cut(text: str, versions: tuple[str, str], room: int) -> N
         assert set(re.findall(r"[\w.-]*\d", told)) <= set(re.findall(r"[\w.-]*\d", whole))
 
 
-def test_image_from_another_registry_shows_its_versions() -> None:
+def test_image_from_another_registry_is_not_shortened() -> None:
     name = "a-team/with-a-long-name/web"
     assert cut_around_difference(f"docker.io/{name}:1.2", f"ghcr.io/{name}:1.5", 32) == (
-        "docker.i…web:1.2",
-        "ghcr.io/…web:1.5",
+        f"docker.io/{name}:1.2",
+        f"ghcr.io/{name}:1.5",
     )
     old, new = cut_around_difference(
         f"registry.example.com/a/{name}:1", f"registry.example.com/b/{name}:1", 32
@@ -430,7 +430,7 @@ def test_applied_changes_in_a_colliding_file_are_listed_and_counted() -> None:
 
 
 def collided(number: int) -> Report:
-    """Return this many numeric collisions, in Deployments w1, w2, …: 0 | > n | -n."""
+    """Return this many numeric collisions, in Deployments w1, w2, …: 0, n and -n."""
     found = [
         decision(f"spec.{'ab'[n % 2]}", 0, n, f"apps/Deployment/w{n}")._replace(
             kind=Kind.COLLISION, local=from_plain(-n)
@@ -452,7 +452,9 @@ def test_long_values_side_by_side_show_the_same_excerpt() -> None:
     ]
     text = " ".join(render_text(make_report("update", found, [])).split())
     shown = [f"kafka-0.{first} … kafka-8.{last}.svc:9092" for first, last in sides]
-    assert all(f"{shown[0]}{n} | > {shown[1]} | {shown[2]}" in text for n in range(30))
+    assert all(
+        f"{shown[0]}{n} | upstream {shown[1]} (wins) | local {shown[2]}" in text for n in range(30)
+    )
 
 
 @pytest.mark.parametrize("number", [1, 30])
@@ -466,17 +468,18 @@ def test_a_line_of_a_text_is_shown_without_its_indentation(number: int) -> None:
     ]
     shown = [line.strip() for line in render_text(make_report("update", found, [])).splitlines()]
     values = ["a 1;", "a 2;", '"  a 3;"']
-    beside = f"{values[0]} | {values[1]} | {values[2]}"
+    beside = f"original {values[0]} | upstream {values[1]} | local {values[2]}"
     assert any(line.endswith((beside, f"original  {values[0]}")) for line in shown)
 
 
 def test_every_collision_has_its_three_values_however_many_there_are() -> None:
     text = render_text(collided(300))
     assert text.startswith(
-        "Collisions (300): both sides changed these; original | upstream | local, "
-        "> marks the value used\n  Deployment w1 b  0 | > 1 | -1\n  Deployment w2 a  0 | > 2 | -2\n"
+        "Collisions (300): both sides changed these; (wins) marks the value used\n"
+        "  Deployment w1 b  original 0 | upstream 1 (wins) | local -1\n"
+        "  Deployment w2 a  original 0 | upstream 2 (wins) | local -2\n"
     )
-    assert all(f"  0 | > {n} | -{n}\n" in text for n in range(1, 301))
+    assert all(f"original 0 | upstream {n} (wins) | local -{n}\n" in text for n in range(1, 301))
     assert render_text(collided(300), verbose=True).count("    local  ") == 300
     text = render_markdown(collided(300))
     assert all(f"| `0` | **`{n}`** | `-{n}` |\n" in text for n in range(1, 301))
@@ -560,7 +563,8 @@ def test_image_collisions_are_shown_before_text_collisions() -> None:
     ]
     report = make_report("update", found, [])
     text = render_text(report)
-    assert 0 < text.index("image  1 | > 3 | 2") < text.index("b0") < text.index("b999")
+    row = "image  original 1 | upstream 3 (wins) | local 2"
+    assert 0 < text.index(row) < text.index("b0") < text.index("b999")
     text = render_markdown(report)
     assert "e.org/web:3" in text and "b0" in text and "b999" not in text
     assert "more (see -v, " in text
@@ -683,7 +687,8 @@ def test_long_texts_that_collided_come_after_short_values_and_lose_no_line() -> 
     ]
     last = decision("spec.replicas", 1, 2)._replace(kind=Kind.COLLISION, local=from_plain(3))
     text = render_text(make_report("update", [*texts, last], []))
-    assert 0 < text.index("Deployment web replicas  1 | > 2 | 3\n") < text.index("data.t0")
+    row = "Deployment web replicas  original 1 | upstream 2 (wins) | local 3\n"
+    assert 0 < text.index(row) < text.index("data.t0")
     assert text.count("  69\n") == 5
 
 

@@ -537,11 +537,11 @@ def test_long_query_marks_only_the_difference() -> None:
         ([f"--listen=127.0.0.1:910{n}" for n in range(3)], [f"….1:910{n}" for n in range(3)]),
         (
             [f"{host}/team/with-a-name/web:{host}" for host in ("a.io", "b.io")],
-            ["a.i….io", "b.i….io"],
+            ["a.io/team/with-a-name/web:a.io", "b.io/team/with-a-name/web:b.io"],
         ),
     ],
 )
-def test_truncated_values_keep_both_ends(texts: list[str], shown: list[str]) -> None:
+def test_truncated_values_keep_their_differences(texts: list[str], shown: list[str]) -> None:
     assert cut_at_same_offsets(texts, [7] * len(texts)) == shown
 
 

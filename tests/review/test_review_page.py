@@ -76,7 +76,7 @@ def test_an_update_is_decided_by_mouse(browser: Browser, shop: Path) -> None:
         page.get_by_text("the field needs a single value").wait_for()
         memory.get_by_role("textbox").fill("512Mi")
         memory.get_by_text("Take this value").click()
-        page.get_by_text("1 to review").wait_for()
+        page.get_by_text("1 to review, 1 decided").wait_for()
         page.get_by_role("button", name="Undo").click()
         page.get_by_text("2 to review").wait_for()
         memory.get_by_text("Always keep local").click()
@@ -86,7 +86,12 @@ def test_an_update_is_decided_by_mouse(browser: Browser, shop: Path) -> None:
         page.get_by_role("heading", name="ConfigMap web-config").wait_for()
         link = page.get_by_text("The file as it will be written").get_attribute("href")
         shown = page.evaluate("async (link) => (await fetch(link)).text()", link)
-        page.get_by_role("button", name="Apply").click()
+        held: list[Route] = []
+        page.route("**/apply", lambda route: held.append(route))
+        with page.expect_request("**/apply"):
+            page.get_by_role("button", name="Apply").click()
+        assert page.get_by_role("button", name="Applying…").is_disabled()
+        held.pop().continue_()
         page.get_by_text("The update is written").wait_for()
         assert page.title().startswith("Update shop v1 → v2")
         assert " files changed: " in page.locator("#heading").inner_text()

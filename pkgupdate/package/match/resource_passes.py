@@ -68,10 +68,13 @@ class ResourceMatcher(Matcher[Resource]):
         super().accept(step, proposed)
 
     def guessed(self) -> list[Resource]:
-        """Return the heuristic matches, except those that a unique identity or text confirms."""
+        """Return the heuristic matches, except those that the rest of the package confirms."""
 
         def is_certain(old: Resource, new: Resource) -> bool:
             is_same = old.is_named and old.identity == new.identity
+            is_moved = self.evidence[old].name == "resource-namespace"
+            if is_moved and self.around.moved_along(old, new):
+                return True
             return (is_same and self.around.is_unique(old, new)) or self.have_unique_text(old, new)
 
         return [old for old in super().guessed() if not is_certain(old, self.pairs[old])]

@@ -9,6 +9,7 @@ from itertools import chain
 from posixpath import commonpath
 from typing import Protocol, TypeAlias
 
+from pkgupdate import profiles
 from pkgupdate.matching.thresholds import MAX_CANDIDATES
 from pkgupdate.merge.match.item_names import profile
 from pkgupdate.merge.match.same_item import renamed_namespaces
@@ -125,6 +126,33 @@ class Surroundings:
         return renamed_namespaces(
             self._namespaced_objects, {r.identity.namespace for r in self._after if r.identity}
         )
+
+    def moved_along(self, old: Resource, new: Resource) -> bool:
+        """Return whether a change of namespace needs no guess.
+
+        Either a cluster-scoped object gained or lost the field, or the whole namespace moved.
+        """
+        assert old.identity and new.identity
+        is_dropped = not (old.identity.namespace and new.identity.namespace)
+        if is_dropped and old.identity.kind in profiles.names("functions", "cluster_scoped"):
+            return True
+        moves = self._namespace_moves[old.identity.namespace]
+        is_consistent = moves.keys() == {new.identity.namespace} and moves.total() > 1
+        return is_consistent and not self.is_per_tenant(old)
+
+    @cached_property
+    def _namespace_moves(self) -> Mapping[str, Counter[str]]:
+        """For each original namespace, how many of its objects are now in which namespace."""
+        now = defaultdict(set)
+        for identity in (r.identity for r in self._after if r.identity and r.identity.is_named):
+            now[identity.renamed("", identity.name)].add(identity.namespace)
+        moves: dict[str, Counter[str]] = defaultdict(Counter)
+        for space, name in self._namespaced_objects:
+            is_object = space or (name.is_of_cluster and name.kind != "Kptfile")
+            if is_object and name.kind not in profiles.names("functions", "cluster_scoped"):
+                others = {s for s in now[name] if (s, name) not in self._namespaced_objects}
+                moves[space].update({space} & now[name] or others)
+        return moves
 
     def is_per_tenant(self, old: Resource) -> bool:
         """Return whether the original has this kind and name in several namespaces."""

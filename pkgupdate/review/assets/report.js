@@ -5,20 +5,20 @@ const words = document.getElementById("words");
 const states = list.querySelector(".states");
 let wanted = "";
 
-// Show what matches, and how many there are in each state.
+// Show what matches, with a filter for each state. Only the header counts.
 window.refresh = () => {
   const text = words.value.toLowerCase();
-  const counts = new Map([["", 0]]);
+  const present = new Set([""]);
   for (const entry of list.querySelectorAll("li")) {
     const { state } = entry.dataset;
-    for (const each of ["", state]) counts.set(each, (counts.get(each) || 0) + 1);
+    present.add(state);
     entry.hidden = (wanted && state !== wanted) || !entry.textContent.toLowerCase().includes(text);
     const section = document.getElementById(entry.id.replace("e", "s"));
     if (section) section.hidden = entry.hidden;
   }
-  states.replaceChildren(...[...counts].map(([state, count]) => {
+  states.replaceChildren(...[...present].map((state) => {
     const button = document.createElement("button");
-    button.textContent = `${state || "all"} ${count}`;
+    button.textContent = state || "all";
     button.setAttribute("aria-pressed", String(state === wanted));
     button.addEventListener("click", () => {
       wanted = state;

@@ -32,7 +32,11 @@ function confirmDiscard(form) {
 
 async function send(form, button) {
   if (!confirmDiscard(form)) return;
-  await show(form.action, { method: "POST", body: new URLSearchParams(new FormData(form, button)) });
+  const sent = show(form.action, { method: "POST", body: new URLSearchParams(new FormData(form, button)) });
+  if (button?.id !== "apply") return sent;
+  for (const each of document.querySelectorAll("#status button, form.ask button")) each.disabled = true;
+  button.textContent = "Applying…";
+  await sent.finally(() => { button.textContent = "Apply"; });
 }
 
 document.addEventListener("submit", (event) => {
@@ -46,8 +50,16 @@ document.addEventListener("click", (event) => {
   if (!link || event.ctrlKey || event.metaKey || event.shiftKey || event.button) return;
   event.preventDefault();
   if (!confirmDiscard()) return;
-  goTo(link).then(() => scrollTo(0, 0));
+  goTo(link).then(reveal);
 });
+
+// Open a resource at its first open collision. The focus stays, so that no key answers it by accident.
+function reveal() {
+  scrollTo(0, 0);
+  const form = document.querySelector("form.ask[data-open]");
+  if (form && form.getBoundingClientRect().bottom > innerHeight) form.scrollIntoView({ block: "center" });
+}
+reveal();
 
 function goTo(link) {
   history.pushState(null, "", link.href);

@@ -231,3 +231,32 @@ def test_labels_may_follow_the_new_name_of_a_workload(image: str) -> None:
     assert ("heuristic-match" if follows else "possible-rename") in {
         w.check for w in result.warnings
     }
+
+
+def in_namespaces(keep: int = 1, **namespaces: str) -> Files:
+    """Return a file for each kind, whose object is in the given namespace."""
+    text = "apiVersion: v1\nkind: {}\nmetadata:\n  name: web\n{}spec: {{keep: {}, a: b, c: d}}\n"
+    return {
+        f"{kind}.yaml": text.format(kind, f"  namespace: {space}\n" if space else "", keep)
+        for kind, space in namespaces.items()
+    }
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "is_guess"),
+    [
+        (("a", "a", ""), ("b", "b", ""), False),
+        (("", "", ""), ("b", "b", ""), False),
+        (("a", "a", "a"), ("a", "a", ""), False),
+        (("a", "a", ""), ("b", "a", ""), True),
+        (("a", "a", ""), ("b", "c", ""), True),
+    ],
+)
+def test_consistent_namespace_move_is_not_a_guess(before, after, is_guess: bool) -> None:
+    old, new = (
+        dict(zip(("Service", "Pod", "ClusterRole"), s, strict=True)) for s in (before, after)
+    )
+    local = in_namespaces(**new)
+    result = merge(in_namespaces(**old), in_namespaces(9, **old), local)
+    assert texts(local, result) == in_namespaces(9, **new)
+    assert bool(warnings(result)) == is_guess
