@@ -224,7 +224,7 @@ def _stored_choices(stored: StoredPlan) -> dict[DecisionKey, Choice]:
     found: dict[DecisionKey, Choice] = {}
     protected = protections_after(stored.folder, stored.changes)
     files = {change.path: change.after for change in stored.changes}
-    for decision, winner, _ in (i for i in stored.report.items if i.decision.rule is Rule.CHOICE):
+    for decision, winner, *_ in (i for i in stored.report.items if i.decision.rule is Rule.CHOICE):
         file, value = files.get(decision.file), decision.result
         text = (decode(file.content) if file else "") or ""
         by_hand = FreeValue(value, written_at(text, decision, value))
