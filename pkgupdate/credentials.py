@@ -72,6 +72,32 @@ def is_credential(name: str, value: str, siblings: Container[object] = ()) -> bo
     )
 
 
+def is_flag_credential(flag: object, value: object) -> bool:
+    """Return whether a list item is a credential because of the flag before it."""
+    return (
+        isinstance(flag, str)
+        and bool(re.fullmatch(_password_flag(), flag.lower()))
+        and type(value) in (str, int, float)
+        and not str(value).startswith("-")
+        and is_credential(flag, str(value))
+    )
+
+
+def may_have_password_flag(text: str) -> bool:
+    """Check cheaply whether YAML or JSON text may have a list item such as `--password`."""
+    lower = _lower_same_length(text)
+    pattern = regex(rf"(?m)[\s'\"\[,]{_password_flag()}['\"]?[ \t\r]{{0,99}}(?:[,#]|$)")
+    return any(
+        pattern.search(lower, *line)
+        for keyword in _name_search()[0]
+        for line in _lines_with(keyword, lower)
+    )
+
+
+def _password_flag() -> str:
+    return rf"-[\w.-]{{0,99}}{password_names()}"
+
+
 def may_name_credential(text: str) -> bool:
     """Check cheaply whether YAML or JSON text may have a key or variable with such a name."""
     lower = _lower_same_length(text)

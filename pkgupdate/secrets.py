@@ -14,10 +14,17 @@ import re
 from bisect import bisect_right
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from enum import Enum, auto
-from itertools import accumulate
+from itertools import accumulate, pairwise
 from typing import Any, Final, TypeAlias
 
-from pkgupdate.credentials import REFERENCE, is_credential, may_name_credential, password_names
+from pkgupdate.credentials import (
+    REFERENCE,
+    is_credential,
+    is_flag_credential,
+    may_have_password_flag,
+    may_name_credential,
+    password_names,
+)
 from pkgupdate.document.document import BOM, Document
 from pkgupdate.document.nodes import Alias, Collection, Entry, Node, Scalar, key_data
 from pkgupdate.document.nodes import Mapping as Map
@@ -81,7 +88,10 @@ _HIDDEN_LINE = r"""(?m)^[ \t#'"]*+(?![|>][\d+-]{0,2}\s*$)(\S(?:.*[^\s'"])?)"""
 
 _Steps: TypeAlias = "tuple[object, ...]"
 Places: TypeAlias = "Mapping[_Steps, _Context]"
-"""The paths of the Secrets in a resource; a None segment means any list item."""
+"""The paths of the Secrets in a resource; a None segment means any list item.
+
+A password that follows its flag in a list is recorded by value, because its index can change.
+"""
 
 _NOWHERE: Places = {}
 _NULLS = (NULL, None)
@@ -102,14 +112,29 @@ def hide_secrets(value: Any, path: Path = (), places: Places = _NOWHERE) -> Any:
         if path
         else None
     )
-    if _is_password(name, value):
+    if _is_password(name, value) or (places and _flag_place(steps, value) in places):
         part = _Context.HIDDEN
     return _Redactor(lambda _: HIDDEN).value(value, part, steps, places)
 
 
-def is_hidden(path: Path, places: Places) -> bool:
-    """Return whether the path leads to a hidden value of one of these Secrets."""
-    return _context_at(path, places)[0] is _Context.HIDDEN
+def is_hidden(path: Path, places: Places, values: Iterable[Any] = ()) -> bool:
+    """Return whether the path leads to a Secret's value, or one of its values follows a flag."""
+    part, steps = _context_at(path, places)
+    return part is _Context.HIDDEN or any(_flag_place(steps, value) in places for value in values)
+
+
+def _flag_place(steps: _Steps, value: Any) -> _Steps:
+    return steps, str(_untyped(value)) if not isinstance(value, dict | list) else None
+
+
+def _untyped(value: Any) -> Any:
+    return value.value if isinstance(value, Typed) else value
+
+
+def _item_contexts(part: _Context, items: Iterable[Any]) -> Iterator[_Context]:
+    """Yield the context of each list item, which is hidden after a flag such as `--password`."""
+    for before, item in pairwise([None, *map(_untyped, items)]):
+        yield _Context.HIDDEN if is_flag_credential(before, item) else _child_context(part, None)
 
 
 def secret_places(versions: Iterable[Any]) -> Places:
@@ -136,6 +161,7 @@ def may_be_redacted(text: str) -> bool:
         _names_secret(plain)
         or _PACKED in plain
         or may_name_credential(plain)
+        or may_have_password_flag(plain)
         or redact(plain) != plain
     )
 
@@ -143,6 +169,11 @@ def may_be_redacted(text: str) -> bool:
 def may_hold_secret(text: str) -> bool:
     """Check cheaply whether the text could contain a Secret."""
     return _names_secret(_unescape_text(text))
+
+
+def may_have_places(text: str) -> bool:
+    """Check cheaply whether `secret_places` could find anything in a document."""
+    return may_hold_secret(text) or may_have_password_flag(text)
 
 
 def holds_secret(text: str) -> bool:
@@ -214,8 +245,8 @@ class _Redactor:
         if part is _Context.HIDDEN or (isinstance(value, list) and part is _Context.SECRET):
             return value if value in _NULLS else self._label(value)
         if isinstance(value, list):
-            below, inner = (*steps, None), _child_context(part, None)
-            items = [self.value(item, inner, below, places) for item in value]
+            contexts = zip(value, _item_contexts(part, value), strict=True)
+            items = [self.value(item, inner, (*steps, None), places) for item, inner in contexts]
             return value if all(a is b for a, b in zip(value, items, strict=True)) else items
         if isinstance(value, str):
             return self.text(value)
@@ -249,7 +280,7 @@ class _Redactor:
 
     def _needs_parsing(self, text: str) -> bool:
         plain = _unescape_text(text)
-        if _names_secret(plain) or may_name_credential(plain):
+        if _names_secret(plain) or may_name_credential(plain) or may_have_password_flag(plain):
             return True
         shown = plain if plain is text else redact(plain)
         return shown != plain and shown != _unescape_text(redact(text))  # escapes hide some
@@ -323,8 +354,9 @@ class _Spans:
             if node.data != NULL:
                 self._labels[node.start, node.end] = self._label(node.data)
         elif isinstance(node, Map | List):
+            contexts = _item_contexts(part, (entry.value.data for entry in node.entries))
             for entry, next_start in _entries_with_ends(node, end):
-                self.visit(entry.value, _child_context(part, None), next_start)
+                self.visit(entry.value, next(contexts), next_start)
         else:
             self._visit_scalar(node)
 
@@ -403,8 +435,7 @@ def _entries_with_ends(collection: Collection, end: int) -> Iterator[tuple[Entry
 
 
 def _find(value: Any, steps: _Steps, found: dict[_Steps, _Context]) -> None:
-    if isinstance(value, Typed):
-        value = value.value
+    value = _untyped(value)
     if isinstance(value, dict):
         part = _map_context(_Context.ORDINARY, _declared_kinds(value.items()))
         if part is not _Context.ORDINARY:
@@ -413,7 +444,9 @@ def _find(value: Any, steps: _Steps, found: dict[_Steps, _Context]) -> None:
         for key, item in value.items():
             _find(item, (*steps, _segment_key(key)), found)
     elif isinstance(value, list):
-        for item in value:
+        for item, part in zip(value, _item_contexts(_Context.ORDINARY, value), strict=True):
+            if part is _Context.HIDDEN:
+                found[_flag_place((*steps, None), item)] = part
             _find(item, (*steps, None), found)
 
 
@@ -485,7 +518,7 @@ def _value_name(key: Any, others: Mapping[Any, Any]) -> Any:
 
 
 def _is_password(name: Any, value: Any, siblings: Container[object] = ()) -> bool:
-    plain = value.value if isinstance(value, Typed) else value
+    plain = _untyped(value)
     is_scalar = isinstance(plain, str | int | float) and not isinstance(plain, bool)
     return is_scalar and isinstance(name, str) and is_credential(name, str(plain), siblings)
 
@@ -505,7 +538,7 @@ def _declared_kinds(entries: Iterable[tuple[Any, Any]]) -> Iterator[str]:
                 if isinstance(merged, dict):
                     yield from _declared_kinds(merged.items())
         elif key == "kind":
-            yield str(value.value if isinstance(value, Typed) else value).strip()
+            yield str(_untyped(value)).strip()
 
 
 def _is_same(one: tuple[Value, Value], other: tuple[Value, Value]) -> bool:

@@ -134,7 +134,7 @@ class Record:
 
     def case(self, path: Path, values: Sides[MaybeValue], subject: Subject = Subject.VALUE) -> Case:
         """Build a case in this document."""
-        return Case(self.place, path, subject, values, self._is_secret(path))
+        return Case(self.place, path, subject, values, self._is_secret(path, values))
 
     def judge(self, outcome: Outcome, case: Case, at: Restriction | None = None) -> Verdict:
         """Pick the winner of a case under the current policy."""
@@ -168,7 +168,7 @@ class Record:
             return self.decisions
         return [
             d._replace(is_secret=True, parts=(), note=_masked_note(d), matched_by=_masked_match(d))
-            if self._is_secret(d.path)
+            if self._is_secret(d.path, (d.original, d.upstream, d.local))
             else self._add_item_names(d)
             for d in self.decisions
         ]
@@ -199,22 +199,20 @@ class Record:
             return (upstream if part.sign == "+" else original)[part.position]
         return local[part] if isinstance(part, int) else ("", None)
 
-    def _is_secret(self, path: Path) -> bool:
+    def _is_secret(self, path: Path, values: Iterable[MaybeValue] = ()) -> bool:
         """Return whether the path leads to a Secret value, including one in a nested resource."""
         if not self._secret_locations:
             return False
         from pkgupdate.secrets import is_hidden
 
-        return is_hidden(path, self._secret_locations)
+        return is_hidden(path, self._secret_locations, values)
 
     @cached_property
     def _secret_locations(self) -> Places:
         """The locations of Secrets in the documents."""
-        if not any("Secret" in d.text or "\\" in d.text for d in self.present):
-            return {}
-        from pkgupdate.secrets import may_hold_secret, secret_places
+        from pkgupdate.secrets import may_have_places, secret_places
 
-        if not any(may_hold_secret(document.text) for document in self.present):
+        if not any(may_have_places(document.text) for document in self.present):
             return {}
         return secret_places(document.data for document in self.present)
 

@@ -21,7 +21,7 @@ from pkgupdate.provenance.steps import CommitStep, open_history, steps_affecting
 from pkgupdate.provenance.trace import Tracer, schema_of
 from pkgupdate.provenance.trace_state import Trace, cache_trace, newest_trace
 from pkgupdate.provenance.updates import Fetched
-from pkgupdate.secrets import is_hidden, may_hold_secret, secret_places
+from pkgupdate.secrets import is_hidden, may_have_places, secret_places
 from pkgupdate.upstream.objects import ObjectReader
 
 
@@ -120,11 +120,11 @@ class Provenance:
                     continue
                 is_pipeline = is_kptfile(path) and isinstance(data, dict)
                 key = choose_key(Sides(data, data, data)) if is_pipeline else None
-                secrets = secret_places([data]) if may_hold_secret(document.part.text) else None
+                secrets = secret_places([data]) if may_have_places(document.part.text) else None
                 for place, value, origin in (
                     () if document.part.is_empty else leaves(data, mark, schema, function_key=key)
                 ):
-                    is_secret = secrets is not None and is_hidden(place, secrets)
+                    is_secret = secrets is not None and is_hidden(place, secrets, [value])
                     yield Line(path, resource, place, value, origins[origin], is_secret)
                 document.part.forget_document()
             if not file.documents and is_selected("", path):

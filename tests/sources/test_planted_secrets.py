@@ -66,6 +66,9 @@ def planted(seed, version):
         "blocks.yaml": config_map("blocks", **blocks),
         "quoted.yaml": config_map("quoted", **quoted),
         "strings.yaml": config_map("strings", **strings),
+        "arguments.yaml": config_map("arguments", a=1)
+        + plant("block:\n- run\n- --db.password # required\n- V\n")
+        + plant('flow: ["--requirepass", "V", "--port", "80"]\n'),
         "strings.txt": "".join(plant(text) + "\n" for text in STRINGS),
         "comments.yaml": config_map("comments", a=plant("1 # password: V"), b=plant("2 # ghp_V")),
         "secret.yaml": config_map("s", a=plant("V") + plant(" # was V")).replace(
@@ -117,6 +120,26 @@ def test_no_output_or_committed_metadata_has_a_secret(fork, tmp_path, seed):
     assert len(leaks(fork.read("blocks.yaml"), first + second + third)) == len(CONFIG_FILES)
 
 
+@pytest.mark.parametrize(
+    "ours", [["--password", "Z9ours"], ["-v", "--password", "Z9old"], [], ["--token", "Z9ours"]]
+)
+def test_password_after_its_flag_is_hidden_but_other_arguments_are_shown(fork, tmp_path, ours):
+    def version(port, *words):
+        return config_map(a=1) + yaml.dump({"args": ["run", *words, "--log", f"--port={port}"]})
+
+    old, new = version(80, "--password", "Z9old"), version(81, "--password", "Z9new")
+    write_files(tmp_path, {"1/a.yaml": old, "2/a.yaml": new})
+    fork.ok("get", "--from=../1", "p@1")
+    shown = [fork.read(".pkgupdate-base")]
+    fork.edit({"a.yaml": version(80, *ours)})
+    shown += [fork.ok("diff", "p"), fork.ok("blame", "p", "ConfigMap/cm")]
+    for form in ("json", "markdown", "diff", "html"):
+        shown.append(fork.ok("update", "p@2", "--from=../2", "--dry-run", "--format", form))
+    shown.append(fork.ok("update", "p@2", "--from=../2", "-v"))
+    assert not leaks("\n".join(shown), ["Z9"])
+    assert "--port=81" in shown[-1]
+
+
 def test_masked_config_file_merges_by_key(fork, tmp_path):
     def version(host, port, password):
         text = f"|\n    [db]\n    host = {host}\n    password = {password}\n    port = {port}"
@@ -139,6 +162,7 @@ def test_masked_config_file_merges_by_key(fork, tmp_path):
         "data:\n- secretKey: password\n  remoteRef: {key: db}",
         "path: spec.data[secretKey=password].remoteRef",
         "args: ['--password=$(PASSWORD)', --tls-secret=webhook-certs, --password --verbose]",
+        "args: [--password, $(PASSWORD), --use-token, --verbose, --token-file, /run/token]",
         "Authorization: Bearer ${TOKEN}",
         "proxy_pass: http://backend",
         "image: registry.example.com:5000/app@sha256:" + "0" * 64,
