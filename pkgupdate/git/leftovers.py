@@ -70,17 +70,19 @@ def locked_versions(
     return None
 
 
-def mixture(original: Tree, dropped: Tree, locked: Tree) -> Tree | None:
+def mixture(
+    original: Tree, dropped: Tree, locked: Tree, on_conflict: OnConflict = OnConflict.LOCAL
+) -> Tree | None:
     """Return the upstream files as a merge combines them; None if they equal the locked version."""
-    changes = merge_keeping_local(Sides(original, dropped, locked), Policy()).changes
+    changes = merge_versions(Sides(original, dropped, locked), Policy(), on_conflict).changes
     return changed_tree(locked, changes) if changes else None
 
 
-def merge_keeping_local(sides: Sides[Tree], policy: Policy) -> PackageMerge:
-    """Merge upstream's side into the local side, whose edited and protected values stay."""
+def merge_versions(sides: Sides[Tree], policy: Policy, on_conflict: OnConflict) -> PackageMerge:
+    """Merge upstream's side into the local side, whose protected values stay."""
     inner = [path for path, is_independent in package_dirs(sides.local).items() if is_independent]
     policy = Policy(
-        on_conflict=OnConflict.LOCAL, protected=policy.protected, warning_rules=only_checks()
+        on_conflict=on_conflict, protected=policy.protected, warning_rules=only_checks()
     )
     return merge_trees(sides, policy=policy, exclude_dirs=inner)
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator
 from contextlib import suppress
+from itertools import pairwise
 from pathlib import Path
 from shlex import quote
 from typing import Final
@@ -16,13 +17,13 @@ from pkgupdate.git.leftovers import (
     both_updated,
     locked_commit,
     locked_versions,
-    merge_keeping_local,
+    merge_versions,
     mixture,
 )
 from pkgupdate.git.merge_state import commit_tree, merged_commits
 from pkgupdate.git.process import Git
 from pkgupdate.kptfile import BASE_FILE, KPTFILE
-from pkgupdate.merge.policy import Policy
+from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.sources import path_in
@@ -84,14 +85,16 @@ def _leftovers(root: Path, staged: Tree | None = None) -> list[FileChange]:
     kptfile = kptfile_in(local)
     packages = _two_updates(root, locked_commit(kptfile), in_history=staged is None)
     versions = packages and locked_versions(packages, [local, *packages], offline=bool(staged))
-    if not (kptfile and versions and (mixed := mixture(*versions))):
+    # The dropped version wins, because a conflict that was resolved its way is a leftover too.
+    if not (kptfile and versions and (mixed := mixture(*versions, OnConflict.UPSTREAM))):
         return []
     locked = versions.local
     sides = Sides(mixed, locked, local_view(staged or checkout.files, kptfile, mixed, locked))
     policy = Policy()
     with suppress(PkgUpdateError):  # a half-merged policy file has a finding of its own
         policy = load_config(root).policy()
-    merge = merge_keeping_local(sides if staged else checkout.as_stored("", sides), policy)
+    sides = sides if staged else checkout.as_stored("", sides)
+    merge = merge_versions(sides, policy, OnConflict.LOCAL)
     changes = keep_local_policy(merge, local, has_policy=True).changes
     if kptfile.stores_base:
         from pkgupdate.sources.masking import find_placeholders
@@ -122,7 +125,7 @@ def _two_updates(root: Path, commit: str, *, in_history: bool) -> Sides[Tree] | 
 
 
 def _merges(git: Git, path: str, commit: str, *, in_history: bool) -> Iterator[Sides[str]]:
-    """Yield the merge in progress, then the merge commits since the lock became `commit`."""
+    """Yield the merge in progress, the merge commits since `commit` was locked, then rebases."""
     if merging := merged_commits(git):
         yield merging
     log = ("--literal-pathspecs", "log", "--no-show-signature", "--no-follow")
@@ -133,6 +136,18 @@ def _merges(git: Git, path: str, commit: str, *, in_history: bool) -> Iterator[S
             ours, theirs, *_ = (*line.split(), "", "")
             if theirs and (base := git.run("merge-base", ours, theirs).text):
                 yield Sides(base, theirs, ours)
+        yield from _rebases(git)
+
+
+def _rebases(git: Git) -> Iterator[Sides[str]]:
+    """Yield the recent rebases of this branch as merges. Only the reflog has their old commits."""
+    log = git.run("log", "--walk-reflogs", "--no-show-signature", "--format=%H %gs", "-200").text
+    for entry, previous in pairwise(log.split("\n")):
+        onto, theirs = entry.partition(" ")[0], previous.partition(" ")[0]
+        if "(start): checkout" not in entry or git.run("merge-base", onto, "HEAD").text != onto:
+            continue
+        if base := git.run("merge-base", onto, theirs).text:
+            yield Sides(base, theirs, onto)
 
 
 def _locked_base(root: Path) -> list[FileChange]:

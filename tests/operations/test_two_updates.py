@@ -123,6 +123,37 @@ def test_check_finds_leftovers_of_plain_git_in_a_fresh_clone(fork, kind, tmp_pat
 
 
 @kinds
+@pytest.mark.parametrize(("rebased", "onto"), [("other", "main"), ("main", "other")])
+def test_check_finds_leftovers_of_a_finished_rebase(fork, kind, rebased, onto):
+    package = withdrawn(fork, kind)
+    package.diverge(2, 3)
+    newest = git(fork.local, "rev-parse", "main").strip()
+    git(fork.local, "switch", "-q", rebased)
+    try_git("rebase", onto)
+    git(fork.local, "checkout", newest, "p/Kptfile", *[f"p/{BASE}"] * (kind != "git"))
+    git(fork.local, "-c", "core.editor=true", "rebase", "--continue")
+    assert "pkgupdate check --fix" in fork.run("check").out
+    fork.ok("check", "--fix")
+    assert package.data() == ONLY_IN_2[3]
+    fork.ok("check")
+
+
+@kinds
+def test_conflict_resolved_for_the_dropped_version_is_a_leftover(fork, kind):
+    versions = {1: {"a": {"k": "a"}, "b": {"k": "a"}}, 2: {"a": {"k": "b"}, "b": {"k": "b"}}}
+    versions[3] = {"a": {"k": "c"}}
+    package = Package(fork, kind, {number: files_of(data) for number, data in versions.items()})
+    package.diverge(2, 3)
+    try_git("merge", "other")
+    git(fork.local, "checkout", "other", "p/a.yaml", "p/b.yaml")
+    git(fork.local, "checkout", "main", "p/Kptfile", *[f"p/{BASE}"] * (kind != "git"))
+    fork.edit({})
+    assert "pkgupdate check --fix" in fork.run("check").out
+    fork.ok("check", "--fix")
+    assert package.data() == versions[3]
+
+
+@kinds
 def test_updates_that_contain_each_other_merge_cleanly(fork, kind):
     versions = {1: {"a": {"k": "a"}}, 2: {"a": {"k": "b"}}, 3: {"a": {"k": "b"}, "c": {"k": "c"}}}
     package = Package(fork, kind, {number: files_of(data) for number, data in versions.items()})
@@ -147,13 +178,14 @@ def test_reverting_an_earlier_update_is_noticed(fork, kind):
 
 def random_versions(rng):
     data, versions = {name: {"k": "v1"} for name in "abc"}, {}
+    data["a"] |= {f"own{step}": "default" for step in range(12)}
     for number in range(1, 7):
         versions[number] = data = {name: dict(values) for name, values in data.items()}
         for name in rng.sample("abcde", 2) if number > 1 else ():
             if name in data and name != "a" and rng.random() < 0.4:
                 del data[name]
             else:
-                data[name] = {"k": rng.choice(["v1", f"v{number}"])}
+                data.setdefault(name, {})["k"] = rng.choice(["v1", f"v{number}"])
     return versions
 
 
@@ -161,7 +193,7 @@ def random_versions(rng):
 @kinds
 @pytest.mark.parametrize("seed", range(8))
 def test_random_histories_end_at_the_version_plus_the_edits(fork, kind, seed):
-    """Edits add resources, so the expected result does not depend on collisions."""
+    """Edits add a resource and change a value that upstream keeps, so nothing collides."""
     rng = random.Random(seed)
     versions = random_versions(rng)
     package = Package(fork, kind, {number: files_of(data) for number, data in versions.items()})
@@ -172,7 +204,8 @@ def test_random_histories_end_at_the_version_plus_the_edits(fork, kind, seed):
         here, there = branches
         action = rng.choice(["edit", "update", "update", "branch", "branch", "combine", "revert"])
         if action == "edit":
-            fork.edit({f"own{step}.yaml": config_map(f"own{step}", k="ours")})
+            edited = fork.read("a.yaml").replace(f"own{step}: default", f"own{step}: ours")
+            fork.edit({"a.yaml": edited, f"own{step}.yaml": config_map(f"own{step}", k="ours")})
             edits[here].add(f"own{step}")
         elif action == "update":
             before = git(fork.local, "rev-parse", "HEAD")
@@ -192,6 +225,7 @@ def test_random_histories_end_at_the_version_plus_the_edits(fork, kind, seed):
     if attempt(package, "merge", "--no-edit", branches[1]):
         edits[branches[0]] |= edits[branches[1]]
     assert package.update(6, "--on-conflict=fail").code == 0
+    versions[6]["a"] |= dict.fromkeys(edits[branches[0]], "ours")
     assert package.data() == versions[6] | {name: {"k": "ours"} for name in edits[branches[0]]}
 
 
