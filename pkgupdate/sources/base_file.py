@@ -22,7 +22,9 @@ from pkgupdate.sources.masking import Masker
 from pkgupdate.sources.source import Files, digest_of
 
 _HEADER: Final = "%pkgupdate-base "
-_FORMAT: Final = "1"
+_FORMAT: Final = "2"
+_READABLE: Final = ("1", _FORMAT)
+"""Format 2 has the same JSON, with digests of values that a reader of format 1 cannot restore."""
 
 
 class Base(NamedTuple):
@@ -60,7 +62,7 @@ def parse_base(text: str) -> Base:
     """Parse a base file. Raises PackageError `base-damaged`, and the error for newer formats."""
     header, _, body = text.removeprefix(BOM).partition("\n")
     version = header.removeprefix(_HEADER).strip()
-    if version.isdigit() and version != _FORMAT:
+    if version.isdigit() and version not in _READABLE:
         raise newer_format("the stored base", BASE_FILE, version)
     try:
         data = json.loads(body)
