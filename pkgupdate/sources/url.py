@@ -160,7 +160,13 @@ def _read_netrc() -> netrc:
 
 
 def _download_hint(url: str, status: int, cause: object) -> str:
-    if status in (401, 403, 404) and _ASSET.match(url):
+    if status in (401, 403, 404) and (asset := _ASSET.match(url)):
+        number = re.search(r"\d+\.\d+\.\d+", asset[3])
+        if number and number[0] not in asset[2]:  # as release 0.2.0 recorded such addresses
+            return (
+                f"the asset's name has the fixed version {number[0]}; in the Kptfile's "
+                "pkgupdate.dev/source, write download/v{version}/NAME-{version}.yaml"
+            )
         return "check the version and the asset's name; for a private repository, set GH_TOKEN"
     if status in (401, 403):
         try:

@@ -48,6 +48,8 @@ def test_private_release_asset_is_fetched_through_the_api(fork, web, monkeypatch
     web.answers["/repos/o/r/releases/assets/2"] = 200, {}, manifests().encode()
     words = "get", f"{RELEASES}/v1.0/a-1.0.yaml", "p"
     assert "GH_TOKEN" in fork.run(*words).err
+    recorded = f"{RELEASES}/{{version}}/a-1.0.0.yaml@v2.0.0"
+    assert "fixed version 1.0.0" in fork.run("get", recorded, "p").err
     monkeypatch.setenv("GH_TOKEN", "s3cret")
     fork.ok(*words)
     assert web.logins == ["Bearer s3cret"] * 2
