@@ -94,7 +94,7 @@ def take_snapshot(
     new = Base(follows.repo, version, old.salt, masker.mask(files))
     original = masker.restore(old.files, local)
     notes = [*findings.notes, *_version_warnings(old, new, given)] if new != old else []
-    warnings = findings.warnings if new != old else []
+    warnings = findings.warnings
     if kptfile.source_type == "helm":
         from pkgupdate.sources.helm_findings import edited_hooks
 

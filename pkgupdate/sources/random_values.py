@@ -54,9 +54,7 @@ MIN_PART: Final = 4
 _CHECKSUM = re.compile(r"[0-9a-f]{40}|[0-9a-f]{64}")
 _DATA: Final = ("data", "stringData")
 _REPLACED: Final = "a generated value was replaced, because its previous place is unclear"
-_UNVERIFIED: Final = (
-    "this salted hash was kept although a Secret changed; it may be of an old password"
-)
+_UNVERIFIED: Final = "this salted hash was kept unverified; if its password changed, it is outdated"
 _FROZEN: Final = "upstream's changes to this text are not applied: its generated part was not found"
 
 
@@ -164,11 +162,11 @@ def stabilize(
             each.problem = each.problem if all(each.parts) else _FROZEN
         pairs = zip(each.words, each.parts, strict=True)
         values = {a: b for a, b in pairs if b and len(a) >= MIN_PART} | values
-    unverified = _renew_hashes(found, values, [*passwords, *_secret_texts(first)])
+    _renew_hashes(found, values, [*passwords, *_secret_texts(first)])
     for each in found:
         each.fill(values)
     if base is not local:  # an adopted copy has edits, so differences prove no change
-        _follow_changes(found, unverified, previous, _write_kept_values(first, found))
+        _follow_changes(found, previous, _write_kept_values(first, found))
     files = _write_kept_values(first, found)
     _find_replaced(found, base, files)
     names: dict[bool, list[str]] = defaultdict(list)
@@ -236,10 +234,9 @@ def _decoded_entries(document: Document) -> dict[str, str]:
 
 def _renew_hashes(
     found: Sequence[_Random], values: dict[str, str], passwords: Sequence[str]
-) -> list[_Random]:
-    """Correct the hashes in `values` whose password changed. Return those that are unverified."""
+) -> None:
+    """Correct the hashes in `values` whose password changed, and flag the unverified ones."""
     generated = [word for each in found for word in each.words if len(word) >= MIN_WORD]
-    unverified: list[_Random] = []
     for word in dict.fromkeys(generated):
         if word in values and re.fullmatch(SALTED_HASH, word):
             candidates = [*passwords, *generated]
@@ -248,14 +245,12 @@ def _renew_hashes(
             ):
                 values[word] = now
             else:
-                unverified += (each for each in found if word in each.words)
-    return unverified
+                for each in found:
+                    each.problem = each.problem or _UNVERIFIED * (word in each.words)
 
 
-def _follow_changes(
-    found: Sequence[_Random], hashes: Sequence[_Random], previous: PreviousResources, files: Files
-) -> None:
-    """Renew checksums and doubt unverified hashes if the data that they may cover has changed."""
+def _follow_changes(found: Sequence[_Random], previous: PreviousResources, files: Files) -> None:
+    """Renew checksums if the data that they may cover has changed."""
     has_generated = {(each.file, each.identity.kind) for each in found}
     for file, identity, part in resources_in(files):
         if identity.kind not in ("Secret", "ConfigMap") or not (
@@ -271,9 +266,6 @@ def _follow_changes(
             }
             for each in found if changed and (file, identity.kind) in has_generated else ():
                 each.result = each.scalar.text if each.is_checksum else each.result
-            if identity.kind == "Secret" and changed & before.keys() & after.keys():
-                for each in hashes:
-                    each.problem = _UNVERIFIED
 
 
 def _find_replaced(found: Sequence[_Random], base: Files, files: Files) -> None:

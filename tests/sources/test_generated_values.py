@@ -165,6 +165,21 @@ def test_unverifiable_hash_is_a_warning_if_a_secret_changed(generator, monkeypat
     assert "generated-value" in generator.update(new, "--fail-on-warning").err
 
 
+@pytest.mark.parametrize("version", ["1", "2"])
+def test_hash_of_an_unknown_password_is_a_warning(generator, fork, version):
+    generator.get(secret(server="bcrypt(First-1)"))
+    runs = generator.runs(secret(server="bcrypt(Second-2)"))
+    done = fork.run("update", f"p@{version}", *runs, "--fail-on-warning")
+    assert done.code and "generated-value" in done.err
+
+
+def test_withheld_text_is_a_warning_if_nothing_else_changes(generator, fork):
+    generator.get(secret(conf=TWO))
+    fork.edit({"manifests.yaml": secret(conf="ENC[abc]")})
+    runs = generator.runs(secret(conf=TWO.replace("80", "81")))
+    assert "generated-value" in fork.run("update", "p@1", *runs, "--fail-on-warning").err
+
+
 @pytest.mark.parametrize("port", ["80", "81"])
 def test_checksum_changes_only_with_the_configuration(generator, fork, port):
     def runs(port):
