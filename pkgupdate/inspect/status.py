@@ -33,6 +33,7 @@ from pkgupdate.planning.packages import (
     open_package,
     own_files,
 )
+from pkgupdate.planning.pending_files import pending_files
 from pkgupdate.planning.refusals import check_clean
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.selected_files import has_own_bases, locked_tree, pending_commits
@@ -86,6 +87,7 @@ class PackageStatus:
     walk: the stopped walk, if any.
     error: the failure that left values unknown.
     range: the setting that limits `newest`, if it was consulted.
+    pending_files: the files that the KRM function skipped when it advanced the lock.
     """
 
     root: Path
@@ -98,6 +100,7 @@ class PackageStatus:
     walk: StoppedWalk | None = None
     error: PkgUpdateError | None = None
     range: str | None = None
+    pending_files: Sequence[str] = ()
 
     @property
     def follows(self) -> UpstreamSection | None:
@@ -121,8 +124,8 @@ class PackageStatus:
 
     @property
     def is_behind(self) -> bool:
-        """Whether newer upstream commits touch the package."""
-        return bool(self.commits_behind)
+        """Whether newer upstream commits touch the package, or files are pending."""
+        return bool(self.commits_behind or self.pending_files)
 
     @property
     def is_changed(self) -> bool:
@@ -298,6 +301,7 @@ def _read(root: Path, *, in_range: bool) -> PackageStatus:
         status.package = open_package(root)
         status.state = _operation_state(root)
         status.walk = stopped_walk(root)
+        status.pending_files = pending_files(status.package.kptfile)
         if status.follows:
             status.package.require_lock()
             status.range = load_config(root)["range"] if in_range else None
@@ -439,10 +443,19 @@ def _detail_lines(status: PackageStatus, style: Style, verbose: bool) -> Iterato
         yield style(
             printable(_describe_stopped_walk(status.root, status.walk, status.lock)), "warning"
         )
+    if status.pending_files:
+        yield style(_describe_pending_files(status), "warning")
     if status.error:
         yield style(error_line(status), "error")
     if verbose:
         yield from difference_lines(status.local_changes or (), style)
+
+
+def _describe_pending_files(status: PackageStatus) -> str:
+    return (
+        f"the KRM function skipped {count(len(status.pending_files), 'file')}; "
+        f"run: pkgupdate update {quote(printable(str(status.root)))}"
+    )
 
 
 def _describe_stopped_walk(root: Path, walk: StoppedWalk, lock: LockSection | None) -> str:
@@ -464,6 +477,8 @@ def _outdated_lines(status: PackageStatus, style: Style) -> Iterator[str]:
     name, lock, newest = printable(str(status.root)), status.lock, status.newest
     if status.error:
         yield f"{name}: {style(error_line(status), 'error')}"
+    elif status.pending_files and not status.commits_behind:
+        yield f"{name}: {_describe_pending_files(status)}"
     elif status.is_behind and lock and newest:
         commits = status.distance
         old, new = short_ref(lock.ref or lock.commit), newest.ref
@@ -486,7 +501,7 @@ def _status_data(status: PackageStatus) -> dict[str, Any]:
         "ref": follows.ref if follows else None,
         "lock": {"ref": lock.ref, "commit": lock.commit} if lock else None,
         "newest": _newest_data(status.newest),
-        "behind": None if status.commits_behind is None else status.is_behind,
+        "behind": status.is_behind or (None if status.commits_behind is None else False),
         "commitsBehind": status.commits_behind,
         "changed": status.is_changed,
         "localChanges": None
@@ -497,6 +512,7 @@ def _status_data(status: PackageStatus) -> dict[str, Any]:
         },
         "state": status.state.value,
         "walk": _walk_data(status.walk),
+        **({"pendingFiles": [*status.pending_files]} if status.pending_files else {}),
         "error": error_data(status.error),
     }
 

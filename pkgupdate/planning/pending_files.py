@@ -44,6 +44,11 @@ def with_pending_bases(
     return original
 
 
+def pending_files(kptfile: Kptfile) -> list[str]:
+    """List the files that the next update must deliver. Raises PackageError `kptfile-broken`."""
+    return sorted(file for files in _read(kptfile).values() for file in files)
+
+
 def pending_annotation(before: Kptfile, skipped: Iterable[str]) -> str:
     """Return the annotation after an update of `before` that skipped these files."""
     known = {file: base for base, files in _read(before).items() for file in files}

@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 import yaml
 
+from pkgupdate.cli import main
 from tests.krm.krm_package import (
     FUNCTION,
     Shop,
@@ -232,7 +233,7 @@ def test_adopted_package_that_cannot_be_found_on_disk_is_refused(adopted, monkey
     assert "package's repository" in result["message"]
 
 
-def test_update_delivers_the_files_that_the_function_skipped(shop: Shop) -> None:
+def test_update_delivers_the_files_that_the_function_skipped(shop: Shop, capsys) -> None:
     lines = "title: {}\n\n# a\n# b\n\nend: {}\n".format
     common = version(2) | {"same.txt": "1\n"}
     shop.publish(common | {"notes.txt": lines(1, 1), "gone.txt": "1\n", "late.txt": "1\n"}, "v3")
@@ -250,6 +251,10 @@ def test_update_delivers_the_files_that_the_function_skipped(shop: Shop) -> None
         ["late.txt"],
     ]
     evaluate(shop.root, "--", "mode=check")  # nothing is due that the function could do
+    for command in ("status", "outdated"):
+        assert main([command, str(shop.root), "--exit-code"]) == 1
+        assert "the KRM function skipped 4 files" in capsys.readouterr().out
     program("update", str(shop.root))
+    assert main(["outdated", str(shop.root), "--exit-code"]) == 0
     assert values(shop.root) == values(expected)
     assert (shop.root / "notes.txt").read_text() == lines(2, 9)
