@@ -30,6 +30,7 @@ class Terminal:
     def __init__(self, context: typer.Context, form: Format = Format.TEXT, **extra: Any) -> None:
         self.flags, self._form = flags_of(context), form
         self.is_interactive, self.is_tracing = console.is_interactive(), console.is_verbose(2)
+        self.only_counts = form in ("diff", "sarif") or (form == "text" and console.is_quiet())
         self.config = partial(load, context)
         self._extra, self._source = extra, source_input(context)
         self.interrupted = partial(print_reports, form=Format.TEXT)

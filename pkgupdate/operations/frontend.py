@@ -21,6 +21,8 @@ class Frontend(Protocol):
     flags: dict[str, Any]
     is_interactive: bool
     is_tracing: bool
+    only_counts: bool
+    """Whether the output shows no single decision of a report."""
 
     def config(self, root: Path | None, flags: Mapping[str, Any] | None = None) -> Config:
         """Load the settings of a package, optionally with different flags."""

@@ -32,7 +32,7 @@ class KeywordFrontend:
     overrides: fields of `UpdateOptions`.
     """
 
-    is_interactive = is_tracing = False
+    is_interactive = is_tracing = only_counts = False
 
     def __init__(
         self, keywords: Mapping[str, Any], policy: Policy | None = None, **overrides: Any

@@ -130,7 +130,13 @@ class PackageUpdates:
             self._written[str(root)] = plan, options
         steps = () if self.targets.are_many else self.next_steps()
         steps += keep_functions_hint(root, ref, plan.collisions, is_written=is_written)
-        report = report_plan("update", plan, dry_run=self.dry_run or bool(error), next_steps=steps)
+        report = report_plan(
+            "update",
+            plan,
+            dry_run=self.dry_run or bool(error),
+            next_steps=steps,
+            only_counts=ui.only_counts,
+        )
         return PackageReport(str(root), ui.enrich(report, plan, options), error, config.policy())
 
 

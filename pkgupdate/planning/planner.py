@@ -77,6 +77,8 @@ class PackagePlan:
     newer: str | None = ""
     warnings: list[MergeWarning] = field(default_factory=list, kw_only=True)
     texts: list[dict[str, bytes]] = field(default_factory=list, repr=False, kw_only=True)
+    has_new_values: bool = field(default=False, kw_only=True)
+    """Whether the same chart was rendered by the same Helm, so that only its values can differ."""
 
 
 class _Request(NamedTuple):
@@ -246,6 +248,9 @@ class Planner:
         old, new = snapshot.old, snapshot.new
         versions = old.version, old.id if old.files else "", new.version, new.id
         plan = PackagePlan("", kptfile.name, public_repo(new.source), "/", strategy, *versions)
+        plan.has_new_values = kptfile.source_type == "helm" and all(
+            kptfile.tracking.get(key) == snapshot.tracking.get(key) for key in ("digest", "helm")
+        )
         self.notes += snapshot.notes
         plan.warnings += snapshot.warnings
         self.workspace.rewrite(KPTFILE, set_tracking(kptfile, snapshot.tracking))

@@ -454,6 +454,7 @@ def package_lines(plan: Plan) -> list[PackageLine]:
             package.to_ref,
             package.to_commit,
             package.newer or "",
+            package.has_new_values,
         )
         for package in plan.packages
     ]

@@ -22,6 +22,13 @@ def _report_without_next_command(report: str) -> str:
     return report.partition("next: ")[0]
 
 
+@pytest.mark.parametrize("options", [["-q"], ["-o", "sarif"], ["-o", "diff"]])
+def test_output_without_decisions_redacts_none(options, run: Run, shop: Path, monkeypatch) -> None:
+    monkeypatch.delattr("pkgupdate.report.report.redact_decision")
+    outcome = run(*UPDATE, *options)
+    assert outcome.out and "NameError" not in outcome.err
+
+
 def test_quiet_prints_a_one_line_result(run: Run, shop: Path) -> None:
     outcome = run(*UPDATE, "-q")
     assert re.fullmatch(r"6 files would change: [^\n]*\.\n", outcome.out)

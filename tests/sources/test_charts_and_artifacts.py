@@ -127,6 +127,7 @@ def test_changed_helm_values_are_applied_and_rotate_secrets(fork, charts):
     Path("values.yaml").write_text("color: null\n")
     assert "color is required" in fork.run("update", "p").err
     Path("values.yaml").write_text("color: blue\n")
+    assert "update p 1.0.0 with changed values (" in fork.run("update", "p", "--dry-run").out
     fork.ok("update", "p", "--rotate", "--commit")
     secret, settings = documents(fork)
     assert settings["data"]["color"] == "blue"
