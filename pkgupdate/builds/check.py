@@ -19,7 +19,7 @@ from pkgupdate.builds.usage import Reader
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.warnings import MergeWarning, under_policy
 from pkgupdate.package.checks.unlisted import NOT_LISTED, never_listed
-from pkgupdate.package.model.sources import below
+from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import Tree
 from pkgupdate.printable import printable
 from pkgupdate.references.files import join_path, relative_path
@@ -127,7 +127,7 @@ class _BuildCheck:
         return self._report
 
     def _is_inside(self, path: str) -> bool:
-        return below(f"{path}/", self._update.package)
+        return is_below(f"{path}/", self._update.package)
 
     def _uses_package(self, target: _Target) -> bool:
         before, after = target.inputs

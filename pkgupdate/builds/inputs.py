@@ -14,7 +14,7 @@ from pkgupdate.builds.usage import Reader, RepositoryFile
 from pkgupdate.document.encoding import lenient_text
 from pkgupdate.package.checks.context import split
 from pkgupdate.package.model.file_types import KUSTOMIZATIONS
-from pkgupdate.package.model.sources import below, path_in
+from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.references.fields import get
 from pkgupdate.references.files import join_path
 from pkgupdate.references.index import Manifest
@@ -103,7 +103,7 @@ class _Collector:
         if (text := self._add_file(path)) is None:
             self.add_folder(path, user)
             return
-        self.inputs.is_unrestricted |= not below(path, folder)
+        self.inputs.is_unrestricted |= not is_below(path, folder)
         if user is not None:
             self._add_plugins(text, user)
         elif keys[-1] in profiles.names("file_references", "resource_field"):

@@ -14,7 +14,7 @@ from typing import Final, NamedTuple
 
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.sources import below, path_in
+from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import DiskTree, FileKind, Tree
 from pkgupdate.references.files import join_path
 from pkgupdate.regex import regex
@@ -53,7 +53,7 @@ def reader_with_tree(outer: Reader, directory: str, tree: Tree) -> Reader:
 
     @cache
     def read(path: str) -> RepositoryFile | None:
-        if not below(path, directory):
+        if not is_below(path, directory):
             return outer(path)
         inner = path.removeprefix(path_in(directory, ""))
         entry = tree.entries.get(inner)
@@ -91,7 +91,9 @@ def possible_users(package: str, paths: Iterable[str], versions: Sequence[Reader
     while pending:
         target = pending.pop()
         users = _folders_mentioning(target, texts)
-        aliases = [p for p, to in links.items() if below(f"{to}/", target) or below(target, to)]
+        aliases = [
+            p for p, to in links.items() if is_below(f"{to}/", target) or is_below(target, to)
+        ]
         texts = {folder: text for folder, text in texts.items() if folder not in users}
         links = {path: to for path, to in links.items() if path not in aliases}
         found |= users

@@ -14,7 +14,7 @@ from pkgupdate.regex import regex
 from pkgupdate.report.display import abbreviate_names, align_columns, count, table_in
 from pkgupdate.report.fitting import Page
 from pkgupdate.report.report import NAMES, short_ref
-from pkgupdate.report.text import details
+from pkgupdate.report.text import render_text_details
 
 if TYPE_CHECKING:
     from pkgupdate.report.report import Report
@@ -60,7 +60,7 @@ def package_label(outcome: PackageOutcome, short: Mapping[str, str]) -> str:
 def text_details(report: Report, width: int) -> str:
     """Render a report's changes, collisions and notes."""
     page = Page(width)
-    rendered = page.render(details(report, page, verbose=False)).strip()
+    rendered = page.render(render_text_details(report, page, verbose=False)).strip()
     return "\n\n".join(filter(None, (rendered, *(f"note: {printable(n)}" for n in report.notes))))
 
 

@@ -193,7 +193,7 @@ def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fo
     policies = {
         path.rpartition("/")[0]: entry.oid for path, entry in files.items() if is_policy_file(path)
     }
-    repository.ensure_all((tip, f"/{place}") for place in _outermost({*places, *policies}))
+    repository.ensure_all((tip, f"/{place}") for place in _outermost_folders({*places, *policies}))
     contents = (content for _, content in repository.read(places.values()))
     kptfiles, inner = _member_packages(member, zip(places, contents, strict=True))
     for place, kptfile in kptfiles.items():
@@ -218,8 +218,8 @@ def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fo
         )
 
 
-def _outermost(folders: set[str]) -> list[str]:
-    """Return the folders that are not inside another one of them."""
+def _outermost_folders(folders: set[str]) -> list[str]:
+    """Return the folders that are not inside any of the others."""
     return [folder for folder in folders if folders.isdisjoint(parent_directories(folder))]
 
 

@@ -35,7 +35,7 @@ from pkgupdate.package.model.sources import ancestors, path_in
 from pkgupdate.package.tree import FileKind
 from pkgupdate.package.write_check import check_write
 from pkgupdate.planning.plan import Plan, plan_tree
-from pkgupdate.planning.refusals import refused_for
+from pkgupdate.planning.refusals import collisions_error
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.update import UpdateResult
@@ -197,7 +197,7 @@ def _why_refused(plan: Plan, config: Config) -> PkgUpdateError | None:
 
 
 def _collisions_error(collisions: Sequence[Decision]) -> PkgUpdateError:
-    error = refused_for(collisions)
+    error = collisions_error(collisions)
     error.hint = f"update it in a clone, and push that: {error.hint}"
     return error
 

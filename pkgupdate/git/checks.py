@@ -30,7 +30,7 @@ from pkgupdate.merge.warnings import MergeWarning
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.identity import Identity, identity_of_part, identity_when_fetched
 from pkgupdate.package.model.krmignore import Ignore
-from pkgupdate.package.model.sources import FilteredTree, below
+from pkgupdate.package.model.sources import FilteredTree, is_below
 from pkgupdate.package.model.subpackages import kptfile_in
 from pkgupdate.package.tree import EMPTY_TREE, DiskTree, Tree
 from pkgupdate.planning.checkout import Checkout
@@ -323,7 +323,7 @@ def _own_files(root: Path, start: Path) -> tuple[Tree, str]:
         ignored = Checkout(root).ignored
     inner = [p.rpartition("/")[0] for p in whole.entries if p.endswith("/" + KPTFILE)]
     tree = FilteredTree(
-        whole, lambda path: path not in ignored and not any(below(path, d) for d in inner)
+        whole, lambda path: path not in ignored and not any(is_below(path, d) for d in inner)
     )
     directory = Path(os.path.relpath(root, start)).as_posix()
     return tree, "" if directory == "." else directory

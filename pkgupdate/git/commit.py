@@ -80,7 +80,7 @@ def check_commit(root: Path) -> None:
             )
     author_and_committer(top)
     if git.run("config", "--type=bool", "commit.gpgSign").text == "true":
-        empty = git.need("hash-object", "-t", "tree", "-w", "--stdin").text
+        empty = git.run_checked("hash-object", "-t", "tree", "-w", "--stdin").text
         trial = ("commit-tree", "-S", "-m", "can this be signed?", empty)
         if (signed := git.run(*trial, seconds=None)).status:
             raise _cannot_commit_error(
@@ -143,7 +143,7 @@ def commit_updates(
             options += [f"--date={date}"] if date else []
             options += [] if is_whole else ["--only", *PATHS_FROM_STDIN]
             commit = ("-c", "i18n.commitEncoding=UTF-8", "commit", *options)
-            git.need(*commit, stdin=listed, seconds=None)
+            git.run_checked(*commit, stdin=listed, seconds=None)
     except BaseException as error:
         _restore_index(index, before)
         for root in written:
@@ -159,7 +159,7 @@ def commit_updates(
             "fix the cause, or update without --commit"
             + (f"\nhooks that can refuse a commit here: {hooks}" if hooks else ""),
         ) from error
-    return git.need("rev-parse", "HEAD").text
+    return git.run_checked("rev-parse", "HEAD").text
 
 
 def _values_files(git: Git, root: Path, changes: Sequence[FileChange]) -> list[Path]:
@@ -190,11 +190,11 @@ def undo_update(root: Path, *, whole_walk: bool = False) -> list[str]:
     """
     git = Git(root)
     try:
-        tracked = set(git.need("ls-files", "-z").names)
+        tracked = set(git.run_checked("ls-files", "-z").names)
         # Not `diff-files`, which reports files whose timestamp alone changed.
         diff = ("-c", "diff.autoRefreshIndex=true", "diff", "--no-ext-diff", "--relative")
         # Exclude intent-to-add files (`git add -N`), which have no content in the index.
-        differing = set(git.need(*diff, "--name-only", "--diff-filter=a", "-z").names)
+        differing = set(git.run_checked(*diff, "--name-only", "--diff-filter=a", "-z").names)
     except (PackageError, OSError):
         return undo(root, whole_walk=whole_walk)
     staged = {
@@ -258,7 +258,7 @@ def _why_hook_cannot_start(hook: Path, top: Path) -> str:
 
 def _git_path(git: Git, name: str) -> Path:
     """Resolve a path inside this work tree's Git directory."""
-    return Path(git.need("rev-parse", "--path-format=absolute", "--git-path", name).text)
+    return Path(git.run_checked("rev-parse", "--path-format=absolute", "--git-path", name).text)
 
 
 def _restore_index(index: Path, content: bytes | None) -> None:

@@ -49,7 +49,7 @@ def run_hook(
     state = read_merge_state(git)
     if state is None:
         return HookOutcome()
-    if unmerged := git.need("diff", "--name-only", "--diff-filter=U", "-z").names:
+    if unmerged := git.run_checked("diff", "--name-only", "--diff-filter=U", "-z").names:
         return HookOutcome(
             [PackageProblem(Code.MARKERS, path, 0, "not merged yet") for path in unmerged]
         )

@@ -168,7 +168,7 @@ def is_present(git: Git, trace: str) -> bool:
 
 def _read(git: Git, name: str) -> str:
     """Read a file in the Git directory; empty if it does not exist."""
-    path = (git.directory or Path()) / git.need("rev-parse", "--git-path", name).text
+    path = (git.directory or Path()) / git.run_checked("rev-parse", "--git-path", name).text
     return path.read_text("utf-8", "replace") if path.is_file() else ""
 
 
@@ -225,7 +225,7 @@ class GitTree:
 def index_tree(git: Git) -> GitTree:
     """Return the staged files, excluding unmerged paths."""
     entries = {}
-    for line in git.need("ls-files", "-s", "-z").names:
+    for line in git.run_checked("ls-files", "-s", "-z").names:
         about, _, path = line.partition("\t")
         mode, oid, stage = about.split(" ")
         if stage == "0" and mode in _KINDS:
@@ -236,7 +236,7 @@ def index_tree(git: Git) -> GitTree:
 def commit_tree(git: Git, commit: str) -> GitTree:
     """Return a commit's files; an empty `commit` gives an empty tree."""
     entries = {}
-    listing = git.need("ls-tree", "-r", "-z", "--full-tree", commit).names if commit else []
+    listing = git.run_checked("ls-tree", "-r", "-z", "--full-tree", commit).names if commit else []
     for line in listing:
         about, _, path = line.partition("\t")
         mode, _, oid = about.split(" ")

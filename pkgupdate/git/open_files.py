@@ -239,7 +239,7 @@ def open_files(directory: Path | None = None) -> list[OpenFile]:
     root = top_level(directory)
     here = Git(directory)
     stages: dict[str, dict[int, str]] = {}
-    for line in here.need("ls-files", "-u", "-z", "--full-name").names:
+    for line in here.run_checked("ls-files", "-u", "-z", "--full-name").names:
         about, _, path = line.partition("\t")
         _, oid, stage = about.split(" ")
         stages.setdefault(path, {})[int(stage)] = oid
@@ -311,10 +311,10 @@ def _dump_yaml(value: MaybeValue) -> str:
 def _check_out_side(git: Git, root: Path, file: OpenFile, choice: Choice) -> None:
     side = file.names.upstream if choice == "upstream" else file.names.local
     if _STAGES[side] in file.stages:
-        git.need("--literal-pathspecs", "checkout", "-q", f"--{side}", "--", file.path)
+        git.run_checked("--literal-pathspecs", "checkout", "-q", f"--{side}", "--", file.path)
         git.stage([file.path])
     else:
-        git.need("--literal-pathspecs", "rm", "-q", "-f", "--", file.path)
+        git.run_checked("--literal-pathspecs", "rm", "-q", "-f", "--", file.path)
         (root / file.path).unlink(missing_ok=True)
 
 

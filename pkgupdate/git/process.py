@@ -96,7 +96,9 @@ class Git:
             ) from error
         return Result(done.returncode, done.stdout, done.stderr.decode("utf-8", "replace"))
 
-    def need(self, *args: str, stdin: bytes = b"", seconds: float | None = LOCAL_SECONDS) -> Result:
+    def run_checked(
+        self, *args: str, stdin: bytes = b"", seconds: float | None = LOCAL_SECONDS
+    ) -> Result:
         """Run `git ARGS`. Raises PackageError `git-failed` on a non-zero status."""
         result = self.run(*args, stdin=stdin, seconds=seconds)
         if result.status:
@@ -119,17 +121,17 @@ class Git:
             (present if exists else deleted).append(os.fsencode(path))
         if deleted:  # `git add` fails if they are also missing from the index
             removing = ("update-index", "--force-remove", "-z", "--stdin")
-            self.need(*removing, stdin=b"".join(path + b"\0" for path in deleted))
+            self.run_checked(*removing, stdin=b"".join(path + b"\0" for path in deleted))
         if present:
             is_sparse = self.run("config", "--type=bool", "core.sparseCheckout").text == "true"
             options = ("--all", "--force", *(("--sparse",) if is_sparse else ()), *PATHS_FROM_STDIN)
-            self.need("--literal-pathspecs", "add", *options, stdin=b"\0".join(present))
+            self.run_checked("--literal-pathspecs", "add", *options, stdin=b"\0".join(present))
 
     def read_blobs(self, names: Iterable[str]) -> dict[str, bytes]:
         """Read objects (`REV:path`, `:path` or ids) with one process, omitting missing ones."""
         asked = [name for name in names if "\n" not in name]
         feed = "".join(name + "\n" for name in asked)
-        output = self.need("cat-file", "--batch", stdin=os.fsencode(feed)).stdout
+        output = self.run_checked("cat-file", "--batch", stdin=os.fsencode(feed)).stdout
         found: dict[str, bytes] = {}
         position = 0
         for name in asked:
@@ -181,7 +183,7 @@ def top_level(directory: Path | None = None) -> Path:
     )
     result = git.run(*command)
     if result.status and find_repository(directory or Path.cwd()):
-        git.need(*command)  # the repository exists, so raise Git's own error
+        git.run_checked(*command)  # the repository exists, so raise Git's own error
     if result.status:
         raise PackageError(
             "not-a-repository",

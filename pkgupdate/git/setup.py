@@ -177,7 +177,7 @@ def repository_root(scope: Scope, directory: Path | None) -> Path | None:
     if scope == "global":
         return directory
     if Git(directory).run("rev-parse", "--is-bare-repository").text == "true":
-        return Path(Git(directory).need("rev-parse", "--absolute-git-dir").text)
+        return Path(Git(directory).run_checked("rev-parse", "--absolute-git-dir").text)
     return top_level(directory)
 
 
@@ -192,7 +192,7 @@ def _pkgupdate_command() -> str:
 
 
 def _git_version(git: Git) -> tuple[int, ...]:
-    match = re.search(r"(\d+)\.(\d+)", git.need("version").text)
+    match = re.search(r"(\d+)\.(\d+)", git.run_checked("version").text)
     return (int(match[1]), int(match[2])) if match else (0, 0)
 
 
@@ -204,7 +204,7 @@ def _hooks_directory(git: Git, scope: Scope) -> Path | None:
     if scope == "global":
         path = git.run("config", "--global", "--type=path", "core.hooksPath").text
         return Path(path) if path else None
-    return (git.directory or Path()) / git.need("rev-parse", "--git-path", "hooks").text
+    return (git.directory or Path()) / git.run_checked("rev-parse", "--git-path", "hooks").text
 
 
 def _uninstall_hooks(git: Git, scope: Scope, *, but: Path | None = None) -> None:
@@ -219,7 +219,7 @@ def _uninstall_hooks(git: Git, scope: Scope, *, but: Path | None = None) -> None
 
 def _common_directory(git: Git) -> Path:
     """Return the Git directory that all work trees share."""
-    return (git.directory or Path()) / git.need("rev-parse", "--git-common-dir").text
+    return (git.directory or Path()) / git.run_checked("rev-parse", "--git-common-dir").text
 
 
 def _config_file(git: Git, scope: Scope) -> Path:

@@ -111,7 +111,10 @@ class Walk:
         if not (self.state.staged or self.dry_run):
             begin_walk(self.root)
             git = Git(top_level(self.root))
-            staged, edited = git.need("write-tree").text, _changed_since(git, "HEAD", self.root)
+            staged, edited = (
+                git.run_checked("write-tree").text,
+                _changed_since(git, "HEAD", self.root),
+            )
             self.state = self.state._replace(staged=staged, edited=sorted(edited))
         for number, step in enumerate(steps):
             self._save_state(left=len(steps) - number, at=step)
@@ -241,7 +244,7 @@ class Walk:
 
 def new_walk(root: Path, target: str | None, flags: dict[str, object]) -> StoppedWalk:
     """Create the state of a new walk. Raises PackageError `not-a-repository`, `git-failed`."""
-    head = Git(top_level(root)).need("rev-parse", "HEAD").text
+    head = Git(top_level(root)).run_checked("rev-parse", "HEAD").text
     return StoppedWalk(target, flags, head, head)
 
 
@@ -263,15 +266,15 @@ def recover_walk(root: Path) -> StoppedWalk:
     git = Git(top_level(root))
     lock = kptfile_of(root).lock
     is_written = lock is not None and lock.commit == walk.at
-    if is_written and git.need("rev-parse", "HEAD").text == walk.head:
+    if is_written and git.run_checked("rev-parse", "HEAD").text == walk.head:
         undo_update(root)
     walk = _with_last_commit(git, walk)
-    return walk._replace(head=git.need("rev-parse", "HEAD").text)
+    return walk._replace(head=git.run_checked("rev-parse", "HEAD").text)
 
 
 def _with_last_commit(git: Git, walk: StoppedWalk) -> StoppedWalk:
     """Add a step that was committed just before the process was killed."""
-    head, parents, message = git.need("log", "-1", "--format=%H%n%P%n%B").text.split("\n", 2)
+    head, parents, message = git.run_checked("log", "-1", "--format=%H%n%P%n%B").text.split("\n", 2)
     if parents != walk.head or head in walk.made or not is_walk_step_message(message, walk.at):
         return walk
     made = (*walk.made, head)
@@ -300,7 +303,7 @@ def abort_walk(root: Path) -> AbortResult:
     git = Git(top_level(root))
     check_index(git)
     walk = _with_last_commit(git, require_stopped(root))
-    start, head = walk.start, git.need("rev-parse", "HEAD").text
+    start, head = walk.start, git.run_checked("rev-parse", "HEAD").text
     if git.run("merge-base", "--is-ancestor", start, head).status:
         raise ApplyError(
             "walk-passed",
@@ -311,24 +314,26 @@ def abort_walk(root: Path) -> AbortResult:
     place = place_in_repository(root)
     elsewhere = f":(top,exclude,literal){place}"
     stays = place != "" and bool(
-        git.need("log", "--full-history", "--format=%h", f"{start}..{head}", "--", elsewhere).text
+        git.run_checked(
+            "log", "--full-history", "--format=%h", f"{start}..{head}", "--", elsewhere
+        ).text
     )
     walked = {path_in(place, change.path) for change in _reverting_changes(root)}
     reverted = walked | _changed_since(git, start, root) - set(walk.edited)
     last = head
     if edits := reverted & _changed_since(git, head, root):
         last = _save_dangling_commit(git, head, edits, f"Edit {place or 'files'} during a walk")
-        git.need("update-ref", "-m", "pkgupdate: edits during a walk", "HEAD", last, head)
+        git.run_checked("update-ref", "-m", "pkgupdate: edits during a walk", "HEAD", last, head)
     if walked:
         undo(root, whole_walk=True, edited_too=True)
     if others := _changed_since(git, start, root) - set(walk.edited):
         restore = ("restore", f"--source={start}", "--worktree", *PATHS_FROM_STDIN)
         listed = b"\0".join(map(os.fsencode, sorted(others)))
-        git.need("--literal-pathspecs", *restore, stdin=listed)
+        git.run_checked("--literal-pathspecs", *restore, stdin=listed)
     end = head if stays else start
-    gone = bare_lines(git.need("log", "--reverse", "--format=%H %s", f"{end}..{last}").text)
-    git.need("update-ref", "-m", "pkgupdate: back to before the walk", "HEAD", end, last)
-    git.need("--literal-pathspecs", "reset", "-q", walk.staged, "--", str(root.resolve()))
+    gone = bare_lines(git.run_checked("log", "--reverse", "--format=%H %s", f"{end}..{last}").text)
+    git.run_checked("update-ref", "-m", "pkgupdate: back to before the walk", "HEAD", end, last)
+    git.run_checked("--literal-pathspecs", "reset", "-q", walk.staged, "--", str(root.resolve()))
     keep_walk(root, None)
     commits = [(commit, subject) for commit, _, subject in (line.partition(" ") for line in gone)]
     foreign = [commit for commit in commits if commit[0] not in walk.made]
@@ -349,17 +354,17 @@ def _changed_since(git: Git, commit: str, root: Path) -> set[str]:
     """Return the repository paths of the package's files that differ from a commit."""
     diff = ("-c", "diff.autoRefreshIndex=true", "--literal-pathspecs", "diff", "--no-ext-diff")
     only = ("--no-renames", "--name-only", "-z", commit, "--", str(root.resolve()))
-    return set(git.need(*diff, *only).names)
+    return set(git.run_checked(*diff, *only).names)
 
 
 def _save_dangling_commit(git: Git, head: str, paths: Iterable[str], message: str) -> str:
     """Save files in a dangling commit without touching the index, and return its ID."""
     with TemporaryDirectory(prefix="pkgupdate-") as folder:
         aside = Git(git.directory, env={"GIT_INDEX_FILE": str(Path(folder, "index"))})
-        aside.need("read-tree", head)
+        aside.run_checked("read-tree", head)
         aside.stage(sorted(paths))
-        tree = aside.need("write-tree").text
-    return git.need("commit-tree", "-p", head, "-m", message, tree).text
+        tree = aside.run_checked("write-tree").text
+    return git.run_checked("commit-tree", "-p", head, "-m", message, tree).text
 
 
 def differences_from_squash(
@@ -382,7 +387,7 @@ def _edited_between(root: Path, walk: StoppedWalk) -> Iterator[str]:
     """Yield the locations that the user's own commits changed during the walk."""
     git, place = Git(top_level(root)), place_in_repository(root)
     since = ("log", "--first-parent", "--format=%H", f"{walk.start}..{walk.head}")
-    for commit in git.need(*since, "--", str(root.resolve())).text.split():
+    for commit in git.run_checked(*since, "--", str(root.resolve())).text.split():
         if commit not in walk.made:
             sides = (commit_tree(git, name).below(place) for name in (f"{commit}^", commit))
             yield from differing_locations(*sides)

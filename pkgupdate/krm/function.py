@@ -37,7 +37,7 @@ from pkgupdate.krm.write_back import write_back
 from pkgupdate.merge.sides import Sides
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.model.identity import Identity, identity_of_part
-from pkgupdate.package.model.sources import below, path_in
+from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import Tree
 from pkgupdate.package.write_check import check_write
 from pkgupdate.report.report import Report, make_report, report_plan, summary
@@ -245,7 +245,7 @@ class _FunctionRun:
 
         inner = list(package_dirs(self._local))
         for directory in ("", *inner):
-            other = [d for d in inner if d != directory and below(d, directory)]
+            other = [d for d in inner if d != directory and is_below(d, directory)]
             own = without(
                 Workspace(self._local).tree(directory),
                 [d[len(directory) :].lstrip("/") for d in other],

@@ -30,7 +30,7 @@ from pkgupdate.krm.kustomize_layout import path_for
 from pkgupdate.krm.resource_list import ListItem
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.identity import Identity, identity_of
-from pkgupdate.package.model.sources import below, path_in
+from pkgupdate.package.model.sources import is_below, path_in
 from pkgupdate.package.tree import Entries, FileEntry, FileKind, blob_id
 from pkgupdate.package.upstream_paths import check_upstream_paths
 
@@ -81,7 +81,7 @@ class ItemPackage:
             if is_kptfile(place.path) and _is_kptfile(items[number])
         ]
         self.directory = _root_directory(kptfiles, is_required=is_required)
-        self.places = {n: p for n, p in places.items() if below(p.path, self.directory)}
+        self.places = {n: p for n, p in places.items() if is_below(p.path, self.directory)}
         self.files: dict[str, list[int]] = {}
         for number in sorted(self.places, key=lambda n: (self.places[n].index, n)):
             self.files.setdefault(self._relative_path(self.places[number].path), []).append(number)
@@ -121,7 +121,7 @@ class ItemPackage:
     def annotations(self, path: str, index: int) -> dict[str, str]:
         """Return the tracking annotations for a new item."""
         full = path_in(self.directory, path)
-        inside = [d for d in self._packages if below(full, d)]
+        inside = [d for d in self._packages if is_below(full, d)]
         directory = max(inside, key=len, default="")
         relative = full[len(directory) + 1 :] if directory else full
         values = dict.fromkeys(PATHS, relative) | dict.fromkeys(INDEXES, str(index))
@@ -201,7 +201,7 @@ def _root_directory(kptfiles: Sequence[str], *, is_required: bool) -> str:
             hint="leave one of them in the list",
         )
     directories = [posixpath.dirname(path) for path in kptfiles]
-    outer = [d for d in directories if not any(o != d and below(d, o) for o in directories)]
+    outer = [d for d in directories if not any(o != d and is_below(d, o) for o in directories)]
     if len(outer) > 1:
         raise PackageError(
             "several-packages",

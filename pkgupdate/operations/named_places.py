@@ -179,7 +179,7 @@ class NamedPlaces:
                         return target._replace(path=place_to_protect(place.about).path)
         return target
 
-    def as_typed(self, text: str) -> str:
+    def as_target_text(self, text: str) -> str:
         """Convert a location's name to ``RESOURCE:PATH``."""
         target = self.without_indexes(self.resolve_target([text])[0])
         return f"{target.resource}:{format_path(target.path)}" if target.path else target.resource

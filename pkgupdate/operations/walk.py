@@ -32,7 +32,7 @@ from pkgupdate.operations.frontend import Frontend
 from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.plan import Plan, exclusive, ref_in_range
-from pkgupdate.planning.refusals import check_clean, check_package, refused_for
+from pkgupdate.planning.refusals import check_clean, check_package, collisions_error
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update import UpdateResult, plan_and_ask
 from pkgupdate.printable import printable
@@ -231,7 +231,7 @@ def _make_step_decider(
             return plan(config.policy(choices))
 
         if config["on_conflict"] == "ask" and not ui.is_interactive:
-            return plan_and_ask(root, config, merge, on_collisions=refused_for)
+            return plan_and_ask(root, config, merge, on_collisions=collisions_error)
         try:
             return plan_and_ask(root, config, merge, partial(ui.ask, config, root))
         except PkgUpdateError as error:

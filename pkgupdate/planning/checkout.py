@@ -68,7 +68,7 @@ class Checkout:
     def files(self) -> Tree:
         """The package's files, including those outside a sparse checkout. Raises as `states`."""
         disk = DiskTree(self._root)
-        return Overlay(disk, _Blobs(self._hidden, self._run)) if self._hidden else disk
+        return Overlay(disk, _Blobs(self._hidden_files, self._run)) if self._hidden_files else disk
 
     @cached_property
     def states(self) -> Mapping[str, str]:
@@ -80,7 +80,7 @@ class Checkout:
             return {}
         options = ("--porcelain", "-z", "--no-renames", "--ignore-submodules=all")
         others = ("--untracked-files=all", "--ignored")
-        prefix, place = self._pathspec()
+        prefix, place = self._prefix_and_pathspec()
         records = self._run("status", *options, *others, "--", place).split(b"\0")
         return {
             os.fsdecode(record[3:]).removeprefix(prefix): record[:2].decode()
@@ -112,7 +112,9 @@ class Checkout:
         if self._repository is None:
             return ""
         scope = (
-            ("--others", "--exclude-standard") if self._lists_all else ("--", self._pathspec()[1])
+            ("--others", "--exclude-standard")
+            if self._lists_all
+            else ("--", self._prefix_and_pathspec()[1])
         )
         return "\0" + os.fsdecode(self._run("ls-files", "-z", "--full-name", "-v", "-s", *scope))
 
@@ -124,19 +126,21 @@ class Checkout:
         """List the commits on the current branch that changed these files, newest first."""
         if self._repository is None:
             return []
-        places = (self._pathspec()[1] + name for name in names)
+        places = (self._prefix_and_pathspec()[1] + name for name in names)
         # A branch without commits has no HEAD.
         return self._run("rev-list", "--ignore-missing", "HEAD", "--", *places).decode().split()
 
     def committed(self, revision: str, name: str) -> bytes | None:
         """Return a file's stored content; None if the revision or the file does not exist."""
         with suppress(PackageError):
-            return self._run("cat-file", "blob", f"{revision}:{self._pathspec()[0]}{name}")
+            return self._run(
+                "cat-file", "blob", f"{revision}:{self._prefix_and_pathspec()[0]}{name}"
+            )
         return None
 
     def changes_back_to(self, revision: str) -> list[FileChange]:
         """Return the changes that give the files the content of a revision, in work tree form."""
-        prefix, place = self._pathspec()
+        prefix, place = self._prefix_and_pathspec()
         options = ("--raw", "-z", "--no-renames", "--no-abbrev", "--ignore-submodules=all")
         fields = os.fsdecode(self._run("diff", *options, revision, "--", place)).split("\0")
         old: dict[str, FileState | None] = {p: None for p, s in self.states.items() if s == "??"}
@@ -188,14 +192,14 @@ class Checkout:
         original, upstream = sides.original.entries, sides.upstream.entries
         paths = original.keys() | upstream.keys()
         changed = {path for path in paths if original.get(path) != upstream.get(path)}
-        local = self._stored(directory, sides, changed | (paths & {KPTFILE}))
+        local = self._stored_tree(directory, sides, changed | (paths & {KPTFILE}))
         return sides._replace(local=local)
 
     def compared(self, local: Tree, original: Tree, upstream: Tree) -> Tree:
         """Return all local files in Git's stored form, for comparison."""
         if self._repository is None:
             return local
-        return self._stored("", Sides(original, upstream, local), local.entries.keys())
+        return self._stored_tree("", Sides(original, upstream, local), local.entries.keys())
 
     def on_disk(self, changes: Iterable[FileChange]) -> list[FileChange]:
         """Convert changes to work tree form, applying smudge filters and line endings.
@@ -208,7 +212,7 @@ class Checkout:
             return changes
         for path in sorted(change.path for change in changes):
             if path in self._assumed_unchanged:
-                is_hidden = path in self._hidden
+                is_hidden = path in self._hidden_files
                 raise PackageError(
                     "sparse-checkout",
                     "upstream changed a file that a sparse checkout hides"
@@ -221,7 +225,7 @@ class Checkout:
                     else "clear the flags: git update-index --no-skip-worktree "
                     "--no-assume-unchanged FILE",
                 )
-        filtered = self._with_filters(c.path for c in changes if c.path in self._as_stored)
+        filtered = self._filtered_paths(c.path for c in changes if c.path in self._as_stored)
         found = []
         for path, before, after in changes:
             stored = self._as_stored.get(path)
@@ -232,10 +236,13 @@ class Checkout:
             if after and after.kind is not FileKind.LINK:
                 kept = written = after.content
                 if path in filtered and content_of(kept) is not Content.LFS_POINTER:
-                    written = self._checked_out(path, kept)
+                    written = self._checkout_content(path, kept)
                 is_new = before is None and KPTFILE in self._with_crlf
                 if (is_new or path in self._with_crlf) and b"\0" not in kept:
-                    kept, written = _with_lf(kept), _with_lf(written).replace(b"\n", b"\r\n")
+                    kept, written = (
+                        _convert_to_lf(kept),
+                        _convert_to_lf(written).replace(b"\n", b"\r\n"),
+                    )
                 if written != kept:
                     check_write(path, after)
                     after = replace(FileState.whole(after.kind, written), stored=kept)
@@ -243,16 +250,16 @@ class Checkout:
                 found.append(FileChange(path, before, after))
         return found
 
-    def _stored(self, directory: str, sides: Sides[Tree], paths: Set[str]) -> Tree:
+    def _stored_tree(self, directory: str, sides: Sides[Tree], paths: Set[str]) -> Tree:
         """Return the local tree with the files at `paths` in Git's stored form."""
         local = sides.local
         known = sides.original.entries.keys() | sides.upstream.entries.keys()
         own = [path for path in local.entries if path not in known]
         ignored = {path for path in own if path_in(directory, path) in self.ignored}
-        stored = MemoryTree(dict(self._converted(directory, sides, paths - ignored)))
+        stored = MemoryTree(dict(self._convert_to_stored_form(directory, sides, paths - ignored)))
         return Overlay(local, stored, without=ignored) if ignored or stored.entries else local
 
-    def _converted(
+    def _convert_to_stored_form(
         self, directory: str, sides: Sides[Tree], paths: Iterable[str]
     ) -> Iterator[tuple[str, FileState]]:
         """Yield the stored form of files, unless it is less similar to upstream's version.
@@ -265,7 +272,7 @@ class Checkout:
             if (
                 path not in local.entries
                 or "\n" in path
-                or path_in(directory, path) in self._hidden
+                or path_in(directory, path) in self._hidden_files
             ):
                 continue
             other = next((side for side in sides[:2] if path in side.entries), None)
@@ -274,16 +281,16 @@ class Checkout:
                 theirs is None or (theirs.kind.is_file and ours.oid != theirs.oid)
             ):
                 others[path_in(directory, path)] = path, other
-        filtered = self._with_filters(others)
+        filtered = self._filtered_paths(others)
         contents: dict[str, bytes] = {}
         for place, (path, _) in others.items():
             content = local.read(path)
             if place in filtered or b"\r\n" in content:
                 contents[place] = content
-        for place, stored in self._cleaned(contents, filtered):
+        for place, stored in self._apply_clean_filters(contents, filtered):
             (path, other), content = others[place], contents[place]
             if stored != content and (
-                other is None or _is_nearer(stored, content, other.read(path))
+                other is None or _is_at_least_as_similar(stored, content, other.read(path))
             ):
                 if b"\r\n" in content and b"\r\n" not in stored:
                     self._with_crlf.add(place)
@@ -291,7 +298,7 @@ class Checkout:
                 self._as_stored[place] = state
                 yield path, state
 
-    def _cleaned(
+    def _apply_clean_filters(
         self, contents: Mapping[str, bytes], filtered: Set[str]
     ) -> Iterator[tuple[str, bytes]]:
         """Yield each file's content after clean filters and line ending conversion."""
@@ -300,26 +307,26 @@ class Checkout:
 
             # Content planned by this update is already in stored form.
             present = [p for p in filtered if (self._root / p).read_bytes() == contents[p]]
-            with self._scratch() as git, ObjectReader(git) as reader:
-                oids = self._hash(present, "-w", git=git)
+            with self._scratch_gateway() as git, ObjectReader(git) as reader:
+                oids = self._hash_files(present, "-w", git=git)
                 for path, blob in zip(present, reader.read(oids), strict=True):
                     yield path, blob.data
         if with_crlf := contents.keys() - filtered:
-            for path, oid in zip(with_crlf, self._hash(with_crlf), strict=True):
-                plain = _with_lf(contents[path])
+            for path, oid in zip(with_crlf, self._hash_files(with_crlf), strict=True):
+                plain = _convert_to_lf(contents[path])
                 if oid == blob_id(plain, len(oid)):
                     yield path, plain
 
-    def _checked_out(self, path: str, content: bytes) -> bytes:
+    def _checkout_content(self, path: str, content: bytes) -> bytes:
         """Return the content that Git would check out for this stored content."""
-        with self._scratch() as git:
+        with self._scratch_gateway() as git:
             oid = self._run("hash-object", "-w", "--stdin", stdin=content, git=git).decode().strip()
-            place = self._pathspec()[0] + path
+            place = self._prefix_and_pathspec()[0] + path
             return self._run("cat-file", "--filters", f"--path={place}", oid, git=git)
 
-    def _with_filters(self, paths: Iterable[str]) -> Set[str]:
+    def _filtered_paths(self, paths: Iterable[str]) -> Set[str]:
         """Return the files for which Git converts more than line endings."""
-        prefix, _ = self._pathspec()
+        prefix, _ = self._prefix_and_pathspec()
         listed = b"".join(os.fsencode(f"{prefix}{path}\0") for path in paths)
         if not listed:
             return set()
@@ -327,15 +334,17 @@ class Checkout:
         named = zip(found[::3], found[2::3], strict=False)
         return {os.fsdecode(p).removeprefix(prefix) for p, value in named if value not in _OFF}
 
-    def _hash(self, paths: Iterable[str], *options: str, git: Gateway | None = None) -> list[str]:
+    def _hash_files(
+        self, paths: Iterable[str], *options: str, git: Gateway | None = None
+    ) -> list[str]:
         """Return the blob ids that Git would store for these files."""
-        prefix, _ = self._pathspec()
+        prefix, _ = self._prefix_and_pathspec()
         listed = b"\n".join(os.fsencode(prefix + path) for path in paths)
         command = ("hash-object", "--stdin-paths", *options)
         return self._run(*command, stdin=listed, git=git).decode().split()
 
     @cached_property
-    def _hidden(self) -> Mapping[str, FileEntry]:
+    def _hidden_files(self) -> Mapping[str, FileEntry]:
         """The tracked files that are absent from disk without counting as deleted."""
         if self._repository is None:
             return {}
@@ -348,14 +357,14 @@ class Checkout:
     @cached_property
     def _assumed_unchanged(self) -> Mapping[str, FileEntry]:
         """The files marked skip-worktree or assume-unchanged."""
-        prefix, _ = self._pathspec()
+        prefix, _ = self._prefix_and_pathspec()
         return {
             path.removeprefix(prefix): FileEntry(_KINDS[mode], oid)
             for mode, oid, path in _UNCHANGED.findall(self.listing)
             if mode in _KINDS and path.startswith(prefix)
         }
 
-    def _pathspec(self) -> tuple[str, str]:
+    def _prefix_and_pathspec(self) -> tuple[str, str]:
         """Return the package's path prefix in the repository, and its pathspec."""
         assert self._repository
         below = self._root.relative_to(self._repository[0]).as_posix()
@@ -363,7 +372,7 @@ class Checkout:
         return prefix, f":(top,literal){prefix}"
 
     @cached_property
-    def _git(self) -> Gateway:
+    def _git_gateway(self) -> Gateway:
         from pkgupdate.upstream.gateway import Gateway
 
         assert self._repository
@@ -371,7 +380,7 @@ class Checkout:
         return Gateway(git_directory, work_tree=top)
 
     @contextmanager
-    def _scratch(self) -> Iterator[Gateway]:
+    def _scratch_gateway(self) -> Iterator[Gateway]:
         """Run Git with a temporary object directory, leaving the repository unchanged."""
         from tempfile import TemporaryDirectory
 
@@ -390,7 +399,7 @@ class Checkout:
         from pkgupdate.upstream.gateway import GitFailure
 
         try:
-            return (git or self._git).run(*arguments, stdin=stdin).stdout
+            return (git or self._git_gateway).run(*arguments, stdin=stdin).stdout
         except GitFailure as e:
             assert self._repository
             trust = f"git config --global --add safe.directory {self._repository[0]}"
@@ -422,7 +431,7 @@ class _Blobs:
         return entry if is_own else entry._replace(oid=blob_id(self.read(path)))
 
 
-def _is_nearer(one: bytes, other: bytes, target: bytes) -> bool:
+def _is_at_least_as_similar(one: bytes, other: bytes, target: bytes) -> bool:
     """Return whether `one` is at least as similar to the target, by type and shared lines."""
     lines = set(target.split(b"\n"))
     similarity = [
@@ -432,5 +441,5 @@ def _is_nearer(one: bytes, other: bytes, target: bytes) -> bool:
     return similarity[0] >= similarity[1]
 
 
-def _with_lf(content: bytes) -> bytes:
+def _convert_to_lf(content: bytes) -> bytes:
     return content.replace(b"\r\n", b"\n")

@@ -23,7 +23,7 @@ from pkgupdate.lines import lines_of
 from pkgupdate.merge.decisions import FreeValue, Kind, Subject
 from pkgupdate.merge.policy import OnConflict, Policy
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.text.diff import lines_now
+from pkgupdate.merge.text.diff import track_lines
 from pkgupdate.package.assemble.manual_values import write_manual_values, written_at
 from pkgupdate.package.changes import FileChange, Stats
 from pkgupdate.package.load.resource_index import resources_of
@@ -220,7 +220,7 @@ class LastUpdate:
         if not (isinstance(before, str) and isinstance(now, str) and isinstance(line, int)):
             return None
         number = len(lines_of(decision.local)) if isinstance(decision.local, str) else 0
-        lines = lines_now(before, now, line, number)
+        lines = track_lines(before, now, line, number)
         return MISSING if lines == "" else lines
 
     @cached_property

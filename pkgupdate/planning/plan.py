@@ -106,12 +106,12 @@ def plan_update(
 
     try:
         with Repositories.shared(repositories, options) as opened:
-            options = _with_history(root, options, opened)
+            options = _with_origin_lookup(root, options, opened)
 
-            def stored(directory: str, sides: Sides[Tree]) -> Sides[Tree]:
+            def stored_sides(directory: str, sides: Sides[Tree]) -> Sides[Tree]:
                 return checkout.as_stored(directory, narrow(directory, sides))
 
-            plan = plan_in_checkout(checkout, checkout.files, options, stored, opened)
+            plan = plan_in_checkout(checkout, checkout.files, options, stored_sides, opened)
             _attach_origins(root, plan, options, opened)
         plan.root, plan.changes = root, checkout.on_disk(plan.changes)
         return plan
@@ -142,14 +142,14 @@ def normalized_plan(
     policy = replace(options.policy, in_detail=False)
     brief = plan_update(plan.root, options._replace(policy=policy), repositories)
 
-    def answered(plan: Plan) -> dict[DecisionKey, MaybeValue]:
+    def chosen_results(plan: Plan) -> dict[DecisionKey, MaybeValue]:
         questions = (question for decision in plan.decisions for question in decision.questions)
         return {q.key: q.result for q in questions if q.key in policy.choices}
 
-    return brief if answered(brief) == answered(plan) else plan
+    return brief if chosen_results(brief) == chosen_results(plan) else plan
 
 
-def _with_history(root: Path, options: UpdateOptions, opened: Repositories) -> UpdateOptions:
+def _with_origin_lookup(root: Path, options: UpdateOptions, opened: Repositories) -> UpdateOptions:
     """Add an origin lookup to the options if a policy rule needs history."""
     if not any(rule.asks_history for rule in options.policy.rules):
         return options
@@ -220,9 +220,9 @@ def plan_tree(
 
             plan.packages[0].warnings += render_warnings(workspace, tree, plan.warnings, options)
         if any(positions_in(target.path) for target in options.policy.protected):
-            from pkgupdate.planning.protected_positions import displaced
+            from pkgupdate.planning.protected_positions import displaced_protection_notes
 
-            plan.notes += displaced(options.policy.protected, plan.changes)
+            plan.notes += displaced_protection_notes(options.policy.protected, plan.changes)
         return plan
 
 
@@ -239,7 +239,7 @@ def plan_in_checkout(
     originals: dict[str, Tree] = {}
     partial: list[str] = []
 
-    def recorded(directory: str, sides: Sides[Tree]) -> Sides[Tree]:
+    def narrow_and_record(directory: str, sides: Sides[Tree]) -> Sides[Tree]:
         narrowed = narrow(directory, sides)
         originals[directory] = sides.original
         if narrowed.upstream is not sides.upstream:
@@ -247,7 +247,7 @@ def plan_in_checkout(
         return narrowed
 
     with Repositories.shared(repositories, options) as opened:
-        plan = plan_tree(tree, options, recorded, opened)
+        plan = plan_tree(tree, options, narrow_and_record, opened)
         if options.build is None or options.root is None or partial or not _changes_content(plan):
             return plan
         from pkgupdate.planning.deployment import PlannedFiles, check_deployment
@@ -304,9 +304,9 @@ def apply_plan(plan: Plan, *, is_step: bool = False) -> None:
     rule requires a manual decision.
     """
     if refused := [d for d in plan.collisions if d.keeps_from_writing(collisions_fail=False)]:
-        from pkgupdate.planning.refusals import refused_for
+        from pkgupdate.planning.refusals import collisions_error
 
-        raise refused_for(refused)
+        raise collisions_error(refused)
     if error := warning_refusal(plan.warnings):
         raise error
     if plan.changes:

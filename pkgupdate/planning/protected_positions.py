@@ -23,7 +23,9 @@ from pkgupdate.paths import Pattern, Wildcard, format_path, positions_in
 from pkgupdate.provenance.marks import mark_at
 
 
-def displaced(protected: Iterable[Target], changes: Iterable[FileChange]) -> Iterator[str]:
+def displaced_protection_notes(
+    protected: Iterable[Target], changes: Iterable[FileChange]
+) -> Iterator[str]:
     """Yield a note for each protection that these changes shift to a different item."""
     targets = [target for target in protected if positions_in(target.path)]
     for change in changes if targets else ():

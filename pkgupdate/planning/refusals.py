@@ -139,7 +139,7 @@ def _nearby_packages(root: Path) -> Iterable[Path]:
     return sorted(found)
 
 
-def refused_for(collisions: Sequence[Decision]) -> PkgUpdateError:
+def collisions_error(collisions: Sequence[Decision]) -> PkgUpdateError:
     """Return the error for collisions that the settings do not allow."""
     files = list(dict.fromkeys(printable(decision.file) for decision in collisions))
     rulings = dict.fromkeys(d.ruling.name for d in collisions if d.ruling and d.ruling.is_open)

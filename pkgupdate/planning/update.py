@@ -17,7 +17,7 @@ from pkgupdate.merge.policy import Target
 from pkgupdate.merge.warnings import warning_refusal
 from pkgupdate.planning.plan import Plan, apply_plan, exclusive
 from pkgupdate.planning.policies import with_protections
-from pkgupdate.planning.refusals import refused_for
+from pkgupdate.planning.refusals import collisions_error
 from pkgupdate.settings.config import Config
 
 Merge = Callable[[Choices], Plan]
@@ -85,7 +85,7 @@ def refusal_error(
         return on_collisions(collisions) if collisions else None
     fails = config["on_conflict"] == "fail"
     is_refused = any(d.keeps_from_writing(collisions_fail=fails) for d in decisions)
-    return refused_for(collisions) if is_refused else None
+    return collisions_error(collisions) if is_refused else None
 
 
 def write(result: UpdateResult, *, is_step: bool = False) -> None:

@@ -19,7 +19,7 @@ from pkgupdate.merge.warnings import only_checks
 from pkgupdate.package.load.normalize import changes_only_fetch_annotations
 from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.identity import identity_of_part
-from pkgupdate.package.model.sources import below
+from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import FileState
 from pkgupdate.regex import regex
 from pkgupdate.report.display import count, line_changes
@@ -168,7 +168,7 @@ def _changes_by_path(
     by_path = {change.path: change for change in changes}
     for decision in decisions:
         if decision.rule is Rule.MOVED and decision.subject is Subject.PACKAGE:
-            for path in [path for path in by_path if below(path, decision.new_path)]:
+            for path in [path for path in by_path if is_below(path, decision.new_path)]:
                 old = by_path.get(decision.file + path[len(decision.new_path) :])
                 if decision.new_path and old and by_path[path].before is None:
                     by_path[path] = by_path[path]._replace(before=old.before)

@@ -30,7 +30,7 @@ from pkgupdate.report.report import (
     format_counts,
 )
 from pkgupdate.report.styled import Text
-from pkgupdate.report.text import BY_VERBOSE, details
+from pkgupdate.report.text import BY_VERBOSE, render_text_details
 
 KIND: Final = "ReportList"
 _NONE: Final = "-"
@@ -59,7 +59,11 @@ def render_text(
     rendered: dict[tuple[str, bool], list[str]] = {}
     for part in parts_of(packages, are_apart=verbose):
         report = _report_if_detailed(part.report, verbose=verbose)
-        lines = details(report, page, verbose=verbose, elsewhere=elsewhere) if report else ()
+        lines = (
+            render_text_details(report, page, verbose=verbose, elsewhere=elsewhere)
+            if report
+            else ()
+        )
         if text := page.render(lines).strip():
             rendered.setdefault((text, part.is_rest), []).extend(part.folders)
     blocks: list[str] = []

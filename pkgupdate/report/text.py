@@ -96,7 +96,7 @@ def render_text(
     blocks: list[Iterable[Text]] = [
         _wrap_lines((package_line(p, report.dry_run) for p in report.packages), "bold", page),
         _render_steps(report, page),
-        *details(report, page, verbose=verbose),
+        *render_text_details(report, page, verbose=verbose),
         _wrap_lines((f"build {build.text}" for build in report.builds), "", page),
         _wrap_lines((f"note: {printable(note)}" for note in report.notes), "yellow", page),
         _wrap_lines([summary(report)], "bold", page),
@@ -105,7 +105,7 @@ def render_text(
     return page.render(blocks)
 
 
-def details(
+def render_text_details(
     report: Report, page: Page, *, verbose: bool, elsewhere: str = BY_VERBOSE
 ) -> Iterator[Iterable[Text]]:
     """Yield the blocks of `render_text` between the title and the summary."""

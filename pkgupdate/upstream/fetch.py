@@ -102,7 +102,7 @@ class Fetcher:
         except GitFailure as failure:
             if not refused_ids(failure):
                 raise
-            output = self.everything()
+            output = self.fetch_everything()
             for commit in commits:
                 if not is_cached(commit):
                     raise commit_gone(commit, repo) from failure
@@ -119,7 +119,7 @@ class Fetcher:
         kept = [f"+{commit}:refs/pkgupdate/{commit}" for commit in commits]
         return self._fetch("--depth=1", "--prune", REMOTE, *wanted, *kept)
 
-    def everything(self) -> Output:
+    def fetch_everything(self) -> Output:
         """Fetch all branches and tags with their history. Raises GitFailure."""
         self._cache.sweep()
         self._cache.record(HISTORY)
@@ -134,7 +134,7 @@ class Fetcher:
     def all_trees(self) -> None:
         """Fetch the whole history without file contents, even from this machine."""
         self.omit_blobs()
-        self.everything()
+        self.fetch_everything()
 
     def deepen(self, commits: list[str]) -> None:
         """Fetch the history of commits. Raises GitFailure."""

@@ -497,7 +497,7 @@ class Upstream(CachedRepository):
 
     def _fetch_all_for(self, short: str) -> str:
         with self._lock_cache():
-            self._fetcher.everything()
+            self._fetcher.fetch_everything()
         return self._expand_short_id(short)
 
     def _fetch_tag(self, tag: str) -> None:
@@ -539,7 +539,7 @@ class Upstream(CachedRepository):
             except GitFailure as failure:
                 if not refused_ids(failure):
                     raise
-                self._fetcher.everything()
+                self._fetcher.fetch_everything()
                 for commit in commits:
                     if not self._is_cached(commit):
                         raise commit_gone(commit, self.repo) from failure

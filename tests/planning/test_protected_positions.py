@@ -6,7 +6,7 @@ from pkgupdate.merge.policy import Target
 from pkgupdate.package.changes import FileChange
 from pkgupdate.package.tree import FileKind, FileState
 from pkgupdate.paths import parse_pattern
-from pkgupdate.planning.protected_positions import displaced
+from pkgupdate.planning.protected_positions import displaced_protection_notes
 
 HEAD = "apiVersion: a.org/v1\nkind: PrometheusRule\nmetadata: {name: r}\nspec:\n  rules:\n"
 
@@ -32,6 +32,10 @@ def test_different_item_at_a_protected_index_is_reported(
     path: str, after: tuple[str, ...], lasting: str
 ) -> None:
     change = FileChange("a.yaml", rules("A", "B"), rules(*after))
-    notes = list(displaced([Target("PrometheusRule/r", parse_pattern(path))], [change]))
+    notes = list(
+        displaced_protection_notes([Target("PrometheusRule/r", parse_pattern(path))], [change])
+    )
     assert [note.rpartition(" ")[2] for note in notes] == [lasting] * bool(lasting)
-    assert not list(displaced([Target("PrometheusRule/other", parse_pattern(path))], [change]))
+    assert not list(
+        displaced_protection_notes([Target("PrometheusRule/other", parse_pattern(path))], [change])
+    )

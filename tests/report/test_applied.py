@@ -59,7 +59,7 @@ def board(name: str, unit: str, lines: int) -> str:
     )
 
 
-def test_dashboards_of_a_long_list_are_named() -> None:
+def test_changed_dashboards_in_a_long_list_are_named() -> None:
     head = LIST
     old = head + board("a", "s", 20_000) + board("old", "s", 3)
     new = head + board("a", "m", 20_000) + board("new", "s", 3)

@@ -286,7 +286,7 @@ def test_update_of_46_resources_fits_on_one_page(shop: Report) -> None:
 
 
 @pytest.mark.parametrize("form", [render_text, render_markdown])
-def test_every_change_of_upstream_can_be_named(shop: Report, form: Callable[..., str]) -> None:
+def test_every_upstream_change_has_a_description(shop: Report, form: Callable[..., str]) -> None:
     """The last word of what each edit brings is there, as it stands in the new file."""
     text = form(shop)
     for _, old, new in OF_UPSTREAM:
@@ -670,7 +670,7 @@ def test_long_values_without_words_are_cut_at_the_same_offsets(form: Callable[..
 
 
 @pytest.mark.parametrize("form", [render_text, render_markdown])
-def test_texts_without_a_common_line_are_shown_by_their_lines(form: Callable[..., str]) -> None:
+def test_texts_without_a_common_line_are_shown_line_by_line(form: Callable[..., str]) -> None:
     values = ["".join(f"{word}{n}{'.' * 90}\n" for n in range(5)) for word in ("old", "new", "own")]
     made = decision("data.t", *values[:2])._replace(kind=Kind.COLLISION, local=values[2])
     text = form(make_report("update", [made], []))

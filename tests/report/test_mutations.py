@@ -65,7 +65,7 @@ def test_report_shows_owner_policy_and_outcome_of_each_path() -> None:
     assert text.endswith("1 file changed: 1 applied, 1 of yours kept, 1 collided, 1 withheld.\n")
 
 
-def test_scope_and_choice_show_as_policy() -> None:
+def test_scope_and_user_choice_appear_in_the_policy_column() -> None:
     original, upstream = CONFIG.format("x", 1, 1), CONFIG.format("x", 2, 2)
     choices: Choices = {("a.yaml", "ConfigMap/x", "data.a", "value"): "local"}
     policy = Policy(scope=(parse_target("*:data.a"),), choices=choices)
@@ -85,7 +85,7 @@ def test_replaced_resource_is_reported_field_by_field() -> None:
         assert "| **ConfigMap x** | \\~ data.a `1` → `2` |" in render_markdown(whole)
 
 
-def test_additions_and_deletions_stay_whole() -> None:
+def test_additions_and_deletions_are_not_split_into_fields() -> None:
     text = CONFIG.format("x", 1, 1)
     assert rows(render_mutations(report("", text, ""), Policy()))["a.yaml"][2:] == [
         "applied",

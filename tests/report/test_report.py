@@ -319,7 +319,7 @@ def test_schema_names_every_kind_and_subject() -> None:
     assert properties["subject"]["enum"] == [subject.value for subject in Subject]
 
 
-def test_markdown_puts_collisions_first_and_counts_what_was_kept() -> None:
+def test_markdown_lists_collisions_first_and_counts_kept_changes() -> None:
     kept = decision(
         Kind.KEPT, Rule.LOCAL_ONLY, "spec.paused", **values(MISSING, MISSING, True, True)
     )

@@ -40,9 +40,9 @@ def watched(browser: Browser, **options: Any) -> tuple[Page, list[str]]:
     page = browser.new_page(**options)
     page.set_default_timeout(20_000)
     faults: list[str] = []
-    page.on("console", lambda message: faults.append(message.text))
-    page.on("pageerror", lambda error: faults.append(str(error)))
-    page.on("dialog", lambda dialog: faults.append(dialog.message))
+    page.changes_for("console", lambda message: faults.append(message.text))
+    page.changes_for("pageerror", lambda error: faults.append(str(error)))
+    page.changes_for("dialog", lambda dialog: faults.append(dialog.message))
     return page, faults
 
 
@@ -205,7 +205,7 @@ def test_page_is_accessible_and_works_without_javascript(browser: Browser, shop:
             assert [(rule["id"], [n["html"] for n in rule["nodes"]]) for rule in found] == []
 
 
-def test_the_first_files_of_a_large_update_do_not_wait_for_the_rest(
+def test_large_update_shows_its_first_files_before_the_rest_is_merged(
     browser: Browser, shop: Path, upstream: str, run: Run
 ) -> None:
     source, fork = shop.parents[1] / "upstream", shop.parent / "many"
@@ -304,7 +304,7 @@ def test_access_requires_the_secret_url(shop: Path) -> None:
             assert "import" not in ask(path, cookie=key).read().decode()
 
 
-def test_texts_of_megabytes_can_be_decided_but_are_not_on_the_page(shop: Path) -> None:
+def test_huge_texts_can_be_decided_but_are_not_rendered(shop: Path) -> None:
     source = shop.parents[1] / "upstream"
     for folder, end in ((source / "shop", "theirs"), (shop, "ours")):
         lines = "".join(f"  line {number}\n" for number in range(20_000))
@@ -336,7 +336,7 @@ def test_ssh_session_prints_access_instructions_and_times_out(
     assert git(shop.parent, "status", "--short") == ""
 
 
-def test_nothing_is_written_that_was_not_shown(shop: Path) -> None:
+def test_only_changes_that_were_shown_are_written(shop: Path) -> None:
     with reviewing("shop@v2", "--on-conflict", "ask", cwd=shop.parent) as (_, address):
         visitor = Visitor(address)
         assert "2 collisions are still open" in visitor.send("/apply")

@@ -112,7 +112,7 @@ class ChangeSet:
         """Return the changes of a collection, None if it has none of its own."""
         return self.by_collection.get(id(node))
 
-    def on(self, collection: Collection) -> Changes:
+    def changes_for(self, collection: Collection) -> Changes:
         """Return the changes of a collection, to add to."""
         return self.by_collection.setdefault(id(collection), Changes(collection))
 
@@ -129,7 +129,7 @@ def group_edits(edits: Iterable[Edit]) -> ChangeSet:  # noqa: C901
         if isinstance(edit, SetRoot):
             result.root = edit.content
             continue
-        changes = result.on(edit.collection)
+        changes = result.changes_for(edit.collection)
         match edit:
             case SetValue():
                 changes.sets[edit.index] = edit.content

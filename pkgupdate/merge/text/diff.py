@@ -309,7 +309,7 @@ def _is_closing_line(line: str) -> bool:
     return line.strip(_PUNCTUATION) in ("", "end")
 
 
-def lines_now(text: str, changed: str, line: int, number: int) -> str | None:
+def track_lines(text: str, changed: str, line: int, number: int) -> str | None:
     """Track `number` lines from `line` into `changed`; None if an edit crosses their boundary."""
     start, end = line - 1, line - 1 + number
     before = lines_of(text)

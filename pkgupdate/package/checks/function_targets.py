@@ -11,7 +11,7 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding, split
 from pkgupdate.package.checks.resources import is_deployed
-from pkgupdate.package.model.sources import below
+from pkgupdate.package.model.sources import is_below
 from pkgupdate.paths import Path
 from pkgupdate.references.fields import get, select, values
 from pkgupdate.references.files import join_path
@@ -58,7 +58,7 @@ def _target_fields(data: Any, field: str) -> Iterator[tuple[Path, Any]]:
 
 
 def _selects_any_resource(index: ReferenceIndex, folder: str, selector: Any) -> bool:
-    return any(below(m.file, folder) and _is_selected(m, selector) for m in index.manifests)
+    return any(is_below(m.file, folder) and _is_selected(m, selector) for m in index.manifests)
 
 
 def _is_selected(resource: Manifest, selector: Any) -> bool:
@@ -80,7 +80,7 @@ def _is_selected(resource: Manifest, selector: Any) -> bool:
 def _is_dropped(ctx: CheckContext, folder: str, name: str) -> bool:
     """Return whether upstream's resources no longer mention a name. Local ones may be rendered."""
     original, upstream, result = (
-        (m for m in side.manifests if below(m.file, folder) and is_deployed(m))
+        (m for m in side.manifests if is_below(m.file, folder) and is_deployed(m))
         for side in (ctx.original, ctx.upstream, ctx.result)
     )
     return (

@@ -14,7 +14,7 @@ from pkgupdate.merge.rules.setter_patterns import MARK, substitutable_slots
 from pkgupdate.merge.rules.setters import Setters
 from pkgupdate.package.checks.context import CheckContext, Finding, place_of, split
 from pkgupdate.package.load.setters import FUNCTION, function_config_values
-from pkgupdate.package.model.sources import below, folders_of, path_in
+from pkgupdate.package.model.sources import folders_of, is_below, path_in
 from pkgupdate.references.fields import get, select
 from pkgupdate.references.index import ReferenceIndex
 
@@ -30,7 +30,7 @@ def pending_setters(ctx: CheckContext) -> Iterator[Finding]:
         if FUNCTION in ctx.local.text(kptfile)
         if any(run.merged != run.local for run in ctx.setters().around(kptfile)[:1])
     ]
-    paths = (path for folder in folders for path in ctx.local.paths if below(path, folder))
+    paths = (path for folder in folders for path in ctx.local.paths if is_below(path, folder))
     for manifest in ctx.result.only(paths).manifests:
         if (
             MARK in manifest.text
@@ -68,7 +68,7 @@ def pending_namespace(ctx: CheckContext) -> Iterator[Finding]:
         if not new or new == _target_namespace(ctx.local, folder):
             continue
         result, upstream = (
-            {m.namespace for m in side.only(p for p in side.paths if below(p, folder)).manifests}
+            {m.namespace for m in side.only(p for p in side.paths if is_below(p, folder)).manifests}
             for side in (ctx.result, ctx.upstream)
         )
         if own := ", ".join(sorted(result - upstream - {new, ""})):

@@ -8,7 +8,7 @@ from typing import Any, Final, TypeAlias
 
 from pkgupdate.merge.decisions import Place
 from pkgupdate.package.checks.context import CheckContext, Finding
-from pkgupdate.package.model.sources import below, folders_of, path_in
+from pkgupdate.package.model.sources import folders_of, is_below, path_in
 from pkgupdate.paths import format_path
 from pkgupdate.references.index import ReferenceIndex
 from pkgupdate.regex import regex
@@ -93,7 +93,7 @@ def unused_values(ctx: CheckContext) -> Iterator[Finding]:
 
 
 def _keys_used_by_templates(index: ReferenceIndex, chart: str) -> set[_Keys]:
-    templates = (index.text(p) for p in index.paths if below(p, path_in(chart, "templates")))
+    templates = (index.text(p) for p in index.paths if is_below(p, path_in(chart, "templates")))
     return {tuple(use.split(".")[1:]) for text in templates for use in _USE.findall(text)}
 
 
@@ -105,7 +105,7 @@ def _override_files(ctx: CheckContext, chart: str) -> Iterator[tuple[str, _Keys]
     for file in ctx.customized_files:
         if "values" not in file or (moved_values, file) in ctx.reported:
             continue
-        owner = max((c for c in charts if below(file, c)), key=len, default=None)
+        owner = max((c for c in charts if is_below(file, c)), key=len, default=None)
         if path_in(posixpath.dirname(file), "charts") == posixpath.dirname(chart):
             yield file, (posixpath.basename(chart),)
         elif owner == chart or len(charts) == 1:

@@ -26,8 +26,8 @@ from pkgupdate.package.model.sources import (
     PackageVersion,
     PackageVersions,
     ancestors,
-    below,
     files_of,
+    is_below,
 )
 from pkgupdate.package.model.subpackages import kptfile_dirs, kptfile_in
 
@@ -120,7 +120,7 @@ def _decide_repinned_by_both(
         return None
     is_taken = verdict.winner == "upstream"
     for source in (sources.original, sources.local) if is_taken else ():
-        source.hide(lambda path: below(path, directory))
+        source.hide(lambda path: is_below(path, directory))
     note = f"all of {directory} " + ("is replaced by upstream's" if is_taken else "stays unchanged")
     return _Decided(verdict.decision(note=note), is_deleted=is_taken, is_merged=is_taken)
 
@@ -198,7 +198,7 @@ def _deleted_locally(
     verdict = judge(outcome, policy, _package_case(directory, Sides(_PACKAGE, _PACKAGE, MISSING)))
     comes_back = verdict.winner == "upstream"
     if comes_back:
-        original.hide(lambda path: below(path, directory))  # what upstream has is new again
+        original.hide(lambda path: is_below(path, directory))  # what upstream has is new again
     return _Decided(verdict.decision(), is_merged=comes_back)
 
 
@@ -212,7 +212,7 @@ def _added_twice(directory: str, sources: PackageVersions, policy: Policy) -> _D
     verdict = judge(forced_collision(Rule.EDIT_EDIT, "local"), policy, case)
     is_taken = verdict.winner == "upstream"
     if is_taken:
-        sources.local.hide(lambda path: below(path, directory))
+        sources.local.hide(lambda path: is_below(path, directory))
     end = "upstream's was taken" if is_taken else "the local one stays"
     note = (
         f"both sides added a package in {directory}: upstream's is {upstream}, "

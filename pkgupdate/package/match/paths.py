@@ -11,7 +11,7 @@ from pkgupdate.matching.engine import Pairs
 from pkgupdate.matching.thresholds import MAJORITY, MIN_ABBREVIATION, MIN_TYPO_LENGTH
 from pkgupdate.merge.match.similarity import WORDS
 from pkgupdate.package.model.file_types import is_kustomization
-from pkgupdate.package.model.sources import PackageVersion, below, folders_of
+from pkgupdate.package.model.sources import PackageVersion, folders_of, is_below
 from pkgupdate.package.tree import FileEntry
 from pkgupdate.regex import regex
 
@@ -110,7 +110,7 @@ def _moved_with_directory(
 
     def own_files(side: PackageVersion, folder: str) -> set[tuple[str, FileEntry | None]]:
         counts = Counter(map(side.entry, side.paths))
-        inside = (p for p in side.paths if below(p, folder) and p not in (path, other))
+        inside = (p for p in side.paths if is_below(p, folder) and p not in (path, other))
         files = ((p.removeprefix(folder), side.entry(p)) for p in inside if not is_kustomization(p))
         return {(name, entry) for name, entry in files if counts[entry] == 1}
 

@@ -17,7 +17,13 @@ from pkgupdate.merge.match.item_names import profile
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.match import paths
 from pkgupdate.package.match.rename_evidence import confirms_rename, name_of
-from pkgupdate.package.match.surroundings import Finder, MatchSide, Surroundings, index, kind_of
+from pkgupdate.package.match.surroundings import (
+    Finder,
+    MatchSide,
+    Surroundings,
+    group_resources,
+    kind_of,
+)
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import PackageVersion
 from pkgupdate.package.similarity import common_strings, has_same_values, line_features
@@ -213,7 +219,10 @@ def _match_in_related_paths(
 ) -> Pairs[Resource]:
     """Propose documents with the same identity in files whose paths are related."""
     olds, news = ([r for r in side if not r.part.is_empty] for side in (m.removed(), m.added()))
-    before, after = index(olds, lambda r: r.path), index(news, lambda r: (r.path, identity(r)))
+    before, after = (
+        group_resources(olds, lambda r: r.path),
+        group_resources(news, lambda r: (r.path, identity(r))),
+    )
     for path, new_path in related({r.path for r in olds}, {r.path for r in news}):
         yield from ((old, new) for old in before[path] for new in after[new_path, identity(old)])
 

@@ -15,7 +15,7 @@ from pkgupdate.merge.match.item_names import profile
 from pkgupdate.merge.match.same_item import renamed_namespaces
 from pkgupdate.package.load.resource import Resource
 from pkgupdate.package.model.identity import Identity
-from pkgupdate.package.model.sources import below
+from pkgupdate.package.model.sources import is_below
 from pkgupdate.references.mentions import index_by_token
 
 _Index: TypeAlias = Mapping[Hashable, list[Resource]]
@@ -59,7 +59,7 @@ class MatchSide:
     @cached_property
     def by_file_name(self) -> _Index:
         """All resources by the name of their file."""
-        return index(self, lambda r: r.file_name)
+        return group_resources(self, lambda r: r.file_name)
 
     @cached_property
     def objects(self) -> Mapping[str, set[Identity]]:
@@ -115,7 +115,7 @@ class Surroundings:
         """Return whether no other file below their common directory has their file name."""
         root = commonpath((old.directory, new.directory))
         return all(
-            {r.path for r in version.by_file_name[own.file_name] if below(r.path, root)}
+            {r.path for r in version.by_file_name[own.file_name] if is_below(r.path, root)}
             == {own.path}
             for own, version in ((old, self._before), (new, self._after))
         )
@@ -188,15 +188,15 @@ class Surroundings:
 
     @cached_property
     def _resources_by_kind(self) -> _Index:
-        return index(self._all_resources, kind_of)
+        return group_resources(self._all_resources, kind_of)
 
     @cached_property
     def _resources_by_identity(self) -> _Index:
-        return index(self._all_resources, lambda r: r.identity)
+        return group_resources(self._all_resources, lambda r: r.identity)
 
     @cached_property
     def _resources_by_text(self) -> _Index:
-        return index(self._all_resources, lambda r: r.core)
+        return group_resources(self._all_resources, lambda r: r.core)
 
 
 def kind_of(resource: Resource) -> tuple[str, ...] | None:
@@ -204,7 +204,7 @@ def kind_of(resource: Resource) -> tuple[str, ...] | None:
     return resource.identity and resource.identity[:2]
 
 
-def index(resources: Iterable[Resource], key: Callable[[Resource], Hashable]) -> _Index:
+def group_resources(resources: Iterable[Resource], key: Callable[[Resource], Hashable]) -> _Index:
     """Group resources by key. An unknown key has an empty group."""
     found = defaultdict(list)
     for resource in resources:

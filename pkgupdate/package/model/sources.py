@@ -136,7 +136,7 @@ class PackageVersion:
         return self._bodies[path]
 
 
-def below(path: str, directory: str) -> bool:
+def is_below(path: str, directory: str) -> bool:
     """Return whether a path is inside a directory, at any depth. The root is empty."""
     return not directory or path.startswith(directory + "/")
 

@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 from pkgupdate.document.alignment import align
 from pkgupdate.merge.policy import OnConflict
 from pkgupdate.merge.sides import Sides
-from pkgupdate.merge.text.diff import lines_now
+from pkgupdate.merge.text.diff import track_lines
 from pkgupdate.merge.text.diff3 import merge_lines
 from tests.merge.helpers import merge
 
@@ -71,7 +71,7 @@ def test_adjacent_hunks_are_joined() -> None:
     [("abcd", "bc"), ("Xabcd", "bc"), ("abXcd", "bXc"), ("ad", ""), ("aXcd", "Xc"), ("aXX", None)],
 )
 def test_lines_are_tracked_through_an_edit(changed: str, expected: str | None) -> None:
-    found = lines_now(lines("abcd"), lines(changed), 2, 2)
+    found = track_lines(lines("abcd"), lines(changed), 2, 2)
     assert found == (None if expected is None else lines(expected))
 
 

@@ -21,12 +21,12 @@ POLICY = "apiVersion: pkgupdate.dev/v1alpha1\nkind: UpdatePolicy\n"
 SIDES = ("original", "upstream", "local")
 
 
-def of(kind, name="web", body=""):
+def make_resource(kind, name="web", body=""):
     return resource(name, f"{body}\n", kind=kind)
 
 
 def pod(spec):
-    return of("Pod", "own", f"spec: {{{spec}}}")
+    return make_resource("Pod", "own", f"spec: {{{spec}}}")
 
 
 def listed(text):
@@ -56,7 +56,9 @@ def test_recorded_case_gives_its_warning(case):
     assert any(word in warning.text for warning in result.warnings for word in words)
 
 
-SELECTOR = of("Deployment", body="spec:\n  selector:\n\n# why\n    matchLabels:\n      app: old")
+SELECTOR = make_resource(
+    "Deployment", body="spec:\n  selector:\n\n# why\n    matchLabels:\n      app: old"
+)
 
 
 @pytest.mark.parametrize(
@@ -66,8 +68,10 @@ SELECTOR = of("Deployment", body="spec:\n  selector:\n\n# why\n    matchLabels:\
         listed(SELECTOR),
         "\ufeff---\r\n" + SELECTOR.replace("\n", "\r\n"),
         SELECTOR.replace("  ", "    ").replace("selector:", '"selector":'),
-        of("Deployment", body="spec: {selector: {matchLabels: {app: old}}}"),
-        of("Deployment", body="  labels: &l {app: old}\nspec:\n  selector:\n    matchLabels: *l"),
+        make_resource("Deployment", body="spec: {selector: {matchLabels: {app: old}}}"),
+        make_resource(
+            "Deployment", body="  labels: &l {app: old}\nspec:\n  selector:\n    matchLabels: *l"
+        ),
     ],
 )
 @pytest.mark.parametrize("kpt_compat", [False, True])
@@ -82,11 +86,11 @@ def test_immutable_field_change_is_reported_in_any_style(text, kpt_compat):
     "text",
     [
         SELECTOR.replace("v1", "example.com/v1"),
-        of(
+        make_resource(
             "Job", body="  annotations: {argocd.argoproj.io/hook: Sync}\nspec: {template: {a: old}}"
         ),
-        of("Job", body="spec: {ttlSecondsAfterFinished: 0, template: {a: old}}"),
-        of("ConfigMap", body="data: {immutable: old}"),
+        make_resource("Job", body="spec: {ttlSecondsAfterFinished: 0, template: {a: old}}"),
+        make_resource("ConfigMap", body="data: {immutable: old}"),
     ],
 )
 def test_similar_mutable_fields_are_not_reported(text):
@@ -96,7 +100,7 @@ def test_similar_mutable_fields_are_not_reported(text):
 @pytest.mark.parametrize("ttl", ["", "ttlSecondsAfterFinished: 86400, "])
 def test_helm_hook_job_is_immutable_unless_it_is_in_a_chart(ttl):
     body = f"  annotations: {{helm.sh/hook: pre-install}}\nspec: {{{ttl}template: {{a: old}}}}"
-    old, new = (of("Job", body=body.replace("old", word)) for word in ("old", "new"))
+    old, new = (make_resource("Job", body=body.replace("old", word)) for word in ("old", "new"))
     (warning,) = warnings_for(old, new)
     assert warning.startswith("immutable-field Job/web spec.template")
     assert not warnings_for(
@@ -105,35 +109,42 @@ def test_helm_hook_job_is_immutable_unless_it_is_in_a_chart(ttl):
 
 
 def test_secret_values_are_not_shown():
-    text = of("Secret", body="immutable: true\nstringData: {a: hunter2}")
+    text = make_resource("Secret", body="immutable: true\nstringData: {a: hunter2}")
     (warning,) = warnings_for(text, text.replace("2", "3"))
     assert "immutable-field" in warning and "hunter" not in warning
 
 
 @pytest.mark.parametrize("kind", ["Namespace", "StatefulSet", "PersistentVolumeClaim"])
 def test_destructive_removal_is_reported(kind):
-    for upstream in ({}, of(kind, "web-2")):
+    for upstream in ({}, make_resource(kind, "web-2")):
         assert [
-            w for w in warnings_for(of(kind), upstream) if f"destructive-removal {kind}/web:" in w
+            w
+            for w in warnings_for(make_resource(kind), upstream)
+            if f"destructive-removal {kind}/web:" in w
         ]
-    assert not warnings_for(of(kind), {"moved.yaml": of(kind)})
-    assert not warnings_for(of(kind), {}, {})
+    assert not warnings_for(make_resource(kind), {"moved.yaml": make_resource(kind)})
+    assert not warnings_for(make_resource(kind), {}, {})
     assert warnings_for(
         {
             "sub/Kptfile": resource("sub", "", kind="Kptfile", version="kpt.dev/v1"),
-            "sub/a.yaml": of(kind),
+            "sub/a.yaml": make_resource(kind),
         },
         {},
     )
 
 
 def test_removing_a_patch_removes_no_resource():
-    files = {"kustomization.yaml": "patches: [{path: p.yaml}]\n", "p.yaml": of("StatefulSet")}
+    files = {
+        "kustomization.yaml": "patches: [{path: p.yaml}]\n",
+        "p.yaml": make_resource("StatefulSet"),
+    }
     assert not warnings_for(files, {"kustomization.yaml": "patches: []\n"})
 
 
 def test_a_resource_that_becomes_a_template_is_not_removed():
-    assert not warnings_for(of("Namespace"), of("Namespace", body="  {{- include 'labels' . }}"))
+    assert not warnings_for(
+        make_resource("Namespace"), make_resource("Namespace", body="  {{- include 'labels' . }}")
+    )
 
 
 def test_fields_of_the_wrong_type_break_no_check():
@@ -156,7 +167,7 @@ def test_fields_of_the_wrong_type_break_no_check():
 
 def test_dropped_crd_version_is_reported():
     body = "spec:\n  versions:\n  - name: v1\n    schema:\n      openAPIV3Schema:\n        a: b\n"
-    crd = of("CustomResourceDefinition", body=body + "    served: true")
+    crd = make_resource("CustomResourceDefinition", body=body + "    served: true")
     assert "v1 is no longer served" in warnings_for(crd, crd.replace("true", "false"))[0]
     assert not warnings_for(crd, crd.replace("a: b", "a: c"))
 
@@ -170,23 +181,27 @@ VOLUME = pod("volumes: [{name: v, configMap: {name: web}}]")
         ("ConfigMap", VOLUME),
         ("ConfigMap", listed(VOLUME)),
         ("Secret", pod("containers: [{envFrom: [{secretRef: {name: web}}]}]")),
-        ("Secret", of("Ingress", "own", "spec: {tls: [{secretName: web}]}")),
-        ("Service", of("APIService", "own", "spec: {service: {name: web}}")),
+        ("Secret", make_resource("Ingress", "own", "spec: {tls: [{secretName: web}]}")),
+        ("Service", make_resource("APIService", "own", "spec: {service: {name: web}}")),
         ("ServiceAccount", pod("serviceAccountName: web")),
         ("PersistentVolumeClaim", pod("volumes: [{persistentVolumeClaim: {claimName: web}}]")),
-        ("Role", of("RoleBinding", "own", "roleRef: {kind: Role, name: web}")),
+        ("Role", make_resource("RoleBinding", "own", "roleRef: {kind: Role, name: web}")),
         (
             "Deployment",
-            of("Autoscaler", "own", "spec: {scaleTargetRef: {kind: Deployment, name: web}}"),
+            make_resource(
+                "Autoscaler", "own", "spec: {scaleTargetRef: {kind: Deployment, name: web}}"
+            ),
         ),
     ],
 )
 def test_reference_to_a_removed_resource_is_reported(kind, user):
-    original = {"a.yaml": of(kind)}
+    original = {"a.yaml": make_resource(kind)}
     using = original | {"own.yaml": user}
-    for sides in (({}, using), (of(kind, "shop"), using), (using, {})):
+    for sides in (({}, using), (make_resource(kind, "shop"), using), (using, {})):
         assert sum(f"references {kind} `web`" in w for w in warnings_for(original, *sides)) == 1
-    assert not warnings_for(of("Widget"), {}, {"a.yaml": of("Widget"), "own.yaml": user})
+    assert not warnings_for(
+        make_resource("Widget"), {}, {"a.yaml": make_resource("Widget"), "own.yaml": user}
+    )
 
 
 @pytest.mark.parametrize(
@@ -198,12 +213,12 @@ def test_reference_to_a_removed_resource_is_reported(kind, user):
     ],
 )
 def test_valid_references_are_not_reported(upstream, user):
-    original = {"a.yaml": of("ConfigMap", body="  namespace: shop")}
+    original = {"a.yaml": make_resource("ConfigMap", body="  namespace: shop")}
     assert not warnings_for(original, upstream, original | {"own.yaml": user})
 
 
 def test_reference_to_a_removed_key_is_reported():
-    text = of("ConfigMap", body="data:\n  old: x\n  other: y")
+    text = make_resource("ConfigMap", body="data:\n  old: x\n  other: y")
     local = {"a.yaml": text, "own.yaml": VOLUME.replace("web", "web, items: [{key: old}]")}
     assert "the key `old`" in warnings_for(text, text.replace("old", "new"), local)[0]
     assert not warnings_for(text, text.replace("other", "new"), local)
@@ -219,13 +234,13 @@ def test_reference_to_a_removed_key_is_reported():
     ],
 )
 def test_patch_by_index_is_reported_when_its_item_moves(args, expected):
-    text = of("Widget", body="args: [-a, -b=1]")
+    text = make_resource("Widget", body="args: [-a, -b=1]")
     local = {
         "a.yaml": text,
         "kustomization.yaml": "patchesJson6902: [{path: p.json, target: {kind: Widget}}]\n",
         "p.json": '[{"op": "remove", "path": "/args/1"}]\n',
     }
-    found = warnings_for(text, of("Widget", body=f"args: [{args}]"), local)
+    found = warnings_for(text, make_resource("Widget", body=f"args: [{args}]"), local)
     assert "".join(found).rpartition("item 1 is ")[2] == expected
     assert "targets Widget `web`" in warnings_for(text, {}, local)[0]
 
@@ -243,7 +258,7 @@ def test_helm_override_of_a_removed_value_is_reported(use, is_stale):
 @pytest.mark.parametrize(
     ("before", "after", "expected"),
     [
-        (of("A"), of("A") + of("B"), "a `---` may be missing"),
+        (make_resource("A"), make_resource("A") + make_resource("B"), "a `---` may be missing"),
         ("a:\n- b: 1\n", "a:\n- b: 1\n  c: |\n    x\n  b: 2\n", "duplicate key `b` (line 5)"),
         ("a: 1\na: 2\n", "a: 1\na: 3\n", ""),
         ("a: 1\n", "a: |\n b: 1\n b: 2\n", ""),
@@ -263,7 +278,7 @@ unions: [{kind: Backup, path: spec, fields: [s3, gcs]}]
 immutable: [{kind: Backup, path: spec.region}]
 """
     backup = resource("b", "spec:\n  region: eu\n", kind="Backup", version="example.com/v1")
-    secret = {"s.yaml": of("Secret")}
+    secret = {"s.yaml": make_resource("Secret")}
     sides = (
         secret | {"a.yaml": backup},
         backup.replace("eu", "us") + "  s3: {}\n",
@@ -279,7 +294,7 @@ immutable: [{kind: Backup, path: spec.region}]
 
 
 def test_an_existing_problem_is_not_reported():
-    text = of("HorizontalPodAutoscaler", body="spec:\n  maxReplicas: 5")
+    text = make_resource("HorizontalPodAutoscaler", body="spec:\n  maxReplicas: 5")
     upstream = text.replace("5", "2")
     assert "(3) exceeds" in warnings_for(text, upstream, text + "  minReplicas: 3\n")[0]
     assert not warnings_for(text, upstream, text + "  minReplicas: 9\n")
@@ -293,8 +308,12 @@ def test_unchanged_files_are_not_parsed(monkeypatch):
         parse(self, text, **options)
 
     monkeypatch.setattr(Document, "__init__", recording)
-    text = of("Deployment", body="spec:\n  template:\n    spec:\n      hostPID: false")
-    others = {"b.yaml": VOLUME, "c.yaml": listed(of("Role")), "d.yaml": of("ServiceAccount")}
+    text = make_resource("Deployment", body="spec:\n  template:\n    spec:\n      hostPID: false")
+    others = {
+        "b.yaml": VOLUME,
+        "c.yaml": listed(make_resource("Role")),
+        "d.yaml": make_resource("ServiceAccount"),
+    }
     sides = (text, text + "      serviceAccountName: web\n", text + "  paused: true\n")
     assert not warnings_for(*(others | {"a.yaml": side} for side in sides))
     assert "a.yaml" in parsed and parsed.isdisjoint(others)

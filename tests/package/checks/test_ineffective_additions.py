@@ -2,14 +2,14 @@
 
 import pytest
 
-from tests.package.checks.test_deployment import of, pod, warnings_for
+from tests.package.checks.test_deployment import make_resource, pod, warnings_for
 from tests.support.upstream_repo import kptfile
 
-WEB = of(
+WEB = make_resource(
     "Deployment", body="  labels: {tier: web}\nspec: {containers: [{name: app, image: a/web}]}"
 )
-FILES = {"web.yaml": WEB, "service.yaml": of("Service")}
-NEW = {"new.yaml": of("ServiceAccount")}
+FILES = {"web.yaml": WEB, "service.yaml": make_resource("Service")}
+NEW = {"new.yaml": make_resource("ServiceAccount")}
 
 
 def listing(*names):
@@ -23,8 +23,8 @@ def test_new_file_missing_from_the_local_kustomization_is_reported(path):
 
 
 def test_new_file_in_an_unbuilt_folder_is_not_reported():
-    original = FILES | {"examples/a.yaml": of("Pod")}
-    upstream = original | {"examples/b.yaml": of("Secret")}
+    original = FILES | {"examples/a.yaml": make_resource("Pod")}
+    upstream = original | {"examples/b.yaml": make_resource("Secret")}
     assert warnings_for(original, upstream, original | listing(*FILES)) == []
 
 
@@ -38,7 +38,7 @@ def pipeline(entry):
 
 
 def replacing(target):
-    config = of("ApplyReplacements", "r", f"replacements: [{{targets: [{target}]}}]")
+    config = make_resource("ApplyReplacements", "r", f"replacements: [{{targets: [{target}]}}]")
     return pipeline("{image: apply-replacements:v0.1.1, configPath: r.yaml}") | {"r.yaml": config}
 
 
@@ -81,7 +81,7 @@ def test_deprecated_service_account_field_counts_as_a_reference():
     ],
 )
 def test_old_namespace_inside_a_new_value_is_reported(addition):
-    original = of("Pod", body="  namespace: shop\nspec:\n  a: b")
+    original = make_resource("Pod", body="  namespace: shop\nspec:\n  a: b")
     found = warnings_for(original, f"{original}  {addition}\n", original.replace("shop", "mine"))
     assert [w for w in found if w.startswith("stale-namespace")] == [
         "stale-namespace Pod/mine/web: references namespace `shop`, which is `mine` locally"

@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from pkgupdate.document.document import Document
-from tests.package.checks.test_deployment import SELECTOR, VOLUME, of, pod, warnings_for
+from tests.package.checks.test_deployment import SELECTOR, VOLUME, make_resource, pod, warnings_for
 
 
 def built(fields="", listed="a.yaml"):
@@ -21,11 +21,11 @@ def test_json_manifests_are_checked(style):
     assert (
         "immutable" in warnings_for(as_json(SELECTOR), as_json(SELECTOR.replace("old", "new")))[0]
     )
-    assert "destructive" in warnings_for(as_json(of("Namespace")), {})[0]
-    assert not warnings_for(of("Namespace"), as_json(of("Namespace")))
-    config = {"c.yaml": of("ConfigMap")}
+    assert "destructive" in warnings_for(as_json(make_resource("Namespace")), {})[0]
+    assert not warnings_for(make_resource("Namespace"), as_json(make_resource("Namespace")))
+    config = {"c.yaml": make_resource("ConfigMap")}
     assert "ConfigMap `web`" in warnings_for(config, {}, config | as_json(VOLUME))[0]
-    twice = {"a.json": as_json(of("Role"))["a.json"][:-1] + ', "metadata": {}}'}
+    twice = {"a.json": as_json(make_resource("Role"))["a.json"][:-1] + ', "metadata": {}}'}
     assert "duplicate key `metadata`" in warnings_for({}, twice)[0]
 
 
@@ -46,16 +46,16 @@ def test_duplicate_keys_are_reported_in_any_style(text, count):
 def test_additions_to_a_vacated_namespace_are_reported():
     def package(*namespaces):
         files = {
-            f"{i}.yaml": of("Service", f"s{i}", f"  namespace: {n}")
+            f"{i}.yaml": make_resource("Service", f"s{i}", f"  namespace: {n}")
             for i, n in enumerate(namespaces)
         }
-        return files | {"n.yaml": of("Namespace", "old")}
+        return files | {"n.yaml": make_resource("Namespace", "old")}
 
     original, moved = package("old", "old", "old"), package("new", "new", "old")
     upstream = original | {
-        "a.yaml": of("Role", body="  namespace: old"),
-        "b.yaml": of("ClusterRoleBinding", body="subjects: [{name: a, namespace: old}]"),
-        "c.yaml": of("Role", body="  namespace: other"),
+        "a.yaml": make_resource("Role", body="  namespace: old"),
+        "b.yaml": make_resource("ClusterRoleBinding", body="subjects: [{name: a, namespace: old}]"),
+        "c.yaml": make_resource("Role", body="  namespace: other"),
     }
     assert [w.partition(": ")[2] for w in warnings_for(original, upstream, moved)] == [
         f"{verb} namespace `old`, which is `new` locally" for verb in ("is added to", "references")
@@ -80,10 +80,10 @@ def test_kustomize_labels_that_change_a_selector_are_reported(labels, count):
 
 
 def test_namespace_that_is_no_longer_built_is_reported():
-    files = {"a.yaml": of("Namespace")}
+    files = {"a.yaml": make_resource("Namespace")}
     assert "no longer built" in warnings_for(files | built(), files | built(listed=""))[0]
     assert not warnings_for(
-        files | built(), files | {"b.yaml": of("Namespace")} | built(listed="b.yaml")
+        files | built(), files | {"b.yaml": make_resource("Namespace")} | built(listed="b.yaml")
     )
 
 
@@ -124,16 +124,16 @@ def test_an_addition_parses_no_unchanged_file(monkeypatch):
     monkeypatch.setattr(Document, "__init__", recording)
     others = {
         "prod/kustomization.yaml": "resources: [..]\nimages: [{name: a, newName: b}]\n",
-        "c.yaml": of("Certificate", body="spec: {secretName: tls}"),
-        "s.json": json.dumps(yaml.safe_load(of("Secret", "tls"))),
+        "c.yaml": make_resource("Certificate", body="spec: {secretName: tls}"),
+        "s.json": json.dumps(yaml.safe_load(make_resource("Secret", "tls"))),
     }
-    new = of(
+    new = make_resource(
         "Pod",
         body="spec:\n  imagePullSecrets: [{name: tls}]\n  containers:\n  - image: a.example/b:1",
     )
     original = others | built(listed="c.yaml")
     upstream = others | {"a.yaml": new} | built(listed="c.yaml, a.yaml")
-    assert not warnings_for(original, upstream, original | {"own.yaml": of("Role")})
+    assert not warnings_for(original, upstream, original | {"own.yaml": make_resource("Role")})
     assert "a.yaml" in parsed and parsed.isdisjoint(others)
 
 
