@@ -385,7 +385,7 @@ def test_release_assets_take_versions_from_tags(fork, monkeypatch):
         "raw.githubusercontent.com/o/r/v1/a.yaml",
     ],
 )
-def test_files_in_git_are_not_downloads(text):
+def test_urls_of_files_in_git_are_not_treated_as_downloads(text):
     assert parse_source(f"https://{text}") is None
 
 
