@@ -15,6 +15,7 @@ import pytest
 import yaml
 
 from tests.docs.console_blocks import ROOT, UPSTREAM, make_sandbox
+from tests.support.forks import POLICY
 
 sys.path.append(str(ROOT / "tools"))
 from update_packages import BODY_LIMIT, ref_within, shorten
@@ -120,6 +121,7 @@ RANGES = (
     ("1.x || 2.x", OLD, "1.x,>=1.0.0||2.x,>=1.0.0"),
     ("minor", "v4", "^4"),
     ("kptfile", OLD, ""),
+    ("minor", "4f2a9c1", ""),
 )
 
 
@@ -309,3 +311,36 @@ def test_fail_on_warning_skips_the_package(job: Job) -> None:
     job.run("git", "checkout", "--quiet", "main")
     job.act(packages="shop", branch="lenient", pull_requests="one")
     assert "immutable-field" in (job.home / "requests").read_text()
+
+
+def test_range_setting_applies_unless_the_action_has_its_own(job: Job) -> None:
+    (job.folder / "pkgupdate.yaml").write_text(f"{POLICY}range: patch\n")
+    assert job.act() == []
+    assert job.act(range="minor") == PINNED
+    (job.folder / "pkgupdate.yaml").write_text(f"{POLICY}range: latest\n")
+    assert job.act(packages="shop", range="kptfile") == []
+
+
+def test_reviewer_corrects_the_branch_in_a_fresh_clone(job: Job) -> None:
+    web = job.folder / "shop" / "web.yaml"
+    web.write_text(web.read_text().replace("memory: 256Mi", "memory: 1Gi"))
+    job.run("git", "commit", "--quiet", "--all", "--message=Our own")
+    job.act(packages="shop", branch="updates", pull_requests="one")
+    assert "memory: 1Gi" not in web.read_text()
+    assert "`pkgupdate choose shop`" in (job.home / "requests").read_text()
+
+    reviewer = """
+        git clone --quiet --branch=updates ../origin ../review && cd ../review
+        pkgupdate choose shop --on-conflict local | sed -n 's/^next: //p' >../steps
+        sh -e ../steps && git push --quiet
+    """
+    own = {"PKGUPDATE_CACHE_DIR": str(job.home / "empty"), "GIT_COMMITTER_EMAIL": "r@example.org"}
+    job.run("bash", "-e", "-o", "pipefail", "-c", reviewer, **own)
+    changed = job.run("git", "-C", "../origin", "show", "--format=", "--unified=0", "updates")
+    added = [line for line in changed.splitlines() if line.startswith("+ ")]
+    assert len(added) == 1 and "memory: 1Gi" in added[0]
+
+    corrected = job.subjects("updates")
+    job.run("git", "switch", "--quiet", "main")
+    job.act(packages="shop", branch="updates", pull_requests="one")
+    assert job.subjects("updates") == corrected
