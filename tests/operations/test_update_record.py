@@ -72,3 +72,32 @@ def test_shallow_clone_is_told_to_fetch_history(fork, clone):
     collide(fork)
     clone("--depth=1")
     assert "git fetch --unshallow" in fork.run("choose", "p").err
+
+
+def test_subpackage_is_rebuilt_at_its_locked_commit(fork, clone):
+    fork.release({"cm.yaml": config_map(a="up1")}, "v1")
+    fork.get("v1")
+    fork.ok("get", f"{fork.address}@main", "p/sub")
+    fork.edit({"sub/cm.yaml": fork.read("sub/cm.yaml").replace("up1", "mine")})
+    fork.release({"cm.yaml": config_map(a="up2")})
+    fork.ok("update", "p", "--commit")
+    fork.release({"cm.yaml": config_map(a="up3")})
+    clone()
+    out = fork.ok("choose", "p")
+    assert "up2" in out and "up3" not in out
+    fork.ok("choose", "p", "--on-conflict", "local")
+    assert "a: mine" in fork.read("sub/cm.yaml")
+
+
+def test_review_page_revises_the_update(fork, clone, monkeypatch):
+    pytest.importorskip("starlette")
+
+    def keep_local(review, title, apply, save, **options):
+        review.decide({d.key: "local" for d in review.decisions if d.is_question})
+        return apply()
+
+    collide(fork)
+    clone()
+    monkeypatch.setattr("pkgupdate.cli.commands.review.serve", keep_local)
+    assert "1 file changed" in fork.ok("review", "p", "--last")
+    assert "a: mine" in fork.read("cm.yaml")
