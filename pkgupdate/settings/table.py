@@ -18,7 +18,7 @@ class Setting(NamedTuple):
     """One setting.
 
     name: the Python name; the flag is ``--name`` and the variable ``PKGUPDATE_NAME``.
-    kind: the value's type. choices: the allowed values of a `choice`, or the words of a `range`.
+    kind: the value's type. choices: the allowed values of a `choice`.
     has_flag: whether there is a command-line flag.
     where: `policy` allows policy files and the user's file. `user` allows only the user's file, for
         settings that a third-party package must not control.
@@ -51,6 +51,7 @@ _LIMIT_KINDS: Final[dict[str, Kind]] = {
     "max_values": "number",
     "max_lines": "number",
 }
+_RANGES: Final = ("latest", "minor", "patch", "kptfile")
 _UNITS: Final = {"": 0, "k": 10, "m": 20, "g": 30}
 
 SETTINGS: Final = (
@@ -73,7 +74,7 @@ SETTINGS: Final = (
     ),
     Setting("walk", "choice", "false", ("false", "true", "tags", "all")),
     Setting("save_strategy", "bool", None),
-    Setting("range", "range", None, ("latest", "minor", "patch", "kptfile"), has_flag=False),
+    Setting("range", "range", None, has_flag=False),
     Setting("prereleases", "bool", False),
     Setting("require_signed", "bool", False),
     Setting("allow_outside_links", "bool", False, where="user"),
@@ -104,7 +105,7 @@ def validate_setting(setting: Setting, value: object, where: Location) -> Any:
     text = str(value).lower() if isinstance(value, bool) else str(value)
     if setting.kind == "bool" and text.lower() in _TRUE + _FALSE:
         return text.lower() in _TRUE
-    if text in setting.choices or (setting.kind == "range" and _is_constraint(text)):
+    if text in setting.choices or (setting.kind == "range" and _is_range(text)):
         return text
     if setting.kind == "path" and isinstance(value, str) and text:
         return text
@@ -129,11 +130,11 @@ def validate_setting(setting: Setting, value: object, where: Location) -> Any:
     )
 
 
-def _is_constraint(text: str) -> bool:
+def _is_range(text: str) -> bool:
     from pkgupdate.upstream.versions import is_constraint, parse_constraint
 
     try:
-        return is_constraint(text) and bool(parse_constraint(text))
+        return text in _RANGES or (is_constraint(text) and bool(parse_constraint(text)))
     except UpstreamError:
         return False
 
@@ -156,7 +157,7 @@ def _describe_expected_type(setting: Setting) -> str:
     return {
         "bool": "true or false",
         "choice": "one of " + ", ".join(setting.choices),
-        "range": ", ".join(setting.choices) + " or a version constraint such as ^1.2",
+        "range": ", ".join(_RANGES) + " or a version constraint such as ^1.2",
         "seconds": "a number of seconds",
         "path": "a path",
         "list": "a list of strings",
