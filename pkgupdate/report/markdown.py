@@ -7,6 +7,7 @@ from bisect import bisect_right
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import accumulate
+from shlex import quote
 from typing import Final, NamedTuple
 
 from pkgupdate.errors import UpstreamError
@@ -74,9 +75,21 @@ def render_markdown(report: Report) -> str:
         "\n".join(_render_packages(report.packages)),
         "\n".join(f"> **Note:** {prose(note)}" for note in report.notes),
         "\n".join(_render_steps(report)),
+        choose_hint([report]),
         render_details(report, _MAX_SIZE),
     ]
     return "\n\n".join(filter(None, blocks)) + "\n"
+
+
+def choose_hint(reports: Iterable[Report]) -> str:
+    """Tell a reviewer how to revise the collisions of the updates that were written."""
+    commands = ", ".join(
+        inline_code(f"pkgupdate choose {quote(report.directory or '.')}")
+        for report in reports
+        if report.command in ("update", "apply")
+        if report.counts[Kind.COLLISION] and not report.dry_run
+    )
+    return commands and f"To revise collisions, run at the root of this branch: {commands}"
 
 
 def render_details(report: Report, most: int = _SECTION_SIZE) -> str:

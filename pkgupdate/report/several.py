@@ -18,7 +18,7 @@ from pkgupdate.printable import clean, printable
 from pkgupdate.report.as_json import API_VERSION, error_data, report_data
 from pkgupdate.report.display import count, table_in
 from pkgupdate.report.fitting import Page
-from pkgupdate.report.markdown import escape, escape_html, inline_code, prose, table
+from pkgupdate.report.markdown import choose_hint, escape, escape_html, inline_code, prose, table
 from pkgupdate.report.markdown import render_details as markdown_details
 from pkgupdate.report.report import (
     NAMES,
@@ -181,6 +181,7 @@ def render_markdown(packages: Sequence[PackageReport]) -> str:
         f"**{escape(summary(packages))}**",
         "\n".join(table([cell.lower() for cell in _HEAD], rows)),
         "\n".join(f"> **Note:** {prose(note)}" for note in _package_notes(packages)),
+        choose_hint(package.report for package in packages if package.report),
     ]
     by_text: dict[str, list[ReportPart]] = {}
     for part in parts_of(packages):
