@@ -47,17 +47,18 @@ def test_work_of_a_killed_worker_is_retried(tmp_path: Path) -> None:
 
 def wait(number: int) -> None:
     with report_task(str(number)):
-        time.sleep(60)
+        threading.Event().wait()
 
 
-def test_read_only_work_is_cancelled_immediately() -> None:
-    with open_engine("local", 2) as engine:
+def test_interrupt_cancels_read_only_work_that_would_never_finish() -> None:
+    def interrupt(task: str, has_begun: bool) -> None:
+        if (task, has_begun) == ("0", True):
+            os.kill(os.getpid(), signal.SIGINT)
+
+    with open_engine("local", 2, interrupt) as engine:
         assert list(engine.each(str, [1])) == [(1, "1")]
-        threading.Timer(0.5, os.kill, (os.getpid(), signal.SIGINT)).start()
-        began = time.monotonic()
         with pytest.raises(KeyboardInterrupt):
             list(engine.each(wait, range(3), only_reads=True))
-    assert time.monotonic() - began < 50
 
 
 def report_progress(number: int) -> int:

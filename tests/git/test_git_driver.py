@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+import itertools
 import signal
 import stat
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 import pytest
@@ -227,20 +227,43 @@ def test_driver_crash_falls_back_to_a_line_merge(
     assert "RuntimeError" in said and "secret" not in said
 
 
+KILLED_AT_WRITE = """\
+import itertools, os, signal, sys
+from pkgupdate.cli import main
+
+def kill_at_step(frame, event, function, steps=itertools.count()):
+    if event == "c_call" and function.__name__ in ("write", "replace", "rename", "truncate"):
+        if not isinstance(function.__self__, str | bytes) and next(steps) == int(sys.argv[1]):
+            os.kill(os.getpid(), signal.SIGKILL)
+
+sys.setprofile(kill_at_step)
+sys.exit(main(sys.argv[2:]))
+"""
+
+
+@pytest.mark.slow
 def test_killed_driver_never_leaves_a_partial_file(repository: Repository) -> None:
     """At whatever moment it is killed, the file is ours, or what git left there, or merged."""
     words = files(repository.path, BASE, OURS, THEIRS)
     by_git = "<<<<<<< ours\na: 2\nb: 1\n=======\na: 1\nb: 2\n>>>>>>> theirs\nc: 1\n"
-    command = [sys.executable, "-m", "pkgupdate", "merge-driver", *words, "x.yaml"]
     seen = set()
-    for delay in (0.03, 0.06, 0.09, 0.12):
+    for step in itertools.count():
         Path(words[1]).write_text(OURS)
-        child = subprocess.Popen(command, cwd=repository.path, stderr=subprocess.DEVNULL)
-        time.sleep(delay)
-        child.send_signal(signal.SIGKILL)
-        child.wait()
+        command = [
+            sys.executable,
+            "-c",
+            KILLED_AT_WRITE,
+            str(step),
+            "merge-driver",
+            *words,
+            "x.yaml",
+        ]
+        status = subprocess.run(command, cwd=repository.path, stderr=subprocess.DEVNULL).returncode
         seen.add(Path(words[1]).read_text())
-    assert seen <= {OURS, by_git, BOTH}
+        if status != -signal.SIGKILL:
+            break
+    assert step > 0
+    assert BOTH in seen and seen <= {OURS, by_git, BOTH}
 
 
 def test_git_treats_a_killed_driver_as_a_conflict(branches: Repository) -> None:

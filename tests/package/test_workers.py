@@ -8,7 +8,6 @@ import signal
 import subprocess
 import sys
 import threading
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import asdict
@@ -25,6 +24,7 @@ from pkgupdate.package.package_merge import PackageMerge
 from pkgupdate.package.workers import processes, shared_out
 from tests.package.support import Files, merge, resource
 from tests.package.test_properties import packages
+from tests.support.rendezvous import FORK, rendezvous
 
 pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="this system cannot fork")
 
@@ -184,25 +184,34 @@ def test_package_crds_apply_in_workers(first_has_list: bool) -> None:
 
 
 @contextmanager
-def slow_parent(seconds: float) -> Iterator[list[str]]:
-    """Let workers do most of the work, and yield the files that the parent merges."""
+def waiting_parent(merges: int) -> Iterator[list[str]]:
+    """Hold the parent until workers began this many merges; yield the files that it merges."""
     merged: list[str] = []
-    original = UnitMerger.merge
+    original, begun, fork, awaited = UnitMerger.merge, FORK.Semaphore(0), os.fork, []
 
-    def merge_slowly(self: UnitMerger, unit: units.Unit) -> Merged:
-        if not in_worker():
+    def fork_and_await() -> int:
+        awaited[:] = range(merges)
+        return fork()
+
+    def merge_late(self: UnitMerger, unit: units.Unit) -> Merged:
+        if in_worker():
+            begun.release()
+        else:
             assert unit.local
+            while awaited:
+                assert begun.acquire(timeout=30), awaited
+                awaited.pop()
             merged.append(unit.local.path)
-            time.sleep(seconds)
         return original(self, unit)
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(UnitMerger, "merge", merge_slowly)
+        patch.setattr(UnitMerger, "merge", merge_late)
+        patch.setattr(os, "fork", fork_and_await)
         yield merged
 
 
 def test_crds_are_loaded_before_workers_start() -> None:
-    with with_workers(), slow_parent(0.02) as merged:
+    with with_workers(), waiting_parent(30) as merged:
         merge(*widgets(60))
     assert len(merged) < 40  # most were merged by the copy, and not again here
 
@@ -216,7 +225,7 @@ def test_crd_needed_by_a_worker_is_loaded_by_the_parent() -> None:
                 files[path] = text.split("  parts")[0] + "  long: " + "x" * 200 + "\n"
     alone = merge(*package)
     assert alone.stats.documents_parsed == 61
-    with with_workers(), slow_parent(0.1) as merged:
+    with with_workers(), waiting_parent(10) as merged:
         assert_same(merge(*package), alone)
     assert merged[-1] == "007.yaml"
     assert len(merged) < 15
@@ -263,37 +272,38 @@ def test_work_continues_in_the_parent_if_fork_fails(monkeypatch: pytest.MonkeyPa
     assert shared_out(str, [1, 2, 3], 3) == {1: "1", 2: "2", 3: "3"}
 
 
-def slowly(item: int) -> int:
-    """Slow enough for every process to take part."""
-    time.sleep(0.002)
-    return item * item
-
-
 def test_every_worker_is_used_and_every_item_is_processed_once() -> None:
-    done = shared_out(lambda item: (slowly(item), os.getpid()), range(1000), 3)
+    meet = rendezvous(3)
+    done = shared_out(lambda item: meet() or (item * item, os.getpid()), range(1000), 3)
     assert {item: square for item, (square, _) in done.items()} == {i: i * i for i in range(1000)}
     assert len({pid for _, pid in done.values()}) == 3
 
 
 def test_killed_worker_delivers_nothing() -> None:
+    meet = rendezvous(2)
+
     def work(item: int) -> int:
-        if in_worker() and item > 20:
+        meet()
+        if in_worker():
             os.kill(os.getpid(), signal.SIGKILL)
-        return slowly(item)
+        return item * item
 
     done = shared_out(work, range(100), 2)
-    assert 50 < len(done) < 100
+    assert len(done) == 99
     assert all(done[item] == item * item for item in done)
 
 
-def test_results_sent_before_a_worker_is_killed_stay_intact() -> None:
+def test_results_sent_before_a_worker_is_killed_stay_intact(worker_pids: list[int]) -> None:
+    meet = rendezvous(2)
+
     def work(item: int) -> bytes:
+        meet()
         if in_worker():
+            # The timer ends the worker while it is blocked on the full pipe.
             signal.signal(signal.SIGALRM, signal.SIG_DFL)
-            signal.setitimer(signal.ITIMER_REAL, 0.2)
-            time.sleep(0.001)
+            signal.setitimer(signal.ITIMER_REAL, 1)
         else:
-            time.sleep(0.6)
+            os.waitid(os.P_PID, worker_pids[0], os.WEXITED | os.WNOWAIT)
         return bytes(50_000)  # more than a pipe holds at once
 
     done = shared_out(work, range(60), 2)
@@ -352,35 +362,48 @@ def test_first_failing_item_determines_the_error(monkeypatch: pytest.MonkeyPatch
 
 
 def test_unpicklable_results_are_missing() -> None:
-    done = shared_out(lambda item: (slowly(item), lambda: item), range(100), 2)
+    meet = rendezvous(2)
+    done = shared_out(lambda item: meet() or (lambda: item), range(100), 2)
     assert 0 < len(done) < 100  # those of this process
 
 
-def test_interrupt_stops_the_workers_immediately() -> None:
+def test_interrupt_stops_workers_that_would_never_finish() -> None:
+    meet = rendezvous(3)
+
     def work(item: int) -> None:
+        meet()
         if in_worker():
-            time.sleep(60)
-        time.sleep(0.05)
+            signal.pause()
         raise KeyboardInterrupt
 
-    start = time.monotonic()
     with pytest.raises(KeyboardInterrupt):
         shared_out(work, range(10), 3)
-    assert time.monotonic() - start < 5
 
 
 SCRIPT = """\
-import atexit, os, sys, time
+import atexit, multiprocessing, os, signal, sys
 from pkgupdate.package.workers import shared_out
 
 def work(item):
-    if os.getpid() != program:
+    if os.getpid() == program:
+        barrier.wait()
+        os.write(1, b"ready\\n")
+        while True:
+            signal.pause()
+    if not started:
+        started.append(item)
         print("copy", flush=True)
         print("copy", file=sys.stderr)
-    time.sleep(0.05)
+        os.close(parent_end)
+        barrier.wait()
+        os.read(worker_end, 1)  # returns when the parent exits
+        while os.getppid() == program:
+            os.sched_yield()
+    os.write(int(sys.argv[1]), b"x")
 
+barrier, started = multiprocessing.get_context("fork").Barrier(3), []
+worker_end, parent_end = os.pipe()
 program = os.getpid()
-print("ready", flush=True)
 print("once", end=" ")
 atexit.register(print, "at the end")
 try:
@@ -392,12 +415,12 @@ finally:
 
 @pytest.fixture
 def script(tmp_path: Path) -> Iterator[tuple[subprocess.Popen[str], int]]:
-    """Run a program with two workers, and a pipe that stays open while any of them lives."""
+    """Run a program with two workers, and a pipe to which they write a byte per finished item."""
     path = tmp_path / "script.py"
     path.write_text(SCRIPT)
     lifeline, end = os.pipe()
     with subprocess.Popen(
-        [sys.executable, path],
+        [sys.executable, path, str(end)],
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
         text=True,
@@ -408,7 +431,6 @@ def script(tmp_path: Path) -> Iterator[tuple[subprocess.Popen[str], int]]:
         os.close(end)
         assert program.stdout
         assert program.stdout.readline() == "ready\n"
-        time.sleep(0.3)
         yield program, lifeline
     os.close(lifeline)
 
@@ -429,9 +451,8 @@ def test_signal_to_all_processes_is_reported_once(
 def test_workers_do_not_outlive_the_parent(script: tuple[subprocess.Popen[str], int]) -> None:
     program, lifeline = script
     program.kill()
-    start = time.monotonic()
-    assert os.read(lifeline, 1) == b""
-    assert time.monotonic() - start < 2  # alone they would work for five seconds
+    with open(lifeline, "rb", closefd=False) as finished:
+        assert finished.read() == b"xx"  # each worker's current item, of 200
 
 
 def test_sentinels_survive_pickling() -> None:

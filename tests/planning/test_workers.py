@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 import pytest
@@ -17,6 +16,7 @@ from pkgupdate.package.workers import shared_out
 from pkgupdate.planning.plan import Plan, plan_update
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.upstream.repository import Upstream
+from tests.support.rendezvous import rendezvous
 from tests.support.upstream_repo import Repo, config_map, git, kptfile, update_package
 
 pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="this system cannot fork")
@@ -33,7 +33,8 @@ def test_exiting_workers_do_not_release_the_lock(tmp_path: Path) -> None:
         return subprocess.run(command, capture_output=True, text=True).stderr
 
     with locked(tmp_path):
-        done = shared_out(lambda item: time.sleep(0.01) or os.getpid(), range(20), 3)
+        meet = rendezvous(3)
+        done = shared_out(lambda item: meet() or os.getpid(), range(20), 3)
         assert len(set(done.values())) == 3
         assert "another update" in lock()
     assert lock() == ""
@@ -43,10 +44,10 @@ def test_workers_do_not_share_the_git_process_of_the_parent(up: Repo) -> None:
     commit = up.commit({f"{i}.txt": f"text {i}\n" for i in range(50)})
     with Upstream(f"file://{up.path}") as upstream:
         upstream.ensure([commit], "/")
-        entries = upstream.tree(commit, "/")
+        entries, meet = upstream.tree(commit, "/"), rendezvous(2)
 
         def read(path: str) -> tuple[bytes, int]:
-            time.sleep(0.002)
+            meet()
             return upstream.read_one(entries[path].oid), os.getpid()
 
         done = shared_out(read, sorted(entries), 2)

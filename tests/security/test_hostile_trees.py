@@ -7,7 +7,6 @@ import os
 import subprocess
 import zlib
 from pathlib import Path
-from time import process_time
 
 import pytest
 
@@ -206,6 +205,12 @@ def test_file_size_limit_is_exact(
     assert ("error[too-large]" in outcome.err) is bool(more)
 
 
+def bytes_read() -> int:
+    """Return how much this process has read so far; 0 if the system does not say."""
+    counters = Path("/proc/self/io")
+    return int(counters.read_text().split()[1]) if counters.exists() else 0
+
+
 def test_five_gigabyte_file_is_not_downloaded(up: RawRepo, work: Path, run: Run) -> None:
     """Its object says that it is so large and then ends: who began to read it would say so."""
     up.commit({"pkg": {"Kptfile": KPTFILE, "web.yaml": config_map()}}, "v1")
@@ -216,11 +221,11 @@ def test_five_gigabyte_file_is_not_downloaded(up: RawRepo, work: Path, run: Run)
     assert run("get", f"{up.url}/pkg@v1", "dest").code == 0
     with Path("dest/own.bin").open("wb") as file:
         file.truncate(5 << 30)
-    started = process_time()
+    before = bytes_read()
     assert "error[too-large]" in run("status", "dest").out
     for command in ("diff", "check"):
         assert "error[too-large]" in run(command, "dest").err
-    assert process_time() - started < 2
+    assert bytes_read() - before < 1 << 30
     Path("dest/own.bin").unlink()
     for words in (
         ("get", f"{up.url}/pkg@v2", "new"),

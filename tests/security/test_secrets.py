@@ -6,7 +6,6 @@ import io
 import json
 import subprocess
 from pathlib import Path
-from time import process_time
 from types import SimpleNamespace
 
 import pytest
@@ -83,12 +82,12 @@ def test_masking_keeps_empty_collections_next_to_a_secret(empty: str) -> None:
 
 @pytest.mark.slow
 def test_masking_handles_expensive_inputs() -> None:
+    """A pattern that backtracks quadratically runs into the test timeout."""
     deep = '{"kind": "Secret", "data": "pearl"}'
     for _ in range(4):
         deep = "[" * 100 + json.dumps(deep) + "]" * 100
     assert not leaks(Mask().text(deep))
     many = json.dumps([{"kind": "Secret", "data": {"a": f"pearl{i}"}} for i in range(5_000)])
-    started = process_time()
     assert not leaks(Mask().text(many))
     for piece in (
         "kind:",
@@ -110,7 +109,6 @@ def test_masking_handles_expensive_inputs() -> None:
     ):
         text = f"Secret kind: {piece * 50_000} @ ["
         assert escape_controls(Mask().text(text))
-    assert process_time() - started < 10
 
 
 def test_update_options_show_no_secrets(dest: Path, run: Run) -> None:

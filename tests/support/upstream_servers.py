@@ -136,7 +136,7 @@ def git_daemon(root: Path) -> Iterator[int]:
     command += ["--listen=127.0.0.1", f"--port={port}", str(root)]
     daemon = subprocess.Popen(command, env={**os.environ}, stderr=subprocess.DEVNULL)
     try:
-        _wait_for(port)
+        wait_for_port(port)
         yield port
     finally:
         daemon.terminate()
@@ -166,14 +166,14 @@ def ssh_server(folder: Path) -> Iterator[tuple[int, str]]:
     command = [program, "-D", "-E", folder / "log", "-f", folder / "config"]
     server = subprocess.Popen(command)
     try:
-        _wait_for(port)
+        wait_for_port(port)
         yield port, f"ssh -F none -i {folder}/user -o UserKnownHostsFile={folder}/known"
     finally:
         server.terminate()
         server.wait()
 
 
-def _wait_for(port: int) -> None:
+def wait_for_port(port: int) -> None:
     """Wait until the port accepts connections."""
     for _ in range(200):
         with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)):

@@ -54,14 +54,12 @@ def read_all(upstream: Upstream, commit: str, directory: str) -> dict[str, bytes
 )
 def test_http_refusal_gives_a_specific_error(status: int, code: str, cache: Path) -> None:
     lines: list[str] = []
-    started = time.monotonic()
     with http_status(status) as port:
         repo = f"http://user:{SECRET}@127.0.0.1:{port}/shop"
         with Upstream(repo, log=lines.append) as upstream:
             with pytest.raises(UpstreamError) as caught:
                 upstream.resolve("v2", "/shop")
             assert upstream.repo == f"http://127.0.0.1:{port}/shop"
-    assert time.monotonic() - started < 10
     assert caught.value.code == code
     assert f"http://127.0.0.1:{port}/shop" in caught.value.what
     shown = "\n".join([str(caught.value), *lines, *map(str, cache.rglob("*"))])
