@@ -64,7 +64,11 @@ class Releases:
         best = ranked[0]
         for index in map(ranked.index, self.named_among(ranked)):
             if not index or self._was_copied(ranked[index], ranked[:index], scorer, versions):
-                return index
+                named = versions[ranked[index]]
+                better = (
+                    i for i in range(index) if _supersedes(scorer, versions[ranked[i]], named)
+                )
+                return next(better, index)
         for index, release in enumerate(() if self.of(best) else ranked):
             if self.of(release):
                 found = _contrast_in_resources(scorer, versions[release], versions[best])
@@ -108,6 +112,15 @@ class Releases:
     def _content_ids(self, commit: str, path: str) -> tuple[str, ...]:
         paths = [f"{path.rstrip('/')}/{name}" for name in self._only] or [path]
         return tuple(self._upstream.content_id(commit, each) for each in paths)
+
+
+def _supersedes(scorer: Scorer, version: Documents, release: Documents) -> bool:
+    """Return whether the copy sides with a version wherever that differs from a release.
+
+    Many projects keep a release's image on their branch, so the tag alone is no evidence.
+    """
+    found = scorer.contrast(version, release)
+    return found.disadvantage < 0 and not (found.stale or found.added)
 
 
 def _contrast_in_resources(scorer: Scorer, release: Documents, other: Documents) -> Contrast:

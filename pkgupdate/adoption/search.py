@@ -102,7 +102,7 @@ class BaseSearch:
             if parsed.explained(self._read(best[:1], parses=True)[best[0]]) >= needed:
                 scorer, versions = parsed, self._read(best, parses=True)
         best.sort(key=lambda revision: sort_key(revision, scorer))
-        if releases:
+        if releases and not self._ids.issuperset(best[0].blobs.values()):  # not a verbatim copy
             best.insert(0, best.pop(releases.preferred_index(best, scorer, versions)))
         base = versions[best[0]]
         ranked = [Ranked(best[0], scorer.explained(base))] + [

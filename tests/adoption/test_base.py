@@ -58,6 +58,14 @@ def test_a_named_release_beats_a_slightly_closer_commit(fork):
     assert pkgupdate.adopt("p", fork.address).base.tag == "v1.0.0"
 
 
+@pytest.mark.parametrize(("change", "edit"), [("# note\n", ""), ("new: 1\n", "own: 1\n")])
+def test_a_copy_of_an_untagged_commit_with_a_release_image_gets_that_commit(fork, change, edit):
+    fork.release({"a.yaml": app("v1.0.0")}, "v1.0.0")
+    copied = fork.release({"a.yaml": app("v1.0.0") + change})
+    fork.edit({"a.yaml": app("v1.0.0") + change + edit})
+    assert pkgupdate.adopt("p", fork.address).base.commit == copied
+
+
 @pytest.mark.parametrize("tags", [["v1.0.0"], []])
 def test_locally_bumped_image_does_not_change_the_base(fork, tags):
     copied = fork.release({"a.yaml": app("v1.0.0", step="one")}, *tags)
