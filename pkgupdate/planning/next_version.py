@@ -74,7 +74,16 @@ def next_version(
             hint="correct the path in the Kptfile, or remove it and run: pkgupdate adopt",
         )
     notes = [_move_note(old_path, path)] if path != old_path else []
-    return NextVersion(CommitTree(upstream, target.commit, path), path, notes)
+    found = NextVersion(CommitTree(upstream, target.commit, path), path, notes)
+    if is_file and merging and lock and same_repo(lock.repo, upstream.repo):
+        from pkgupdate.planning.split_files import split_warnings
+        from pkgupdate.planning.views import tracked_sides
+
+        old = SelectedFile(kptfile.tracking["file"], normal_directory(lock.directory), lock.commit)
+        sides = tracked_sides(Sides(merging[0], found.tree, merging[1]), kptfile)
+        new = SelectedFile(old.local, path, target.commit)
+        found.warnings += split_warnings(upstream, [old], [new], sides)
+    return found
 
 
 def moves_between(before: Kptfile | None, after: Kptfile) -> dict[str, str]:
@@ -116,10 +125,15 @@ def _next_selection(
     found = NextVersion(selected_tree(upstream, files), folder)
     found.notes = _selection_notes(before, files, target)
     if merging:
+        from pkgupdate.planning.split_files import split_warnings
+
         sides = Sides(merging[0], found.tree, merging[1])
         if added := _needed_files(upstream, lock, target.commit, files, sides, found):
             files += added
             found.tree = selected_tree(upstream, files)
+        found.warnings += split_warnings(
+            upstream, before, files, sides._replace(upstream=found.tree)
+        )
     listed = [*kptfile.tracking.get("files", "").split("\n"), *(file.local for file in files)]
     found.tracking = {
         "files": "\n".join(dict.fromkeys(filter(None, listed))),

@@ -292,9 +292,14 @@ class Planner:
             merged.changes = list(use_upstream_identities(merged.changes, names))
         else:
             merged = merge(taking_part, settings)
-        self.workspace.take(directory, merged.changes)
         plan.decisions += merged.decisions
         plan.warnings += merged.warnings
+        if "files" in kptfile.tracking:
+            from pkgupdate.planning.untracked_files import duplicates_beside
+
+            found = duplicates_beside(sides.local, taking_part.local, merged.changes)
+            plan.warnings += under_policy(list(found), settings.policy)
+        self.workspace.take(directory, merged.changes)
         self._note_skipped(plan)
         if "where" in kptfile.tracking:
             from pkgupdate.planning.resource_filter import unfiltered_notes

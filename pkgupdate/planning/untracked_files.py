@@ -1,4 +1,4 @@
-"""Report the files of an upstream folder that a package does not track, and add needed ones."""
+"""Report the upstream and local files that a package does not track, and add needed ones."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from pkgupdate.adoption.features import Key, is_manifest, key_of, resource_keys,
 from pkgupdate.document.encoding import lenient_text
 from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.warnings import MergeWarning
+from pkgupdate.package.changes import FileChange
 from pkgupdate.package.checks.context import split
 from pkgupdate.package.tree import Tree
 from pkgupdate.printable import printable
@@ -73,6 +74,29 @@ def untracked_files(
         names = printable(", ".join(skipped[:MAX_LISTED]))
         found.notes.append(f"upstream has new files, which were not added: {names}{more}")
     return found
+
+
+def duplicates_beside(
+    folder: Tree, tracked: Tree, changes: Iterable[FileChange]
+) -> Iterator[MergeWarning]:
+    """Warn of added resources that an untracked file of the local folder already defines."""
+    others = [name for name in folder.entries if is_manifest(name) and name not in tracked.entries]
+    if not others:
+        return
+    known = _resource_ids((name, tracked.read(name)) for name in tracked.entries)
+    written = _resource_ids((each.path, each.after.content) for each in changes if each.after)
+    if added := [resource for resource in written if resource not in known]:
+        beside = _resource_ids((name, folder.read(name)) for name in others)
+        for resource in filter(beside.__contains__, added):
+            message = f"is added, although {beside[resource]} already defines it"
+            hint = "Delete one of the two definitions."
+            yield MergeWarning("possible-duplicate", written[resource], resource, (), message, hint)
+
+
+def _resource_ids(files: Iterable[tuple[str, bytes]]) -> dict[str, str]:
+    """Map the id of each resource to its file."""
+    documents = ((name, each) for name, text in files for each in split(name, lenient_text(text)))
+    return {each.id: name for name, each in documents if each.kind and each.name}
 
 
 def _needed_resources(sides: Sides[Tree]) -> Iterator[_Need]:

@@ -155,11 +155,16 @@ def _score_candidates(upstream: _History, path: str, old: str, new: str) -> dict
             scores[source] = max(scores.get(source, 0), int(status[1:]))
     # A folder that was split has no single successor: files that went elsewhere count against it.
     moved = {source for each in found.values() for source, n in each.items() if n >= MIN_FOLLOWED}
-    means = {}
-    for name, scores in found.items():
-        if (total := sum(scores.values())) >= MIN_LISTED * len(sources) and name != path:
-            means[name] = max(MIN_LISTED, (total - 100 * len(moved - scores.keys())) / len(sources))
-    return means
+    similar = {name: sum(each.values()) / len(sources) for name, each in found.items()}
+    similar.pop(path, None)
+    if (top := max(similar.values(), default=0)) < MIN_LISTED:
+        return {}
+    # The real successor may have fewer files than a variant, so it is listed even if it trails.
+    return {
+        name: max(min(MIN_LISTED, mean), mean - 100 * len(moved - set(found[name])) / len(sources))
+        for name, mean in similar.items()
+        if mean >= min(MIN_LISTED, top / 2)
+    }
 
 
 def _added_files(upstream: _History, old: str, new: str, sources: Collection[str]) -> list[str]:
@@ -187,7 +192,9 @@ def _added_files(upstream: _History, old: str, new: str, sources: Collection[str
 def _choose_successor(path: str, scores: Mapping[str, float]) -> str:
     """Return the clear successor among the candidates; empty if there is none."""
     top = max(scores.values(), default=0)
-    close = [name for name, score in scores.items() if score > top - MIN_LEAD]
+    close = [
+        name for name, score in scores.items() if score >= MIN_LISTED and score > top - MIN_LEAD
+    ]
     same_name = [name for name in close if PurePosixPath(name).name == PurePosixPath(path).name]
     identical = [name for name in same_name or close if scores[name] == 100]
     found = identical or same_name or (close if top >= MIN_FOLLOWED else [])

@@ -102,6 +102,19 @@ def test_a_split_folder_is_not_followed(fork):
     assert "/p/samples (" in error and "/p/app (" in error
 
 
+def test_a_successor_with_fewer_files_than_a_variant_is_listed(fork):
+    def manifests(folder, names):
+        return {f"{folder}/{name}.yaml": resource(name) for name in names}
+
+    unrelated = {f"old/{name}.yaml": f"{name}: {name * 40}\n" for name in "tuvwx"}
+    copied = {"old/a.yaml": resource("a"), "old/b.yaml": resource("b"), "old/c.yaml": "c: 1\n"}
+    fork.release(old := copied | unrelated, "v1")
+    variant = manifests("variant", "ab") | {"variant/c.yaml": "c: 1\n"}
+    fork.release(dict.fromkeys(old) | variant | manifests("app", "ab"), "v2")
+    fork.ok("get", f"{fork.address}/old@v1", "p")
+    assert "/p/app (25%" in fork.run("update", "p@v2", "--allow-dirty").err
+
+
 @pytest.fixture
 def single(fork):
     fork.release({"app.yaml": resource("a", step="one"), "app-ha.yaml": resource("h")}, "v1")

@@ -109,6 +109,29 @@ def test_a_file_added_on_a_branch_keeps_its_base(catalog):
     assert catalog.read("c.yaml") == resource("c", step="three")
 
 
+@pytest.mark.parametrize("source", ["/a.yaml", ""])
+@pytest.mark.parametrize("name", ["a.yaml", "main.yaml"])
+def test_content_that_moves_to_an_untracked_file_is_reported(catalog, source, name):
+    kept, moved = ({f"{word}{n}": n for n in range(size)} for word, size in (("k", 40), ("m", 12)))
+    catalog.release({"a.yaml": resource("a", **kept, **moved)}, "v4")
+    catalog.edit({"a.yaml": resource("a", **kept, **moved)})
+    catalog.ok("adopt", "p", catalog.address + source)
+    pieces = {name: resource("a", **kept), "part.yaml": resource("part", **moved)}
+    catalog.release({"a.yaml": None, "variant.yaml": resource("v")} | pieces, "v5")
+    shown = " ".join(catalog.ok("update", "p@v5", "--allow-dirty").split())
+    assert "part of this file to part.yaml, which you do not track" in shown
+
+
+def test_a_new_resource_that_an_untracked_file_defines_is_reported(fork):
+    fork.release({"a.yaml": resource("a")}, "v1")
+    fork.edit({"a.yaml": resource("a"), "own.yaml": resource("b")})
+    fork.ok("adopt", "p/a.yaml", f"{fork.address}/a.yaml")
+    fork.release({"a.yaml": "---\n".join(map(resource, "abc"))}, "v2")
+    fork.release({"a.yaml": "---\n".join(resource(name, step="3") for name in "abc")}, "v3")
+    assert fork.ok("update", "p@v2", "--allow-dirty").count("possible-duplicate") == 1
+    assert "possible-duplicate" not in fork.ok("update", "p@v3", "--allow-dirty")
+
+
 def test_a_second_upstream_is_refused(catalog):
     catalog.edit(examples("one", "ab"))
     catalog.ok("adopt", "p/a.yaml", f"{catalog.address}/a.yaml")
