@@ -32,6 +32,9 @@ document.getElementById("search").hidden = false;
 document.getElementById("search").addEventListener("submit", (event) => event.preventDefault());
 window.refresh();
 
+// The list sticks below the top bar, whose height depends on the title.
+new ResizeObserver(([bar]) => list.style.setProperty("--bar", `${bar.target.offsetHeight}px`)).observe(document.getElementById("bar"));
+
 document.addEventListener("keydown", (event) => {
   if (event.target.matches("input[type=search], textarea") || event.ctrlKey || event.metaKey || event.altKey) return;
   if (event.key === "/") {
