@@ -1,6 +1,7 @@
 """Each kind of protection holds at each entry point, for each kind of source."""
 
 import json
+import os
 import subprocess
 from pathlib import Path
 
@@ -8,8 +9,10 @@ import pytest
 import yaml
 
 import pkgupdate
+from tests.support.conda_programs import program
 from tests.support.example import git
 from tests.support.forks import POLICY, config_map
+from tests.support.helm_repository import HelmRepository
 from tests.support.upstream_repo import write_files
 from tests.support.web_server import web_server
 
@@ -38,11 +41,17 @@ class Source:
             write_files(web.folder / f"v{number}", files)
         if kind == "generator":
             self.words.append("--from=../2")
+        if kind == "helm":
+            self.words = ["p@2.0.0"]
+            charts = HelmRepository(web, fork.local.parent / "app")
+            for number, files in ((1, version(1)), (2, second)):
+                charts.publish(f"{number}.0.0", files["cm.yaml"], name="cm.yaml")
         first = {
             "git": [f"{fork.address}@v1", "p"],
             "file": [f"{fork.address}/cm.yaml@v1", "p"],
             "generator": ["--from=../1", "p@v1"],
             "url": [f"{web.url}/{{version}}/cm.yaml@v1", "p"],
+            "helm": ["--chart", f"{web.url}/app@1.0.0", "p"],
         }
         fork.ok("get", *first[kind])
         self.policy = "pkgupdate.yaml" if kind == "git" else "pkgupdate.policy"
@@ -94,13 +103,13 @@ def driver(source, protect):
 
 def api(source, protect):
     protect()
-    pkgupdate.update("p", "v2")
+    pkgupdate.update("p", source.words[0].partition("@")[2])
 
 
 ENTRY_POINTS = [update, plan_then_apply, apply_earlier_plan, choose, driver, api]
 MATRIX = [
     pytest.param(kind, entry, name, marks=[pytest.mark.slow] * (kind != "git"))
-    for kind in ("git", "file", "generator", "url")
+    for kind in ("git", "file", "generator", "url", "helm")
     for entry in ENTRY_POINTS
     for name in PROTECTIONS
     if (kind, entry) != ("generator", api)  # the API takes no generated input
@@ -114,7 +123,11 @@ def web(tmp_path):
 
 
 @pytest.mark.parametrize(("kind", "entry", "name"), MATRIX)
-def test_protection_holds(fork, web, kind, entry, name):
+def test_protection_holds(fork, web, kind, entry, name, monkeypatch):
+    if kind == "helm":
+        monkeypatch.setenv("PATH", str(Path(program("helm")).parent), prepend=os.pathsep)
+        for variable in ("HELM_CONFIG_HOME", "HELM_CACHE_HOME", "HELM_DATA_HOME"):
+            monkeypatch.setenv(variable, str(fork.local.parent / variable))
     source = Source(fork, kind, web, version(2))
     entry(source, lambda: source.protect(*PROTECTIONS[name]))
     assert yaml.safe_load(fork.read("cm.yaml"))["data"]["guarded"] == "v1"

@@ -12,14 +12,14 @@ class HelmRepository:
         self.url, self._folder, self._chart = web.url, web.folder, chart
         (chart / "templates").mkdir(parents=True)
 
-    def publish(self, version, template, values="", metadata=""):
+    def publish(self, version, template, values="", metadata="", name="manifests.yaml"):
         """Add a version with a single template, and return its archive."""
         chart, helm = self._chart, program("helm")
         (chart / "Chart.yaml").write_text(
             f"apiVersion: v2\nname: app\nversion: {version}\n{metadata}"
         )
         (chart / "values.yaml").write_text(values)
-        (chart / "templates/manifests.yaml").write_text(template)
+        (chart / "templates" / name).write_text(template)
         subprocess.run([helm, "package", chart, "-d", self._folder], check=True)
         subprocess.run([helm, "repo", "index", self._folder], check=True)
         return self._folder / f"app-{version}.tgz"
