@@ -15,8 +15,10 @@ from pkgupdate.document.values import MISSING, Value
 from pkgupdate.errors import PkgUpdateError
 from pkgupdate.kptfile import KPTFILE
 from pkgupdate.merge.decisions import Decision, Kind, Place, Rule, Subject
-from pkgupdate.merge.judge import Case, Verdict
+from pkgupdate.merge.judge import PROTECTED, Case, judge
+from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
+from pkgupdate.merge.three_way import Outcome
 from pkgupdate.package.changes import FileChange, PackageMerge
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.tree import FileState, Tree, fingerprint, state_in
@@ -120,4 +122,5 @@ def _guarded_settings(state: FileState | None) -> dict[Value, Value]:
 def _withheld_decision(change: FileChange, why: str) -> Decision:
     before, after = (fingerprint(state.content) if state else MISSING for state in change[1:])
     case = Case(Place(change.path), subject=Subject.FILE, values=Sides(before, after, before))
-    return Verdict(case, Kind.WITHHELD, Rule.PROTECTED, "local").decision(note=why)
+    outcome = Outcome(Kind.APPLIED, Rule.UPSTREAM_ONLY, "upstream")
+    return judge(outcome, Policy(), case, PROTECTED).decision(note=why)
