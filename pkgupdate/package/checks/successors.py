@@ -41,15 +41,16 @@ def superseded_resources(ctx: CheckContext) -> Iterator[Finding]:
     ]
     for old, decision in conflicts:
         is_local = decision.rule is Rule.EDIT_DELETE
+        if len(added(is_local)) * len(conflicts) > MAX_PAIRS:
+            continue
         candidates = [
             new
             for new in added(is_local)
             if new.is_named and new.identity != old.identity
             if not ctx.finder.configure_different_packages(old, new, is_local=is_local)
         ]
-        if len(candidates) * len(conflicts) <= MAX_PAIRS:
-            for new in _find_successors(old, decision, candidates):
-                yield _successor_finding(new, decision, is_local)
+        for new in _find_successors(old, decision, candidates):
+            yield _successor_finding(new, decision, is_local)
 
 
 def _find_successors(
