@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from pkgupdate.fleet.survey import Survey
     from pkgupdate.fleet.targets import Package
     from pkgupdate.planning.repositories import Repositories
+from pkgupdate.planning.selected_files import commits_to_files
 
 KIND: Final = "FleetStatus"
 _MAX_UNTRACKED: Final = 10
@@ -67,7 +68,9 @@ def fleet_status(
             continue
         target = package.target.commit if package.target else ""
         at = (lock.ref, lock.commit) if lock else ("", "")
-        groups.setdefault((source_of(follows), *at, target), []).append(package)
+        groups.setdefault((source_of(follows), *at, target, package.fork.selected), []).append(
+            package
+        )
     fetch_histories((first for first, *_ in groups.values()), repositories)
     versions = [_fork_version(members, short, repositories) for members in groups.values()]
     versions.sort(key=lambda v: (v.upstream, v.behind is None, v.behind, v.ref))
@@ -101,8 +104,11 @@ def _count_commits_behind(package: Package, repositories: Repositories) -> int |
     if follows is None or lock is None or target is None:
         return None
     try:
+        upstream = repositories.open(follows.repo)
+        if package.fork.selected:
+            return len(commits_to_files(upstream, package.fork.selected, target.commit))
         directory = normal_directory(follows.directory)
-        return len(repositories.open(follows.repo).history(lock.commit, target.commit, directory))
+        return len(upstream.history(lock.commit, target.commit, directory))
     except PkgUpdateError:
         return None
 

@@ -23,8 +23,9 @@ from pkgupdate.fleet.requests import (
     read_requests,
 )
 from pkgupdate.kptfile import KPTFILE, is_kptfile
-from pkgupdate.kptfile.kptfile import Kptfile, LockSection, UpstreamSection, read_kptfile
+from pkgupdate.kptfile.kptfile import GIT_FILES, Kptfile, LockSection, UpstreamSection, read_kptfile
 from pkgupdate.package.model.sources import ancestors, path_in
+from pkgupdate.planning.selected_files import SelectedFile, selected_files
 from pkgupdate.planning.update_options import UpdateOptions
 from pkgupdate.printable import printable
 from pkgupdate.regex import regex
@@ -47,6 +48,7 @@ class Fork:
     inner: the upstream repositories of its subpackages.
     content: a hash of its files and of the policies that apply to it.
     error, text: the Kptfile's error, and its text if it is unreadable.
+    selected: its upstream files, if it tracks only some files of a repository.
     policies: the contents of the policy files that apply to it, nearest first.
     """
 
@@ -59,6 +61,7 @@ class Fork:
     content: str = ""
     error: PkgUpdateError | None = None
     text: str = ""
+    selected: tuple[SelectedFile, ...] = ()
     policies: tuple[bytes, ...] = ()
 
     @property
@@ -214,6 +217,7 @@ def _find_forks(member: Member, repository: Downstream, tip: str) -> Iterator[Fo
             tuple(sorted({*inner.get(place, ())})),
             content_id,
             _lock_error(kptfile),
+            selected=_selected_files(kptfile),
             policies=tuple(map(repository.read_one, (*own, *inherited))),
         )
 
@@ -278,13 +282,20 @@ def _read(content: bytes, path: str) -> Kptfile | PkgUpdateError:
 
 
 def _lock_error(kptfile: Kptfile) -> PkgUpdateError | None:
-    """Return the error for a package that has an upstream but no lock."""
+    """Return the error for a package that has an upstream but no valid lock."""
     try:
         if kptfile.upstream:
             kptfile.require_lock()
+        if kptfile.source_type == GIT_FILES:
+            selected_files(kptfile.tracking)
     except PkgUpdateError as error:
         return error
     return None
+
+
+def _selected_files(kptfile: Kptfile) -> tuple[SelectedFile, ...]:
+    is_readable = kptfile.source_type == GIT_FILES and not _lock_error(kptfile)
+    return tuple(selected_files(kptfile.tracking)) if is_readable else ()
 
 
 def _kptfile_labels(kptfile: Kptfile) -> Mapping[str, str]:

@@ -14,6 +14,7 @@ from pkgupdate.fleet.survey import Fork, Survey, parent_directories
 from pkgupdate.kptfile.kptfile import source_of
 from pkgupdate.planning.package_walk import retargets_subpackage
 from pkgupdate.planning.planner import is_older
+from pkgupdate.planning.selected_files import is_earlier_commit
 from pkgupdate.planning.trees import CommitTree
 from pkgupdate.planning.version_range import newer_in_range
 from pkgupdate.settings.config import load_config
@@ -40,6 +41,7 @@ class Package(NamedTuple):
     wave: counted from 0.
     target: None if it has no upstream, or an error.
     content: the upstream tree ID, if it follows a branch.
+    has_older_files: an adopted file has its own base, and that is not later than the lock.
     """
 
     survey: Survey
@@ -49,6 +51,7 @@ class Package(NamedTuple):
     target: ResolvedRef | None = None
     error: PkgUpdateError | None = None
     content: str = ""
+    has_older_files: bool = False
 
     @property
     def name(self) -> str:
@@ -64,6 +67,7 @@ class Package(NamedTuple):
             and follows is not None
             and self.target is not None
             and self.target.commit.startswith(lock.commit)
+            and not self.has_older_files
             and same_repo(lock.repo, follows.repo)
             and normal_directory(lock.directory) == normal_directory(follows.directory)
         )
@@ -175,7 +179,17 @@ def _assign_target(
     result = found[key]
     if isinstance(result, PkgUpdateError):
         return package._replace(error=result)
-    return package._replace(target=result)
+    return package._replace(target=result, has_older_files=_has_older_files(fork, repositories))
+
+
+def _has_older_files(fork: Fork, repositories: Repositories) -> bool:
+    assert fork.follows and fork.lock
+    upstream, locked = repositories.open(fork.follows.repo), fork.lock.commit
+    bases = {file.commit for file in fork.selected} - {locked}
+    try:
+        return not all(is_earlier_commit(upstream, locked, base) for base in bases)
+    except PkgUpdateError:  # the update reports it
+        return True
 
 
 def _resolve_target(
@@ -218,26 +232,32 @@ def _ignore_unrelated_commits(
     for number, package in enumerate(packages):
         follows, lock, target = package.fork.follows, package.fork.lock, package.target
         if follows and lock and target and target.kind == "branch" and not package.is_current:
-            key = (follows, lock, target)
+            # Selected files may lie outside the package's upstream directory.
+            paths = tuple(file.path for file in package.fork.selected)
+            key = (follows, lock, target, paths)
             if key not in found:
-                found[key] = _target_and_tree_id(follows, lock, target, repositories)
+                found[key] = _target_and_tree_id(follows, lock, target, paths, repositories)
             target, content = found[key]
             placed[number] = package._replace(target=target, content=content)
     return placed
 
 
 def _target_and_tree_id(
-    follows: UpstreamSection, lock: LockSection, target: ResolvedRef, repositories: Repositories
+    follows: UpstreamSection,
+    lock: LockSection,
+    target: ResolvedRef,
+    paths: Sequence[str],
+    repositories: Repositories,
 ) -> tuple[ResolvedRef, str]:
     """Return the target and its tree ID. The target is the lock if the tree has not changed."""
-    directory, content = normal_directory(follows.directory), ""
+    paths, content = paths or [normal_directory(follows.directory)], ""
     with suppress(PkgUpdateError):  # the update reports it
         upstream = repositories.open(follows.repo)
-        content = upstream.tree_id(target.commit, directory)
+        content = " ".join(upstream.tree_id(target.commit, path) for path in paths)
         if (
             source_of(follows) == source_of(lock)
             and lock.ref == target.ref
-            and upstream.tree_id(lock.commit, directory) == content
+            and " ".join(upstream.content_id(lock.commit, path) for path in paths) == content
             and upstream.merge_base(lock.commit, target.commit).startswith(lock.commit)
         ):
             target = target._replace(commit=lock.commit)

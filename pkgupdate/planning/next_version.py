@@ -66,10 +66,10 @@ def next_version(
     upstream.require_path(target.commit, path, lock, ref=target.ref)
     is_file = upstream.is_file(target.commit, path)
     if is_file != (kptfile.source_type == GIT_FILE):
-        found, expected = ("file", "directory") if is_file else ("directory", "file")
+        actual, expected = ("file", "directory") if is_file else ("directory", "file")
         raise UpstreamError(
             "directory-missing",
-            f"{printable(path)} is a {found} at {printable(target.ref)}, "
+            f"{printable(path)} is a {actual} at {printable(target.ref)}, "
             f"but the package follows a {expected}",
             hint="correct the path in the Kptfile, or remove it and run: pkgupdate adopt",
         )

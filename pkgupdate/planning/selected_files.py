@@ -140,12 +140,12 @@ def next_files(
     """Follow the package's files to a commit. One that was copied at a later version stays."""
     files, locked = selected_files(kptfile.tracking), kptfile.tracking.get("commit")
     ahead = [
-        f for f in files if f.commit != locked and _is_earlier_commit(upstream, commit, f.commit)
+        f for f in files if f.commit != locked and is_earlier_commit(upstream, commit, f.commit)
     ]
     return files_at(upstream, [f for f in files if f not in ahead], commit, chosen) + ahead
 
 
-def _is_earlier_commit(upstream: Upstream, commit: str, other: str) -> bool:
+def is_earlier_commit(upstream: Upstream, commit: str, other: str) -> bool:
     """Compare releases by version, since they may be on different branches, else by ancestry."""
     tags = {target: tag for tag, target in upstream.refs().tags.items()}
     if higher := higher_version(tags.get(commit, ""), tags.get(other, "")):
@@ -158,7 +158,13 @@ def pending_commits(upstream: Upstream, kptfile: Kptfile, target: str) -> list[C
     if kptfile.source_type != GIT_FILES:
         directory = normal_directory(kptfile.require_upstream().directory)
         return upstream.history(kptfile.require_lock().commit, target, directory)
-    files = selected_files(kptfile.tracking)
+    return commits_to_files(upstream, selected_files(kptfile.tracking), target)
+
+
+def commits_to_files(
+    upstream: Upstream, files: Iterable[SelectedFile], target: str
+) -> list[Commit]:
+    """Return the commits between each file's base and `target` that change it, newest first."""
     found = {c.commit: c for f in files for c in upstream.history(f.commit, target, f.path)}
     ordered = upstream.query("rev-list", "--no-walk", *found).split() if found else ()
     return [found[commit] for commit in ordered]

@@ -132,6 +132,32 @@ def test_a_new_resource_that_an_untracked_file_defines_is_reported(fork):
     assert "possible-duplicate" not in fork.ok("update", "p@v3", "--allow-dirty")
 
 
+def run_fleet(fork, command):
+    fork.edit({})
+    if not Path("fleet.yaml").exists():
+        fork.ok("fleet", "discover", f"file://{fork.local}")
+    return fork.ok("fleet", command)
+
+
+@pytest.mark.parametrize(("step", "is_behind"), [("one", True), ("four", False)])
+def test_fleet_considers_the_base_of_each_file(catalog, step, is_behind):
+    catalog.release({"b.yaml": resource("b", step="four")})
+    catalog.edit(examples("three", "a") | examples(step, "b"))
+    for name in "ab":
+        catalog.ok("adopt", f"p/{name}.yaml", f"{catalog.address}/{name}.yaml")
+    assert f"{int(is_behind)} behind" in run_fleet(catalog, "status")
+    assert ("1 to hand in" in run_fleet(catalog, "plan")) == is_behind
+
+
+def test_fleet_follows_a_selected_file_in_another_folder(fork):
+    fork.release({"x/a.yaml": resource("a"), "y/b.yaml": resource("b", step="one")})
+    fork.edit({"a.yaml": resource("a"), "b.yaml": resource("b", step="one")})
+    fork.ok("adopt", "p/a.yaml", f"{fork.address}/x/a.yaml@main")
+    fork.ok("adopt", "p/b.yaml", f"{fork.address}/y/b.yaml")
+    fork.release({"y/b.yaml": resource("b", step="two")})
+    assert "1 to hand in" in run_fleet(fork, "plan")
+
+
 def test_a_second_upstream_is_refused(catalog):
     catalog.edit(examples("one", "ab"))
     catalog.ok("adopt", "p/a.yaml", f"{catalog.address}/a.yaml")
