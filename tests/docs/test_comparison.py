@@ -19,12 +19,12 @@ def test_comparison_page_has_the_current_figures() -> None:
         text=True,
         check=True,
     )
-    page = (ROOT / "docs" / "coming-from-kpt.md").read_text()
+    page = (ROOT / "docs" / "measurements.md").read_text()
     assert page.split("<!-- comparison -->")[1] == f"\n{done.stdout}\n"
 
 
 def test_readme_has_the_figures_of_the_page() -> None:
-    page = (ROOT / "docs" / "coming-from-kpt.md").read_text()
+    page = (ROOT / "docs" / "measurements.md").read_text()
     readme = (ROOT / "README.md").read_text()
     for row in ("lines changed", "comments lost", "values lost that nobody changed"):
         figures = [
