@@ -104,7 +104,8 @@ class _BuildCheck:
         self._builder = Builder()
         self._report = BuildReport(list(known))
         self._known = list(known)
-        self._seen = {warning[:4] for warning in known}
+        # The builds that have each finding. The list is empty for a finding about the files.
+        self._seen: dict[object, list[_Target]] = {warning[:4]: [] for warning in known}
         targets = (
             _Target(
                 (inputs_of(folder, update.before), inputs_of(folder, update.after)),
@@ -124,7 +125,14 @@ class _BuildCheck:
             self._report.notes.append(f"builds were skipped: {why}")
         elif affected:
             self._build_all(affected)
+        self._report.warnings = list(map(self._with_other_builds, self._report.warnings))
         return self._report
+
+    def _with_other_builds(self, warning: MergeWarning) -> MergeWarning:
+        """Name all builds with a finding, since each may need its own fix."""
+        others = ", ".join(target.name for target in self._seen.get(warning[:4], [])[1:])
+        suffix = f" (this also affects {others})" if others else ""
+        return warning._replace(message=warning.message + suffix)
 
     def _is_inside(self, path: str) -> bool:
         return is_below(f"{path}/", self._update.package)
@@ -177,8 +185,8 @@ class _BuildCheck:
 
     def _evaluate_build(self, target: _Target, old: BuildOutput | None, new: BuildOutput) -> Build:
         target.built = [
-            built_resources(output.text) if output and not output.error else None
-            for output in (old, new)
+            built_resources(output.text, inputs) if output and not output.error else None
+            for output, inputs in zip((old, new), target.inputs, strict=True)
         ]
         before = self._build_version(target, 0) if old else self._plain_files(target)
         if new.error and before and (old or not new.needs_plugins):
@@ -221,7 +229,7 @@ class _BuildCheck:
             lambda path: _read_resources(update.original, path),
         )
         old, new = (
-            {path: file for path, file in inputs.files.items() if not self._is_inside(path)}
+            {path: inputs.files[path] for path in inputs.configuration if not self._is_inside(path)}
             for inputs in target.inputs
         )
         # A Git merge can also edit an overlay. The change of an override is then deliberate.
@@ -249,7 +257,7 @@ class _BuildCheck:
         if not inputs or inputs.obstacle or not inputs.folders:
             return []
         output = self._builder.build(inputs, is_unrestricted=inputs.is_unrestricted)
-        return built_resources(output.text)
+        return built_resources(output.text, inputs)
 
     def _with_old_components(self, target: _Target) -> Reader | None:
         """Undo the update only in the components that an overlay uses; None if none changed.
@@ -302,11 +310,18 @@ class _BuildCheck:
     ) -> None:
         """Report the findings that neither the files nor an earlier build had."""
         package, home = self._update.package, target.inputs[1].kustomization if target else ""
-        placed = (w._replace(file=relative_path(w.file or home, package)) for w in findings)
+        placed = [w._replace(file=relative_path(w.file or home, package)) for w in findings]
         new = [warning for warning in placed if warning[:4] not in self._seen]
         hidden = [warning for warning in new if warning.check == HIDDEN_CHANGE]
         new = [warning for warning in new if warning.check != HIDDEN_CHANGE]
-        self._seen |= {warning[:4] for warning in new}
+        for key in {warning[:4] for warning in placed if warning.check != HIDDEN_CHANGE}:
+            builds = self._seen.get(key)
+            if builds is None:
+                self._seen[key] = [target] if target else []
+            elif (
+                builds and target and not any(b.folder in target.inputs[1].folders for b in builds)
+            ):
+                builds.append(target)
         new = under_policy(new, self._policy)
         self._report.warnings += new
         if target:

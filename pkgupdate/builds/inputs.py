@@ -90,9 +90,9 @@ class _Collector:
             is_plugin = keys[-1] in profiles.names("file_references", "plugin_field")
             if is_plugin and "kind" in name and ("\n" in name or name.startswith("{")):
                 self._add_plugins(name, folder)
-            elif _REMOTE.match(name):
+            if _REMOTE.match(name):
                 self.inputs.obstacle = "references a remote address"
-            elif "\n" not in name and not name.startswith("{"):  # otherwise an inline patch
+            else:  # kustomize also tries an inline patch as a path, if it cannot parse it
                 self._add_path(keys, name, folder, folder if is_plugin else user)
 
     def _add_path(self, keys: tuple[str, ...], name: str, folder: str, user: str | None) -> None:
@@ -155,7 +155,7 @@ def _referenced_paths(data: Any, keys: tuple[str, ...]) -> Iterator[tuple[tuple[
     """Yield each path with the keys that lead to it, in lower case: kustomize ignores case."""
     if isinstance(data, dict):
         for key, value in data.items():
-            yield from _referenced_paths(value, (*keys, str(key).lower()))
+            yield from _referenced_paths(value, (*keys, str(key).casefold()))
     elif isinstance(data, list):
         for item in data:
             yield from _referenced_paths(item, keys)

@@ -30,6 +30,8 @@ _ENVIRONMENT: Final = {"GIT_ALLOW_PROTOCOL": "none", "KUBERC": "off"}
 """No clone can start, and kubectl's preferences cannot add flags such as `--enable-helm`."""
 _WRAPPED: Final = regex(r"(?s).*(?:recursed accumulation of path '[^']*'|Error|error): ")
 _NEEDS_MORE: Final = regex(r"--enable-helm|external plugins disabled")
+_GENERATOR_INPUT: Final = regex(r"(?s)literal sources \[.*|line \[[\d ]*\] has invalid utf8.*")
+"""Errors that quote a generator's input, in full or as decimal bytes."""
 _WORD: Final = regex(r"""[^\s"',=:\[\]{}]{4,}""")
 
 
@@ -83,8 +85,8 @@ def _run(
         for path, file in sorted(files, key=lambda pair: pair[1].is_link):
             target = scratch / _COPY / path
             target.parent.mkdir(parents=True, exist_ok=True)
-            if file.is_link:
-                target.symlink_to(os.fsdecode(file.content))
+            if file.is_link:  # normalized, as it was when the inputs were collected
+                target.symlink_to(os.path.normpath(os.fsdecode(file.content)))
             else:
                 target.write_bytes(file.content)
         # A wrapper makes kustomize name each resource's file, and leaves the user's files alone.
@@ -120,6 +122,10 @@ def _error_message(error: str, inputs: BuildInputs) -> str:
         if shown != text:
             secrets |= set(_WORD.findall(text)) - set(_WORD.findall(shown))
     secrets |= {b64encode(word.encode(errors="replace")).decode() for word in secrets}
+    error = _GENERATOR_INPUT.sub(
+        lambda found: "invalid UTF-8" if found[0].startswith("line") else "invalid literal source",
+        error,
+    )
     cause = error[found.end() :] if (found := _WRAPPED.match(error)) else error
     message = " ".join(clean(cause, [word for word in secrets if word in cause]).split())
     return message if len(message) <= _MAX_MESSAGE else f"{message[:150]} … {message[-340:]}"

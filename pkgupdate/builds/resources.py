@@ -26,18 +26,37 @@ _HASH: Final = regex(r"-[2456789bcdfghkmt]{10}$")
 """The suffix of a generated name, in the alphabet of kustomize's hasher."""
 
 
-def built_resources(output: str) -> list[Manifest]:
+def built_resources(output: str, inputs: BuildInputs) -> list[Manifest]:
     """Split kustomize's output. The `file` of each resource is the file that it came from."""
-    return [_built_resource(part.text.removeprefix("---\n")) for part in Stream(output).parts]
+    texts = (part.text.removeprefix("---\n") for part in Stream(output).parts)
+    return [_built_resource(text, _source_file(text, inputs)) for text in texts]
+
+
+def _source_file(text: str, inputs: BuildInputs) -> str:
+    origin = found[1] if (found := _ORIGIN.search(text)) else ""
+    if path := _PATH.search(origin):
+        return origin_path(path[1])
+    if "Generator\n" in origin:
+        return GENERATED
+    # A JSON patch that sets all of `metadata.annotations` becomes the origin itself.
+    built = _built_resource(text, GENERATED)
+    source = _best_named((m for m in source_resources(inputs) if m.kind == built.kind), built)
+    return source.file if source and not _HASH.search(built.name) else GENERATED
 
 
 @lru_cache(maxsize=4096)  # most resources are the same in several builds, and are parsed once
-def _built_resource(text: str) -> Manifest:
-    origin = _ORIGIN.search(text)
-    path = _PATH.search(origin[1]) if origin else None
-    text = _NO_ANNOTATIONS.sub("", _ORIGIN.sub("", text))
-    part = Part(text, origin_path(path[1]) if path else GENERATED, 1)
+def _built_resource(text: str, file: str) -> Manifest:
+    part = Part(_NO_ANNOTATIONS.sub("", _ORIGIN.sub("", text)), file, 1)
     return Manifest(part, identity_of_part(part))
+
+
+def _best_named(sources: Iterable[Manifest], built: Manifest) -> Manifest | None:
+    """Return the first source with the longest name that a prefix or suffix turns into `built`."""
+    return max(
+        (m for m in sources if _name_without_hash(m) in _name_without_hash(built)),
+        key=lambda m: (len(_name_without_hash(m)), m.namespace == built.namespace),
+        default=None,
+    )
 
 
 def source_resources(inputs: BuildInputs) -> list[Manifest]:
@@ -89,28 +108,20 @@ class Layers:
     """What a kustomization starts from: the builds of its bases, nearest first, then the files."""
 
     def __init__(self, layers: Iterable[Sequence[Manifest]]) -> None:
-        self._by_file: dict[tuple[str, str], list[tuple[int, Manifest]]] = defaultdict(list)
+        self._by_file: dict[tuple[str, str], dict[int, list[Manifest]]] = defaultdict(dict)
         for depth, layer in enumerate(layers):
             for resource in layer:
-                self._by_file[resource.kind, resource.file].append((depth, resource))
+                self._by_file[resource.kind, resource.file].setdefault(depth, []).append(resource)
 
     @property
     def nearest(self) -> list[Manifest]:
         """Each resource in the first layer that has resources of its kind and file."""
-        return [m for found in self._by_file.values() for depth, m in found if depth == found[0][0]]
+        return [m for layers in self._by_file.values() for m in layers[min(layers)]]
 
     def source_of(self, built: Manifest) -> Manifest | None:
         """Return the nearest input of a resource, whose name may have got a prefix or suffix."""
-        candidates = self._by_file.get((built.kind, built.file), [])
-        named = [
-            (depth, m)
-            for depth, m in candidates
-            if _name_without_hash(m) in _name_without_hash(built)
-        ]
-        if not named:  # a patch renamed it
-            is_unique = len({depth for depth, _ in candidates}) == len(candidates)
-            return candidates[0][1] if candidates and is_unique and built.file else None
-        return max(
-            named,
-            key=lambda c: (len(_name_without_hash(c[1])), -c[0], c[1].namespace == built.namespace),
-        )[1]
+        layers = list(self._by_file.get((built.kind, built.file), {}).values())
+        if named := [m for layer in layers if (m := _best_named(layer, built))]:
+            return max(named, key=lambda m: len(_name_without_hash(m)))
+        is_unique = all(len(layer) == 1 for layer in layers)  # a patch renamed it
+        return layers[0][0] if layers and is_unique and built.file else None

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.operations.target import PackageTarget, Targets
+from pkgupdate.package.changes import FileChange
 from pkgupdate.planning.plan import Plan, plan_update
 from pkgupdate.planning.repositories import Repositories
 from pkgupdate.planning.update_options import UpdateOptions
@@ -16,19 +18,22 @@ from pkgupdate.report.report import PackageReport
 if TYPE_CHECKING:
     from pkgupdate.operations.frontend import Frontend
 
+Planned = Mapping[Path, Sequence[FileChange]]
+
 
 def for_each_package(
     ui: Frontend,
     targets: Targets,
-    work: Callable[[PackageTarget, Repositories | None, Plan | None], PackageReport],
+    work: Callable[[PackageTarget, Repositories | None, Plan | None, Planned], PackageReport],
     settings: Callable[[PackageTarget], UpdateOptions | None],
 ) -> list[PackageReport]:
     """Call `work` on each package. Among several, an error is recorded instead of raised.
 
-    `work` receives a precomputed plan if `settings` returned options for the package.
+    `work` receives a precomputed plan if `settings` returned options for the package, and the
+    unwritten changes to earlier packages, for `UpdateOptions.planned`.
     """
     if not targets.are_many:
-        return [work(targets.packages[0], None, None)]
+        return [work(targets.packages[0], None, None, {})]
     done: list[PackageReport] = []
     options = ui.options(ui.config(None))
     if options.source and (options.source.paths or options.source.helm):
@@ -41,10 +46,11 @@ def for_each_package(
         plans = _plan_in_parallel(ui, targets.packages, settings)
         try:
             for target in targets.packages:
-                if target not in plans:
+                ready, planned = _after_earlier_packages(plans.pop(target, None), done)
+                if not ready:
                     ui.task(_progress_message(target, targets.packages))
                 try:
-                    done.append(work(target, repositories, plans.pop(target, None)))
+                    done.append(work(target, repositories, ready, planned))
                 except PkgUpdateError as error:
                     done.append(PackageReport(str(target.root), error=error))
         except BaseException:  # report the packages that were already written
@@ -52,6 +58,21 @@ def for_each_package(
                 ui.interrupted(done)
             raise
     return done
+
+
+def _after_earlier_packages(
+    ready: Plan | None, done: Sequence[PackageReport]
+) -> tuple[Plan | None, Planned]:
+    """Return a precomputed plan if it is still valid, and the changes that are not yet written.
+
+    Two updates can break an overlay together although neither does alone, so a plan is outdated
+    once an earlier package has changed the input of one of its builds.
+    """
+    reports = {Path(p.folder): p.report for p in done if p.report and not p.error}
+    built = {build.path for report in reports.values() for build in report.builds}
+    if ready and any(build.path in built for build in ready.builds):
+        ready = None
+    return ready, {root: r.changes for root, r in reports.items() if r.dry_run and r.builds}
 
 
 def _plan_in_parallel(

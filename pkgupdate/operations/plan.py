@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -12,7 +11,7 @@ from pkgupdate.errors import UsageError
 from pkgupdate.journal.journal import apply_changes
 from pkgupdate.merge import policy
 from pkgupdate.merge.decisions import Choices, DecisionKey
-from pkgupdate.operations.batch import for_each_package
+from pkgupdate.operations.batch import Planned, for_each_package
 from pkgupdate.operations.frontend import Frontend
 from pkgupdate.operations.plan_file import plan_data, store_plans
 from pkgupdate.operations.target import PackageTarget, Targets, command_for
@@ -39,11 +38,13 @@ def plan_packages(
     stored: list[dict[str, Any]] = []
 
     def plan_package(
-        target: PackageTarget, opened: Repositories | None, ready: Plan | None
+        target: PackageTarget, opened: Repositories | None, ready: Plan | None, planned: Planned
     ) -> PackageReport:
         root, ref = target
         config = ui.config(root)
-        options = partial(ui.options, config, ref)
+
+        def options(choices: Choices | None = None) -> UpdateOptions:
+            return ui.options(config, ref, choices)._replace(planned=planned)
 
         def merge(choices: Choices) -> Plan:
             return ready if ready and not choices else plan_update(root, options(choices), opened)

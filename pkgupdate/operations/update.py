@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from pkgupdate.errors import PkgUpdateError, UsageError
 from pkgupdate.journal.stopped_walk import keep_walk
 from pkgupdate.merge.decisions import Choices, Rule
-from pkgupdate.operations.batch import for_each_package
+from pkgupdate.operations.batch import Planned, for_each_package
 from pkgupdate.operations.next_steps import keep_functions_hint, next_steps
 from pkgupdate.operations.target import PackageTarget, Targets
 from pkgupdate.paths import covers
@@ -83,7 +83,11 @@ class PackageUpdates:
         return None if walks or self.resume else options
 
     def _update(
-        self, target: PackageTarget, opened: Repositories | None, ready: Plan | None
+        self,
+        target: PackageTarget,
+        opened: Repositories | None,
+        ready: Plan | None,
+        planned: Planned,
     ) -> PackageReport:
         ui, (root, ref) = self.ui, target
         config = ui.config(root)
@@ -107,7 +111,9 @@ class PackageUpdates:
             if ready and not choices:
                 return ready
             ui.task(f"updating {root}")
-            return plan_update(root, ui.options(config, ref, choices), opened)
+            return plan_update(
+                root, ui.options(config, ref, choices)._replace(planned=planned), opened
+            )
 
         def commit(result: UpdateResult) -> None:
             plan = result.plan

@@ -11,6 +11,7 @@ from pkgupdate.kptfile import is_kptfile
 from pkgupdate.merge.warnings import MergeWarning, under_policy
 from pkgupdate.package.model.file_types import is_kustomization
 from pkgupdate.package.model.sources import path_in
+from pkgupdate.package.tree import DiskTree
 from pkgupdate.planning.trees import Workspace, changed_tree
 from pkgupdate.repository import find_repository, place_in_repository
 
@@ -45,6 +46,10 @@ def check_deployment(
     if not paths:
         return None
     disk = disk_reader(repository[0] if repository else root)
+    for other, changes in options.planned.items():
+        if repository and find_repository(other) == repository:
+            tree = changed_tree(DiskTree(other), changes)
+            disk = reader_with_tree(disk, place_in_repository(other), tree)
     before = reader_with_tree(disk, package, planned.before)
     after = reader_with_tree(disk, package, changed_tree(planned.before, planned.changes))
     if not (folders := possible_users(package, paths, (before, after))):

@@ -12,7 +12,7 @@ from pkgupdate.merge.policy import Policy
 if TYPE_CHECKING:
     from pkgupdate.functions.kpt_render import RenderSettings
     from pkgupdate.merge.decisions import Choices
-    from pkgupdate.package.changes import PackageMerge
+    from pkgupdate.package.changes import FileChange, PackageMerge
     from pkgupdate.package.tree import Tree
     from pkgupdate.schema.entries import SchemaEntry
     from pkgupdate.settings.config import Config
@@ -71,6 +71,7 @@ class UpdateOptions(NamedTuple):
     has_policy: a policy file applies, whose settings upstream must not override.
     build: build the kustomizations that use the package. False notes that builds were skipped;
         None does not look for any.
+    planned: the unwritten changes to other packages in this run, by folder, which builds include.
     moved: the successors of upstream paths, where renames are ambiguous; empty means deleted.
     range: selects the root package's version if `ref` is None. Hooks and replays leave it unset.
     """
@@ -108,6 +109,7 @@ class UpdateOptions(NamedTuple):
     has_policy: bool = False
     moved: Mapping[str, str] = {}
     build: bool | None = None
+    planned: Mapping[Path, Sequence[FileChange]] = {}
     range: str | None = None
 
     @classmethod

@@ -275,6 +275,7 @@ REMOTE = "https://example.invalid/a.yaml"
         ("transformers: [plugin.yaml]", "remote"),
         ("transformers: [broken.yaml]", "cannot be parsed"),
         ("components: [../../outside]", "outside the repository"),
+        ("components: ['{env}/../../../outside']", "outside the repository"),
     ],
 )
 def test_build_that_leaves_the_repository_never_starts(site, monkeypatch, text, reason):
@@ -307,6 +308,78 @@ def test_secrets_stay_out_of_messages(site):
     done = site.run("update", "base@v2", "--dry-run", "--format=json")
     assert "invalid literal source" in done.out
     assert "hunter22" not in done.out and "swordfish" not in done.out
+
+
+@pytest.mark.parametrize("source", ["envs: [a.env]", "literals: ['k: s3 c']"])
+def test_invalid_generator_input_is_not_quoted(site, source):
+    site.prepare(BASE, NEW_TAG, overlay(f"secretGenerator: [{{name: s, {source}}}]\n"))
+    Path("prod/a.env").write_bytes(b"k=s3 c\xe9\n")
+    message = site.report()["builds"][1]["message"]
+    assert "invalid" in message
+    assert "s3" not in message and "115 51" not in message
+
+
+def test_symlink_cannot_leave_the_copy_through_another_symlink(site):
+    site.prepare(BASE, NEW_TAG, overlay(base="../base, top/empty, link"))
+    site.use.commit({"empty/kustomization.yaml": "resources: []\n"})
+    Path("prod/top").symlink_to("..")
+    Path("prod/link").symlink_to("top/../wrapper")
+    assert "cycle" not in site.report()["builds"][1]["message"]
+    assert statuses(site.report())["prod"] == "broken"
+
+
+def test_finding_names_every_overlay_that_needs_a_fix(site):
+    local = overlay(WITHOUT_SECRETS) | overlay(WITHOUT_SECRETS, "test")
+    site.prepare(BASE, NEW_RULE, local | overlay("", "us", "../test"))
+    assert [message for *_, message in site.warnings()] == [
+        "the build of prod now removes this (this also affects test)",
+        "the build of prod no longer removes this (this also affects test)",
+    ]
+
+
+def test_override_is_checked_if_a_patch_replaces_all_annotations(site):
+    annotations = {"op": "add", "path": "/metadata/annotations", "value": {"a": "b"}}
+    text = patch("ClusterRole", "reader", annotations, {"op": "remove", "path": "/rules/1"})
+    site.prepare(BASE, NEW_RULE, overlay(f"{text}namePrefix: eu-\n"))
+    assert [warning[:3] for warning in site.warnings()] == [
+        ("stale-override", "role.yaml", "rules[1]"),
+        ("stale-override", "role.yaml", "rules[2]"),
+    ]
+
+
+def add_second_package(site, original, upstream):
+    """Add the package `other`, whose versions are v3 and v4."""
+    site.up.commit({f"other/{path}": text for path, text in original.items()}, "v3")
+    site.up.commit({f"other/{path}": text for path, text in upstream.items()}, "v4")
+    assert site.run("get", f"file://{site.up.path}/.git/other@v3", "other").code == 0
+
+
+@pytest.mark.parametrize("command", [["update"], ["update", "--dry-run"], ["plan"]])
+def test_two_updates_that_only_fail_together_are_reported(site, command):
+    shared = {"shared.yaml": ACCOUNT.replace("web", "shared")}
+    listing = LISTING.replace("]", ", shared.yaml]")
+    site.prepare(BASE, shared | {"kustomization.yaml": listing}, {})
+    add_second_package(
+        site,
+        {"a.yaml": ACCOUNT.replace("web", "a"), "kustomization.yaml": "resources: [a.yaml]\n"},
+        shared | {"kustomization.yaml": "resources: [a.yaml, shared.yaml]\n"},
+    )
+    site.use.commit(overlay(base="../base, ../other"))
+    done = site.run(*command, "base@v2", "other@v4")
+    assert "the build of prod now fails" in done.out
+
+
+def test_hook_checks_overrides_if_a_merge_updates_two_packages(site):
+    site.prepare(BASE, NEW_RULE, {})
+    account = ACCOUNT.replace("web", "a")
+    add_second_package(site, {"a.yaml": account}, {"a.yaml": account + "secrets: []\n"})
+    site.use.commit({"README.md": "Two packages.\n"})
+    git(site.use.path, "switch", "-qc", "update")
+    assert site.run("update", "base@v2", "other@v4", "--commit").code == 0
+    git(site.use.path, "switch", "-q", "main")
+    site.use.commit(overlay(WITHOUT_SECRETS, base="../base, ../other/a.yaml"))
+    git(site.use.path, "merge", "-q", "--no-commit", "update")
+    assert site.run("hook", "run", "pre-merge-commit").out.count("no longer removes this") == 1
 
 
 def test_builds_over_the_limit_are_skipped(site, monkeypatch):
