@@ -62,6 +62,8 @@ def test_an_update_is_decided_by_mouse(browser: Browser, shop: Path) -> None:
         page.get_by_role("button", name="all").click()
         page.get_by_role("link", name="Deployment web").click()
         page.get_by_role("heading", name="Deployment web").wait_for()
+        collision = page.locator(".card:not(.decided)").bounding_box()
+        assert page.evaluate("scrollY") > 0 and collision["y"] < page.evaluate("innerHeight")
         page.get_by_text("Side by side").click()
         places = [page.locator(f".changed .at-{side}").first.bounding_box() for side in "1234"]
         assert [place["x"] for place in places if place] == sorted(p["x"] for p in places if p)
