@@ -40,9 +40,9 @@ def watched(browser: Browser, **options: Any) -> tuple[Page, list[str]]:
     page = browser.new_page(**options)
     page.set_default_timeout(20_000)
     faults: list[str] = []
-    page.changes_for("console", lambda message: faults.append(message.text))
-    page.changes_for("pageerror", lambda error: faults.append(str(error)))
-    page.changes_for("dialog", lambda dialog: faults.append(dialog.message))
+    page.on("console", lambda message: faults.append(message.text))
+    page.on("pageerror", lambda error: faults.append(str(error)))
+    page.on("dialog", lambda dialog: faults.append(dialog.message))
     return page, faults
 
 
