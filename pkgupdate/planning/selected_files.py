@@ -74,7 +74,9 @@ def manifests_in(tree: Tree) -> list[str]:
     """List the files of a folder that a joined copy consists of."""
     from pkgupdate.adoption.features import is_manifest
 
-    return [n for n in sorted(tree.entries) if is_manifest(n) and tree.entries[n].kind.is_file]
+    names = (n for n in sorted(tree.entries) if is_manifest(n) and tree.entries[n].kind.is_file)
+    # kubectl rejects a stream that contains other YAML, such as Helm values.
+    return [name for name in names if "apiVersion" in lenient_text(tree.read(name))]
 
 
 def format_paths(files: Iterable[SelectedFile], locked: str) -> str:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Iterator
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from pkgupdate import profiles
@@ -77,26 +78,31 @@ def untracked_files(
 
 
 def duplicates_beside(
-    folder: Tree, tracked: Tree, changes: Iterable[FileChange]
+    folder: Tree, tracked: Tree, changes: Sequence[FileChange]
 ) -> Iterator[MergeWarning]:
-    """Warn of added resources that an untracked file of the local folder already defines."""
-    others = [name for name in folder.entries if is_manifest(name) and name not in tracked.entries]
-    if not others:
-        return
-    known = _resource_ids((name, tracked.read(name)) for name in tracked.entries)
-    written = _resource_ids((each.path, each.after.content) for each in changes if each.after)
-    if added := [resource for resource in written if resource not in known]:
-        beside = _resource_ids((name, folder.read(name)) for name in others)
-        for resource in filter(beside.__contains__, added):
-            message = f"is added, although {beside[resource]} already defines it"
-            hint = "Delete one of the two definitions."
-            yield MergeWarning("possible-duplicate", written[resource], resource, (), message, hint)
+    """Warn of added resources that the local folder already defines, even in an untracked file."""
+    changed = {each.path for each in changes}
+    before = _files_by_resource((n, tracked.read(n)) for n in changed & tracked.entries.keys())
+    after = _files_by_resource((each.path, each.after.content) for each in changes if each.after)
+    if added := [key for key, files in after.items() if len(files) > len(before[key])]:
+        others = (name for name in folder.entries if is_manifest(name) and name not in changed)
+        beside = _files_by_resource((name, folder.read(name)) for name in others)
+        for resource in added:
+            *rest, file = beside[resource] + after[resource]
+            if rest:
+                message = f"is added, although {rest[0]} already defines it"
+                hint = "Delete one of the two definitions."
+                yield MergeWarning("possible-duplicate", file, resource, (), message, hint)
 
 
-def _resource_ids(files: Iterable[tuple[str, bytes]]) -> dict[str, str]:
-    """Map the id of each resource to its file."""
-    documents = ((name, each) for name, text in files for each in split(name, lenient_text(text)))
-    return {each.id: name for name, each in documents if each.kind and each.name}
+def _files_by_resource(files: Iterable[tuple[str, bytes]]) -> dict[str, list[str]]:
+    """Map the id of each resource to its files, once per definition."""
+    found = defaultdict(list)
+    for name, content in files:
+        for document in split(name, lenient_text(content)):
+            if document.kind and document.name:
+                found[document.id].append(name)
+    return found
 
 
 def _needed_resources(sides: Sides[Tree]) -> Iterator[_Need]:

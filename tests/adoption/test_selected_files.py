@@ -132,6 +132,15 @@ def test_a_new_resource_that_an_untracked_file_defines_is_reported(fork):
     assert "possible-duplicate" not in fork.ok("update", "p@v3", "--allow-dirty")
 
 
+def test_a_joined_file_gets_no_other_yaml_and_no_silent_variant(fork):
+    fork.release(examples("one", "ab"), "v1")
+    fork.edit({"all.yaml": "---\n".join(examples("one", "ab").values())})
+    fork.ok("adopt", "p/all.yaml", fork.address)
+    fork.release({"values.yaml": "replicas: 1\n", "ha/a.yaml": resource("a", step="ha")}, "v2")
+    assert "possible-duplicate" in fork.ok("update", "p@v2", "--allow-dirty")
+    assert "replicas" not in fork.read("all.yaml")
+
+
 def run_fleet(fork, command):
     fork.edit({})
     if not Path("fleet.yaml").exists():
