@@ -51,7 +51,7 @@ def test_dropped_value_is_a_warning_with_a_successor(fork, charts, old_default):
     template = config_map(n="n{{ .Values.controller.replicas }}", c=indirect)
     charts.publish("2.0.0", template, old_default + "controller: {replicas: 1}\n")
     shown = get(fork, charts, "replicas: 5\ncolor: red\nreplicaz: 2\n")
-    assert "no effect: replicaz in values.yaml (did you mean replicas?) 3 files" in shown
+    assert "no effect: replicaz in values.yaml (did you mean replicas?) 4 files" in shown
     done = fork.run("update", "p@2.0.0", "--fail-on-warning")
     assert done.code == 3 and "1 warning;" in done.err
     assert re.search(r"values.yaml +replicas: .*`controller.replicas`", " ".join(done.out.split()))
@@ -63,7 +63,7 @@ def test_capabilities_are_those_of_the_kubernetes_version(fork, charts):
 
     apis = "policy/v1/PodDisruptionBudget", "batch/v1beta1/CronJob", "example.com/v1"
     charts.publish("1.0.0", config_map(**{f"a{n}": has(api) for n, api in enumerate(apis)}))
-    assert "has: --api-versions example.com/v1 3 files" in get(
+    assert "has: --api-versions example.com/v1 4 files" in get(
         fork, charts, "", "--kube-version=1.34.0"
     )
     assert list(documents(fork)[0]["data"].values()) == ["true", "false", "false"]
