@@ -167,6 +167,64 @@ TABLE: dict[tuple[str, str], tuple[tuple[str, str], ...]] = {
         ("check_write(change.path, change.after)", "pass"),
         ("folder.prune(parent)\n\n\ndef _roll_back", "pass\n\n\ndef _roll_back"),
         ("_roll_back(folder, state, record, done)", "pass"),
+        ("create(_NEW, fd, 0o600)", "create(_NEW, fd, 0o644)"),
+        (" and walked.id != record.id", ""),
+        ("if walked and record.purpose is ChangePurpose.UPDATE:", "if False:"),
+    ),
+    ("journal/folder.py", JOURNAL): (
+        (
+            "(self.kind, self.content) == (other.kind, other.content)",
+            "self.content == other.content",
+        ),
+    ),
+    ("journal/state.py", JOURNAL): (("root = root.resolve()", "root = root.absolute()"),),
+    ("merge/policy.py", "tests/merge/test_policy.py"): (
+        ("for key, _ in end[0].pairs", "for key in ()"),
+        ('file.startswith(self.directory + "/")', "file.startswith(self.directory)"),
+        ('directory.startswith(self.directory + "/")', "directory.startswith(self.directory)"),
+        ('.startswith(directory + "/")', ".startswith(directory)"),
+    ),
+    ("merge/policy.py", "tests/git/test_driver_line_merge.py"): (
+        ('file = file.removeprefix(self.directory + "/")', "pass"),
+    ),
+    ("merge/policy.py", "tests/merge/text/test_keys.py"): (
+        (r'str(content).replace("\\", "")', "str(content)"),
+    ),
+    ("operations/protect.py", "tests/settings/test_settings.py"): (
+        ("if policy is None or target not in protected:", "if policy is None:"),
+    ),
+    ("planning/protected_positions.py", "tests/planning/test_protected_positions.py"): (
+        ("(now is not None or key in new)", "now is not None"),
+    ),
+    ("secrets.py", "tests/test_secrets.py"): (
+        ("_MAX_NESTING:\n                return self._label(text)", "_MAX_NESTING: return text"),
+        ('step == "encryptedData"', "False"),
+        ("value if isinstance(value, list) else [value]", "[value]"),
+        ("isinstance(plain, str | int | float)", "isinstance(plain, str)"),
+        (" and not segment.isdecimal()", ""),
+    ),
+    ("sources/url.py", "tests/sources/test_generators_and_urls.py"): (
+        (
+            "urlsplit(url)[:2] == urlsplit(first)[:2]",
+            "urlsplit(url).hostname == urlsplit(first).hostname",
+        ),
+        ("if response.length:", "if False:"),
+    ),
+    ("sources/versions.py", "tests/sources/test_versions.py"): (
+        ("compare(found[-1], now) <= 0", "compare(found[-1], now) == 0"),
+    ),
+    ("sources/base_file.py", "tests/sources/test_base_file.py"): (
+        ("check_upstream_paths(frozenset(base.files))", "pass"),
+    ),
+    ("sources/content.py", "tests/sources/test_content.py"): (
+        ("size := size + len(data)", "len(data)"),
+    ),
+    ("patch/strategic_merge.py", "tests/patch/test_strategic.py"): (
+        ("if field.merge or deletions", "if field.merge"),
+    ),
+    ("git/line_merge.py", "tests/git/test_driver_line_merge.py"): (
+        ("<= ours | theirs", "<= ours + theirs"),
+        ("_count_duplicates(result) <= ours | theirs", "not _count_duplicates(result)"),
     ),
     ("upstream/failures.py", SERVERS): (
         ("if failure.timed_out:", "if False:"),

@@ -133,6 +133,19 @@ def test_a_resource_added_by_both_branches_appears_once() -> None:
     assert (status, text.count(new)) == (0, 1)
 
 
+def test_a_duplicate_that_both_branches_have_is_not_repeated_again() -> None:
+    base = "resources:\n- a\n- b\n- c\n"
+    theirs, ours = f"{base}- b\n", base.replace("- a", "- b\n- a")
+    status, text = drive(base, theirs, ours, "kustomization.yaml")
+    assert (status, text.count("- b\n")) == (0, 2)
+
+
+def test_an_existing_duplicate_does_not_discard_the_line_merge() -> None:
+    base = POD.replace("name: B", "name: A")
+    renamed = base.replace("web", "store").replace("Pod", "Sandbox")
+    assert drive(base, renamed, base.replace("one", "two")) == (0, renamed.replace("one", "two"))
+
+
 def test_mutually_exclusive_fields_conflict() -> None:
     theirs = before("        period", "        grpc: {port: 1}\n")
     assert drive(POD, theirs, before("  hostname", "        tcpSocket: {port: 1}\n"))[0] == 1
@@ -149,6 +162,12 @@ def test_an_incoming_change_of_a_protected_value_conflicts(file: str) -> None:
     status, text = drive(POD, THEIRS, OURS)
     assert (status, take_side(text, "ours"), take_side(text, "theirs")) == (1, OURS, BOTH)
     assert drive(POD, OURS, THEIRS) == (0, BOTH)
+
+
+def test_a_protected_file_is_relative_to_its_policy_file() -> None:
+    Path("shop/pkgupdate.yaml").write_text(POLICY + PROTECT.replace("Pod/web", "web.yaml"))
+    status, text = drive(POD, THEIRS, OURS)
+    assert (status, take_side(text, "ours")) == (1, OURS)
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from pkgupdate.errors import ApplyError, WriteCheckError
-from pkgupdate.journal.journal import Recovery, apply_changes, recover, undo
+from pkgupdate.journal.journal import Recovery, apply_changes, begin_walk, recover, undo
 from pkgupdate.journal.state import locked, pending, state_directory
 from pkgupdate.journal.stopped_walk import stopped_walk
 from pkgupdate.package.changes import FileChange
@@ -99,6 +99,52 @@ def test_undo_refuses_when_something_changed_since(root: Path) -> None:
         undo(root)
     assert caught.value.code == "undo-changed" and caught.value.why == "a.yaml"
     assert snapshot(root) == now
+
+
+def test_undo_refuses_to_discard_a_new_executable_bit(root: Path) -> None:
+    apply_changes(root, edits())
+    (root / "a.yaml").chmod(0o755)
+    with pytest.raises(ApplyError) as caught:
+        undo(root)
+    assert (caught.value.code, caught.value.why) == ("undo-changed", "a.yaml")
+
+
+def test_update_through_a_symlink_is_undone_by_the_real_path(root: Path, tmp_path: Path) -> None:
+    before = snapshot(root)
+    (link := tmp_path / "link").symlink_to(root)
+    apply_changes(link, edits())
+    undo(root)
+    assert snapshot(root) == before
+
+
+def test_walk_cannot_be_undone_after_a_later_update(root: Path) -> None:
+    begin_walk(root)
+    apply_changes(root, edits(), is_step=True)
+    apply_changes(root, [FileChange("new.yaml", None, file("n: 1\n"))])
+    with pytest.raises(ApplyError) as caught:
+        undo(root, whole_walk=True)
+    assert caught.value.code == "nothing-to-undo"
+
+
+def test_recovery_does_not_record_a_walk_step_twice(root: Path) -> None:
+    """The last step reverts a file. Recorded twice, it would make undo apply the first step."""
+    before = snapshot(root)
+
+    def first_step() -> None:
+        begin_walk(root)
+        apply_changes(root, edits(), is_step=True)
+
+    def last_step() -> None:
+        apply_changes(root, [FileChange("a.yaml", file("a: 2\n"), file("a: 1\n"))], is_step=True)
+
+    first_step()
+    commit_point = max(i for i, name in enumerate(count(last_step)) if name == "rename")
+    undo(root, whole_walk=True)
+    first_step()
+    kill_at(commit_point, last_step)
+    assert recover(root) is Recovery.FINISHED
+    undo(root, whole_walk=True)
+    assert snapshot(root) == before
 
 
 def test_next_update_recovers_automatically(up: Repo, use: Repo) -> None:

@@ -115,6 +115,19 @@ def test_protection_of_another_resource_has_no_effect() -> None:
     assert merged.text == "a: 2\n"
 
 
+def test_protection_does_not_select_a_sibling_folder_with_the_same_prefix() -> None:
+    policy = Policy(protected=(Target("*", directory="shop"),))
+    assert policy.is_protected("Pod/web", "shop/web.yaml", ())
+    assert not policy.is_protected("Pod/web", "shop-eu/web.yaml", ())
+
+
+def test_protection_is_not_inherited_by_a_sibling_folder_with_the_same_prefix() -> None:
+    shop = Target("*", directory="shop")
+    assert shop.inside("shop") == shop.inside("shop/db") == Target("*")
+    assert shop.inside("shop-eu") is None
+    assert shop.inside("sh") is None
+
+
 def test_protected_text_is_not_merged_by_lines() -> None:
     original = "a: |\n  1\n  2\n  3\n"
     local = original.replace("3", "l")

@@ -131,6 +131,14 @@ def test_retain_keys_directive_applies_to_a_map() -> None:
     assert strategic.apply(original, patch, DEPLOYMENT) == modified
 
 
+def test_delete_from_primitive_list_applies_to_an_atomic_list() -> None:
+    """`args` has no merge strategy, but kubectl honours the directive."""
+    original = pod(containers=[{"name": "web", "args": ["a", "b", "c"]}])
+    patch = pod(containers=[{"name": "web", "$deleteFromPrimitiveList/args": ["b"]}])
+    expected = pod(containers=[{"name": "web", "args": ["a", "c"]}])
+    assert strategic.apply(original, patch, POD) == expected
+
+
 ERRORS = {
     "unknown field": (pod(nope={"a": 1}), pod(nope={"a": 2}), "patch-unknown-field", "spec.nope"),
     "unknown list": (pod(nope=[1]), pod(nope=[2]), "patch-unknown-field", "spec.nope"),

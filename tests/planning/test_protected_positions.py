@@ -21,6 +21,7 @@ def rules(*names: str) -> FileState:
     [
         ("spec.rules[1].for", ("New", "A", "B"), "spec.rules[alert=B].for"),
         ("spec.rules[1]", ("A", "C"), "spec.rules[alert=B]"),
+        ("spec.rules[1].for", ("B",), "spec.rules[alert=B].for"),
         ("spec.rules[0].for", ("A", "New", "B"), ""),
         ("spec.rules[1].for", ("A",), ""),
         ("spec.rules[alert=B].for", ("New", "A", "B"), ""),

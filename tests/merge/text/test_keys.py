@@ -167,6 +167,12 @@ def test_a_protected_key_survives_deletion_of_its_string(rest: str) -> None:
     assert "A=1" in merge_yaml(old, f"x: 1\n{rest}", old, policy=policy).text
 
 
+def test_a_key_written_with_an_escape_can_be_protected() -> None:
+    old, new = "a\\:b=1\nc=1\n", "a\\:b=2\nc=2\n"
+    text, _ = merge("a.properties", old, new, old, protected=[Target("*", ("a:b",))])
+    assert text == "a\\:b=1\nc=2\n"
+
+
 @pytest.mark.parametrize("name", ["a.env", "a.ini"])
 def test_trailing_spaces_are_not_an_edit(name: str) -> None:
     assert merge(name, "a=1\n", "a=2\n", "a=1  \n") == ("a=2\n", {("a",): "applied"})
