@@ -19,7 +19,7 @@ from pkgupdate.package.combine.stage import Draft, combine
 from pkgupdate.package.load.stage import Loaded, MergeOptions, load
 from pkgupdate.package.match.directories import Successors
 from pkgupdate.package.match.stage import align_directories, align_subpackages, match
-from pkgupdate.package.match.subpackages import as_local_changes
+from pkgupdate.package.match.subpackages import add_subpackage_moves
 from pkgupdate.package.model.file_types import NotMergeable
 from pkgupdate.package.model.subpackages import without
 from pkgupdate.package.tree import FileState, Tree, state_in
@@ -59,7 +59,7 @@ def merge_trees(
     options = MergeOptions(tuple(schema_entries), is_root, merge_comments, writes, around, renamed)
     result = _run_stages(aligned, policy, options._replace(guesses=guesses))
     if renamed.local:
-        result = as_local_changes(result, trees.local, renamed.local)
+        result = add_subpackage_moves(result, trees.local, renamed.local)
     return replace(result, decisions=[*decisions, *result.decisions])
 
 

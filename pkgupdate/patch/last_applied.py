@@ -100,7 +100,7 @@ def _encode(resource: Map) -> str:
 
 def _decode(value: str, key: str) -> Map:
     try:
-        data = json.loads(_unpack_json(value))
+        data = json.loads(_unzip_annotation(value))
     except (ValueError, zipfile.BadZipFile, NotImplementedError, RecursionError) as error:
         raise _unreadable_error(key) from error
     if not isinstance(data, dict):
@@ -108,7 +108,7 @@ def _decode(value: str, key: str) -> Map:
     return data
 
 
-def _unpack_json(value: str) -> str:
+def _unzip_annotation(value: str) -> str:
     """Extract the JSON text. A value that is not base64 is returned unchanged."""
     try:
         packed = base64.b64decode(value, validate=True)

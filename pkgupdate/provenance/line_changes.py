@@ -92,14 +92,14 @@ class _Lines:
         if not changed:
             return marks
         if isinstance(node, nodes.Mapping) and isinstance(node.data, dict):
-            return self._fields(node, marks, schema)
+            return self._updated_field_marks(node, marks, schema)
         if isinstance(node, nodes.Sequence) and isinstance(node.data, list):
             return self._update_item_marks(node, marks, schema, changed)
         if isinstance(node, nodes.Scalar):
             return max(self._origins[line] for line in changed)
         raise AmbiguousLines
 
-    def _fields(self, node: nodes.Mapping, marks: Marks, schema: Schema) -> Marks:
+    def _updated_field_marks(self, node: nodes.Mapping, marks: Marks, schema: Schema) -> Marks:
         found = dict(marks) if isinstance(marks, dict) else {}
         for entry in node.entries:
             name = key_text(nodes.key_data(entry))

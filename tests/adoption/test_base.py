@@ -124,7 +124,7 @@ def test_a_stray_match_does_not_widen_the_path(fork, repository):
     assert pkgupdate.adopt("p", repository).base.path == "/p/deploy"
 
 
-def test_equal_paths_are_listed(fork, repository):
+def test_adopt_lists_upstream_files_that_match_equally_well(fork, repository):
     fork.release({"y/b.yaml": resource("b")}, "v2")
     fork.edit({"b.yaml": resource("b")})
     error = fork.run("adopt", "p", repository).err

@@ -515,7 +515,9 @@ def test_empty_plan_does_not_prompt(run: Run, shop: Path, monkeypatch: pytest.Mo
     assert "p.json holds a plan that changes nothing" in outcome.err
 
 
-def test_option_redecides_collisions_within_a_string(run: Run, shop: Path) -> None:
+def test_choose_with_protect_or_on_conflict_restores_a_local_line_in_a_string(
+    run: Run, shop: Path
+) -> None:
     config = shop / "config.yaml"
     config.write_text(config.read_text().replace("page.size=20", "page.size=7"))
     git(shop, "commit", "-qam", "fewer")

@@ -50,7 +50,7 @@ def test_merge_case_gives_the_expected_result(name: str, run: Run, tmp_path: Pat
     check_merge(CASES[name], run, tmp_path)
 
 
-def test_saved_oracle_case_gives_the_expected_result(run: Run, tmp_path: Path) -> None:
+def test_generated_merge_can_be_saved_as_a_regression_case(run: Run, tmp_path: Path) -> None:
     folder = tmp_path / "M1-saved"
     save(case_of("recipes", (), 1), folder)
     check_merge(folder, run, tmp_path)

@@ -189,7 +189,7 @@ def test_corrupt_output_blocks_resolve(merging: Path, broken: Callable[[], None]
     assert content(merging) == before
 
 
-def test_corrupt_output_blocks_a_following_merge() -> None:
+def test_reading_a_planned_file_that_fails_the_write_check_raises() -> None:
     wrong = FileState(FileKind.FILE, b"a: 1b: 2\n", ("a: 1\n", "b: 2\n"))
     tree = changed_tree(MemoryTree({}), [FileChange("m.yaml", None, wrong)])
     with pytest.raises(WriteCheckError):

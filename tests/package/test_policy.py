@@ -206,7 +206,7 @@ def test_mode_collides_only_if_both_sides_set_it() -> None:
     assert not collisions(result)
 
 
-def test_folder_replaced_by_an_upstream_file_loses_its_resources() -> None:
+def test_upstream_wins_when_its_file_replaces_a_locally_edited_folder() -> None:
     """Upstream keeps the resource in a file named as the folder that holds it twice here."""
     local = {"conf/d.yaml": A + "---\n" + A}
     result = merge({"conf/d.yaml": A}, {"conf": A}, local, Policy(on_conflict=OnConflict.UPSTREAM))

@@ -243,7 +243,9 @@ def _shared_edits(upstream: SideMatcher, local: SideMatcher) -> list[tuple[int, 
         for x in unmatched
         for j, k in product(theirs[x], ours[x])
         if added_by_both.isdisjoint((upstream.frozen[j], local.frozen[k]))
-        and (size := _edit_size(local.frozen_before[x], upstream.frozen[j], local.frozen[k]))
+        and (
+            size := _superset_edit_size(local.frozen_before[x], upstream.frozen[j], local.frozen[k])
+        )
     ]
     found: list[tuple[int, ...]] = []
     for _, *row in sorted(edits):  # the smallest edit is the best evidence
@@ -261,7 +263,7 @@ def _successor_candidates(m: SideMatcher) -> list[list[int]]:
     return found
 
 
-def _edit_size(old: Hashable, one: Hashable, other: Hashable) -> int:
+def _superset_edit_size(old: Hashable, one: Hashable, other: Hashable) -> int:
     """Return the size of the larger of two edits of a map if it includes the smaller, else 0.
 
     The smaller edit may only change values, and the rest of the larger one no target field.

@@ -130,8 +130,8 @@ def _deleted_entries(
         place, original = row[other], items.original[row.original]
         if place is not None and items[other][place] == original:
             continue
-        left = {} if place is None else _entries_by_path(items[other][place])
-        for field, before in _entries_by_path(original).items():
+        left = {} if place is None else _nested_list_entries(items[other][place])
+        for field, before in _nested_list_entries(original).items():
             entries = left.get(field, frozenset())
             if entries < before:
                 deleted[_Owner(field, _item_without_list(original, field))] |= before - entries
@@ -150,18 +150,20 @@ def _nested_lists(
         return
     item = items[side][place]
     before = item if row.original is None else items.original[row.original]
-    for field, entries in _entries_by_path(item).items():
+    for field, entries in _nested_list_entries(item).items():
         if entries:
             yield [_Owner(field, _item_without_list(of, field)) for of in (item, before)], entries
 
 
-def _entries_by_path(value: Value, field: _FieldPath = ()) -> dict[_FieldPath, frozenset[Hashable]]:
+def _nested_list_entries(
+    value: Value, field: _FieldPath = ()
+) -> dict[_FieldPath, frozenset[Hashable]]:
     """Return the entries of an item's nested lists by field path."""
     if isinstance(value, list):
         return {field: frozenset(map(freeze, value))}
     found: dict[_FieldPath, frozenset[Hashable]] = {}
     for key, held in value.items() if isinstance(value, dict) else ():
-        found |= _entries_by_path(held, (*field, key_text(key)))
+        found |= _nested_list_entries(held, (*field, key_text(key)))
     return found
 
 

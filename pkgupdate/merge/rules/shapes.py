@@ -37,7 +37,7 @@ class Shape(NamedTuple):
 _SKIP, _ATOMIC, _FIELDS = Shape("skip"), Shape("atomic"), Shape("fields")
 
 
-def _shared_alias_shape(node: Node) -> Shape | None:
+def _skip_alias_on_all_sides(node: Node) -> Shape | None:
     """Skip an alias that all sides have; its value is merged at the anchor."""
     local = node.sides.local
     is_shared = is_alias(local) and all(is_alias(s) and same_value(s, local) for s in node.sides)
@@ -112,7 +112,7 @@ def _entrywise_shape(node: Node) -> Shape | None:
 
 
 SHAPE_RULES: Final[tuple[tuple[Callable[[Node], Shape | None], str | None], ...]] = (
-    (_shared_alias_shape, None),
+    (_skip_alias_on_all_sides, None),
     (_sealed_secret_shape, None),
     (_atomic_selector_shape, "frees_keys"),
     (_map_shape, None),

@@ -118,7 +118,9 @@ def with_new_paths(policy: Policy, paths: Iterable[str], renamed: Mapping[str, s
     return replace(policy, protected=policy.protected + protected, scope=policy.scope + scope)
 
 
-def as_local_changes(result: PackageMerge, local: Tree, renamed: Mapping[str, str]) -> PackageMerge:
+def add_subpackage_moves(
+    result: PackageMerge, local: Tree, renamed: Mapping[str, str]
+) -> PackageMerge:
     """Convert the result of merging `RenamedTree`s into changes to the actual local tree."""
     moved = {new_path(p, renamed): p for p in local.entries if new_path(p, renamed) != p}
     states: dict[str, FileState | None] = {new: state_in(local, old) for new, old in moved.items()}
