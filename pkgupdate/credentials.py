@@ -152,18 +152,23 @@ def _detectors_by_keyword() -> dict[str, list[_Detector]]:
         detector = _Detector(regex(f"{assignment}({row['value']})"))
         for keyword in row["keywords"]:
             table.setdefault(keyword, []).append(detector)
+    names = [row for row in rows("credentials", "name") if "value" not in row]
     for row in rows("credentials", "pattern"):
         source = row["regex"].replace("NAME", password_names())
         pattern = regex(source.replace("LITERAL", rf"(?!['\"]?(?:{REFERENCE}))"))
         detector = _Detector(pattern, row.get("multiline", False), row.get("userinfo", False))
-        for keyword in row["keywords"]:
+        for keyword in row.get("keywords", {word for name in names for word in name["keywords"]}):
             table.setdefault(keyword, []).append(detector)
     return table
 
 
 def _lower_same_length(text: str) -> str:
     """Lowercase a text without changing its length, as `str.lower` may."""
-    return (text if text.isascii() else text.encode("ascii", "replace").decode()).lower()
+    if text.isascii():
+        return text.lower()
+    for letter, plain in zip("\u0130\u0131\u017f\u212a", "iisk", strict=True):  # as `(?i)` does
+        text = text.replace(letter, plain)
+    return text.encode("ascii", "replace").decode().lower()
 
 
 def _lines_with(keyword: str, text: str) -> Iterator[tuple[int, int]]:

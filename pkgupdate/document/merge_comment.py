@@ -16,7 +16,7 @@ from pkgupdate.regex import regex
 MERGE_MARK: Final = "kpt-merge:"
 """The prefix of a merge comment."""
 _LINE = regex(r"^metadata:(?P<gap>[ \t]*)(?P<comment>#[^\r\n]*)?(?=\r?$)", re.MULTILINE)
-_ANY = regex(r"^(metadata:)[ \t]*#[ \t]*kpt-merge:[^\r\n]*", re.MULTILINE)
+_ANY = regex(r"(metadata:)(?<!.metadata:)[ \t]*#[ \t]*kpt-merge:[^\r\n]*")  # faster than `^`
 _MERGE_COMMENT = regex(r"#\s*kpt-merge:\s*(?!/\s*\Z)([^\s/]*)/([^\s/]*)\s*\Z")
 
 
@@ -56,6 +56,6 @@ def drop_merge_comment(text: str) -> str:
     return text[: line.start()] + "metadata:" + text[line.end() :]
 
 
-def strip_merge_comment(text: str) -> str:
-    """Remove the merge comment, even if it is malformed."""
-    return _ANY.sub(r"\1", text, count=1) if MERGE_MARK in text else text
+def strip_merge_comment(text: str, *, count: int = 1) -> str:
+    """Remove the merge comment, even if it is malformed. count: 0 for every document of a file."""
+    return _ANY.sub(r"\1", text, count=count) if MERGE_MARK in text else text

@@ -42,19 +42,32 @@ from pkgupdate.regex import regex
 
 _DECIDED: Final = (Rule.CHOICE, Rule.POLICY_RULE)
 _QUOTE: Final = regex("[\"']")
-_BLANK: Final = regex(r"(?m)^[ \t]*\r?\n")
+_BLANK: Final = regex(r"\n[ \t]*+\r?(?=\n)")
 _GAP: Final = regex(r"\n(?:(?:[ \t\r]*+(?:#.*)?|(?:---|\.\.\.)[ \t]+#.*)\n)++")
 _YAML: Final = regex(r"(?m)^(?:- |[^\s#:]+:(?:\s|$))")
 """A line that starts a map entry or list item."""
 
 
-def has_unchanged_comments(*texts: str) -> bool:
-    """Return whether all texts have the same comments and blank lines between the same lines.
+def has_comments_to_place(texts: Sides[str], merged: str) -> bool:
+    """Return whether a line merge could improve the comments or blank lines of `merged`.
 
-    This is the usual case, and much cheaper to test than a line merge.
+    Usually it cannot, which is much cheaper to test than to merge.
     """
+    texts, bare = texts.map(lambda text: text.removeprefix(BOM)), merged.removeprefix(BOM)
+    return any(map(COMMENT_LINE.search, texts)) or _has_odd_spacing(texts, bare)
+
+
+def has_unchanged_comments(*texts: str) -> bool:
+    """Return whether all texts have the same comments and blank lines between the same lines."""
     first, *others = map(_gaps_in_context, texts)
     return all(gaps == first for gaps in others)
+
+
+def _has_odd_spacing(texts: Sides[str], merged: str) -> bool:
+    """Return whether `merged` has more or fewer blank lines than the versions account for."""
+    original, upstream, local = texts.map(_blank_lines)
+    usual = (original, upstream, local, upstream + local - original)
+    return not min(usual) <= _blank_lines(merged) <= max(usual)
 
 
 def _gaps_in_context(text: str) -> list[str]:
@@ -77,6 +90,8 @@ def with_comments_by_lines(
     untouched: local documents without decisions, which must stay byte for byte.
     """
     if not policy.refinements.merges_comments or became_json(texts.original, texts.upstream):
+        return None
+    if not has_comments_to_place(texts, merged):
         return None
     found = _merged_by_lines(texts, merged, decisions, policy, untouched)
     found = found or _with_lost_comments(texts, merged, decisions, untouched)
@@ -102,11 +117,7 @@ def _merged_by_lines(
     """Return the best line-merged candidate that has the same data as `merged`, or None."""
     mark = BOM if merged.startswith(BOM) else ""
     texts, merged = texts.map(lambda text: text.removeprefix(BOM)), merged.removeprefix(BOM)
-    original, upstream, local = texts.map(_blank_lines)
-    usual = (original, upstream, local, upstream + local - original)
-    has_odd_spacing = not min(usual) <= _blank_lines(merged) <= max(usual)
-    if not has_odd_spacing and not any(map(COMMENT_LINE.search, texts)):
-        return None
+    has_odd_spacing = _has_odd_spacing(texts, merged)
     if any(map(_constrains_comments, decisions)):
         return None
     lines = merge_lines(*texts, on_conflict=OnConflict.LOCAL)
@@ -391,7 +402,7 @@ def _significant_lines(text: str) -> list[str]:
 
 
 def _blank_lines(text: str) -> int:
-    return len(_BLANK.findall(text))
+    return len(_BLANK.findall(f"\n{text}"))
 
 
 class _CommentedLines:

@@ -14,7 +14,7 @@ from pkgupdate.merge.sides import Sides
 from pkgupdate.merge.text.diff3 import TextMerge, with_additions
 from pkgupdate.regex import regex
 
-COMMENT_LINE: Final = regex(r"(?m)^(?:[ \t]*|---[ \t]+|\.\.\.[ \t]+)#")
+COMMENT_LINE: Final = regex(r"(?m)^(?:[ \t]*+|---[ \t]+|\.\.\.[ \t]+)#")
 """A comment on its own line or after a document marker."""
 
 

@@ -22,7 +22,11 @@ from pkgupdate.document.write.render import reads_as_json
 from pkgupdate.lines import lines_of, newline_of, with_line_ends_of
 from pkgupdate.matching.thresholds import MAJORITY
 from pkgupdate.merge.comments.attachment import became_json
-from pkgupdate.merge.comments.by_line import has_unchanged_comments, with_comments_by_lines
+from pkgupdate.merge.comments.by_line import (
+    has_comments_to_place,
+    has_unchanged_comments,
+    with_comments_by_lines,
+)
 from pkgupdate.merge.comments.by_node import merge_comment, removed_comments_note
 from pkgupdate.merge.comments.gaps import is_comment, is_content, line_counts
 from pkgupdate.merge.comments.reconcile import confirmed_decisions, line_merge_decisions
@@ -169,7 +173,9 @@ def _place_comments(
 ) -> Joined:
     """Place comments as a line merge of the file does, where that is unambiguous."""
     texts = sources.map(lambda source: source.text(path) or "")
-    if not all(texts) or has_unchanged_comments(*texts, joined.text):
+    if not all(texts) or _is_upstream_copy(texts, joined.text):
+        return joined
+    if has_unchanged_comments(*texts, joined.text) or not has_comments_to_place(texts, joined.text):
         return joined
     decisions = [*joined.decisions, *(d for item in items for d in item.decisions)]
     undecided = [
@@ -187,6 +193,12 @@ def _place_comments(
     check_text(path, joined.text, joined.documents)  # the new text is verified by its data
     own = [*confirmed_decisions(joined.decisions, texts.local, text), *reported]
     return Joined(text, (found[0].removeprefix(BOM), *found[1:]), own)
+
+
+def _is_upstream_copy(texts: Sides[str], merged: str) -> bool:
+    """Return whether an unedited file became upstream's, except for the merge comments of `get`."""
+    pairs = (texts.local, texts.original), (merged, texts.upstream)
+    return all(strip_merge_comment(own, count=0) == fetched for own, fetched in pairs)
 
 
 def _drops_moved_comments(texts: Sides[str], merged: str, by_lines: str) -> bool:

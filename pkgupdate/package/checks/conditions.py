@@ -52,7 +52,7 @@ def _blocks(lines: list[str]) -> list[_Block]:
         if opens:
             found.append(_Block(number, []))
             opened += found[-1:] * opens
-        elif _is_yaml(line):
+        elif opened and _is_yaml(line):
             for block in opened:
                 block.lines.append(line)
     return found
@@ -64,7 +64,8 @@ def _is_yaml(line: str) -> bool:
 
 def _unchanged_copies(old: list[str], new: list[str]) -> list[int]:
     """Return where the unchanged blocks start that define the same entry as a changed block."""
-    before, after = _blocks(old), _blocks(new)
+    before = _blocks(old)
+    after = _blocks(new) if before else []
     changed, unchanged = set(), defaultdict(list)
     for was, now in zip(before, after, strict=True) if len(before) == len(after) else ():
         if was.lines != now.lines:

@@ -18,7 +18,7 @@ from pkgupdate.references.index import Manifest
 from pkgupdate.regex import regex
 
 CRD: Final = "CustomResourceDefinition"
-_DESCRIPTION: Final = regex(r"\n( +)description: [^\s{&].*(?:\n+\1 .*)*")
+_DESCRIPTION: Final = regex(r"\n( ++)description: [^\s{&].*(?:\n+\1 .*)*")
 _NOT_PYTHON: Final = regex(r"\[:\^?\w+:\]|\\[pPQz]")
 """RE2 syntax that Python's regular expressions lack or read differently."""
 _META: Final = ("apiVersion", "kind", "metadata")

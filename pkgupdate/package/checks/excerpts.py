@@ -16,15 +16,16 @@ from pkgupdate.regex import regex
 MAX_EMBEDDED_JSON: Final = 4096
 _KEY_START: Final = regex(r"\n( +)[\w.-]*")
 _FIRST_KEY: Final = regex(r"(?:[ \t\r]*(?:#.*)?\n(?:---)?)++( *)\w")
-_INDIRECT: Final = regex(r"""[-:,\[] *\*\w|\n *(?:["']\w+["']|\w+ +):""")
-"""An alias, or a key that a search for `key:` would miss."""
+_ALIAS: Final = regex(r"[-:,\[] *+\*\w")
+_ODD_KEY: Final = regex(r"""\n *+(?:["']\w++["']|\w++ ++):""")
+"""A key that a search for `key:` would miss."""
 _SIGNIFICANT_METADATA: Final = regex(r"&|/ingress\.class")
 """An anchor, or an annotation that a cross-field rule reads."""
 _INERT: Final = regex(r"(image|replicas): .*")
 
 
 def _block_end(text: str, start: int, indent: int) -> int:
-    end = re.compile(rf"\n(?! {{{indent}}}[ -]) *[^\s#]").search(text, start)
+    end = re.compile(rf"\n(?! {{{indent}}}[ -]) *+[^\s#]").search(text, start)
     return end.start() if end else len(text)
 
 
@@ -46,7 +47,7 @@ def excerpt(text: str, path: str) -> str:
 
 @lru_cache(maxsize=2)  # checks compare many fields of the same two versions
 def _is_indirect(text: str) -> bool:
-    return _INDIRECT.search(text) is not None
+    return bool(_ODD_KEY.search(text) or ("*" in text and _ALIAS.search(text)))
 
 
 @lru_cache(maxsize=16)

@@ -18,7 +18,7 @@ _YAML_ENDINGS = (".yaml", ".yml")
 KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 _LFS_HEADER = b"version https://git-lfs.github.com/spec/"
 _LFS_MAX_SIZE = 1024
-_STATEMENT = regex(r"(?m)^[ \t]*(?:\{\{|\{%)")
+_STATEMENT = regex(r"\n[ \t]*+\{[{%]")
 """A template statement on its own line: invalid YAML, except in a block scalar."""
 
 
@@ -103,7 +103,7 @@ def why_template(parts: Iterable[Part]) -> Reason | None:
     One unparsable document taints the file: `---` may lie between `{{ if }}` and `{{ end }}`.
     """
     for part in parts:
-        if _STATEMENT.search(part.text):
+        if _STATEMENT.search(f"\n{part.text}"):  # `^` would be tried at every character
             try:
                 _ = part.document
             except DocumentError as error:
