@@ -4,8 +4,8 @@ Workers inherit the parent's state, so they start at once and only results are p
 redoes whatever a worker fails to do, so results and errors equal those of a single process. A
 worker writes nothing, runs no exit handlers, and ends when the parent is gone.
 
-This is used for the resources of a large package and for whole packages. A worker that plans a
-package opens its own files and may fork workers itself.
+This is used for the resources of a large package, for its report, and for whole packages. A worker
+that plans a package opens its own files and may fork workers itself.
 """
 
 from __future__ import annotations
@@ -18,6 +18,8 @@ import threading
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from typing import Any, NoReturn, Self, TypeVar
+
+from pkgupdate.limits import MIN_PARALLEL_CHARACTERS
 
 T = TypeVar("T", bound=Hashable)
 R = TypeVar("R")
@@ -83,6 +85,19 @@ def shared_out(
         for results in pool.results():
             done |= results
     return done
+
+
+def run_tasks(tasks: Sequence[tuple[Callable[[], R], int]]) -> list[R]:
+    """Return the results of tasks that use nothing open, forking if they have enough to parse.
+
+    tasks: each with its cost in characters to parse.
+    """
+    done: dict[int, R] = {}
+    if sum(cost for _, cost in tasks) >= MIN_PARALLEL_CHARACTERS:
+        gc.collect()  # the command turns the collector off, and an earlier merge holds its texts
+        order = sorted(range(len(tasks)), key=lambda index: -tasks[index][1])
+        done = shared_out(lambda index: tasks[index][0](), order, processes(), is_apart=True)
+    return [done[index] if index in done else task() for index, (task, _) in enumerate(tasks)]
 
 
 def _process_batch(work: Callable[[T], R], batch: Sequence[T]) -> dict[T, R]:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
-from functools import cache
-from typing import TYPE_CHECKING, Final
+from functools import cache, partial
+from typing import TYPE_CHECKING, Any, Final, TypeAlias
 
 from pkgupdate.document.document import Document
 from pkgupdate.document.encoding import decode
@@ -21,6 +21,7 @@ from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import FileState
+from pkgupdate.package.workers import run_tasks
 from pkgupdate.regex import regex
 from pkgupdate.report.display import count, line_changes
 from pkgupdate.report.grants import edits_by_rule, grant_text, grants
@@ -40,6 +41,12 @@ _MAX_TOTAL_SIZE: Final = 3_000_000
 """The same limit for all files together."""
 _MOVED: Final = (Rule.MOVED, Rule.FILE_MOVED)
 _DEFINITION: Final = "/CustomResourceDefinition/"
+_SCAN_SPEEDUP: Final = 5
+"""Roughly how many characters of a CRD are scanned in the time that parsing one takes."""
+
+_Entry: TypeAlias = "tuple[Decision, FileChange | None, str]"
+_Paths: TypeAlias = tuple[str, str]
+"""A file's path before and after the update."""
 
 
 def expand_to_fields(
@@ -53,55 +60,96 @@ def expand_to_fields(
     """
     decisions = tuple(decisions)
     by_path = _changes_by_path(decisions, changes)
-    moved = {(d.file, d.resource): d.new_path for d in decisions if d.rule in _MOVED}
+    entries = list(_with_changes(decisions, by_path))
     by_place = _group_by(decisions, _place_of)
     resource_texts = cache(_resource_texts)
-    known: dict[tuple[str, str], Mapping[Hashable, list[Decision]] | None] = {}
+
+    def texts_of(resource: str, change: FileChange) -> tuple[str, ...]:
+        return tuple(resource_texts(state).get(resource, "") for state in change[1:])
+
+    crds = [texts_of(crd, change) for _, change, crd in entries if crd and change and has_notes]
+    files = _files_to_compare(entries)
+    compared, notes = _compare_all(files, crds)
     counted: set[tuple[str, str]] = set()
-    schema_changes = cache(_schema_changes)  # several files may contain the same CRD
-    left = _MAX_TOTAL_SIZE
     found: list[Decision] = []
+    for decision, change, crd in entries:
+        if change is None or not _is_replaced(decision):
+            found.append(_with_line_count(decision, change))
+        elif crd:
+            note = notes[texts_of(crd, change)] if has_notes else ""
+            found.append(decision._replace(subject=Subject.RESOURCE, resource=crd, note=note))
+        elif (by_resource := compared.get((decision.file, change.path))) is not None:
+            key = None if decision.subject is Subject.FILE else decision.resource
+            fields = (d for d in by_resource.get(key, []) if not changes_only_fetch_annotations(d))
+            expanded = _drop_duplicates((d._replace(file=decision.file) for d in fields), by_place)
+            is_moved = decision.new_path or change.path != decision.file
+            found += expanded or [decision._replace(note="" if is_moved else LAYOUT)]
+        elif (decision.file, decision.resource) not in counted:
+            counted.add((decision.file, decision.resource))  # unnamed documents count together
+            if decision.resource:
+                note = line_changes(*texts_of(decision.resource, change))
+            else:
+                note = _describe_changed_lines(files[decision.file, change.path])
+            found.append(decision._replace(note=note))
+    return list(_label_unnamed_documents(found, by_path))
+
+
+def _with_changes(
+    decisions: Sequence[Decision], by_path: Mapping[str, FileChange]
+) -> Iterator[_Entry]:
+    """Yield each decision with the change of its file, and the CRD that it replaces, if any."""
+    moved = {(d.file, d.resource): d.new_path for d in decisions if d.rule in _MOVED}
     for decision in decisions:
         new_path = decision.new_path or moved.get((decision.file, decision.resource))
         change = by_path.get(new_path or decision.file)
         if change and new_path and decision.file in by_path:
             change = change._replace(before=by_path[decision.file].before)
-        if change is None or not _is_replaced(decision):
-            if change and _is_changed_text(decision, change) and not _is_document(decision):
-                notes = filter(None, (_describe_changed_lines(change), decision.note))
-                decision = decision._replace(note="; ".join(notes))
-            found.append(decision)
+        crd = _replaced_crd(decision, change) if change and _is_replaced(decision) else ""
+        yield decision, change, crd
+
+
+def _with_line_count(decision: Decision, change: FileChange | None) -> Decision:
+    """Add the number of changed lines to a decision on a text file."""
+    if not change or not _is_changed_text(decision, change) or _is_document(decision):
+        return decision
+    notes = filter(None, (_describe_changed_lines(change), decision.note))
+    return decision._replace(note="; ".join(notes))
+
+
+def _files_to_compare(entries: Iterable[_Entry]) -> dict[_Paths, FileChange]:
+    """Return the changed resources of each file in which some were replaced."""
+    files: dict[_Paths, FileChange] = {}
+    for decision, change, crd in entries:
+        if not change or crd or not _is_replaced(decision):
             continue
-        if definition := _replaced_crd(decision, change):
-            texts = (resource_texts(state).get(definition, "") for state in change[1:])
-            note = schema_changes(*texts) if has_notes else ""
-            found.append(
-                decision._replace(subject=Subject.RESOURCE, resource=definition, note=note)
-            )
-            continue
-        places = decision.file, change.path
-        if places not in known:
-            change = _keep_changed_resources(change, has_schemas=not decision.resource)
-            size = sum(_content_size(state) for state in change[1:] if state)
-            is_short = size <= min(2 * _MAX_FILE_SIZE, left)
-            left -= size if is_short else 0
-            every = _field_decisions(change) if is_short else None
-            known[places] = (
-                None if every is None else _group_by(every, lambda d: d.resource) | {None: every}
-            )
-        all_fields = known[places]
-        if all_fields is None:  # unnamed documents of one file are reported together
-            if (key := (decision.file, decision.resource)) not in counted:
-                texts = (resource_texts(state).get(key[1], "") for state in change[1:])
-                note = line_changes(*texts) if key[1] else _describe_changed_lines(change)
-                found.append(decision._replace(note=note))
-            counted.add(key)
-            continue
-        fields = all_fields.get(None if decision.subject is Subject.FILE else decision.resource, [])
-        fields = [d for d in fields if not changes_only_fetch_annotations(d)]
-        expanded = _drop_duplicates((d._replace(file=decision.file) for d in fields), by_place)
-        found += expanded or [decision._replace(note="" if new_path else LAYOUT)]
-    return list(_label_unnamed_documents(found, by_path))
+        if (paths := (decision.file, change.path)) not in files:
+            files[paths] = _keep_changed_resources(change, has_schemas=not decision.resource)
+    return files
+
+
+def _compare_all(
+    files: Mapping[_Paths, FileChange], crds: Iterable[tuple[str, ...]]
+) -> tuple[dict[_Paths, Mapping[Hashable, list[Decision]]], dict[tuple[str, ...], str]]:
+    """Return the field decisions of the files within the size limits, and a note for each CRD."""
+    sizes: dict[_Paths, int] = {}
+    left = _MAX_TOTAL_SIZE
+    for paths, change in files.items():
+        size = sum(_content_size(state) for state in change[1:] if state)
+        if size <= min(2 * _MAX_FILE_SIZE, left):
+            sizes[paths] = size
+            left -= size
+    schemas = list(dict.fromkeys(crds))  # several files may contain the same CRD
+    tasks: list[tuple[Callable[[], Any], int]] = [
+        *((partial(_field_decisions, files[paths]), size) for paths, size in sizes.items()),
+        *((partial(_schema_changes, *pair), len(pair[1]) // _SCAN_SPEEDUP) for pair in schemas),
+    ]
+    results = run_tasks(tasks)
+    fields: dict[_Paths, Mapping[Hashable, list[Decision]]] = {
+        paths: _group_by(every, lambda d: d.resource) | {None: every}
+        for paths, every in zip(sizes, results, strict=False)
+        if every is not None
+    }
+    return fields, dict(zip(schemas, results[len(sizes) :], strict=True))
 
 
 def _label_unnamed_documents(

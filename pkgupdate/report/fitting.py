@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+from bisect import bisect
 from collections.abc import Iterable, Iterator
 from functools import cached_property
 from itertools import pairwise
@@ -59,8 +60,12 @@ class Page:
             return
         rest = max(self.width - indent, _SHORTEST)
         cuts = list(_line_breaks(line.plain, words, max(self.width, 1), rest))
+        parts = [Text(line.plain, line.style) for _ in range(len(cuts) + 1)]
+        for span in line.spans:  # a list of thousands of names has as many spans
+            for part in parts[bisect(cuts, span.start) : bisect(cuts, span.end) + 1]:
+                part.spans.append(span)
         for number, (start, end) in enumerate(pairwise([0, *cuts, len(line.plain)])):
-            part = line.line(start, end)
+            part = parts[number].line(start, end)
             yield Text(" " * indent) + part if number else part
 
     def paint(self, line: Text) -> str:

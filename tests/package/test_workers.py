@@ -22,6 +22,7 @@ from pkgupdate.package.combine import parallel as units
 from pkgupdate.package.combine.resources import Merged, UnitMerger
 from pkgupdate.package.package_merge import PackageMerge
 from pkgupdate.package.workers import processes, shared_out
+from pkgupdate.report.detail import expand_to_fields
 from tests.package.support import Files, merge, resource
 from tests.package.test_properties import packages
 from tests.support.rendezvous import FORK, rendezvous
@@ -61,6 +62,7 @@ def with_workers(number: int = 2) -> Iterator[None]:
     """Merge in that many processes, however small the package."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(units, "MIN_PARALLEL_CHARACTERS", 0)
+        patch.setattr(workers, "MIN_PARALLEL_CHARACTERS", 0)
         patch.setattr(workers, "processes", lambda: number)
         yield
 
@@ -159,6 +161,16 @@ def test_workers_merge_a_package_edited_throughout(worker_pids: list[int], numbe
     with with_workers(number):
         assert_same(merge(*package), alone)
     assert len(worker_pids) == number - 1
+
+
+def test_workers_give_the_same_report(worker_pids: list[int]) -> None:
+    original, upstream, _ = edited(20)
+    result = merge(original, upstream, original)
+    alone = expand_to_fields(result.decisions, result.changes)
+    assert not worker_pids
+    with with_workers():
+        assert expand_to_fields(result.decisions, result.changes) == alone
+    assert worker_pids and all(decision.path for decision in alone)
 
 
 def test_workers_handle_unmergeable_files(worker_pids: list[int]) -> None:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
+from functools import cached_property
 from re import Pattern
 from typing import Final
 
@@ -38,6 +39,11 @@ class _Resolver:
         texts = map(index.text, filter(is_kustomization, index.paths))
         self._added = {label for text in texts for label in _LABEL.findall(text)}
 
+    @cached_property
+    def labels_by_owner(self) -> dict[str, dict[str, str]]:
+        """The labels of each resource's first target."""
+        return {target.owner.id: dict(target.labels) for target in reversed(self.index.targets)}
+
     def targets(self, ref: Reference) -> list[PortTarget]:
         return self.index.resolve(ref._replace(labels=ref.labels - self._added))
 
@@ -57,7 +63,7 @@ def ports_and_selectors(ctx: CheckContext) -> Iterator[Finding]:
         if ref in ctx.upstream.references and not upstream.resolves(ref):
             continue
         if not ref.port:
-            message = _selector_message(ref, before.targets(ref)[0], ctx.result)
+            message = _selector_message(ref, before.targets(ref)[0], after)
             yield Finding(place_of(owner), message, ref.path)
         elif (targets := after.targets(ref)) or ref.name:  # otherwise the selector is reported
             yield Finding(place_of(owner), _port_message(ref, targets), ref.path)
@@ -103,10 +109,9 @@ def _port_message(ref: Reference, targets: list[PortTarget]) -> str:
     return f"{owner.kind} {owner.name} no longer has port {ref.port}{others}"
 
 
-def _selector_message(ref: Reference, old: PortTarget, result: ReferenceIndex) -> str:
-    new = [dict(target.labels) for target in result.targets if target.owner.id == old.owner.id]
-    labels = [f"{key}: {new[0][key]}" for key, _ in sorted(ref.labels) if new and key in new[0]]
-    state = (
-        f"has {', '.join(labels)}" if labels else "has different labels" if new else "is removed"
-    )
+def _selector_message(ref: Reference, old: PortTarget, result: _Resolver) -> str:
+    new = result.labels_by_owner.get(old.owner.id)
+    labels = [f"{key}: {new[key]}" for key, _ in sorted(ref.labels) if new and key in new]
+    other = "is removed" if new is None else "has different labels"
+    state = f"has {', '.join(labels)}" if labels else other
     return f"no longer selects any {ref.kind}; {old.owner.kind} {old.owner.name} {state}"
