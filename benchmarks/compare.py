@@ -94,6 +94,9 @@ def measure(folder: Path, options: argparse.Namespace) -> None:
 
     make(small := folder / "small", Shape(10))
     row("10 resources, one edit on each side", "kpt", 0.75, *interleaved(small, runs, update, KPT))
+    if options.release:
+        pair = interleaved(small, runs, update, [options.release, *update[1:]])
+        row("10 resources, the same", "the last release", 1, *pair)
 
     catalogs = [catalog.resolve() for catalog in options.catalogs]
     if real := list(islice(real_runs(folder, catalogs, update), REAL_UPDATES)):
@@ -124,6 +127,7 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=15)
     parser.add_argument("--large-runs", type=int, default=3, help="0 skips the slowest rows")
     parser.add_argument("--bin", type=Path, help="measure this environment instead of HEAD's wheel")
+    parser.add_argument("--release", help="the `pkgupdate` command of the last release")
     with tempfile.TemporaryDirectory() as folder:
         measure(Path(folder), parser.parse_args())
 

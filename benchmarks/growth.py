@@ -1,9 +1,10 @@
 """How the cost of a command grows with its input: exponents of CPU time over doublings.
 
-    python benchmarks/growth.py [SHARE]     # SHARE of the full sizes, 1 by default
+    python benchmarks/growth.py [SHARE [ROW...]]
 
-1 is proportional; the constant cost of the start makes small inputs look flatter. Prints the rows
-of docs/performance.md.
+SHARE scales the full sizes, and is 1 by default. A ROW is a function's name, such as `warnings`.
+An exponent of 1 is proportional, and 1.08 is twelve times the cost for ten times the input. The
+constant cost of the start makes small inputs look flatter.
 """
 
 from __future__ import annotations
@@ -23,6 +24,52 @@ CONFIG_MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: c{}\ndata:\n  
 MERGE = ["merge", "--original=original", "--upstream=upstream", "--local=local", "--output=result"]
 WHO = ("-c", "user.name=t", "-c", "user.email=t@example.org")
 VALUES = {"original": ("old", "old"), "upstream": ("new", "old"), "local": ("old", "own")}
+DEPLOYMENT = """apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: d{n}
+spec:
+  selector:
+    matchLabels: {{app: {app}{n}}}
+  template:
+    metadata:
+      labels: {{app: {app}{n}}}
+    spec:
+      containers:
+      - name: c
+        image: web:1
+        envFrom:
+        - configMapRef: {{name: c{n}}}
+"""
+CRD = """apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: widgets.example.org
+spec:
+  group: example.org
+  names: {kind: Widget, plural: widgets}
+  scope: Namespaced
+  versions:
+  - name: v1
+    served: true
+    storage: true
+    schema:
+      openAPIV3Schema:
+        type: object
+        properties:
+          spec:
+            type: object
+            properties:
+"""
+CRD_FIELD = """              f{n}:
+                description: |-
+                  A number up to {most}.
+
+                  # Example {n}
+                type: integer
+                maximum: {most}
+"""
+WIDGET = "apiVersion: example.org/v1\nkind: Widget\nmetadata:\n  name: w\nspec:\n"
 
 
 def resources(folder: Path, count: int) -> list[str]:
@@ -62,6 +109,56 @@ def patterns(folder: Path, count: int) -> list[str]:
     return command
 
 
+def _two_versions(folder: Path, old: str, new: str) -> list[str]:
+    """Fetch `old` as the package `pkg` in a repository, and return the update to `new`."""
+    (folder / "old.yaml").write_text(old)
+    (folder / "new.yaml").write_text(new)
+    subprocess.run(["git", "init", "-q"], cwd=folder, check=True)
+    subprocess.run([PKGUPDATE, "get", "--from=old.yaml", "pkg@1", "-qq"], cwd=folder, check=True)
+    return ["update", "pkg@2", "--from=new.yaml", "--dry-run"]
+
+
+def warnings(folder: Path, count: int) -> list[str]:
+    """Two for each Deployment: its selector changes, and its ConfigMap is removed."""
+    half = range(count // 2)
+    old = [DEPLOYMENT.format(n=n, app="old") + "---\n" + CONFIG_MAP.format(n, n, n) for n in half]
+    new = [DEPLOYMENT.format(n=n, app="new") for n in half]
+    return _two_versions(folder, "---\n".join(old), "---\n".join(new))
+
+
+def collisions(folder: Path, count: int) -> list[str]:
+    """One in each document of a file."""
+    for side in VALUES:
+        (folder / side).mkdir()
+        texts = (CONFIG_MAP.format(n, side, "b") for n in range(count))
+        (folder / side / "all.yaml").write_text("---\n".join(texts))
+    return MERGE
+
+
+def overlays(folder: Path, count: int) -> list[str]:
+    """That many kustomizations that use the package. Needs kustomize."""
+    old, new = (CONFIG_MAP.format(0, *VALUES[side]) for side in ("original", "upstream"))
+    command = _two_versions(folder, old, new)
+    files = [path.name for path in (folder / "pkg").glob("*.yaml")]
+    (folder / "pkg/kustomization.yaml").write_text(f"resources: {files}\n")
+    for n in range(count):
+        (folder / f"site{n}").mkdir()
+        (folder / f"site{n}/kustomization.yaml").write_text(
+            f"resources: [../pkg]\nnamespace: s{n}\n"
+        )
+    return command
+
+
+def crd_fields(folder: Path, count: int) -> list[str]:
+    """One CRD whose every field changes, and a custom resource that sets a tenth of them."""
+    resource = WIDGET + "".join(f"  f{n}: 1\n" for n in range(0, count, 10))
+    old, new = (
+        CRD + "".join(CRD_FIELD.format(n=n, most=most) for n in range(count)) + "---\n" + resource
+        for most in (9, 8)
+    )
+    return _two_versions(folder, old, new)
+
+
 def outdated(folder: Path, count: int) -> list[str]:
     """That many packages of one upstream, which has a newer version."""
     packages(folder, count)
@@ -96,7 +193,13 @@ ROWS: tuple[tuple[str, Callable[[Path, int], list[str]], int], ...] = (
     ("packages in `status`", packages, 5_000),
     ("packages in `outdated`", outdated, 5_000),
     ("patterns in `.krmignore`", patterns, 10_000),
+    ("warnings", warnings, 8_000),
+    ("collisions", collisions, 8_000),
+    ("overlays", overlays, 200),
+    ("fields in a CRD", crd_fields, 20_000),
 )
+REPORTED = (warnings, collisions, overlays, crd_fields)
+"""The rows that include the text report."""
 
 
 def seconds(make: Callable[[Path, int], list[str]], count: int) -> float:
@@ -107,7 +210,10 @@ def seconds(make: Callable[[Path, int], list[str]], count: int) -> float:
             os.environ[f"PKGUPDATE_{kind}_DIR"] = str(folder / kind)
         command = make(folder, count)
         before = resource.getrusage(resource.RUSAGE_CHILDREN)
-        subprocess.run([PKGUPDATE, *command, "-qq"], cwd=folder, check=True)
+        quiet = [] if make in REPORTED else ["-qq"]
+        subprocess.run(
+            [PKGUPDATE, *command, *quiet], cwd=folder, check=True, stdout=subprocess.DEVNULL
+        )
         after = resource.getrusage(resource.RUSAGE_CHILDREN)
         return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
 
@@ -116,6 +222,8 @@ def main() -> None:
     share = float(sys.argv[1]) if len(sys.argv) > 1 else 1.0
     print("| number of | sizes | CPU, s | exponents |\n|---|---|---|---|")
     for name, make, full in ROWS:
+        if sys.argv[2:] and make.__name__ not in sys.argv[2:]:
+            continue
         sizes = [max(1, round(full * share / part)) for part in (4, 2, 1)]
         times = [seconds(make, size) for size in sizes]
         steps = [log2(after / before) for before, after in pairwise(times)]
