@@ -259,7 +259,7 @@ def _keep_changed_resources(change: FileChange, *, has_schemas: bool) -> FileCha
         left_out = {
             i: None
             for i, part in enumerate(file.parts)
-            if part.text in same or (_is_definition(part) and not has_schemas)
+            if part.text in same or (_is_crd(part) and not has_schemas)
         }
         states.append(state and FileState.whole(state.kind, file.render(left_out).encode()))
     return change._replace(before=states[0], after=states[1])
@@ -302,7 +302,7 @@ def _replaced_crd(decision: Decision, change: FileChange) -> str:
     return resource if _DEFINITION in resource else ""
 
 
-def _is_definition(part: Part) -> bool:
+def _is_crd(part: Part) -> bool:
     return _DEFINITION in str(identity_of_part(part))
 
 

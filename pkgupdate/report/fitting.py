@@ -65,7 +65,7 @@ class Page:
             for part in parts[bisect(cuts, span.start) : bisect(cuts, span.end) + 1]:
                 part.spans.append(span)
         for number, (start, end) in enumerate(pairwise([0, *cuts, len(line.plain)])):
-            part = parts[number].line(start, end)
+            part = parts[number].trimmed_slice(start, end)
             yield Text(" " * indent) + part if number else part
 
     def paint(self, line: Text) -> str:

@@ -53,7 +53,7 @@ class Text:
         if style and start < end:
             self.spans.append(StyleSpan(start, end, style))
 
-    def line(self, start: int, end: int) -> Text:
+    def trimmed_slice(self, start: int, end: int) -> Text:
         """Return a range of the text, without trailing whitespace."""
         part = Text(self.plain[start:end].rstrip(), self.style)
         for span in self.spans:

@@ -275,7 +275,7 @@ def _append_words(lines: Iterable[Text], words: Text, page: Page) -> list[Text]:
     *others, last = lines
     if cell_len(last.plain) + cell_len(words.plain) <= page.width:
         return [*others, last + words]
-    return [*others, last, *page.wrap(words.line(1, len(words.plain)))]
+    return [*others, last, *page.wrap(words.trimmed_slice(1, len(words.plain)))]
 
 
 def decision_lines(item: Item, names: Names, page: Page, *, is_dense: bool) -> Iterator[Text]:

@@ -30,7 +30,7 @@ def partly_updated_entries(ctx: CheckContext) -> Iterator[Finding]:
     """Report the unchanged copies. A merge, by field or by line, edits only one of them."""
     reported = {d.file for d in ctx.decisions if d.check == "local-template"}
     for path, before, after in ((c.path, c.before, c.after) for c in ctx.changes):
-        if not before or not after or path in reported or not _has_tags(before.content):
+        if not before or not after or path in reported or not _has_template_tags(before.content):
             continue
         old, new = (lines_of(lenient_text(state.content)) for state in (before, after))
         stale = ", ".join(str(start + 1) for start in _unchanged_copies(old, new))
@@ -39,7 +39,7 @@ def partly_updated_entries(ctx: CheckContext) -> Iterator[Finding]:
             yield Finding(Place(path), f"{problem}; unchanged at line {stale}")
 
 
-def _has_tags(content: bytes) -> bool:
+def _has_template_tags(content: bytes) -> bool:
     return b"{{" in content or b"{%" in content
 
 
