@@ -10,7 +10,7 @@ from posixpath import commonpath
 from typing import Protocol, TypeAlias
 
 from pkgupdate import profiles
-from pkgupdate.matching.thresholds import MAX_CANDIDATES
+from pkgupdate.matching.thresholds import MAJORITY, MAX_CANDIDATES
 from pkgupdate.merge.match.item_names import profile
 from pkgupdate.merge.match.same_item import renamed_namespaces
 from pkgupdate.package.load.resource import Resource
@@ -136,22 +136,31 @@ class Surroundings:
         is_dropped = not (old.identity.namespace and new.identity.namespace)
         if is_dropped and old.identity.kind in profiles.names("functions", "cluster_scoped"):
             return True
-        moves = self._namespace_moves[old.identity.namespace]
-        is_consistent = moves.keys() == {new.identity.namespace} and moves.total() > 1
+        is_consistent = self._namespace_moves.get(old.identity.namespace) == new.identity.namespace
         return is_consistent and not self.is_per_tenant(old)
 
     @cached_property
-    def _namespace_moves(self) -> Mapping[str, Counter[str]]:
-        """For each original namespace, how many of its objects are now in which namespace."""
-        now = defaultdict(set)
-        for identity in (r.identity for r in self._after if r.identity and r.identity.is_named):
-            now[identity.renamed("", identity.name)].add(identity.namespace)
-        moves: dict[str, Counter[str]] = defaultdict(Counter)
-        for space, name in self._namespaced_objects:
-            is_object = space or (name.is_of_cluster and name.kind != "Kptfile")
-            if is_object and name.kind not in profiles.names("functions", "cluster_scoped"):
-                others = {s for s in now[name] if (s, name) not in self._namespaced_objects}
-                moves[space].update({space} & now[name] or others)
+    def _namespace_moves(self) -> Mapping[str, str]:
+        """The destination of each namespace that moved as a whole.
+
+        A few shared names, such as a `default-deny` policy, also occur when one application or
+        tenant replaces another. Most objects must therefore reappear, in a namespace that had no
+        other owner, and those that the original has in several namespaces are no evidence.
+        """
+        before, after = map(_namespaces_by_object, self._versions)
+        members = defaultdict(list)
+        for name, spaces in before.items():
+            for space in spaces:
+                members[space].append(name)
+        system = {*profile("system_namespace")}
+        occupied, moves = {*chain(*after.values())} - system, {}
+        for space, names in members.items():
+            others = {name: before[name] - {space} for name in names}
+            targets = {s for name in names for s in after.get(name, set()) - others[name]}
+            moved = sum(name in after and not others[name] for name in names)
+            is_whole = space not in occupied and moved > max(1, MAJORITY * len(names))
+            if is_whole and len(targets) == 1 and targets.isdisjoint(members.keys() - system):
+                moves[space] = targets.pop()
         return moves
 
     def is_per_tenant(self, old: Resource) -> bool:
@@ -197,6 +206,16 @@ class Surroundings:
     @cached_property
     def _resources_by_text(self) -> _Index:
         return group_resources(self._all_resources, lambda r: r.core)
+
+
+def _namespaces_by_object(resources: Iterable[Resource]) -> dict[Identity, set[str]]:
+    """Return the namespaces in which each kind and name occurs, for namespaced objects."""
+    found: dict[Identity, set[str]] = {}
+    for i in (r.identity for r in resources if r.identity and r.identity.is_named):
+        is_object = i.namespace or (i.is_of_cluster and i.kind != "Kptfile")
+        if is_object and i.kind not in profiles.names("functions", "cluster_scoped"):
+            found.setdefault(i.renamed("", i.name), set()).add(i.namespace)
+    return found
 
 
 def kind_of(resource: Resource) -> tuple[str, ...] | None:

@@ -260,3 +260,28 @@ def test_consistent_namespace_move_is_not_a_guess(before, after, is_guess: bool)
     result = merge(in_namespaces(**old), in_namespaces(9, **old), local)
     assert texts(local, result) == in_namespaces(9, **new)
     assert bool(warnings(result)) == is_guess
+
+
+def objects(names: str, keep: int = 1) -> Files:
+    """Return one file with a Service for each NAMESPACE/NAME."""
+    text = "apiVersion: v1\nkind: Service\nmetadata: {{namespace: {}, name: {}}}\n"
+    spec = f"spec: {{keep: {keep}, a: b, c: d}}\n"
+    return {"all.yaml": "---\n".join(text.format(*n.split("/")) + spec for n in names.split())}
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "is_guess"),
+    [
+        pytest.param("a/x a/y a/z", "b/x b/y", False, id="most-objects-moved"),
+        pytest.param("a/x a/y default/z", "default/x default/y default/z", False, id="to-default"),
+        pytest.param("a/x a/y a/p a/q a/r", "b/x b/y", True, id="most-objects-removed"),
+        pytest.param("a/x a/y b/z", "b/x b/y b/z", True, id="destination-has-an-owner"),
+        pytest.param("a/x a/y", "b/x b/y a/z", True, id="namespace-still-used"),
+        pytest.param(
+            "a/x a/y default/x default/y", "b/x b/y default/x default/y", True, id="tenants"
+        ),
+    ],
+)
+def test_shared_names_alone_do_not_confirm_a_namespace_move(before, after, is_guess: bool) -> None:
+    result = merge(objects(before), objects(after), objects(before, keep=9))
+    assert ("heuristic-match" in {w.check for w in result.warnings}) == is_guess
