@@ -19,8 +19,6 @@ from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from typing import Any, NoReturn, Self, TypeVar
 
-from pkgupdate.limits import MIN_PARALLEL_CHARACTERS
-
 T = TypeVar("T", bound=Hashable)
 R = TypeVar("R")
 
@@ -85,19 +83,6 @@ def shared_out(
         for results in pool.results():
             done |= results
     return done
-
-
-def run_tasks(tasks: Sequence[tuple[Callable[[], R], int]]) -> list[R]:
-    """Return the results of tasks that use nothing open, forking if they have enough to parse.
-
-    tasks: each with its cost in characters to parse.
-    """
-    done: dict[int, R] = {}
-    if sum(cost for _, cost in tasks) >= MIN_PARALLEL_CHARACTERS:
-        gc.collect()  # the command turns the collector off, and an earlier merge holds its texts
-        order = sorted(range(len(tasks)), key=lambda index: -tasks[index][1])
-        done = shared_out(lambda index: tasks[index][0](), order, processes(), is_apart=True)
-    return [done[index] if index in done else task() for index, (task, _) in enumerate(tasks)]
 
 
 def _process_batch(work: Callable[[T], R], batch: Sequence[T]) -> dict[T, R]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cache, partial
@@ -12,6 +13,7 @@ from pkgupdate.document.encoding import decode
 from pkgupdate.document.stream import Part, Stream
 from pkgupdate.document.values import MISSING
 from pkgupdate.errors import DocumentError
+from pkgupdate.limits import MIN_PARALLEL_CHARACTERS
 from pkgupdate.merge.decisions import Decision, DecisionKey, Kind, Rule, Subject
 from pkgupdate.merge.policy import Policy
 from pkgupdate.merge.sides import Sides
@@ -21,7 +23,6 @@ from pkgupdate.package.model.file_types import Route, route_of
 from pkgupdate.package.model.identity import identity_of_part
 from pkgupdate.package.model.sources import is_below
 from pkgupdate.package.tree import FileState
-from pkgupdate.package.workers import run_tasks
 from pkgupdate.regex import regex
 from pkgupdate.report.display import count, line_changes
 from pkgupdate.report.grants import edits_by_rule, grant_text, grants
@@ -143,13 +144,25 @@ def _compare_all(
         *((partial(_field_decisions, files[paths]), size) for paths, size in sizes.items()),
         *((partial(_schema_changes, *pair), len(pair[1]) // _SCAN_SPEEDUP) for pair in schemas),
     ]
-    results = run_tasks(tasks)
+    results = _run_tasks(tasks)
     fields: dict[_Paths, Mapping[Hashable, list[Decision]]] = {
         paths: _group_by(every, lambda d: d.resource) | {None: every}
         for paths, every in zip(sizes, results, strict=False)
         if every is not None
     }
     return fields, dict(zip(schemas, results[len(sizes) :], strict=True))
+
+
+def _run_tasks(tasks: Sequence[tuple[Callable[[], Any], int]]) -> list[Any]:
+    """Return each task's result, using workers if their costs, in characters to parse, are high."""
+    done: dict[int, Any] = {}
+    if sum(cost for _, cost in tasks) >= MIN_PARALLEL_CHARACTERS:
+        from pkgupdate.package.workers import processes, shared_out
+
+        gc.collect()  # the command turns the collector off, so the merge still holds its texts
+        order = sorted(range(len(tasks)), key=lambda index: -tasks[index][1])
+        done = shared_out(lambda index: tasks[index][0](), order, processes(), is_apart=True)
+    return [done[index] if index in done else task() for index, (task, _) in enumerate(tasks)]
 
 
 def _label_unnamed_documents(

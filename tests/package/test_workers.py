@@ -22,7 +22,7 @@ from pkgupdate.package.combine import parallel as units
 from pkgupdate.package.combine.resources import Merged, UnitMerger
 from pkgupdate.package.package_merge import PackageMerge
 from pkgupdate.package.workers import processes, shared_out
-from pkgupdate.report.detail import expand_to_fields
+from pkgupdate.report import detail
 from tests.package.support import Files, merge, resource
 from tests.package.test_properties import packages
 from tests.support.rendezvous import FORK, rendezvous
@@ -62,7 +62,7 @@ def with_workers(number: int = 2) -> Iterator[None]:
     """Merge in that many processes, however small the package."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(units, "MIN_PARALLEL_CHARACTERS", 0)
-        patch.setattr(workers, "MIN_PARALLEL_CHARACTERS", 0)
+        patch.setattr(detail, "MIN_PARALLEL_CHARACTERS", 0)
         patch.setattr(workers, "processes", lambda: number)
         yield
 
@@ -166,10 +166,10 @@ def test_workers_merge_a_package_edited_throughout(worker_pids: list[int], numbe
 def test_workers_give_the_same_report(worker_pids: list[int]) -> None:
     original, upstream, _ = edited(20)
     result = merge(original, upstream, original)
-    alone = expand_to_fields(result.decisions, result.changes)
+    alone = detail.expand_to_fields(result.decisions, result.changes)
     assert not worker_pids
     with with_workers():
-        assert expand_to_fields(result.decisions, result.changes) == alone
+        assert detail.expand_to_fields(result.decisions, result.changes) == alone
     assert worker_pids and all(decision.path for decision in alone)
 
 
