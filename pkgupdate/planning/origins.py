@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING
 
 from pkgupdate.document.encoding import lenient_text
 from pkgupdate.errors import PackageError, UpstreamError
-from pkgupdate.kptfile import BASE_FILE, KPTFILE
+from pkgupdate.kptfile import ATTRIBUTES_FILE, BASE_FILE, GENERATED_BASE, KPTFILE
 from pkgupdate.kptfile.kptfile import GIT_FILES, LockSection
 from pkgupdate.merge.decisions import Decision, Place, Subject
 from pkgupdate.merge.origin import Origin
 from pkgupdate.package.model.sources import path_in
 from pkgupdate.package.model.subpackages import kptfile_in
-from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree, Tree
+from pkgupdate.package.tree import DiskTree, FileKind, FileState, MemoryTree, Tree, state_in
 from pkgupdate.paths import Path as FieldPath
 from pkgupdate.planning.checkout import Checkout
 from pkgupdate.planning.repositories import Repositories
@@ -109,13 +109,17 @@ def locked_trees(
         from pkgupdate.sources.base_file import parse_base
         from pkgupdate.sources.masking import Masker
 
+        attributes = state_in(DiskTree(root, paths=[ATTRIBUTES_FILE]), ATTRIBUTES_FILE)
+        is_generated = attributes and attributes.content.strip() == GENERATED_BASE.encode()
+        written_by_get = {ATTRIBUTES_FILE: attributes} if attributes and is_generated else {}
         checkout = Checkout(root)
         pending = checkout.uncommitted.get(BASE_FILE)
         for content in filter(None, (pending, *checkout.committed_versions(BASE_FILE))):
             with suppress(PackageError):
                 base = parse_base(lenient_text(content))
                 tree = MemoryTree(
-                    Masker(base.salt).restore(base.files, DiskTree(root))
+                    written_by_get
+                    | Masker(base.salt).restore(base.files, DiskTree(root))
                     | {BASE_FILE: FileState.whole(FileKind.FILE, content)}
                 )
                 trees |= dict.fromkeys((lock for lock in locks if lock.commit == base.id), tree)

@@ -52,6 +52,7 @@ class PackageLine(NamedTuple):
     directory: relative to the root package, empty for that one.
     from_ref, from_commit: what was last fetched (empty: never fetched).
     newer: a later version, if the package is up to date. has_new_values: its Helm values changed.
+    may_be_outdated: its tag cannot be compared with the others.
     """
 
     directory: str
@@ -65,6 +66,7 @@ class PackageLine(NamedTuple):
     to_commit: str
     newer: str = ""
     has_new_values: bool = False
+    may_be_outdated: bool = False
 
 
 class ReplayLine(NamedTuple):
@@ -181,7 +183,8 @@ def package_line(package: PackageLine, dry_run: bool = False) -> str:
     name = package.directory or package.name
     if before == after:
         newer = f"; {package.newer} is available" if package.newer else ""
-        return printable(f"{name} is up to date with {after[0]} ({after[1]}){newer}")
+        state = "is at" if package.may_be_outdated else "is up to date with"
+        return printable(f"{name} {state} {after[0]} ({after[1]}){newer}")
     if not package.from_commit:
         verb, (ref, commit) = "Get", after
     else:
@@ -455,6 +458,7 @@ def package_lines(plan: Plan) -> list[PackageLine]:
             package.to_commit,
             package.newer or "",
             package.has_new_values,
+            may_be_outdated=package.newer is None,
         )
         for package in plan.packages
     ]

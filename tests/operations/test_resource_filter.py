@@ -61,7 +61,8 @@ def test_kpt_reads_the_kptfile(split, tmp_path):
         [shutil.which("kpt"), "fn", "render", "p"], check=True, env={"PATH": str(tmp_path)}
     )
     assert yaml.safe_load(split.read("Kptfile"))["metadata"]["annotations"] == {
-        "pkgupdate.dev/where": WHERE
+        "config.kubernetes.io/local-config": "true",
+        "pkgupdate.dev/where": WHERE,
     }
 
 

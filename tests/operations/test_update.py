@@ -64,8 +64,8 @@ def test_report_explains_how_to_keep_replaced_functions(
     kptfile = up / "pkg" / "Kptfile"
     kptfile.parent.mkdir()
     head = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: pkg\n"
-    for version, names in (("v1", "abab"), ("v2", "abac")):
-        kptfile.write_text(head + pipeline(*names))
+    for version, config in (("v1", ""), ("v2", "      configMap: {k: v}\n")):
+        kptfile.write_text(head + pipeline(*"abab") + config)
         git(up, "add", "-A")
         git(up, "commit", "-qm", version)
         git(up, "tag", version)

@@ -290,16 +290,14 @@ def test_git_config_inside_a_package_runs_no_programs(
     assert not marker.exists()
 
 
-def test_plan_with_an_invalid_policy_applies_and_the_next_update_fails(
-    up: RawRepo, work: Path, run: Run
-) -> None:
-    """What was written is told, as by `update`; the next command names the fault."""
+def test_invalid_upstream_policy_is_withheld_from_a_plan(up: RawRepo, work: Path, run: Run) -> None:
     up.commit({"pkg": {"Kptfile": KPTFILE}}, "v1")
     up.commit({"pkg": {"Kptfile": KPTFILE, "pkgupdate.yaml": "kind: Other\n"}}, "v2")
     assert run("get", f"{up.url}/pkg@v1", "dest").code == 0
     assert run("plan", "dest@v2", "--strategy", "copy-merge", "-o", "plan.json").code == 0
-    assert "2 files changed" in run("apply", "plan.json").out
-    assert "error[policy-shape]" in run("update", "dest").err
+    assert "the policy would be invalid" in run("apply", "plan.json").out
+    assert not Path("dest/pkgupdate.yaml").exists()
+    assert run("update", "dest").code == 0
 
 
 def test_limit_table_is_large_enough() -> None:

@@ -21,7 +21,7 @@ def test_documented_limits_match_the_code() -> None:
     assert {key: int(value.replace(",", "")) for value, key in settings} == {
         setting.key: setting.default
         for setting in SETTINGS
-        if not setting.has_flag and setting.kind != "list"
+        if setting.kind in ("seconds", "size", "number") and not setting.has_flag
     }
 
 

@@ -2,7 +2,10 @@
 
 import gzip
 import json
+import os
 import ssl
+import sys
+from pathlib import Path
 from urllib.error import HTTPError
 
 import pytest
@@ -122,7 +125,8 @@ def test_get_prints_the_apply_command(fork, pipe, files, command):
     assert f"kubectl apply {command}   # deploys it" in fork.ok("get", pipe(tar(files)), "p")
 
 
-def test_action_merges_the_version_that_renovate_wrote_for_a_single_file(fork):
+def test_action_merges_the_version_that_renovate_wrote_for_a_single_file(fork, monkeypatch):
+    monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
     for version in ("v1", "v2"):
         fork.release({"a.yaml": config_map(a=version)}, version)
     fork.ok("get", f"{fork.address}/a.yaml@v1", "p")
